@@ -4,7 +4,7 @@ namespace Actors.Sagas;
 
 /// <summary>
 /// The command of a step whose target is a service outside of the cluster: an HTTP request. The silo sends it again, with the same header
-/// <c>Idempotency-Key</c>, until the response says what has happened: 2xx that the step was done, 4xx that it was refused and changed nothing. After 202 and
+/// <c>Idempotency-Key</c>, until the response says what has happened: 2xx that the step was done, 409 and 422 that it was refused and changed nothing. After 202 and
 /// 425 the service still works on it. After 408, 429, 5xx and no response it is unknown.
 /// </summary>
 /// <param name="Method">The HTTP method.</param>
@@ -21,6 +21,9 @@ public sealed record HttpCommand(string Method, string Address, object? Body = n
 {
     /// <summary>More headers, such as Authorization. They are not stored. Default: none.</summary>
     public ImmutableDictionary<string, string> Headers { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>A GET request, for queries.</summary>
+    public static HttpCommand Get(string address) => new("GET", address);
 
     /// <summary>A POST request.</summary>
     public static HttpCommand Post(string address, object? body = null) => new("POST", address, body);

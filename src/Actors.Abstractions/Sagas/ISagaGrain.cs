@@ -31,7 +31,7 @@ public interface ISagaGrain : IRecordGrain
     [Alias("History")]
     Task<ImmutableArray<SagaHistoryEntry>?> HistoryAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns the steps of the saga. Null if the saga does not exist, or this build does not have its definition.</summary>
+    /// <summary>Returns the steps of the saga, and how far it is with each. Null if the saga does not exist, or this build does not have its definition.</summary>
     [Alias("Plan")]
     Task<SagaPlan?> PlanAsync(CancellationToken cancellationToken);
 }
@@ -95,7 +95,7 @@ public enum SagaVerb
     /// <summary>Undo all steps. Possible before the pivot.</summary>
     Cancel = 1,
 
-    /// <summary>Retry the step that the saga is stuck at.</summary>
+    /// <summary>Retry the step now that the saga is stuck at, or that it would retry later.</summary>
     Retry = 2,
 
     /// <summary>End the saga without doing or undoing anything more.</summary>
@@ -111,4 +111,7 @@ public enum SagaVerb
     /// Continue as if the step, or the undo, that the saga is stuck or paused at was done: an operator has done it, or it is not needed.
     /// </summary>
     MarkDone = 6,
+
+    /// <summary>Undo all steps of a saga that is stuck at its pivot. The operator confirms that the pivot was not executed, and will not be.</summary>
+    Compensate = 7,
 }

@@ -112,8 +112,8 @@ public abstract class SagaBlueprint
 }
 
 /// <summary>The blueprint of a definition with a known input type.</summary>
-internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, ImmutableArray<SagaStepBuilder<TInput>> steps)
-    : SagaBlueprint(SagaPlan.Create(attribute, [.. steps.Select(step => step.ToPlan())]))
+internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? deadline, ImmutableArray<SagaStepBuilder<TInput>> steps)
+    : SagaBlueprint(SagaPlan.Create(attribute, deadline, [.. steps.Select(step => step.ToPlan())]))
     where TInput : class
 {
     public override SagaCommand Command(int step, bool undo, SagaContext context) => steps[step].Command(undo, new SagaContext<TInput>(context));

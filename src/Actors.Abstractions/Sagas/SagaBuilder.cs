@@ -6,6 +6,9 @@ public sealed class SagaBuilder<TInput>
     where TInput : class
 {
     private readonly List<SagaStepBuilder<TInput>> _steps = [];
+    private TimeSpan? _deadline;
+    private string? _group;
+    private (string? When, bool IsOtherwise) _branch;
 
     internal SagaBuilder()
     {
@@ -32,6 +35,9 @@ public sealed class SagaBuilder<TInput>
     /// </summary>
     public SagaBuilder<TInput> Retriable(string name, Action<SagaStepBuilder<TInput>> step) => Add(name, SagaStepClass.Retriable, step);
 
+    /// <summary>Adds a step that only reads, so it has no undo. If it fails, the saga compensates; after the pivot, it is stuck.</summary>
+    public SagaBuilder<TInput> Query(string name, Action<SagaStepBuilder<TInput>> step) => Add(name, SagaStepClass.Query, step);
+
     /// <summary>
     /// Waits for a signal from outside, such as an approval. Its payload is the step's result. A signal that arrives before the saga is at this step is
     /// kept. If there is none in time, the saga compensates; after the pivot, it is stuck.
@@ -41,26 +47,70 @@ public sealed class SagaBuilder<TInput>
     /// <param name="timeout">How long the saga waits. 1 s to 365 days.</param>
     public SagaBuilder<TInput> WaitFor<TSignal>(string name, TimeSpan timeout)
         where TSignal : class
-    {
-        _steps.Add(SagaStepBuilder<TInput>.Wait(name, timeout, typeof(TSignal)));
-        return this;
-    }
+        => Add(name, SagaStepClass.Wait, step => step.Timeout(timeout).Wait(typeof(TSignal)));
 
     /// <summary>Waits for a time, also if all silos are stopped meanwhile.</summary>
     /// <param name="name">The name of the step.</param>
     /// <param name="time">How long. 1 s to 365 days.</param>
-    public SagaBuilder<TInput> Delay(string name, TimeSpan time)
+    public SagaBuilder<TInput> Delay(string name, TimeSpan time) => Add(name, SagaStepClass.Wait, step => step.Timeout(time).Wait(signal: null));
+
+    /// <summary>
+    /// Adds steps that run at the same time. The saga continues when all are done. They can be compensatable, retriable or queries, and cannot read each
+    /// other's results.
+    /// </summary>
+    /// <param name="name">The name of the group.</param>
+    /// <param name="steps">Adds the steps.</param>
+    /// <exception cref="InvalidOperationException">The group is inside of another one, or its name is taken.</exception>
+    public SagaBuilder<TInput> Parallel(string name, Action<SagaBuilder<TInput>> steps)
     {
-        _steps.Add(SagaStepBuilder<TInput>.Wait(name, time, signal: null));
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(steps);
+        if (_group is not null) throw new InvalidOperationException($"The group '{name}' is inside of the group '{_group}'. Add its steps to that group.");
+        if (_steps.Exists(step => step.ToPlan().Group == name)) throw new InvalidOperationException($"Two groups are named '{name}'. Give each its own name.");
+        _group = name;
+        steps(this);
+        _group = null;
         return this;
     }
 
-    internal SagaBlueprint ToBlueprint(SagaAttribute attribute) => new SagaBlueprint<TInput>(attribute, [.. _steps]);
+    /// <summary>Adds steps that depend on a condition. It is decided once, and stored as a result of type <see cref="bool"/>.</summary>
+    /// <param name="name">The name of the step that decides.</param>
+    /// <param name="condition">The condition.</param>
+    /// <param name="then">Adds the steps that run if it is true. The pivot cannot be among them.</param>
+    /// <param name="otherwise">Adds the steps that run if it is false. Default: none.</param>
+    public SagaBuilder<TInput> When(
+        string name, Func<SagaContext<TInput>, bool> condition, Action<SagaBuilder<TInput>> then, Action<SagaBuilder<TInput>>? otherwise = null)
+    {
+        ArgumentNullException.ThrowIfNull(condition);
+        ArgumentNullException.ThrowIfNull(then);
+        Add(name, SagaStepClass.Condition, step => step.Decide(condition));
+        var outer = _branch;
+        _branch = (name, IsOtherwise: false);
+        then(this);
+        _branch = (name, IsOtherwise: true);
+        otherwise?.Invoke(this);
+        _branch = outer;
+        return this;
+    }
+
+    /// <summary>
+    /// Sets how long after its start the saga must have reached its pivot, or its end if it has none. Otherwise it compensates. 1 s to 365 days.
+    /// Default: no limit.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">It is called inside of a group or a branch.</exception>
+    public SagaBuilder<TInput> Deadline(TimeSpan time)
+    {
+        if ((_group ?? _branch.When) is { } part) throw new InvalidOperationException($"A deadline applies to the whole saga. Move it out of '{part}'.");
+        _deadline = time;
+        return this;
+    }
+
+    internal SagaBlueprint ToBlueprint(SagaAttribute attribute) => new SagaBlueprint<TInput>(attribute, _deadline, [.. _steps]);
 
     private SagaBuilder<TInput> Add(string name, SagaStepClass stepClass, Action<SagaStepBuilder<TInput>> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
-        var step = new SagaStepBuilder<TInput>(name, stepClass);
+        var step = new SagaStepBuilder<TInput>(SagaPlanStep.Create(name, stepClass) with { Group = _group, When = _branch.When, IsOtherwise = _branch.IsOtherwise });
         configure(step);
         _steps.Add(step);
         return this;

@@ -21,16 +21,21 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
     /// <summary>The step waits until its time is over.</summary>
     public const string DelayKind = "delay";
 
+    /// <summary>The step decides a condition. The body is the decision, "true" or "false".</summary>
+    public const string ConditionKind = "condition";
+
     /// <summary>The headers of the HTTP request.</summary>
     public ImmutableDictionary<string, string>? Headers { get; init; }
 
     /// <summary>Calls the method. Returns its result as JSON text.</summary>
     public Func<IServiceProvider, CancellationToken, Task<string>>? Method { get; init; }
 
+    internal static SagaCommand Decided(bool isTrue) => new(ConditionKind, "", "", ActorsJson.Write(isTrue));
+
     /// <summary>Returns what is wrong with the key, or null.</summary>
     public static Refusal? ValidateKey(string kind, string key) => kind switch
     {
-        MethodKind or SignalKind or DelayKind => null,
+        MethodKind or SignalKind or DelayKind or ConditionKind => null,
         HttpKind => Uri.TryCreate(key, UriKind.Absolute, out var address) && (address.Scheme == Uri.UriSchemeHttps || address.Scheme == Uri.UriSchemeHttp)
             ? null
             : new Refusal(ActorsErrorCode.InvalidRequest, $"The address '{key}' is not valid. Use one such as 'https://payments.example/charges'."),

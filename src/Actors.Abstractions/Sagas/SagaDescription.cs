@@ -18,7 +18,7 @@ public sealed record SagaDescription
     [Id(2)]
     public required SagaStatus Status { get; init; }
 
-    /// <summary>The current step; null if the saga has ended.</summary>
+    /// <summary>The current step; null if the saga has ended. In a parallel group, the one that has failed, or else the first that is not done.</summary>
     [Id(3)]
     public string? Step { get; init; }
 
@@ -85,6 +85,10 @@ public sealed record SagaDescription
     [Id(16)]
     public ImmutableArray<string> Undo { get; init; } = [];
 
+    /// <summary>When the saga compensates unless it has reached its pivot, by the database's clock; null if no deadline applies.</summary>
+    [Id(17)]
+    public DateTimeOffset? DeadlineAt { get; init; }
+
     /// <summary>Whether the saga has ended. It then never changes again.</summary>
     public bool IsFinal => Status is SagaStatus.Completed or SagaStatus.Compensated or SagaStatus.Terminated;
 }
@@ -149,7 +153,7 @@ public sealed record SagaHistoryEntry
     [Id(0)]
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>"do", "undo", "start", "take-over", or the action of an operator, such as "cancel".</summary>
+    /// <summary>"do", "undo", "start", "signal", "deadline", "take-over", or the action of an operator, such as "cancel".</summary>
     [Id(1)]
     public required string Op { get; init; }
 

@@ -6,6 +6,9 @@ public static class SagaErrorCodes
     /// <summary>The saga was cancelled.</summary>
     public const string Cancelled = "cancelled";
 
+    /// <summary>The saga did not reach its pivot by its deadline.</summary>
+    public const string Deadline = "deadline";
+
     /// <summary>An operator terminated the saga.</summary>
     public const string Terminated = "terminated";
 

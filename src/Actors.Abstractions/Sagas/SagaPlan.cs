@@ -18,7 +18,7 @@ public sealed record SagaPlan
     public required int Version { get; init; }
 
     /// <summary>
-    /// The hash of the steps: their order, names, classes and targets. A change of these needs a new version. Timeouts and retries can
+    /// The hash of the steps: their order, names, classes, targets, groups and branches. A change of these needs a new version. Timeouts and retries can
     /// change without one.
     /// </summary>
     [Id(2)]
@@ -31,6 +31,10 @@ public sealed record SagaPlan
     /// <summary>How long a saga is kept after it has ended; null to keep it permanently. Can change without a new version.</summary>
     [Id(4)]
     public TimeSpan? Retention { get; init; }
+
+    /// <summary>How long after its start a saga must have reached its pivot; null for no limit. A change applies to new sagas.</summary>
+    [Id(5)]
+    public TimeSpan? Deadline { get; init; }
 
     /// <summary>The index of the pivot, or the number of steps if there is none.</summary>
     public int Pivot
@@ -46,8 +50,9 @@ public sealed record SagaPlan
         }
     }
 
-    internal static SagaPlan Create(SagaAttribute attribute, ImmutableArray<SagaPlanStep> steps) => new()
+    internal static SagaPlan Create(SagaAttribute attribute, TimeSpan? deadline, ImmutableArray<SagaPlanStep> steps) => new()
     {
+        Deadline = deadline,
         Definition = attribute.Name,
         Version = attribute.Version,
         Retention = attribute.RetentionDays == 0 ? null : TimeSpan.FromDays(attribute.RetentionDays),
@@ -61,6 +66,7 @@ public sealed record SagaPlan
         foreach (var step in steps)
         {
             text.Append(CultureInfo.InvariantCulture, $"{step.Name}\n{(int)step.Class}\n{step.Do}\n{step.Undo}\n");
+            if ((step.Group ?? step.When) is not null) text.Append(CultureInfo.InvariantCulture, $"in {step.Group} {step.When} {step.IsOtherwise}\n");
         }
 
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())).AsSpan(0, 16));
@@ -85,7 +91,7 @@ public sealed record SagaPlanStep
     [Id(1)]
     public required SagaStepClass Class { get; init; }
 
-    /// <summary>The kind of record that the command is sent to, or "http", "method", "signal" or "delay"; null if the step has only an undo.</summary>
+    /// <summary>The kind of record that the command is sent to, or "http", "method", "signal", "delay" or "condition"; null if the step has only an undo.</summary>
     [Id(2)]
     public string? Do { get; init; }
 
@@ -104,6 +110,60 @@ public sealed record SagaPlanStep
     /// <summary>How often the undo is tried.</summary>
     [Id(6)]
     public required SagaRetry UndoRetry { get; init; }
+
+    /// <summary>The parallel group that the step belongs to, or null.</summary>
+    [Id(7)]
+    public string? Group { get; init; }
+
+    /// <summary>The name of the innermost condition that the step depends on; null if it always runs.</summary>
+    [Id(8)]
+    public string? When { get; init; }
+
+    /// <summary>Whether the step runs if its condition is false, and not if it is true.</summary>
+    [Id(9)]
+    public bool IsOtherwise { get; init; }
+
+    /// <summary>How far the saga is with this step. Only in the plan of a saga; null in that of a definition.</summary>
+    [Id(10)]
+    public SagaStepStatus? Status { get; init; }
+
+    /// <summary>A step with the default timeout and retries of its class.</summary>
+    internal static SagaPlanStep Create(string name, SagaStepClass stepClass) => new()
+    {
+        Name = name,
+        Class = stepClass,
+        Timeout = SagaRetry.DefaultTimeout,
+        Retry = stepClass is SagaStepClass.Compensatable or SagaStepClass.Query ? SagaRetry.Brief : SagaRetry.Patient,
+        UndoRetry = SagaRetry.Patient,
+    };
+}
+
+/// <summary>How far a saga is with one of its steps.</summary>
+public enum SagaStepStatus
+{
+    /// <summary>Never sent.</summary>
+    Unknown = 0,
+
+    /// <summary>The saga has not reached the step.</summary>
+    Pending = 1,
+
+    /// <summary>The saga is at the step, or was terminated there. It may have been executed.</summary>
+    Current = 2,
+
+    /// <summary>The step was done.</summary>
+    Done = 3,
+
+    /// <summary>The step is left out because of a condition, or because it has only an undo.</summary>
+    Skipped = 4,
+
+    /// <summary>The saga compensates, and the step was refused or not reached.</summary>
+    NotDone = 5,
+
+    /// <summary>The step is still to be undone.</summary>
+    ToUndo = 6,
+
+    /// <summary>The step was undone.</summary>
+    Undone = 7,
 }
 
 /// <summary>Whether and when a step is undone or retried.</summary>
@@ -126,4 +186,10 @@ public enum SagaStepClass
 
     /// <summary>Waits for a signal, or for a time.</summary>
     Wait = 5,
+
+    /// <summary>Decides once which of the next steps run.</summary>
+    Condition = 6,
+
+    /// <summary>Only reads, so there is nothing to undo.</summary>
+    Query = 7,
 }

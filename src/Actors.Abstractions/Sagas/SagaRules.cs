@@ -59,6 +59,7 @@ public static class SagaRules
             faults.Add($"RetentionDays is {kept.TotalDays}. Use 1 to {RetentionDaysMax}, or 0 to keep sagas permanently.");
         }
 
+        if (plan.Deadline < WaitMin || plan.Deadline > WaitMax) faults.Add($"The deadline is {plan.Deadline}. Use 1 s to 365 days.");
         if (!plan.Steps.Any(step => step.Class != SagaStepClass.Compensation)) faults.Add("The saga has no step that does anything. Add at least one.");
         if (plan.Steps.Length > StepsMax) faults.Add($"The saga has {plan.Steps.Length} steps. Use at most {StepsMax}.");
         if (plan.Steps.Count(step => step.Class == SagaStepClass.Pivot) > 1) faults.Add("The saga has more than one pivot. Use at most one.");
@@ -85,7 +86,14 @@ public static class SagaRules
         if (step.Class == SagaStepClass.Compensation && step.Do is not null) yield return "is a compensation but has a command. Remove Do, or make it compensatable.";
         if (step.Class != SagaStepClass.Compensation && step.Do is null) yield return "has no command. Add one with Do.";
         if (isUndone && step.Undo is null) yield return "has no undo. Add one with Undo.";
-        if (!isUndone && step.Undo is not null) yield return "has an undo, but pivots and retriable steps are never undone. Remove Undo.";
+        if (!isUndone && step.Undo is not null) yield return "has an undo, but pivots, queries and retriable steps are never undone. Remove Undo.";
+        if (step.Class == SagaStepClass.Pivot && step.When is not null) yield return $"is the pivot but depends on '{step.When}'. Move it before or after the condition's steps.";
+        if (step.Group is not null && Names.ValidateType("group name", step.Group) is { } group) yield return $"cannot be in this group. {group.Detail}";
+        if (step is { Group: not null, Class: not (SagaStepClass.Compensatable or SagaStepClass.Retriable or SagaStepClass.Query) })
+        {
+            yield return $"cannot run in parallel: only compensatable and retriable steps and queries can. Move it out of the group '{step.Group}'.";
+        }
+
         if (step.Class == SagaStepClass.Wait && (step.Timeout < WaitMin || step.Timeout > WaitMax)) yield return $"waits for {step.Timeout}. Use 1 s to 365 days.";
         if (step.Class != SagaStepClass.Wait && (step.Timeout < TimeoutMin || step.Timeout > DurationMax)) yield return $"has a timeout of {step.Timeout}. Use 10 ms to 1 h.";
         foreach (var fault in Validate(step.Retry)) yield return $"has a retry with {fault}";

@@ -8,29 +8,22 @@ namespace Actors.Sagas;
 public sealed class SagaStepBuilder<TInput>
     where TInput : class
 {
-    private readonly string _name;
-    private readonly SagaStepClass _class;
+    private SagaPlanStep _plan;
     private StepCommand? _do;
     private StepCommand? _undo;
-    private TimeSpan _timeout = SagaRetry.DefaultTimeout;
-    private SagaRetry _retry;
-    private SagaRetry _undoRetry = SagaRetry.Patient;
     private Type? _signal;
 
-    internal SagaStepBuilder(string name, SagaStepClass stepClass)
+    internal SagaStepBuilder(SagaPlanStep plan) => _plan = plan;
+
+    /// <summary>Makes the step wait: for a signal with this payload, or else for the time.</summary>
+    internal void Wait(Type? signal)
     {
-        _name = name;
-        _class = stepClass;
-        _retry = stepClass == SagaStepClass.Compensatable ? SagaRetry.Brief : SagaRetry.Patient;
+        _signal = signal;
+        _do = StepCommand.Waiting(signal is null ? SagaCommand.DelayKind : SagaCommand.SignalKind);
     }
 
-    /// <summary>Makes a step that waits: for a signal with this payload, or else for the time.</summary>
-    internal static SagaStepBuilder<TInput> Wait(string name, TimeSpan timeout, Type? signal) => new(name, SagaStepClass.Wait)
-    {
-        _signal = signal,
-        _timeout = timeout,
-        _do = StepCommand.Waiting(signal is null ? SagaCommand.DelayKind : SagaCommand.SignalKind),
-    };
+    internal void Decide(Func<SagaContext<TInput>, bool> condition)
+        => _do = new StepCommand(SagaCommand.ConditionKind, _ => "", context => SagaCommand.Decided(condition(context)));
 
     /// <summary>Reads the payload of the step's signal, and returns it in the form in which it is stored.</summary>
     /// <exception cref="JsonException">The payload does not match its type.</exception>
@@ -116,18 +109,18 @@ public sealed class SagaStepBuilder<TInput>
     /// </summary>
     public SagaStepBuilder<TInput> Timeout(TimeSpan timeout)
     {
-        _timeout = timeout;
+        _plan = _plan with { Timeout = timeout };
         return this;
     }
 
     /// <summary>
-    /// Sets how often the command is tried. Default: <see cref="SagaRetry.Brief"/> for compensatable steps, else
+    /// Sets how often the command is tried. Default: <see cref="SagaRetry.Brief"/> for compensatable steps and queries, else
     /// <see cref="SagaRetry.Patient"/>.
     /// </summary>
     public SagaStepBuilder<TInput> Retry(SagaRetry retry)
     {
         ArgumentNullException.ThrowIfNull(retry);
-        _retry = retry;
+        _plan = _plan with { Retry = retry };
         return this;
     }
 
@@ -135,27 +128,18 @@ public sealed class SagaStepBuilder<TInput>
     public SagaStepBuilder<TInput> RetryUndo(SagaRetry retry)
     {
         ArgumentNullException.ThrowIfNull(retry);
-        _undoRetry = retry;
+        _plan = _plan with { UndoRetry = retry };
         return this;
     }
 
-    internal SagaPlanStep ToPlan() => new()
-    {
-        Name = _name,
-        Class = _class,
-        Do = _do?.Target,
-        Undo = _undo?.Target,
-        Timeout = _timeout,
-        Retry = _retry,
-        UndoRetry = _undoRetry,
-    };
+    internal SagaPlanStep ToPlan() => _plan with { Do = _do?.Target, Undo = _undo?.Target };
 
     internal SagaCommand Command(bool undo, SagaContext<TInput> context) => Find(undo).Command(context);
 
     internal string Key(bool undo, SagaContext<TInput> context) => Find(undo).Key(context);
 
     private StepCommand Find(bool undo) => (undo ? _undo : _do)
-        ?? throw new InvalidOperationException($"The step '{_name}' has no {(undo ? "undo" : "command")}.");
+        ?? throw new InvalidOperationException($"The step '{_plan.Name}' has no {(undo ? "undo" : "command")}.");
 
     private static Func<TService, SagaContext<TInput>, CancellationToken, Task<object?>> WithoutResult<TService>(
         Func<TService, SagaContext<TInput>, CancellationToken, Task> method)

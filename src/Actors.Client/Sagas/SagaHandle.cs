@@ -84,8 +84,8 @@ public sealed class SagaHandle
     public Task<SagaDescription> CancelAsync(string? reason = null, CancellationToken cancellationToken = default)
         => ActAsync(NewAction(SagaVerb.Cancel, reason), cancellationToken);
 
-    /// <summary>Retries the step that the saga is stuck at.</summary>
-    /// <exception cref="ActorsException"><see cref="ActorsErrorCode.SagaActionConflict"/>: the saga is not stuck.</exception>
+    /// <summary>Retries the step now that the saga is stuck at, or that it would retry later.</summary>
+    /// <exception cref="ActorsException"><see cref="ActorsErrorCode.SagaActionConflict"/>: the saga is not stuck and does not wait for an attempt.</exception>
     public Task<SagaDescription> RetryAsync(string? reason = null, CancellationToken cancellationToken = default)
         => ActAsync(NewAction(SagaVerb.Retry, reason), cancellationToken);
 
@@ -94,7 +94,7 @@ public sealed class SagaHandle
     public Task<SagaDescription> TerminateAsync(string? reason = null, CancellationToken cancellationToken = default)
         => ActAsync(NewAction(SagaVerb.Terminate, reason), cancellationToken);
 
-    /// <summary>Cancels, retries or terminates the saga with a given request id or precondition.</summary>
+    /// <summary>Executes any action, also with a given request id or precondition.</summary>
     public async Task<SagaDescription> ActAsync(ActOnSaga request, CancellationToken cancellationToken = default)
         => (await InvokeAsync((grain, attempt) => grain.ActAsync(request, attempt), cancellationToken).ConfigureAwait(false)).Saga;
 
@@ -105,7 +105,7 @@ public sealed class SagaHandle
         return history ?? throw new ActorsException(new Refusal(ActorsErrorCode.NotFound, $"The saga '{Definition}/{Id}' does not exist."));
     }
 
-    /// <summary>Returns the steps of the saga.</summary>
+    /// <summary>Returns the steps of the saga, and how far it is with each.</summary>
     public async Task<SagaPlan> PlanAsync(CancellationToken cancellationToken = default)
     {
         var plan = await _calls.ReadAsync(attempt => Grain.PlanAsync(attempt), cancellationToken).ConfigureAwait(false);

@@ -19,21 +19,26 @@ internal static class SagaBodies
         Of(saga.Cause),
         saga.Attempts == 0 ? null : saga.Attempts,
         saga.NextAttemptAt,
+        saga.DeadlineAt,
         saga.Undo.IsEmpty ? null : saga.Undo,
         saga.Result is { } result ? Json(result) : null);
 
     internal static SagaHistoryEntryBody Of(SagaHistoryEntry entry)
         => new(entry.At, entry.Step, entry.Op, entry.Outcome, entry.Attempt, entry.Code, entry.Detail);
 
-    internal static SagaPlanBody Of(SagaPlan plan) => new(plan.Definition, plan.Version, plan.Hash, [.. plan.Steps.Select(Of)]);
+    internal static SagaPlanBody Of(SagaPlan plan) => new(plan.Definition, plan.Version, plan.Hash, plan.Deadline?.TotalSeconds, [.. plan.Steps.Select(Of)]);
 
     private static SagaStepBody Of(SagaPlanStep step) => new(
         step.Name,
         step.Class,
+        step.Status,
+        step.Group,
+        step.IsOtherwise ? null : step.When,
+        step.IsOtherwise ? step.When : null,
         step.Do,
         step.Undo,
         step.Timeout.TotalSeconds,
-        step.Do is null ? null : Of(step.Retry),
+        step.Class is SagaStepClass.Compensation or SagaStepClass.Wait or SagaStepClass.Condition ? null : Of(step.Retry),
         step.Undo is null ? null : Of(step.UndoRetry));
 
     private static SagaErrorBody? Of(SagaError? error) => error is null ? null : new SagaErrorBody(error.Step, error.Code, error.Detail);
@@ -82,6 +87,7 @@ internal static class SagaBodies
     /// <param name="Cause">Why it is being undone, if the error is a later one, such as that of a stuck undo.</param>
     /// <param name="Attempts">How often the current step was tried without success. Attempts in quick succession are not all counted.</param>
     /// <param name="NextAttemptAt">When the step is tried again. Left out if that is in less than 5 seconds.</param>
+    /// <param name="DeadlineAt">When it compensates unless it has reached its pivot.</param>
     /// <param name="Undo">The steps that are still to be undone, in order. While the saga goes forward, those that a cancellation would undo now. Only for a single saga.</param>
     /// <param name="Result">The replies of the steps that were done so far, by name. Left out once they were undone.</param>
     internal sealed record SagaBody(
@@ -98,6 +104,7 @@ internal static class SagaBodies
         SagaErrorBody? Cause,
         int? Attempts,
         DateTimeOffset? NextAttemptAt,
+        DateTimeOffset? DeadlineAt,
         IReadOnlyList<string>? Undo,
         JsonElement? Result = null);
 
@@ -110,17 +117,41 @@ internal static class SagaBodies
     /// <param name="Definition">The definition.</param>
     /// <param name="Version">Its version.</param>
     /// <param name="Hash">Changes with the steps.</param>
+    /// <param name="DeadlineSeconds">How long after its start a saga must have reached its pivot.</param>
     /// <param name="Steps">The steps, in order.</param>
     /// <param name="InputSchema">The JSON schema of the input. Only in the list of definitions.</param>
-    internal sealed record SagaPlanBody(string Definition, int Version, string Hash, IReadOnlyList<SagaStepBody> Steps, JsonElement? InputSchema = null);
+    internal sealed record SagaPlanBody(
+        string Definition, int Version, string Hash, double? DeadlineSeconds, IReadOnlyList<SagaStepBody> Steps, JsonElement? InputSchema = null);
 
     /// <summary>The number of sagas.</summary>
     /// <param name="Count">All together.</param>
     /// <param name="ByStatus">By status.</param>
     internal sealed record SagaCountBody(long Count, IReadOnlyDictionary<string, long> ByStatus);
 
+    /// <summary>A step.</summary>
+    /// <param name="Name">Its name.</param>
+    /// <param name="Class">Whether and when it is undone or retried.</param>
+    /// <param name="Status">How far the saga is with it. Only in the plan of a saga.</param>
+    /// <param name="Group">It runs at the same time as the other steps of this group.</param>
+    /// <param name="When">It runs only if this condition is true.</param>
+    /// <param name="Unless">It runs only if this condition is false.</param>
+    /// <param name="Do">The kind of its target, such as 'entity/stock' or 'http'.</param>
+    /// <param name="Undo">The kind of the target of its undo.</param>
+    /// <param name="TimeoutSeconds">How long one attempt may take, or how long the saga waits.</param>
+    /// <param name="Retry">How often it is tried.</param>
+    /// <param name="UndoRetry">How often its undo is tried.</param>
     internal sealed record SagaStepBody(
-        string Name, SagaStepClass Class, string? Do, string? Undo, double TimeoutSeconds, SagaRetryBody? Retry, SagaRetryBody? UndoRetry);
+        string Name,
+        SagaStepClass Class,
+        SagaStepStatus? Status,
+        string? Group,
+        string? When,
+        string? Unless,
+        string? Do,
+        string? Undo,
+        double TimeoutSeconds,
+        SagaRetryBody? Retry,
+        SagaRetryBody? UndoRetry);
 
     internal sealed record SagaRetryBody(int Attempts, double DelaySeconds, double DelayFactor, double DelayMaxSeconds, IReadOnlyList<string> RetriedCodes);
 }

@@ -23,12 +23,12 @@ internal static class SagaEndpoints
         sagas.MapGet("/{definition}/{id}/history", HistoryAsync).WithName("ListSagaHistory")
             .WithSummary("Lists what has happened to a saga, oldest first.").ProducesProblems(ActorsErrorCode.NotFound);
         sagas.MapGet("/{definition}/{id}/plan", PlanAsync).WithName("GetSagaPlan")
-            .WithSummary("Returns the steps that a saga follows, as they were when it started.").ProducesProblems(ActorsErrorCode.NotFound);
+            .WithSummary("Returns the steps that a saga follows, and how far it is with each.").ProducesProblems(ActorsErrorCode.NotFound);
         sagas.MapGet("/{definition}/{id}/result", ResultAsync).WithName("GetSagaResult")
             .WithSummary("Returns 200 with the result or error of a saga that has ended, else 202. 'Prefer: wait=N' waits for the end.")
             .Produces<SagaBody>(StatusCodes.Status202Accepted).ProducesProblems(ActorsErrorCode.NotFound);
         sagas.MapPost("/{definition}/{id}/actions/{verb}", ActAsync).WithName("ActOnSaga")
-            .WithSummary("Executes an operator's action on a saga. The verb is 'cancel', 'retry', 'pause', 'resume', 'mark-done' or 'terminate'.")
+            .WithSummary("Executes an operator's action on a saga. The verb is 'cancel', 'compensate', 'retry', 'pause', 'resume', 'mark-done' or 'terminate'.")
             .Produces<SagaBody>(StatusCodes.Status202Accepted).ProducesProblems(ActorsErrorCode.NotFound, SagaNotCancellable, SagaActionConflict, PreconditionFailed);
         sagas.MapPost("/{definition}/{id}/signals/{name}", SignalAsync).WithName("SignalSaga")
             .WithSummary("Sends a signal to the step of a saga that waits for it, or will. It can be repeated with the same payload.")

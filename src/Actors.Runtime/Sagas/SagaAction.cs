@@ -15,7 +15,7 @@ internal abstract record SagaAction
         internal static None Instance { get; } = new();
     }
 
-    /// <summary>Sends the command of a step or of its undo.</summary>
+    /// <summary>Sends the command of a step or of its undo. In a parallel group, also those of the other steps that are not done.</summary>
     public sealed record Call(SagaAttempt Attempt) : SagaAction;
 
     /// <summary>Waits before the next attempt.</summary>
@@ -44,6 +44,13 @@ internal readonly record struct SagaFailure(string Code, string Detail, bool May
 
     /// <summary>Whether the target still works on the command. This is no failed attempt.</summary>
     public bool IsUnderWay => Code == SagaErrorCodes.UnderWay;
+}
+
+/// <summary>An attempt that has failed.</summary>
+internal sealed record FailedAttempt(SagaAttempt Attempt, SagaFailure Failure)
+{
+    /// <summary>Whether this attempt or an earlier one may have been executed.</summary>
+    public bool MayHaveRun => Attempt.InDoubt || Failure.MayHaveRun;
 }
 
 /// <summary>The reply of a step that was done.</summary>

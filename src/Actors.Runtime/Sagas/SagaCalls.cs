@@ -34,10 +34,12 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
         SagaBlueprint blueprint, SagaState state, SagaAttempt attempt, DateTimeOffset now, CancellationToken stopping)
     {
         var step = blueprint.Plan.Steps[attempt.Step];
-        var undoesDoubt = SagaPath.UndoesDoubt(state, attempt);
-        if ((attempt.InDoubt || undoesDoubt) && now - state.CallSince > DoubtMax) return (null, Expired(step, attempt.Undo && !undoesDoubt));
         if (step.Class == SagaStepClass.Wait) return EndWait(state, step);
+        var undoesDoubt = attempt.Undo && SagaPath.WasInDoubt(state, step);
+        var hasEffect = step.Class is not (SagaStepClass.Condition or SagaStepClass.Query);
+        if (hasEffect && (attempt.InDoubt || undoesDoubt) && now - state.CallSince > DoubtMax) return (null, Expired(step, attempt, undoesDoubt));
         if (MakeCommand(blueprint, state, attempt, out var command) is { } failure) return (null, failure);
+        if (step.Class == SagaStepClass.Condition) return (new CommandReply.Done(command.Body, Version: 0, Replayed: false), default);
         try
         {
             var call = MakeCall(state, step, attempt.Undo, undoesDoubt, command);
@@ -48,7 +50,7 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
             }
 
             var reply = await SendAsync(command, call, step.Timeout, stopping);
-            return Classify(reply, attempt.Undo ? step.UndoRetry : step.Retry);
+            return Classify(reply, attempt.Undo ? step.UndoRetry : step.Retry, attempt.InDoubt);
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
@@ -73,7 +75,14 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
         command = default;
         try
         {
-            command = blueprint.Command(attempt.Step, attempt.Undo, state.ToContext(id));
+            // Which steps of its group are done differs from one attempt to the next, and the command must not.
+            var context = state.ToContext(id);
+            if (!attempt.Undo && blueprint.Plan.Steps[attempt.Step].Group is { } group)
+            {
+                context = context with { Results = context.Results.RemoveRange(blueprint.Plan.Steps.Where(step => step.Group == group).Select(step => step.Name)) };
+            }
+
+            command = blueprint.Command(attempt.Step, attempt.Undo, context);
             return SagaCommand.ValidateKey(command.Kind, command.Key) is { } wrong
                 ? Failure(SagaErrorCodes.DefinitionFailed, wrong.Detail, attempt.InDoubt, retryable: false)
                 : null;
@@ -99,7 +108,7 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
         ReceiptRetention = ReceiptRetention,
 
         // An undo and a step after the pivot must succeed in the end. If they are refused, an operator can retry them under the same id.
-        RetriedCodes = undo || step.Class == SagaStepClass.Retriable ? [CommandCall.AnyCode] : [.. step.Retry.RetriedCodes, .. OtherBuildCodes],
+        RetriedCodes = undo || step.Class is SagaStepClass.Retriable or SagaStepClass.Query ? [CommandCall.AnyCode] : [.. step.Retry.RetriedCodes, .. OtherBuildCodes],
         IgnoresBody = true,
     };
 
@@ -122,7 +131,7 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
         }
     }
 
-    private static (CommandReply.Done? Reply, SagaFailure Failure) Classify(CommandReply reply, SagaRetry retry)
+    private static (CommandReply.Done? Reply, SagaFailure Failure) Classify(CommandReply reply, SagaRetry retry, bool inDoubt)
     {
         if (reply is CommandReply.Done done) return (done, default);
         var refusal = ((CommandReply.Refused)reply).Refusal;
@@ -135,6 +144,9 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
 
             // The definition's code returned different commands for one step. The first one was executed and must be undone.
             ActorsErrorCode.RequestIdReused => (true, false),
+
+            // The request did not get as far as the target's receipts, so this says nothing about earlier attempts.
+            ActorsErrorCode.NotAllowed or ActorsErrorCode.AddressNotAllowed => (inDoubt, retry.RetriedCodes.Contains(code)),
             _ => (false, retry.RetriedCodes.Contains(code)),
         };
         return (null, Failure(code, refusal.Detail, mayHaveRun, retryable) with { RetryAfter = RetryAfter(refusal) });
@@ -145,11 +157,17 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
             ? TimeSpan.FromSeconds(seconds)
             : TimeSpan.Zero;
 
-    private static SagaFailure Expired(SagaPlanStep step, bool undo) => Failure(
-        SagaErrorCodes.DoubtExpired,
-        $"It was unknown for more than {DoubtMax.TotalDays} days whether {(undo ? "the undo of " : "")}'{step.Name}' was executed, "
-        + "and its target no longer has the receipt. Make sure that it was not executed, or undo it manually. Then retry the saga.",
-        mayHaveRun: true, retryable: false);
+    private static SagaFailure Expired(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt)
+    {
+        var call = attempt.Undo && !undoesDoubt ? $"the undo of '{step.Name}'"
+            : !attempt.Undo && step.Group is not null ? $"any step of '{step.Group}' that has no result"
+            : $"'{step.Name}'";
+        return Failure(
+            SagaErrorCodes.DoubtExpired,
+            $"It was unknown for more than {DoubtMax.TotalDays} days whether {call} was executed, and its target no longer has the receipt. "
+            + "Make sure that it was not executed, or undo it manually. Then retry the saga.",
+            mayHaveRun: true, retryable: false);
+    }
 
     private static SagaFailure AwaitBuild(string code, string detail)
     {

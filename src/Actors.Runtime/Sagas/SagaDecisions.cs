@@ -22,13 +22,13 @@ internal static class SagaDecisions
 
     /// <summary>Ends the saga with a final status. Its event is named after the status, such as "saga-completed".</summary>
     internal static Decision<SagaState, SagaOutcome> End(RecordImage<SagaState> image, SagaState state, SagaStatus status, SagaPlan? plan)
-        => Write(image, state with { Status = status }, SagaAction.None.Instance, DueAfterEnd(plan), $"saga-{WireNames.Of(status)}");
+        => Write(image, state with { Status = status, DeadlineAt = null }, SagaAction.None.Instance, DueAfterEnd(plan), $"saga-{WireNames.Of(status)}");
 
     /// <summary>Begins to compensate: decides which steps are undone. A saga with nothing to undo is compensated at once.</summary>
     internal static Decision<SagaState, SagaOutcome> Compensate(
-        RecordImage<SagaState> image, SagaState state, SagaPlan plan, SagaError cause, bool cursorMayHaveRun, DueChange due, Moment now)
+        RecordImage<SagaState> image, SagaState state, SagaPlan plan, SagaError cause, IEnumerable<int> inDoubt, DueChange due, Moment now)
     {
-        var undo = SagaPath.UndoList(state, plan, cursorMayHaveRun);
+        var undo = SagaPath.UndoList(state, plan, inDoubt);
         var next = state with
         {
             Direction = SagaDirection.Backward,
@@ -38,7 +38,8 @@ internal static class SagaDecisions
             Undone = 0,
             Attempts = 0,
             InDoubt = false,
-            CallSince = cursorMayHaveRun ? state.CallSince : now.Utc,
+            CallSince = undo is [var first, ..] && SagaPath.WasInDoubt(state, SagaPath.StepOf(plan, first)) ? state.CallSince : now.Utc,
+            DeadlineAt = null,
             Cause = cause,
             LastError = null,
             TakeOvers = 0,
@@ -51,18 +52,33 @@ internal static class SagaDecisions
             : Write(image, next, SagaPath.Next(next, plan), due, "saga-compensating");
     }
 
+    /// <summary>The saga compensates because its deadline has passed.</summary>
+    internal static Decision<SagaState, SagaOutcome> MissDeadline(RecordImage<SagaState> image, SagaState state, SagaPlan plan, DueChange due, Moment now)
+    {
+        var cause = new SagaError(state.Step, SagaErrorCodes.Deadline, $"The saga's deadline, {state.DeadlineAt - state.StartedAt} after its start, has passed.");
+        return Compensate(image, state.AddHistory(now, "deadline", "accepted", state.Step), plan, cause, state.InDoubt ? SagaPath.Open(state, plan) : [], due, now);
+    }
+
     internal static Decision<SagaState, SagaOutcome> Stuck(RecordImage<SagaState> image, SagaState state, SagaError error, Moment now)
     {
         var op = state.Direction == SagaDirection.Forward ? "do" : "undo";
         var next = state.AddHistory(now, op, "stuck", error.Step, state.Attempts, error.Code, error.Detail) with
         {
             Status = SagaStatus.Stuck,
+            Step = error.Step,
             LastError = error,
             RetryAt = null,
             UpdatedAt = now.Utc,
             Version = image.VersionAfter(),
         };
         return Write(image, next, SagaAction.None.Instance, DueChange.Never, "saga-stuck");
+    }
+
+    /// <summary>When a saga with a stored delay is due: at the end of the delay, or at its deadline if that is earlier.</summary>
+    internal static DueChange DueAfterDelay(SagaState state, Moment now)
+    {
+        var at = state.DeadlineAt < state.RetryAt ? state.DeadlineAt.Value : state.RetryAt!.Value;
+        return DueChange.In(at > now.Utc ? at - now.Utc : TimeSpan.Zero);
     }
 
     /// <summary>When a saga that has ended is due for deletion; see <see cref="SagaMachine.Expire"/>.</summary>

@@ -46,6 +46,7 @@ internal static class SagaDescriptions
         Tags = state.Tags,
         Attempts = state.IsFinal() ? 0 : state.Attempts,
         NextAttemptAt = state.RetryAt,
+        DeadlineAt = state.DeadlineAt,
     };
 
     internal static IEnumerable<SagaDescription> Sort(IEnumerable<SagaDescription> sagas, SagaOrder order) => order switch

@@ -55,7 +55,7 @@ internal sealed partial class SagaDriver(
                 var plan = (registry.Find(state.Definition, state.DefinitionVersion) ?? registry.Newest(state.Definition))?.Plan;
                 if (await cell.ExecuteAsync((image, now) => SagaMachine.Expire(image, plan, now))) host.Deactivate();
             }
-            else if (!_run.IsCompleted)
+            else if (!_run.IsCompleted && !(state.DeadlineAt <= cell.Now.Utc))
             {
                 await cell.ExecuteAsync((image, _) => SagaMachine.Renew(image, options));
             }
@@ -98,7 +98,7 @@ internal sealed partial class SagaDriver(
         var outcome = await cell.ExecuteAsync((image, now) => SagaMachine.TakeOver(image, blueprint.Plan, options, host.Process, driverEnded, now));
         if (driverEnded) SagaInstruments.TakenOver(before.Definition);
         if (outcome.Image.State is { Status: SagaStatus.Stuck } stuck) OnStopped(stuck);
-        else if (outcome.Action is not SagaAction.None) Drive();
+        else if (outcome.Action is not SagaAction.None || outcome.Image.State!.IsFinal()) Drive();
     }
 
     private async Task<SagaOutcome> WaitAsync(SagaFailure why)
@@ -166,31 +166,46 @@ internal sealed partial class SagaDriver(
 
     private async Task<SagaOutcome> CallAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
     {
+        var plan = blueprint.Plan;
+        var steps = attempt.Undo ? [attempt.Step] : SagaPath.Open(state, plan);
+        var calls = await Task.WhenAll(steps.Select(step => AttemptAsync(blueprint, state, attempt with { Step = step })));
+        SagaOutcome? outcome = null;
+        List<FailedAttempt> failed = [];
+        foreach (var (one, reply, failure) in calls)
+        {
+            if (reply is null) failed.Add(new FailedAttempt(one, failure));
+            else outcome = await StoreAsync(plan, one, (image, now) => SagaStepMachine.Done(image, plan, one, reply, now));
+        }
+
+        if (failed.Count == 0) return outcome!;
+        if (failed.Find(one => one.Failure.AwaitsBuild) is { } unknown) return await WaitAsync(unknown.Failure);
+        foreach (var (one, failure) in failed) LogAttemptFailed(key, plan.Steps[one.Step].Name, one.Undo, one.Number, failure.Code, failure.Detail);
+        var jitter = Random.Shared.NextDouble();
+        return await StoreAsync(plan, failed[0].Attempt, (image, now) => SagaStepMachine.Failed(image, plan, failed, jitter, now));
+    }
+
+    private async Task<(SagaAttempt Attempt, CommandReply.Done? Reply, SagaFailure Failure)> AttemptAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
+    {
         using var span = SagaTrace.StartStep(key.Key, state, blueprint.Plan.Steps[attempt.Step].Name, attempt);
         var started = time.GetTimestamp();
         var (reply, failure) = await _calls.AttemptAsync(blueprint, state, attempt, cell.Now.Utc, _stopping.Token);
         _stopping.Token.ThrowIfCancellationRequested();
         SagaTrace.End(span, reply is null ? failure : null);
         SagaInstruments.Called(state.Definition, reply is null ? failure : null, time.GetElapsedTime(started));
-        if (failure.AwaitsBuild) return await WaitAsync(failure);
+        return (attempt, reply, failure);
+    }
+
+    private async Task<SagaOutcome> StoreAsync(SagaPlan plan, SagaAttempt attempt, Func<RecordImage<SagaState>, Moment, Decision<SagaState, SagaOutcome>> decide)
+    {
         try
         {
-            return reply is not null
-                ? await cell.ExecuteAsync((image, now) => SagaStepMachine.Done(image, blueprint.Plan, attempt, reply, now))
-                : await FailAsync(blueprint.Plan, attempt, failure);
+            return await cell.ExecuteAsync(decide);
         }
         catch (RecordTooLargeException exception)
         {
-            return await cell.ExecuteAsync((image, now) => SagaMachine.Stop(
-                image, SagaErrorCodes.TooLarge, $"The result of the step cannot be stored: {exception.Message}", now));
+            var error = new SagaError(plan.Steps[attempt.Step].Name, SagaErrorCodes.TooLarge, $"The result of the step cannot be stored: {exception.Message}");
+            return await cell.ExecuteAsync((image, now) => SagaMachine.Stop(image, error, now));
         }
-    }
-
-    private Task<SagaOutcome> FailAsync(SagaPlan plan, SagaAttempt attempt, SagaFailure failure)
-    {
-        LogAttemptFailed(key, plan.Steps[attempt.Step].Name, attempt.Undo, attempt.Number, failure.Code, failure.Detail);
-        var jitter = Random.Shared.NextDouble();
-        return cell.ExecuteAsync((image, now) => SagaStepMachine.Failed(image, plan, attempt, failure, jitter, now));
     }
 
     private async Task<SagaOutcome> DelayAsync(SagaPlan plan, SagaAction.Delay delay)

@@ -103,7 +103,7 @@ internal sealed class SagaGrain(
         var writes = false;
         var outcome = await Cell.ExecuteAsync((image, now) =>
         {
-            var decision = SagaMachine.Act(image, plan, request, _options, Process, now);
+            var decision = SagaOperatorMachine.Act(image, plan, request, _options, Process, now);
             writes = decision.Writes;
             return decision;
         });
@@ -144,10 +144,7 @@ internal sealed class SagaGrain(
         => (await ReadAsync()).State?.History;
 
     public async Task<SagaPlan?> PlanAsync(CancellationToken cancellationToken)
-    {
-        await Cell.GateAsync();
-        return Cell.Image.State is { } state ? registry.Of(state).Blueprint?.Plan : null;
-    }
+        => (await ReadAsync()).State is { } state && registry.Of(state).Blueprint is { } blueprint ? SagaPath.Describe(state, blueprint.Plan) : null;
 
     public bool HasEnded(string process)
         => membership.CurrentSnapshot.GetSiloStatus(SiloAddress.FromParsableString(process)) is SiloStatus.None or SiloStatus.Dead;

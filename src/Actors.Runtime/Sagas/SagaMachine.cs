@@ -3,9 +3,7 @@ using Actors.Storage;
 
 namespace Actors.Sagas;
 
-/// <summary>
-/// Decides how sagas start, change their driver, expire, and what operators' actions do. Pure: the cell makes its decisions durable.
-/// </summary>
+/// <summary>Decides how sagas start, change their driver and expire. Pure: the cell makes its decisions durable.</summary>
 internal static class SagaMachine
 {
     /// <summary>Starts the saga, or finds the saga that was started before.</summary>
@@ -35,7 +33,6 @@ internal static class SagaMachine
                     ActorsErrorCode.SagaInputDiffers, "A saga with this id was started with different input. Use the same input or a new id."));
         }
 
-        var first = SagaPath.NextCall(plan, 0);
         var state = new SagaState
         {
             Definition = plan.Definition,
@@ -46,8 +43,8 @@ internal static class SagaMachine
             InputHash = inputHash,
             Status = SagaStatus.Running,
             Direction = SagaDirection.Forward,
-            Cursor = first,
-            Step = plan.Steps[first].Name,
+            Cursor = 0,
+            DeadlineAt = now.Utc + plan.Deadline,
             Driver = process,
             CallSince = now.Utc,
             StartedAt = now.Utc,
@@ -56,7 +53,8 @@ internal static class SagaMachine
             Trace = trace,
             Tags = request.Tags,
         };
-        return SagaWaits.Arrive(image, state.AddHistory(now, "start", "accepted"), plan, DueChange.In(options.Lease), now, "saga-started", created: true);
+        state = SagaPath.Advance(state, plan).AddHistory(now, "start", "accepted");
+        return SagaWaits.Arrive(image, state, plan, DueChange.In(options.Lease), now, "saga-started", created: true);
     }
 
     /// <summary>The saga is due but already executed by this activation: moves its due time.</summary>
@@ -67,7 +65,7 @@ internal static class SagaMachine
 
     /// <summary>
     /// This activation begins to execute the saga. The previous one may still be alive: this write fences it, and the call under way is
-    /// repeated under its request id. A stored delay ends first.
+    /// repeated under its request id. A stored delay ends first. If the deadline has passed, the saga compensates instead.
     /// </summary>
     /// <param name="image">The record.</param>
     /// <param name="plan">The saga's plan.</param>
@@ -79,7 +77,8 @@ internal static class SagaMachine
         RecordImage<SagaState> image, SagaPlan plan, SagaOptions options, string process, bool driverEnded, Moment now)
     {
         if (image.State is not { } state || !(IsMoving(state) || state.Status == SagaStatus.Waiting)) return SagaDecisions.Keep(image, SagaAction.None.Instance);
-        if (state.RetryAt > now.Utc) return SagaDecisions.Write(image, state, SagaAction.None.Instance, DueChange.In(state.RetryAt.Value - now.Utc));
+        var isLate = state.DeadlineAt <= now.Utc;
+        if (state.RetryAt > now.Utc && !isLate) return SagaDecisions.Write(image, state, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(state, now));
         var next = state with
         {
             Status = SagaPath.StatusOf(state.Direction),
@@ -89,6 +88,7 @@ internal static class SagaMachine
             RetryAt = null,
             LastError = state.Status == SagaStatus.Waiting ? null : state.LastError,
         };
+        if (isLate) return SagaDecisions.MissDeadline(image, next, plan, DueChange.In(options.Lease), now);
         if (next.TakeOvers >= options.TakeOversMax)
         {
             return SagaDecisions.Stuck(image, next, new SagaError(
@@ -116,9 +116,9 @@ internal static class SagaMachine
     }
 
     /// <summary>The saga is stuck, for a reason that another attempt cannot change.</summary>
-    public static Decision<SagaState, SagaOutcome> Stop(RecordImage<SagaState> image, string code, string detail, Moment now)
+    public static Decision<SagaState, SagaOutcome> Stop(RecordImage<SagaState> image, SagaError error, Moment now)
         => image.State is { } state && IsMoving(state)
-            ? SagaDecisions.Stuck(image, state with { InDoubt = true }, new SagaError(state.Step, code, detail), now)
+            ? SagaDecisions.Stuck(image, state with { InDoubt = true }, error, now)
             : SagaDecisions.Keep(image, SagaAction.None.Instance);
 
     /// <summary>The saga has ended and is due: deletes it if its retention is over. Replies whether it was deleted.</summary>
@@ -131,118 +131,6 @@ internal static class SagaMachine
         if (plan?.Retention is not { } kept) return Decide.Write(state, false, due: SagaDecisions.DueAfterEnd(plan));
         var left = state.UpdatedAt + kept - now.Utc;
         return left <= TimeSpan.Zero ? Decide.Remove<SagaState, bool>(true) : Decide.Write(state, false, due: DueChange.In(left));
-    }
-
-    /// <summary>Executes an operator's action.</summary>
-    /// <param name="image">The record.</param>
-    /// <param name="plan">The saga's plan; null if this build does not have it.</param>
-    /// <param name="request">The operator's action.</param>
-    /// <param name="options">The options.</param>
-    /// <param name="process">The current process.</param>
-    /// <param name="now">The current time.</param>
-    public static Decision<SagaState, SagaOutcome> Act(
-        RecordImage<SagaState> image, SagaPlan? plan, ActOnSaga request, SagaOptions options, string process, Moment now)
-    {
-        if (image.State is not { } state) return SagaDecisions.Refuse(image, SagaDecisions.NotFound());
-        if (state.LastAction == request.RequestId) return SagaDecisions.Keep(image, SagaAction.None.Instance);
-        if (request.IfVersion is { } version && version != state.Version)
-        {
-            return SagaDecisions.Refuse(image, new Refusal(
-                ActorsErrorCode.PreconditionFailed,
-                $"The saga has version {state.Version}, but the request expects version {version}. Read it and decide again.").With("version", $"{state.Version}"));
-        }
-
-        var acted = state with { Driver = process, LastAction = request.RequestId, UpdatedAt = now.Utc, Version = image.VersionAfter() };
-        return request.Verb switch
-        {
-            SagaVerb.Cancel => Report("saga-cancelled", Cancel(image, acted, plan, request.Reason, options, now), request.Reason),
-            SagaVerb.Retry => Report("saga-retried", Continue(image, acted, plan, request, SagaStatus.Stuck, options, now), request.Reason),
-            SagaVerb.Resume => Report("saga-resumed", Continue(image, acted, plan, request, SagaStatus.Paused, options, now), request.Reason),
-            SagaVerb.Pause => Report("saga-paused", SagaRepairs.Pause(image, acted, request.Reason, now), request.Reason),
-            SagaVerb.MarkDone => Report("saga-step-marked-done", SagaRepairs.MarkDone(image, acted, plan, request, options, now), request.Reason),
-            SagaVerb.Terminate => Report("saga-terminated", Terminate(image, acted, plan, request.Reason, now), request.Reason),
-            _ => SagaDecisions.Refuse(image, new Refusal(ActorsErrorCode.InvalidRequest, "Unknown action. Use 'cancel', 'retry', 'terminate', 'pause', 'resume' or 'mark-done'.")),
-        };
-    }
-
-    /// <summary>Adds the event of the action, which is for audits, before those of the saga's own progress.</summary>
-    private static Decision<SagaState, SagaOutcome> Report(string type, Decision<SagaState, SagaOutcome> decision, string? reason)
-    {
-        if (!decision.Writes || decision.Next is not { } next) return decision;
-        var data = new SagaDecisions.SagaActed(WireNames.Of(next.Status), next.Step, next.LastError ?? next.Cause, reason);
-        return decision with { Events = [new RecordEvent(type, data), .. decision.Events.Where(one => one.Type != type)] };
-    }
-
-    private static Decision<SagaState, SagaOutcome> Cancel(
-        RecordImage<SagaState> image, SagaState state, SagaPlan? plan, string? reason, SagaOptions options, Moment now)
-    {
-        if (state.Status == SagaStatus.Compensated && state.Cause?.Code == SagaErrorCodes.Cancelled) return SagaDecisions.Keep(image, SagaAction.None.Instance);
-        if (state.IsFinal())
-        {
-            return SagaDecisions.Refuse(image, new Refusal(
-                ActorsErrorCode.SagaNotCancellable, $"The saga is {WireNames.Of(state.Status)} and cannot be cancelled."));
-        }
-
-        if (state.Direction == SagaDirection.Backward) return SagaDecisions.Keep(image, SagaAction.None.Instance);
-        if (plan is null) return SagaDecisions.Refuse(image, SagaDecisions.PlanMissing(state));
-        if (state.Cursor >= plan.Pivot)
-        {
-            return SagaDecisions.Refuse(image, new Refusal(
-                ActorsErrorCode.SagaNotCancellable,
-                $"The saga has reached the step '{state.Step}' and cannot be cancelled after its pivot '{plan.Steps[plan.Pivot].Name}'. It can be terminated, which undoes nothing."));
-        }
-
-        var cause = new SagaError(state.Step, SagaErrorCodes.Cancelled, reason ?? "The saga was cancelled.");
-        return SagaDecisions.Compensate(
-            image, state.AddHistory(now, "cancel", "accepted", state.Step, detail: reason), plan, cause, cursorMayHaveRun: true, DueChange.In(options.Lease), now);
-    }
-
-    /// <summary>Continues a saga that is stuck or paused.</summary>
-    private static Decision<SagaState, SagaOutcome> Continue(
-        RecordImage<SagaState> image, SagaState state, SagaPlan? plan, ActOnSaga request, SagaStatus from, SagaOptions options, Moment now)
-    {
-        var verb = WireNames.Of(request.Verb);
-        if (state.Status != from)
-        {
-            return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, from == SagaStatus.Stuck ? "Only a stuck saga can be retried." : "Only a paused saga can be resumed."));
-        }
-
-        if (plan is null) return SagaDecisions.Refuse(image, SagaDecisions.PlanMissing(state));
-        var next = state.AddHistory(now, verb, "accepted", state.Step, detail: request.Reason) with
-        {
-            Input = request.Input is { } input ? new JsonText(input) : state.Input,
-            Status = SagaPath.StatusOf(state.Direction),
-            Attempts = 0,
-            TakeOvers = 0,
-            LastError = null,
-            RetryAt = null,
-        };
-        if (state.LastError?.Code == SagaErrorCodes.DoubtExpired)
-        {
-            // The operator confirms by the retry that the call was not executed. This replaces the expired receipt.
-            next = next with { InDoubt = false, CallSince = now.Utc };
-            if (SagaPath.Next(next, plan) is SagaAction.Call call && SagaPath.UndoesDoubt(next, call.Attempt))
-            {
-                return SagaDecisions.Compensate(image, next, plan, next.Cause!, cursorMayHaveRun: false, DueChange.In(options.Lease), now);
-            }
-        }
-
-        return state.Direction == SagaDirection.Forward
-            ? SagaWaits.Arrive(image, next, plan, DueChange.In(options.Lease), now)
-            : SagaDecisions.Write(image, next, SagaPath.Next(next, plan), DueChange.In(options.Lease));
-    }
-
-    private static Decision<SagaState, SagaOutcome> Terminate(
-        RecordImage<SagaState> image, SagaState state, SagaPlan? plan, string? reason, Moment now)
-    {
-        if (state.IsFinal()) return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, "It has already ended."));
-        var next = state with
-        {
-            Step = null,
-            RetryAt = null,
-            LastError = new SagaError(state.Step, SagaErrorCodes.Terminated, reason ?? "The saga was terminated by an operator."),
-        };
-        return SagaDecisions.End(image, next.AddHistory(now, "terminate", "accepted", state.Step, detail: reason), SagaStatus.Terminated, plan);
     }
 
     private static bool IsMoving(SagaState state) => state.Status is SagaStatus.Running or SagaStatus.Compensating;

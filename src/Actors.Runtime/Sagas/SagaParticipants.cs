@@ -43,7 +43,7 @@ internal sealed class SagaParticipants(OutboundCaller caller, IServiceScopeFacto
         0 when reply.IsUnsent => Refuse(ActorsErrorCode.Unavailable, null, reply.Text, reply),
         0 => Refuse(ActorsErrorCode.OutcomeUnknown, SagaErrorCodes.CallFailed, reply.Text, reply),
         408 or 429 or >= 500 => Refuse(ActorsErrorCode.OutcomeUnknown, $"http-{reply.Status}", Explain(reply), reply),
-        _ => Refuse(ActorsErrorCode.CommandRefused, CodeOf(reply) ?? $"http-{reply.Status}", Explain(reply), reply),
+        _ => Refuse(reply.Status is 409 or 422 ? ActorsErrorCode.CommandRefused : ActorsErrorCode.NotAllowed, CodeOf(reply) ?? $"http-{reply.Status}", Explain(reply), reply),
     };
 
     private async Task<CommandReply> RequestAsync(SagaCommand command, CommandCall call, CancellationToken cancellationToken)

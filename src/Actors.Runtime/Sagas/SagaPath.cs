@@ -5,12 +5,29 @@ namespace Actors.Sagas;
 /// <summary>Finds out where a saga is in its plan, and what comes next.</summary>
 internal static class SagaPath
 {
-    /// <summary>The first step at or after <paramref name="from"/> that has a command; the number of steps if there is none.</summary>
-    public static int NextCall(SagaPlan plan, int from)
+    /// <summary>Moves the cursor to the first step that is still to be done; behind the last step if there is none.</summary>
+    public static SagaState Advance(SagaState state, SagaPlan plan)
     {
-        while (from < plan.Steps.Length && plan.Steps[from].Do is null) from++;
-        return from;
+        var cursor = state.Cursor;
+        while (cursor < plan.Steps.Length && plan.Steps[cursor] is var step
+            && (step.Do is null || state.ResultOf(step.Name) is not null || IsSkipped(state, plan, step)))
+        {
+            cursor++;
+        }
+
+        return state with { Cursor = cursor, Step = cursor < plan.Steps.Length ? plan.Steps[cursor].Name : null };
     }
+
+    /// <summary>The steps that may have been executed but have no result: the one at the cursor, and those of its group.</summary>
+    public static IEnumerable<int> Open(SagaState state, SagaPlan plan)
+    {
+        for (var i = state.Cursor; i < plan.Steps.Length && (i == state.Cursor || AreParallel(plan, state.Cursor, i)); i++)
+        {
+            if (state.ResultOf(plan.Steps[i].Name) is null) yield return i;
+        }
+    }
+
+    public static bool AreParallel(SagaPlan plan, int one, int other) => plan.Steps[one].Group is { } group && plan.Steps[other].Group == group;
 
     /// <summary>The status of a saga that moves in this direction.</summary>
     public static SagaStatus StatusOf(SagaDirection direction) => direction == SagaDirection.Forward ? SagaStatus.Running : SagaStatus.Compensating;
@@ -33,36 +50,54 @@ internal static class SagaPath
     /// <summary>Whether the saga is still at the step of the attempt. If not, the outcome of the attempt is ignored.</summary>
     public static bool IsAt(SagaState? state, SagaPlan plan, SagaAttempt attempt) => state?.Status switch
     {
-        SagaStatus.Running => !attempt.Undo && attempt.Step == state.Cursor,
+        SagaStatus.Running => !attempt.Undo && Open(state, plan).Contains(attempt.Step),
         SagaStatus.Compensating => attempt.Undo && plan.Steps[attempt.Step].Name == state.Undo[state.Undone],
         _ => false,
     };
 
     /// <summary>
-    /// Whether the attempt undoes the step that was in doubt when the saga began to compensate. The saga's state says of all other steps
-    /// that they were done.
+    /// Whether a step to undo was in doubt when the saga began to compensate. The saga's state says of all other steps that they were done.
     /// </summary>
-    public static bool UndoesDoubt(SagaState state, SagaAttempt attempt) => attempt.Undo && attempt.Step == state.Cursor;
+    public static bool WasInDoubt(SagaState state, SagaPlanStep step) => step.Do is not null && state.ResultOf(step.Name) is null;
 
-    /// <summary>The steps to undo, last step first. It includes the step at the cursor if that may have been executed.</summary>
-    public static ImmutableArray<string> UndoList(SagaState state, SagaPlan plan, bool cursorMayHaveRun)
+    /// <summary>The steps to undo, last step first. Those in doubt come before all others, because their undo needs a receipt, which expires.</summary>
+    public static ImmutableArray<string> UndoList(SagaState state, SagaPlan plan, IEnumerable<int> inDoubt)
     {
-        var names = ImmutableArray.CreateBuilder<string>();
-        for (var i = cursorMayHaveRun ? state.Cursor : state.Cursor - 1; i >= 0; i--)
-        {
-            if (i < plan.Steps.Length && plan.Steps[i].Undo is not null) names.Add(plan.Steps[i].Name);
-        }
-
-        return names.ToImmutable();
+        var done = plan.Steps.Where((step, i) => step.Do is null ? i < state.Cursor && !IsSkipped(state, plan, step) : state.ResultOf(step.Name) is not null);
+        var steps = done.Concat(inDoubt.Order().Select(i => plan.Steps[i]));
+        return [.. steps.Reverse().Where(step => step.Undo is not null).Select(step => step.Name)];
     }
 
     /// <summary>The steps that are still to be undone; while the saga goes forward, those that a cancellation would undo.</summary>
     public static ImmutableArray<string> StepsToUndo(SagaState state, SagaPlan plan)
         => state.IsFinal() || (state.Direction == SagaDirection.Forward && state.Cursor >= plan.Pivot) ? []
             : state.Direction == SagaDirection.Backward ? state.Undo[state.Undone..]
-            : UndoList(state, plan, cursorMayHaveRun: true);
+            : UndoList(state, plan, Open(state, plan));
 
-    private static int IndexOf(SagaPlan plan, string step)
+    /// <summary>Returns the plan with how far the saga is with each step.</summary>
+    public static SagaPlan Describe(SagaState state, SagaPlan plan)
+    {
+        var open = Open(state, plan).ToHashSet();
+        return plan with { Steps = [.. plan.Steps.Select((step, i) => step with { Status = StatusOf(step, i) })] };
+
+        SagaStepStatus StatusOf(SagaPlanStep step, int i) => state.Undo.IndexOf(step.Name) switch
+        {
+            >= 0 and var place => place < state.Undone ? SagaStepStatus.Undone : SagaStepStatus.ToUndo,
+            _ when state.ResultOf(step.Name) is not null => SagaStepStatus.Done,
+            _ when step.Do is null || IsSkipped(state, plan, step) => SagaStepStatus.Skipped,
+            _ when state.Direction == SagaDirection.Backward => SagaStepStatus.NotDone,
+            _ => open.Contains(i) ? SagaStepStatus.Current : SagaStepStatus.Pending,
+        };
+    }
+
+    /// <summary>Whether a condition that the step depends on was decided the other way.</summary>
+    public static bool IsSkipped(SagaState state, SagaPlan plan, SagaPlanStep step) => step.When is { } condition && (state.ResultOf(condition) is { } decision
+        ? bool.Parse(decision) == step.IsOtherwise
+        : IsSkipped(state, plan, StepOf(plan, condition)));
+
+    public static SagaPlanStep StepOf(SagaPlan plan, string step) => plan.Steps[IndexOf(plan, step)];
+
+    public static int IndexOf(SagaPlan plan, string step)
     {
         for (var i = 0; i < plan.Steps.Length; i++)
         {

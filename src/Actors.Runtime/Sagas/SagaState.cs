@@ -30,7 +30,8 @@ internal sealed record SagaState
     public required SagaDirection Direction { get; init; }
 
     /// <summary>
-    /// The index of the step that may have been executed. All steps before it were done. The number of steps if all were done.
+    /// The index of the step that may have been executed. All steps before it were done or skipped. In a parallel group, the same holds for
+    /// the other steps without a result as for this one. The number of steps if all were done.
     /// </summary>
     public required int Cursor { get; init; }
 
@@ -76,6 +77,9 @@ internal sealed record SagaState
     /// <summary>When a stored delay ends; null if there is none.</summary>
     public DateTimeOffset? RetryAt { get; init; }
 
+    /// <summary>When the saga compensates; null if it has no deadline, has reached its pivot, or already compensates.</summary>
+    public DateTimeOffset? DeadlineAt { get; init; }
+
     /// <summary>The request id of the last operator action.</summary>
     public string? LastAction { get; init; }
 
@@ -97,6 +101,9 @@ internal sealed record SagaState
     public ImmutableArray<string> Tags { get; init; } = [];
 
     public ImmutableArray<SagaHistoryEntry> History { get; init; } = [];
+
+    /// <summary>The result of a step as JSON text; null if it was not done.</summary>
+    internal string? ResultOf(string step) => Results.FirstOrDefault(result => result.Step == step)?.Value.Text;
 
     /// <summary>Whether a step was done but had nothing to change.</summary>
     internal bool WasUnchanged(string step) => Results.Any(result => result.Step == step && result.Unchanged);

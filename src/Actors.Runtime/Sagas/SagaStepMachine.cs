@@ -21,59 +21,45 @@ internal static class SagaStepMachine
         RecordImage<SagaState> image, SagaPlan plan, SagaAttempt attempt, CommandReply.Done reply, Moment now)
     {
         if (!SagaPath.IsAt(image.State, plan, attempt)) return Ignore(image, plan);
-        var state = Progress(image.State!, image, now);
-        return attempt.Undo ? Undone(image, state, plan, attempt, now) : Advanced(image, state, plan, attempt, reply, now);
+        return attempt.Undo ? Undone(image, plan, attempt, now) : Advanced(image, plan, attempt, reply, now);
     }
 
     /// <summary>The attempt failed: it is retried, the saga compensates, or the saga is stuck.</summary>
     /// <param name="image">The record.</param>
     /// <param name="plan">The saga's plan.</param>
-    /// <param name="attempt">The attempt.</param>
-    /// <param name="failure">Why it failed.</param>
+    /// <param name="attempts">The attempt. In a parallel group, one for each step that is not done.</param>
     /// <param name="jitter">A random number from 0 to 1, which shortens the delay by up to a half.</param>
     /// <param name="now">The current time.</param>
     public static Decision<SagaState, SagaOutcome> Failed(
-        RecordImage<SagaState> image, SagaPlan plan, SagaAttempt attempt, SagaFailure failure, double jitter, Moment now)
+        RecordImage<SagaState> image, SagaPlan plan, IReadOnlyList<FailedAttempt> attempts, double jitter, Moment now)
     {
-        if (!SagaPath.IsAt(image.State, plan, attempt)) return Ignore(image, plan);
-        var step = plan.Steps[attempt.Step];
-        var error = new SagaError(step.Name, failure.Code, failure.Detail);
-        var mayHaveRun = attempt.InDoubt || failure.MayHaveRun;
-        var retry = attempt.Undo ? step.UndoRetry : step.Retry;
-        if (failure.IsUnderWay)
-        {
-            // The longer it takes, the less often the target is asked. This needs no count of the attempts.
-            var waited = TimeSpan.FromTicks(Math.Clamp((now.Utc - image.State!.CallSince).Ticks, retry.Delay.Ticks, retry.DelayMax.Ticks));
-            return Retry(image, attempt with { Number = attempt.Number - 1, InDoubt = true }, error, Max(waited, failure.RetryAfter), now);
-        }
-
-        if (failure.Retryable && attempt.Number < retry.Attempts)
-        {
-            return Retry(image, attempt with { InDoubt = mayHaveRun }, error, Max(DelayOf(retry, attempt.Number, jitter), failure.RetryAfter), now);
-        }
-
-        var outcome = failure.MayHaveRun ? "in-doubt" : "refused";
-        var state = image.State!.AddHistory(now, attempt.Undo ? "undo" : "do", outcome, step.Name, attempt.Number, failure.Code, failure.Detail) with
-        {
-            Attempts = attempt.Number,
-            InDoubt = mayHaveRun,
-        };
-        return Compensates(plan, attempt, failure)
-            ? SagaDecisions.Compensate(image, state, plan, error, mayHaveRun, DueChange.Keep, now)
-            : SagaDecisions.Stuck(image, state, error, now);
+        var failed = attempts.Where(one => SagaPath.IsAt(image.State, plan, one.Attempt)).ToList();
+        if (failed.Count == 0) return Ignore(image, plan);
+        if (failed.Find(one => !IsRetried(plan, one)) is not { } last) return Retry(image, plan, failed, jitter, now);
+        var state = failed.Aggregate(image.State!, (before, one) => AddHistory(before, plan, one, one.Failure.MayHaveRun ? "in-doubt" : "refused", now));
+        var inDoubt = InDoubt(state, plan, failed);
+        state = state with { Attempts = last.Attempt.Number, InDoubt = inDoubt.Count > 0 };
+        return Compensates(plan, last.Attempt, last.Failure)
+            ? SagaDecisions.Compensate(image, state, plan, ErrorOf(plan, last), inDoubt, DueChange.Keep, now)
+            : SagaDecisions.Stuck(image, state, ErrorOf(plan, last), now);
     }
+
+    private static bool IsRetried(SagaPlan plan, FailedAttempt one)
+        => one.Failure.IsUnderWay || (one.Failure.Retryable && one.Attempt.Number < RetryOf(plan, one.Attempt).Attempts);
 
     /// <summary>
     /// Whether the saga compensates after a failed call. If the pivot fails, the saga compensates only if the pivot was certainly not
     /// executed: its target refused it, or no attempt reached the target. If an undo or a later step fails, the saga never compensates.
     /// </summary>
-    private static bool Compensates(SagaPlan plan, SagaAttempt attempt, SagaFailure failure) => !attempt.Undo && plan.Steps[attempt.Step].Class switch
+    private static bool Compensates(SagaPlan plan, SagaAttempt attempt, SagaFailure failure)
+        => !attempt.Undo && (attempt.Step < plan.Pivot || (attempt.Step == plan.Pivot && !failure.MayHaveRun && (!failure.Retryable || !attempt.InDoubt)));
+
+    /// <summary>The steps that may have been executed. That includes a step of the group whose reply was ignored because the saga was paused.</summary>
+    private static List<int> InDoubt(SagaState state, SagaPlan plan, List<FailedAttempt> failed)
     {
-        SagaStepClass.Compensatable => true,
-        SagaStepClass.Wait => attempt.Step < plan.Pivot,
-        SagaStepClass.Pivot => !failure.MayHaveRun && (!failure.Retryable || !attempt.InDoubt),
-        _ => false,
-    };
+        var called = failed[0].Attempt.Undo ? [failed[0].Attempt.Step] : SagaPath.Open(state, plan);
+        return [.. called.Except(failed.Where(one => !one.MayHaveRun).Select(one => one.Attempt.Step))];
+    }
 
     /// <summary>The state of a saga that has just done or undone a step.</summary>
     public static SagaState Progress(SagaState state, RecordImage<SagaState> image, Moment now) => state with
@@ -89,63 +75,77 @@ internal static class SagaStepMachine
     };
 
     /// <summary>Stores the result of a step, and moves the cursor to the next one.</summary>
-    public static SagaState Move(SagaState state, SagaPlan plan, int step, SagaResult result, int attempt, Moment now)
-    {
-        var cursor = SagaPath.NextCall(plan, step + 1);
-        return state.AddHistory(now, "do", "done", result.Step, attempt) with
+    public static SagaState Move(SagaState state, SagaPlan plan, SagaResult result, int attempt, Moment now) => SagaPath.Advance(
+        state.AddHistory(now, "do", "done", result.Step, attempt) with
         {
             Results = state.Results.Add(result),
-            Cursor = cursor,
-            Step = cursor < plan.Steps.Length ? plan.Steps[cursor].Name : null,
-        };
-    }
+            Signals = state.Signals.RemoveAll(signal => signal.Step == result.Step),
+        },
+        plan);
 
-    private static Decision<SagaState, SagaOutcome> Advanced(
-        RecordImage<SagaState> image, SagaState state, SagaPlan plan, SagaAttempt attempt, CommandReply.Done reply, Moment now)
+    private static Decision<SagaState, SagaOutcome> Advanced(RecordImage<SagaState> image, SagaPlan plan, SagaAttempt attempt, CommandReply.Done reply, Moment now)
     {
         var result = new SagaResult(plan.Steps[attempt.Step].Name, new JsonText(reply.Body)) { Unchanged = reply.Unchanged };
-        return SagaWaits.Arrive(image, Move(state, plan, attempt.Step, result, attempt.Number, now), plan, DueChange.Keep, now);
+        var state = Move(image.State!, plan, result, attempt.Number, now);
+        var next = Progress(state, image, now);
+        if (state.Step is null || !SagaPath.AreParallel(plan, attempt.Step, state.Cursor)) return SagaWaits.Arrive(image, next, plan, DueChange.Keep, now);
+
+        // The other steps of the group were called too.
+        next = next with { Attempts = state.Attempts, InDoubt = true, CallSince = state.CallSince };
+        return SagaDecisions.Write(image, next, SagaPath.Next(next, plan), DueChange.Keep);
     }
 
-    private static Decision<SagaState, SagaOutcome> Undone(
-        RecordImage<SagaState> image, SagaState state, SagaPlan plan, SagaAttempt attempt, Moment now)
+    private static Decision<SagaState, SagaOutcome> Undone(RecordImage<SagaState> image, SagaPlan plan, SagaAttempt attempt, Moment now)
     {
-        var undone = state.Undone + 1;
-        var next = state.AddHistory(now, "undo", "done", plan.Steps[attempt.Step].Name, attempt.Number) with
+        var state = image.State!;
+        var next = Progress(state, image, now).AddHistory(now, "undo", "done", plan.Steps[attempt.Step].Name, attempt.Number) with
         {
-            Undone = undone,
-            Step = undone < state.Undo.Length ? state.Undo[undone] : null,
+            Undone = state.Undone + 1,
+            Step = state.Undo.ElementAtOrDefault(state.Undone + 1),
         };
-        return undone < state.Undo.Length
-            ? SagaDecisions.Write(image, next, SagaPath.Next(next, plan), DueChange.Keep)
-            : SagaDecisions.End(image, next, SagaStatus.Compensated, plan);
+        if (next.Step is null) return SagaDecisions.End(image, next, SagaStatus.Compensated, plan);
+        if (SagaPath.WasInDoubt(next, SagaPath.StepOf(plan, next.Step))) next = next with { CallSince = state.CallSince };
+        return SagaDecisions.Write(image, next, SagaPath.Next(next, plan), DueChange.Keep);
     }
 
-    private static Decision<SagaState, SagaOutcome> Retry(
-        RecordImage<SagaState> image, SagaAttempt attempt, SagaError error, TimeSpan delay, Moment now)
+    private static Decision<SagaState, SagaOutcome> Retry(RecordImage<SagaState> image, SagaPlan plan, List<FailedAttempt> failed, double jitter, Moment now)
     {
+        var state = image.State!;
+        var shown = failed.Find(one => !one.Failure.IsUnderWay) ?? failed[0];
+        var attempt = shown.Attempt with { Number = shown.Attempt.Number - (shown.Failure.IsUnderWay ? 1 : 0), InDoubt = InDoubt(state, plan, failed).Count > 0 };
+        var delay = failed.Max(one => DelayOf(RetryOf(plan, one.Attempt), one, now.Utc - state.CallSince, jitter));
         var stored = delay >= StoredDelayMin;
         SagaAction action = stored ? SagaAction.None.Instance : new SagaAction.Delay(delay, attempt with { Number = attempt.Number + 1 });
         if (!stored && attempt.Number % StoredAttempts != 0) return SagaDecisions.Keep(image, action);
-        var next = image.State!.AddHistory(
-            now, attempt.Undo ? "undo" : "do", attempt.InDoubt ? "in-doubt" : "failed", error.Step, attempt.Number, error.Code, error.Detail) with
+        var next = AddHistory(state, plan, shown with { Attempt = attempt }, shown.MayHaveRun ? "in-doubt" : "failed", now) with
         {
+            Step = plan.Steps[attempt.Step].Name,
             Attempts = attempt.Number,
             InDoubt = attempt.InDoubt,
-            LastError = error,
-            Driver = stored ? null : image.State!.Driver,
+            LastError = ErrorOf(plan, shown),
+            Driver = stored ? null : state.Driver,
             RetryAt = stored ? now.Utc + delay : null,
         };
-        return SagaDecisions.Write(image, next, action, stored ? DueChange.In(delay) : DueChange.Keep);
+        return SagaDecisions.Write(image, next, action, stored ? SagaDecisions.DueAfterDelay(next, now) : DueChange.Keep);
     }
 
-    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
-
-    private static TimeSpan DelayOf(SagaRetry retry, int attempt, double jitter)
+    private static TimeSpan DelayOf(SagaRetry retry, FailedAttempt one, TimeSpan waited, double jitter)
     {
-        var full = Math.Min(retry.DelayMax.TotalMilliseconds, retry.Delay.TotalMilliseconds * Math.Pow(retry.DelayFactor, attempt - 1));
-        return TimeSpan.FromMilliseconds(full * (1 - (jitter / 2)));
+        var (first, longest) = (retry.Delay.TotalMilliseconds, retry.DelayMax.TotalMilliseconds);
+
+        // The longer a target works on the command, the less often it is asked. This needs no count of the attempts.
+        var delay = one.Failure.IsUnderWay
+            ? Math.Clamp(waited.TotalMilliseconds, first, longest)
+            : Math.Min(longest, first * Math.Pow(retry.DelayFactor, one.Attempt.Number - 1)) * (1 - (jitter / 2));
+        return TimeSpan.FromMilliseconds(Math.Max(delay, one.Failure.RetryAfter.TotalMilliseconds));
     }
+
+    private static SagaRetry RetryOf(SagaPlan plan, SagaAttempt attempt) => attempt.Undo ? plan.Steps[attempt.Step].UndoRetry : plan.Steps[attempt.Step].Retry;
+
+    private static SagaError ErrorOf(SagaPlan plan, FailedAttempt one) => new(plan.Steps[one.Attempt.Step].Name, one.Failure.Code, one.Failure.Detail);
+
+    private static SagaState AddHistory(SagaState state, SagaPlan plan, FailedAttempt one, string outcome, Moment now)
+        => state.AddHistory(now, one.Attempt.Undo ? "undo" : "do", outcome, plan.Steps[one.Attempt.Step].Name, one.Attempt.Number, one.Failure.Code, one.Failure.Detail);
 
     private static Decision<SagaState, SagaOutcome> Ignore(RecordImage<SagaState> image, SagaPlan plan)
         => SagaDecisions.Keep(image, SagaPath.Next(image.State, plan));

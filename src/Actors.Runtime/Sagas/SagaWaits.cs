@@ -21,20 +21,17 @@ internal static class SagaWaits
     internal static Decision<SagaState, SagaOutcome> Arrive(
         RecordImage<SagaState> image, SagaState state, SagaPlan plan, DueChange due, Moment now, string? @event = null, bool created = false)
     {
-        while (state.Cursor < plan.Steps.Length && plan.Steps[state.Cursor] is { Class: SagaStepClass.Wait } wait)
+        while (state.Step is { } name && Find(state.Signals, name) is { } signal)
         {
-            if (Find(state.Signals, wait.Name) is not { } signal)
-            {
-                var waiting = state with { Driver = null, RetryAt = now.Utc + wait.Timeout };
-                return SagaDecisions.Write(image, waiting, SagaAction.None.Instance, DueChange.In(wait.Timeout), @event, created);
-            }
-
-            state = SagaStepMachine.Move(state with { Signals = state.Signals.Remove(signal) }, plan, state.Cursor, signal, attempt: 0, now);
+            state = SagaStepMachine.Progress(SagaStepMachine.Move(state, plan, signal, attempt: 0, now), image, now);
         }
 
-        return state.Cursor < plan.Steps.Length
-            ? SagaDecisions.Write(image, state, SagaPath.Next(state, plan), due, @event, created)
-            : SagaDecisions.End(image, state, SagaStatus.Completed, plan);
+        if (state.Step is null) return SagaDecisions.End(image, state, SagaStatus.Completed, plan);
+        if (state.DeadlineAt <= now.Utc) return SagaDecisions.MissDeadline(image, state, plan, due, now);
+        if (state.DeadlineAt is not null && state.Cursor >= plan.Pivot) state = state with { DeadlineAt = null };
+        if (plan.Steps[state.Cursor] is not { Class: SagaStepClass.Wait } wait) return SagaDecisions.Write(image, state, SagaPath.Next(state, plan), due, @event, created);
+        var waiting = state with { Driver = null, RetryAt = now.Utc + wait.Timeout };
+        return SagaDecisions.Write(image, waiting, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(waiting, now), @event, created);
     }
 
     /// <summary>A signal has arrived. If the saga waits for it, it continues; otherwise the signal is kept.</summary>
@@ -51,6 +48,11 @@ internal static class SagaWaits
         }
 
         if (state.IsFinal() || state.Direction == SagaDirection.Backward) return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, "It waits for no signals."));
+        if (SagaPath.IsSkipped(state, plan, SagaPath.StepOf(plan, request.Name)))
+        {
+            return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, $"It skips the step '{request.Name}' because of a condition."));
+        }
+
         var signalled = state.AddHistory(now, "signal", "accepted", request.Name) with { Signals = state.Signals.Add(new SagaResult(request.Name, new JsonText(request.Payload))) };
         if (state.Status != SagaStatus.Running || plan.Steps[state.Cursor].Name != request.Name)
         {

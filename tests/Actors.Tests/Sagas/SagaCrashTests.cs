@@ -40,6 +40,28 @@ public sealed class SagaCrashTests
         }
     }
 
+    public static MatrixTheoryData<CrashMode, string> Ways
+        => new([CrashMode.Crash, CrashMode.Fault, CrashMode.Twin, CrashMode.Cancel], ["", "hotel", "flight", "car", "voucher", "pay"]);
+
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public async Task A_saga_with_groups_and_a_condition_does_all_or_nothing_wherever_it_is_disturbed(CrashMode mode, string refused)
+    {
+        for (var at = 0; ; at++)
+        {
+            await using var world = new SagaWorld(mode, at) { Plan = HolidaySaga.Plan };
+            world.Participants.Refuse = step => step == refused ? new Refusal(ActorsErrorCode.CommandRefused, "No.") { Reason = "no" } : null;
+            var state = await world.RunAsync();
+            var effects = world.Participants.Effects;
+            IEnumerable<string> expected = state.Status == SagaStatus.Completed
+                ? ["hotel", "flight", "car", "voucher", "pay", "ticket", "mail"]
+                : effects.Where(effect => effect[0] != '-').Distinct().SelectMany(effect => new[] { effect, $"-{effect}" });
+            Assert.True(state.IsFinal() && expected.Order().SequenceEqual(effects.Order()), $"At {at}: {state.Status} with {string.Join(' ', effects)}");
+            if (mode != CrashMode.Cancel) Assert.Equal(refused == "" ? SagaStatus.Completed : SagaStatus.Compensated, state.Status);
+            if (world.Boundaries <= at) break;
+        }
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

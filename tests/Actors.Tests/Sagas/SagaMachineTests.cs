@@ -86,7 +86,7 @@ public sealed class SagaMachineTests
     {
         Start();
         Done(1);
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, new SagaAttempt(2, Undo: false, 2, InDoubt: true), No, 0, _now));
+        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(2, Undo: false, 2, InDoubt: true), No)], 0, _now));
         Assert.Equal(["flight", "hotel", "note"], _image.State!.Undo);
     }
 
@@ -95,7 +95,7 @@ public sealed class SagaMachineTests
     {
         Start();
         var taken = TakeOver();
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, Attempt(taken), No, 0, _now));
+        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(Attempt(taken), No)], 0, _now));
         Assert.Equal(["hotel", "note"], _image.State!.Undo);
     }
 
@@ -107,7 +107,7 @@ public sealed class SagaMachineTests
         Assert.False(first.Writes);
         var pause = Assert.IsType<SagaAction.Delay>(first.Reply.Action);
         Assert.Equal((TimeSpan.FromMilliseconds(0.5), 2, true), (pause.For, pause.Then.Number, pause.Then.InDoubt));
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, new SagaAttempt(1, Undo: false, 3, InDoubt: true), Doubt, 0, _now));
+        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(1, Undo: false, 3, InDoubt: true), Doubt)], 0, _now));
         Assert.Equal((SagaStatus.Compensating, SagaDirection.Backward), (_image.State!.Status, _image.State.Direction));
         Assert.Equal(["hotel", "note"], _image.State.Undo);
     }
@@ -116,7 +116,7 @@ public sealed class SagaMachineTests
     public void Each_fifth_attempt_is_stored_whatever_its_pause()
     {
         ToPivot();
-        var decision = Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, new SagaAttempt(3, Undo: false, 5, InDoubt: true), Doubt, 0, _now));
+        var decision = Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(3, Undo: false, 5, InDoubt: true), Doubt)], 0, _now));
         Assert.True(decision.Writes);
         Assert.Equal((5, true, SagaStatus.Running), (_image.State!.Attempts, _image.State.InDoubt, _image.State.Status));
         Assert.Equal(DueChange.Keep, decision.Due);
@@ -130,7 +130,7 @@ public sealed class SagaMachineTests
             Steps = [.. TripSaga.Plan.Steps.Select(step => step with { Retry = new SagaRetry { Delay = TimeSpan.FromSeconds(8), DelayMax = TimeSpan.FromSeconds(8) } })],
         };
         Start();
-        var decision = Apply(SagaStepMachine.Failed(_image, slow, new SagaAttempt(1, Undo: false, 1, InDoubt: false), Busy, 0, _now));
+        var decision = Apply(SagaStepMachine.Failed(_image, slow, [new(new SagaAttempt(1, Undo: false, 1, InDoubt: false), Busy)], 0, _now));
         Assert.Equal(DueChange.In(TimeSpan.FromSeconds(8)), decision.Due);
         Assert.IsType<SagaAction.None>(decision.Reply.Action);
         Assert.False(SagaMachine.HandOver(_image).Writes);
@@ -159,7 +159,7 @@ public sealed class SagaMachineTests
     public void A_pivot_in_doubt_is_stuck_and_never_compensated_nor_cancelled()
     {
         ToPivot();
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, new SagaAttempt(3, Undo: false, 7, InDoubt: true), Doubt, 0, _now));
+        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(3, Undo: false, 7, InDoubt: true), Doubt)], 0, _now));
         Assert.Equal((SagaStatus.Stuck, SagaDirection.Forward), (_image.State!.Status, _image.State.Direction));
         Assert.Equal(ActorsErrorCode.SagaNotCancellable, Act(SagaVerb.Cancel).Reply.Refusal?.Code);
         var retried = Act(SagaVerb.Retry);
@@ -174,7 +174,7 @@ public sealed class SagaMachineTests
         Fail(3, No);
         Assert.Equal(["flight", "hotel", "note"], _image.State!.Undo);
         _image = before;
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, new SagaAttempt(3, Undo: false, 7, InDoubt: false), Busy, 0, _now));
+        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(3, Undo: false, 7, InDoubt: false), Busy)], 0, _now));
         Assert.Equal(SagaStatus.Compensating, _image.State!.Status);
     }
 
@@ -247,12 +247,12 @@ public sealed class SagaMachineTests
     public void An_action_needs_its_version_and_its_repeat_changes_nothing()
     {
         Start();
-        var wrong = SagaMachine.Act(_image, TripSaga.Plan, new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = "r", IfVersion = 7 }, Options, Process, _now);
+        var wrong = SagaOperatorMachine.Act(_image, TripSaga.Plan, new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = "r", IfVersion = 7 }, Options, Process, _now);
         Assert.Equal(ActorsErrorCode.PreconditionFailed, wrong.Reply.Refusal?.Code);
         var act = new ActOnSaga { Verb = SagaVerb.Terminate, RequestId = "r", IfVersion = _image.Version };
-        Apply(SagaMachine.Act(_image, TripSaga.Plan, act, Options, Process, _now));
+        Apply(SagaOperatorMachine.Act(_image, TripSaga.Plan, act, Options, Process, _now));
         Assert.Equal(SagaStatus.Terminated, _image.State!.Status);
-        var repeat = SagaMachine.Act(_image, TripSaga.Plan, act, Options, Process, _now);
+        var repeat = SagaOperatorMachine.Act(_image, TripSaga.Plan, act, Options, Process, _now);
         Assert.False(repeat.Writes);
         Assert.Null(repeat.Reply.Refusal);
         Assert.Equal(ActorsErrorCode.SagaActionConflict, Act(SagaVerb.Terminate).Reply.Refusal?.Code);
@@ -268,13 +268,13 @@ public sealed class SagaMachineTests
         Apply(SagaMachine.HandOver(_image));
         Apply(SagaMachine.Wait(_image, SagaErrorCodes.DefinitionMissing, "Not here.", Options));
         TakeOver(ended: false);
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, new SagaAttempt(3, Undo: false, 5, InDoubt: true), Busy, 0, _now));
+        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(3, Undo: false, 5, InDoubt: true), Busy)], 0, _now));
         Assert.True(_image.Version > read);
         Assert.Null(Terminate(read).Reply.Refusal);
         Done(3);
         Assert.Equal(ActorsErrorCode.PreconditionFailed, Terminate(read).Reply.Refusal?.Code);
 
-        Decision<SagaState, SagaOutcome> Terminate(long version) => SagaMachine.Act(
+        Decision<SagaState, SagaOutcome> Terminate(long version) => SagaOperatorMachine.Act(
             _image, TripSaga.Plan, new ActOnSaga { Verb = SagaVerb.Terminate, RequestId = "r", IfVersion = version }, Options, Process, _now);
     }
 
@@ -305,7 +305,7 @@ public sealed class SagaMachineTests
         Assert.Equal((3, DueChange.In(Options.Lease)), (Attempt(marked).Step, marked.Due));
         Fail(3, No);
         Assert.Equal(["flight", "hotel", "note"], _image.State!.Undo);
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, new SagaAttempt(2, Undo: true, 1, InDoubt: false), No, 0, _now));
+        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(2, Undo: true, 1, InDoubt: false), No)], 0, _now));
         Assert.Equal(SagaStatus.Stuck, _image.State!.Status);
         Assert.Equal(new SagaAttempt(1, Undo: true, 1, InDoubt: false), Attempt(Act(SagaVerb.MarkDone)));
         Assert.Equal(["hotel", "note"], SagaPath.StepsToUndo(_image.State!, TripSaga.Plan));
@@ -323,7 +323,7 @@ public sealed class SagaMachineTests
     {
         Start();
         Assert.Equal(["tag:vip", "version:2"], SagaDescriptions.Facets(_image.State!).Tags);
-        Apply(SagaMachine.Stop(_image, "too-large", "Too large.", _now));
+        Apply(SagaMachine.Stop(_image, new SagaError("hotel", "too-large", "Too large."), _now));
         var stuck = SagaDescriptions.Facets(_image.State!);
         Assert.Equal("stuck", stuck.Status);
         Assert.Contains("step:hotel", stuck.Tags);
@@ -366,7 +366,7 @@ public sealed class SagaMachineTests
         SagaStepMachine.Done(_image, TripSaga.Plan, new SagaAttempt(step, Undo: false, 1, InDoubt: false), Reply, _now));
 
     private Decision<SagaState, SagaOutcome> Fail(int step, SagaFailure failure, double jitter = 0) => Apply(
-        SagaStepMachine.Failed(_image, TripSaga.Plan, new SagaAttempt(step, Undo: false, 1, InDoubt: false), failure, jitter, _now));
+        SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(step, Undo: false, 1, InDoubt: false), failure)], jitter, _now));
 
     [Theory]
     [InlineData(SagaVerb.Cancel, "saga-cancelled")]
@@ -374,13 +374,13 @@ public sealed class SagaMachineTests
     public void An_action_has_one_event_for_audits_with_its_reason(SagaVerb verb, string type)
     {
         Start();
-        var acted = SagaMachine.Act(_image, TripSaga.Plan, new ActOnSaga { Verb = verb, RequestId = "r", Reason = "wrong order" }, Options, Process, _now);
+        var acted = SagaOperatorMachine.Act(_image, TripSaga.Plan, new ActOnSaga { Verb = verb, RequestId = "r", Reason = "wrong order" }, Options, Process, _now);
         var deed = Assert.Single(acted.Events, one => AuditEvents.Types.Contains(one.Type));
         Assert.Equal((type, "wrong order"), (deed.Type, ((SagaDecisions.SagaActed)deed.Data).Reason));
     }
 
     private Decision<SagaState, SagaOutcome> Act(SagaVerb verb) => Apply(
-        SagaMachine.Act(_image, TripSaga.Plan, new ActOnSaga { Verb = verb, RequestId = Guid.NewGuid().ToString() }, Options, Process, _now));
+        SagaOperatorMachine.Act(_image, TripSaga.Plan, new ActOnSaga { Verb = verb, RequestId = Guid.NewGuid().ToString() }, Options, Process, _now));
 
     private Decision<SagaState, SagaOutcome> Apply(Decision<SagaState, SagaOutcome> decision)
     {

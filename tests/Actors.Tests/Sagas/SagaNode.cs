@@ -38,7 +38,7 @@ internal sealed class SagaNode : ISagaHost, IDisposable
                 var input = ActorsJson.Write(SagaWorld.Input);
                 var trace = SagaTrace.Current;
                 var turn = await _cell.ExecuteAsync((image, now) => SagaMachine.Start(
-                    image, TripSaga.Plan, new StartSaga { Input = input }, SagaState.HashOf(input), SagaWorld.Options, Process, now, trace));
+                    image, _world.Plan, new StartSaga { Input = input }, SagaState.HashOf(input), SagaWorld.Options, Process, now, trace));
                 if (turn.Created) _driver.Drive();
             }
             else
@@ -60,8 +60,8 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     {
         try
         {
-            var turn = await _cell.ExecuteAsync((image, now) => SagaMachine.Act(
-                image, TripSaga.Plan, new ActOnSaga { Verb = verb, RequestId = Guid.NewGuid().ToString() }, SagaWorld.Options, Process, now));
+            var turn = await _cell.ExecuteAsync((image, now) => SagaOperatorMachine.Act(
+                image, _world.Plan, new ActOnSaga { Verb = verb, RequestId = Guid.NewGuid().ToString() }, SagaWorld.Options, Process, now));
             if (turn.Refusal is null) _driver.Drive();
             await _driver.Running;
             return turn.Refusal;

@@ -18,11 +18,13 @@ internal sealed class SagaWorld(CrashMode mode, int at, TimeProvider? clock = nu
     internal static readonly Order Input = new("acc-1", 7);
 
     private readonly RecordStore _store = new([new MemoryDatabase(clock ?? TimeProvider.System)], new RecordStoreOptions(), TimeProvider.System);
-    private readonly SagaRegistry _registry = new([new SagaDefinitionType(typeof(TripSaga))]);
+    private readonly SagaRegistry _registry = new([new SagaDefinitionType(typeof(TripSaga)), new SagaDefinitionType(typeof(HolidaySaga))]);
     private readonly ConcurrentQueue<CommandCall> _late = [];
     private readonly ConcurrentBag<Task> _asides = [];
     private readonly List<SagaNode> _nodes = [];
     private int _boundaries;
+
+    internal SagaPlan Plan { get; init; } = TripSaga.Plan;
 
     internal FakeParticipants Participants { get; } = new();
 

@@ -1,0 +1,186 @@
+using Actors.Commands;
+using Actors.Records;
+using Actors.Storage;
+
+namespace Actors.Sagas;
+
+/// <summary>Decides what operators' actions do. Pure.</summary>
+internal static class SagaOperatorMachine
+{
+    /// <summary>Executes an operator's action.</summary>
+    /// <param name="image">The record.</param>
+    /// <param name="plan">The saga's plan; null if this build does not have it.</param>
+    /// <param name="request">The operator's action.</param>
+    /// <param name="options">The options.</param>
+    /// <param name="process">The current process.</param>
+    /// <param name="now">The current time.</param>
+    public static Decision<SagaState, SagaOutcome> Act(
+        RecordImage<SagaState> image, SagaPlan? plan, ActOnSaga request, SagaOptions options, string process, Moment now)
+    {
+        if (image.State is not { } state) return SagaDecisions.Refuse(image, SagaDecisions.NotFound());
+        if (state.LastAction == request.RequestId) return SagaDecisions.Keep(image, SagaAction.None.Instance);
+        if (request.IfVersion is { } version && version != state.Version)
+        {
+            return SagaDecisions.Refuse(image, new Refusal(
+                ActorsErrorCode.PreconditionFailed,
+                $"The saga has version {state.Version}, but the request expects version {version}. Read it and decide again.").With("version", $"{state.Version}"));
+        }
+
+        var acted = state with { Driver = process, LastAction = request.RequestId, UpdatedAt = now.Utc, Version = image.VersionAfter() };
+        return request.Verb switch
+        {
+            SagaVerb.Cancel => Report("saga-cancelled", Cancel(image, acted, plan, request, options, now), request.Reason),
+            SagaVerb.Compensate => Report("saga-compensation-forced", Compensate(image, acted, plan, request, options, now), request.Reason),
+            SagaVerb.Retry => Report("saga-retried", Continue(image, acted, plan, request, options, now), request.Reason),
+            SagaVerb.Resume => Report("saga-resumed", Continue(image, acted, plan, request, options, now), request.Reason),
+            SagaVerb.Pause => Report("saga-paused", Pause(image, acted, request.Reason, now), request.Reason),
+            SagaVerb.MarkDone => Report("saga-step-marked-done", MarkDone(image, acted, plan, request, options, now), request.Reason),
+            SagaVerb.Terminate => Report("saga-terminated", Terminate(image, acted, plan, request.Reason, now), request.Reason),
+            _ => SagaDecisions.Refuse(image, new Refusal(ActorsErrorCode.InvalidRequest, "Unknown action. Use 'cancel', 'compensate', 'retry', 'terminate', 'pause', 'resume' or 'mark-done'.")),
+        };
+    }
+
+    /// <summary>Adds the event of the action, which is for audits, before those of the saga's own progress.</summary>
+    private static Decision<SagaState, SagaOutcome> Report(string type, Decision<SagaState, SagaOutcome> decision, string? reason)
+    {
+        if (!decision.Writes || decision.Next is not { } next) return decision;
+        var data = new SagaDecisions.SagaActed(WireNames.Of(next.Status), next.Step, next.LastError ?? next.Cause, reason);
+        return decision with { Events = [new RecordEvent(type, data), .. decision.Events.Where(one => one.Type != type)] };
+    }
+
+    private static Decision<SagaState, SagaOutcome> Cancel(
+        RecordImage<SagaState> image, SagaState state, SagaPlan? plan, ActOnSaga request, SagaOptions options, Moment now)
+    {
+        if (state.Status == SagaStatus.Compensated && state.Cause?.Code == SagaErrorCodes.Cancelled) return SagaDecisions.Keep(image, SagaAction.None.Instance);
+        if (state.IsFinal())
+        {
+            return SagaDecisions.Refuse(image, new Refusal(
+                ActorsErrorCode.SagaNotCancellable, $"The saga is {WireNames.Of(state.Status)} and cannot be cancelled."));
+        }
+
+        if (state.Direction == SagaDirection.Backward) return SagaDecisions.Keep(image, SagaAction.None.Instance);
+        if (plan is null) return SagaDecisions.Refuse(image, SagaDecisions.PlanMissing(state));
+        if (state.Cursor >= plan.Pivot)
+        {
+            return SagaDecisions.Refuse(image, new Refusal(
+                ActorsErrorCode.SagaNotCancellable,
+                $"The saga has reached the step '{state.Step}' and cannot be cancelled after its pivot '{plan.Steps[plan.Pivot].Name}'. It can be terminated, which undoes nothing."));
+        }
+
+        return TurnBack(image, state, plan, request, options, now);
+    }
+
+    private static Decision<SagaState, SagaOutcome> Compensate(
+        RecordImage<SagaState> image, SagaState state, SagaPlan? plan, ActOnSaga request, SagaOptions options, Moment now)
+    {
+        if (plan is null) return SagaDecisions.Refuse(image, SagaDecisions.PlanMissing(state));
+        return state is { Status: SagaStatus.Stuck, Direction: SagaDirection.Forward } && state.Cursor == plan.Pivot
+            ? TurnBack(image, state, plan, request, options, now)
+            : SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, "Only a saga that is stuck at its pivot can be made to compensate. Before the pivot, cancel it."));
+    }
+
+    private static Decision<SagaState, SagaOutcome> TurnBack(
+        RecordImage<SagaState> image, SagaState state, SagaPlan plan, ActOnSaga request, SagaOptions options, Moment now)
+    {
+        var cause = new SagaError(state.Step, SagaErrorCodes.Cancelled, request.Reason ?? "The saga was cancelled.");
+        var next = state.AddHistory(now, WireNames.Of(request.Verb), "accepted", state.Step, detail: request.Reason);
+        return SagaDecisions.Compensate(image, next, plan, cause, SagaPath.Open(state, plan), DueChange.In(options.Lease), now);
+    }
+
+    /// <summary>Continues a saga that is stuck or paused, or ends the delay before its next attempt.</summary>
+    private static Decision<SagaState, SagaOutcome> Continue(
+        RecordImage<SagaState> image, SagaState state, SagaPlan? plan, ActOnSaga request, SagaOptions options, Moment now)
+    {
+        var rule = (request.Verb, state) switch
+        {
+            (SagaVerb.Resume, { Status: SagaStatus.Paused }) => null,
+            (SagaVerb.Resume, _) => "Only a paused saga can be resumed.",
+            (_, { Status: SagaStatus.Stuck } or { Status: not SagaStatus.Waiting, RetryAt: not null, LastError: not null }) => null,
+            _ => "Only a saga that is stuck, or waits for its next attempt, can be retried.",
+        };
+        if (rule is not null) return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, rule));
+        if (plan is null) return SagaDecisions.Refuse(image, SagaDecisions.PlanMissing(state));
+        var next = state.AddHistory(now, WireNames.Of(request.Verb), "accepted", state.Step, detail: request.Reason) with
+        {
+            Input = request.Input is { } input ? new JsonText(input) : state.Input,
+            Status = SagaPath.StatusOf(state.Direction),
+            Attempts = 0,
+            TakeOvers = 0,
+            LastError = null,
+            RetryAt = null,
+        };
+        if (state.LastError?.Code == SagaErrorCodes.DoubtExpired)
+        {
+            // The operator confirms by the retry that the call was not executed. This replaces the expired receipt.
+            if (state.Direction == SagaDirection.Backward && SagaPath.WasInDoubt(state, SagaPath.StepOf(plan, state.Step!)))
+            {
+                var others = SagaPath.Open(state, plan).Where(i => state.Undo.IndexOf(plan.Steps[i].Name) > state.Undone);
+                return SagaDecisions.Compensate(image, next, plan, next.Cause!, others, DueChange.In(options.Lease), now);
+            }
+
+            next = next with { InDoubt = false, CallSince = now.Utc };
+        }
+
+        return state.Direction == SagaDirection.Forward
+            ? SagaWaits.Arrive(image, next, plan, DueChange.In(options.Lease), now)
+            : SagaDecisions.Write(image, next, SagaPath.Next(next, plan), DueChange.In(options.Lease));
+    }
+
+    private static Decision<SagaState, SagaOutcome> Terminate(
+        RecordImage<SagaState> image, SagaState state, SagaPlan? plan, string? reason, Moment now)
+    {
+        if (state.IsFinal()) return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, "It has already ended."));
+        var next = state with
+        {
+            Step = null,
+            RetryAt = null,
+            LastError = new SagaError(state.Step, SagaErrorCodes.Terminated, reason ?? "The saga was terminated by an operator."),
+        };
+        return SagaDecisions.End(image, next.AddHistory(now, "terminate", "accepted", state.Step, detail: reason), SagaStatus.Terminated, plan);
+    }
+
+    /// <summary>The saga stops. A call in progress may still be executed, so it is in doubt.</summary>
+    private static Decision<SagaState, SagaOutcome> Pause(RecordImage<SagaState> image, SagaState state, string? reason, Moment now)
+    {
+        if (state.Status is not (SagaStatus.Running or SagaStatus.Compensating or SagaStatus.Waiting))
+        {
+            return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, "Only a saga that continues by itself can be paused."));
+        }
+
+        var paused = state.AddHistory(now, "pause", "accepted", state.Step, detail: reason) with
+        {
+            Status = SagaStatus.Paused,
+            Driver = null,
+            InDoubt = state.InDoubt || state.RetryAt is null,
+            RetryAt = null,
+        };
+        return SagaDecisions.Write(image, paused, SagaAction.None.Instance, DueChange.Never);
+    }
+
+    /// <summary>Takes the current step, or undo, for done. If an attempt is still in progress, its outcome is ignored.</summary>
+    private static Decision<SagaState, SagaOutcome> MarkDone(
+        RecordImage<SagaState> image, SagaState state, SagaPlan? plan, ActOnSaga request, SagaOptions options, Moment now)
+    {
+        if (plan is null) return SagaDecisions.Refuse(image, SagaDecisions.PlanMissing(state));
+        if (state.Status is not (SagaStatus.Stuck or SagaStatus.Paused))
+        {
+            return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, "Only the step of a stuck or paused saga can be marked as done. Pause it first."));
+        }
+
+        var moving = state.AddHistory(now, "mark-done", "accepted", state.Step, detail: request.Reason) with
+        {
+            Status = SagaPath.StatusOf(state.Direction),
+            Attempts = 0,
+            RetryAt = null,
+        };
+        var attempt = new SagaAttempt(SagaPath.IndexOf(plan, state.Step!), state.Direction == SagaDirection.Backward, state.Attempts + 1, state.InDoubt);
+        if (plan.Steps[attempt.Step].Class == SagaStepClass.Condition && request.Result is not ("true" or "false"))
+        {
+            return SagaDecisions.Refuse(image, new Refusal(ActorsErrorCode.InvalidRequest, $"The step '{state.Step}' is a condition. Add the result true or false."));
+        }
+
+        var done = SagaStepMachine.Done(
+            new RecordImage<SagaState>(moving, image.Version), plan, attempt, new CommandReply.Done(request.Result ?? "null", Version: 0, Replayed: false), now);
+        return done.Next is { RetryAt: null } next && !next.IsFinal() ? done with { Due = DueChange.In(options.Lease) } : done;
+    }
+}

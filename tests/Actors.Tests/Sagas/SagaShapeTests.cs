@@ -1,0 +1,252 @@
+using Actors.Commands;
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Storage;
+
+namespace Actors.Tests.Sagas;
+
+/// <summary>What the machines decide for parallel groups, conditions and deadlines.</summary>
+public sealed class SagaShapeTests
+{
+    private static readonly SagaOptions Options = new();
+    private static readonly SagaFailure Doubt = new("timeout", "No answer.", MayHaveRun: true, Retryable: true);
+    private static readonly SagaFailure No = new("no", "No.", MayHaveRun: false, Retryable: false);
+
+    private SagaPlan _plan = HolidaySaga.Plan;
+    private RecordImage<SagaState> _image;
+    private Moment _now = new(TimeSpan.Zero, new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
+
+    public SagaShapeTests() => Start();
+
+    private SagaState State => _image.State!;
+
+    private string Statuses => string.Join(' ', SagaPath.Describe(State, _plan).Steps.Select(step => WireNames.Of(step.Status!.Value)));
+
+    [Fact]
+    public void A_group_undoes_what_is_in_doubt_and_then_what_was_done_but_not_what_was_refused()
+    {
+        Done("car");
+        Assert.StartsWith("current current done pending", Statuses, StringComparison.Ordinal);
+        Fail(("hotel", Doubt), ("flight", No));
+        Assert.Equal(["hotel", "car"], State.Undo);
+        Assert.Equal("flight", State.Cause?.Step);
+        Done("hotel");
+        Assert.StartsWith("undone not-done to-undo not-done", Statuses, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_step_of_a_group_whose_reply_came_during_a_pause_is_undone()
+    {
+        Act(SagaVerb.Pause);
+        Done("hotel");
+        Act(SagaVerb.Resume);
+        Fail(("flight", No), ("car", No));
+        Assert.Equal(["hotel"], State.Undo);
+    }
+
+    [Fact]
+    public void A_group_retries_only_what_is_not_done_after_the_longest_delay_or_when_an_operator_says_so()
+    {
+        Done("flight");
+        var delayed = Fail(("hotel", Doubt), ("car", Doubt with { RetryAfter = TimeSpan.FromMinutes(9) }));
+        Assert.Equal(DueChange.In(TimeSpan.FromMinutes(9)), delayed.Due);
+        Assert.True(Assert.IsType<SagaAction.Call>(Act(SagaVerb.Retry).Reply.Action).Attempt.InDoubt);
+        Assert.Equal([0, 2], SagaPath.Open(State, _plan));
+    }
+
+    [Fact]
+    public void Each_step_in_doubt_keeps_the_time_since_which_its_receipt_is_needed()
+    {
+        var called = _now.Utc;
+        Pass(days: 1);
+        Act(SagaVerb.Cancel);
+        Done("car");
+        Assert.Equal(("flight", called), (State.Step, State.CallSince));
+        Fail(("flight", Doubt with { Code = SagaErrorCodes.DoubtExpired, Retryable = false }));
+        Act(SagaVerb.Retry);
+        Assert.Equal(("hotel", called), (Assert.Single(State.Undo), State.CallSince));
+    }
+
+    [Fact]
+    public void After_the_pivot_a_group_is_stuck_at_the_step_that_failed_and_only_that_is_marked_as_done()
+    {
+        Decide(expensive: false);
+        Done("voucher");
+        Done("pay");
+        Fail(("ticket", Doubt), ("mail", No));
+        Assert.Equal((SagaStatus.Stuck, "mail"), (State.Status, State.Step));
+        Assert.NotNull(Act(SagaVerb.Compensate).Reply.Refusal);
+        Act(SagaVerb.MarkDone);
+        Assert.Equal((SagaStatus.Running, "ticket", true), (State.Status, State.Step, State.InDoubt));
+    }
+
+    [Fact]
+    public void A_condition_stays_decided_and_skipped_steps_are_neither_signalled_nor_undone()
+    {
+        Decide(expensive: false);
+        _image = _image with { State = StateJson.Read<SagaState>(StateJson.Write(State)) };
+        Wake();
+        Assert.Equal("done done done done skipped skipped current pending pending pending", Statuses);
+        Assert.Equal(ActorsErrorCode.SagaActionConflict, Approve().Reply.Refusal?.Code);
+        Act(SagaVerb.Cancel);
+        Assert.Equal(["voucher", "car", "flight", "hotel"], State.Undo);
+    }
+
+    [Fact]
+    public void Both_branches_of_a_skipped_condition_are_skipped()
+    {
+        Start(saga => saga.When("outer", _ => false, then => then.When(
+            "inner", _ => false, yes => yes.Delay("a", TimeSpan.FromDays(1)), no => no.Delay("b", TimeSpan.FromDays(1)))));
+        Act(SagaVerb.Pause);
+        Assert.Equal(ActorsErrorCode.InvalidRequest, Act(SagaVerb.MarkDone).Reply.Refusal?.Code);
+        Act(SagaVerb.MarkDone, "false");
+        Assert.Equal((SagaStatus.Completed, "done skipped skipped skipped"), (State.Status, Statuses));
+    }
+
+    [Fact]
+    public void The_deadline_ends_a_wait()
+    {
+        Decide(expensive: true);
+        Assert.Equal(DueChange.In(TimeSpan.FromDays(3)), Done("insurance").Due);
+        Assert.NotNull(Act(SagaVerb.Retry).Reply.Refusal);
+        Pass(days: 2);
+        Assert.Equal(DueChange.In(TimeSpan.FromDays(1)), Wake().Due);
+        Pass(days: 1);
+        Wake();
+        Assert.Equal(SagaErrorCodes.Deadline, State.Cause?.Code);
+        Assert.Equal(["insurance", "car", "flight", "hotel"], State.Undo);
+    }
+
+    [Fact]
+    public void The_deadline_undoes_calls_in_progress()
+    {
+        Pass(days: 3);
+        Wake();
+        Assert.Equal(["car", "flight", "hotel"], State.Undo);
+    }
+
+    [Theory]
+    [InlineData(2, SagaStatus.Running)]
+    [InlineData(3, SagaStatus.Compensating)]
+    public void Either_the_pivot_is_called_or_the_deadline_applies(int days, SagaStatus status)
+    {
+        Decide(expensive: false);
+        Pass(days);
+        Done("voucher");
+        Pass(days: 10);
+        Wake();
+        Assert.Equal((status, null), (State.Status, State.DeadlineAt));
+    }
+
+    [Theory]
+    [InlineData(true, SagaStatus.Completed)]
+    [InlineData(false, SagaStatus.Compensated)]
+    public void Of_the_last_result_and_the_deadline_the_first_write_decides(bool isResultFirst, SagaStatus status)
+    {
+        Start(saga => saga.Deadline(TimeSpan.FromDays(1)).Query("read", step => step.Do(_ => HttpCommand.Get("https://example.com"))));
+        Pass(days: 1);
+        if (isResultFirst) Done("read");
+        Wake();
+        Assert.False(Done("read").Writes);
+        Assert.Equal(status, State.Status);
+    }
+
+    [Theory]
+    [InlineData(true, "pay")]
+    [InlineData(false, "insurance")]
+    public void Of_a_signal_and_its_timeout_the_first_write_decides(bool isSignalFirst, string step)
+    {
+        Decide(expensive: true);
+        Done("insurance");
+        if (isSignalFirst) Approve();
+        Fail(("approval", No));
+        Assert.Equal(isSignalFirst, Approve().Reply.Refusal is null);
+        Assert.Equal(step, State.Step);
+    }
+
+    [Fact]
+    public void A_late_result_does_not_replace_that_of_an_operator()
+    {
+        Act(SagaVerb.Pause);
+        Act(SagaVerb.MarkDone, "7");
+        Assert.False(Done("hotel").Writes);
+        Assert.Equal("7", State.ResultOf("hotel"));
+    }
+
+    [Fact]
+    public void An_undo_can_be_paused_and_a_paused_saga_terminated()
+    {
+        Act(SagaVerb.Cancel);
+        Act(SagaVerb.Pause);
+        Assert.False(Done("car").Writes);
+        Assert.Equal(new SagaAction.Call(new SagaAttempt(2, Undo: true, 1, InDoubt: true)), Act(SagaVerb.Resume).Reply.Action);
+        Act(SagaVerb.Pause);
+        Act(SagaVerb.Terminate);
+        Assert.Equal(SagaStatus.Terminated, State.Status);
+    }
+
+    [Fact]
+    public void An_operator_can_compensate_at_the_pivot_only_when_the_saga_is_stuck()
+    {
+        Decide(expensive: false);
+        Done("voucher");
+        Assert.Equal(ActorsErrorCode.SagaActionConflict, Act(SagaVerb.Compensate).Reply.Refusal?.Code);
+        Fail(("pay", Doubt with { Retryable = false }));
+        Assert.Equal("saga-compensation-forced", Act(SagaVerb.Compensate).Events[0].Type);
+        Assert.Equal(["voucher", "car", "flight", "hotel"], State.Undo);
+    }
+
+    [Fact]
+    public void Shapes_that_cannot_work_are_refused()
+    {
+        var day = TimeSpan.FromDays(1);
+        Assert.Contains("cannot run in parallel", Fault(saga => saga.Parallel("g", group => group.Delay("a", day))), StringComparison.Ordinal);
+        Assert.Contains("1 s to 365 days", Fault(saga => saga.Deadline(TimeSpan.Zero).Delay("a", day)), StringComparison.Ordinal);
+        Assert.Contains("depends on 'c'", Fault(saga => saga.When("c", _ => true, then => then.Pivot("p", step => step.Do(_ => HttpCommand.Post(""))))), StringComparison.Ordinal);
+        Assert.Throws<InvalidOperationException>(() => Fault(saga => saga.Parallel("g", group => group.Parallel("h", _ => { }))));
+        Assert.Throws<InvalidOperationException>(() => Fault(saga => saga.When("c", _ => true, then => then.Deadline(day))));
+
+        static string Fault(Action<SagaBuilder<Order>> build) => Assert.Single(new Custom(build).ToBlueprint().Faults);
+    }
+
+    private void Start(Action<SagaBuilder<Order>>? build = null)
+    {
+        if (build is not null) _plan = new Custom(build).ToBlueprint().Plan;
+        Apply(SagaMachine.Start(new RecordImage<SagaState>(null, 0), _plan, new StartSaga { Input = "{}" }, "h", Options, "one", _now));
+    }
+
+    private void Decide(bool expensive)
+    {
+        foreach (var step in new[] { "hotel", "flight", "car" }) Done(step);
+        Done("expensive", ActorsJson.Write(expensive));
+    }
+
+    private void Pass(int days) => _now = _now with { Utc = _now.Utc.AddDays(days) };
+
+    private SagaAttempt Attempt(string step) => new(SagaPath.IndexOf(_plan, step), State.Direction == SagaDirection.Backward, 1, InDoubt: false);
+
+    private Decision<SagaState, SagaOutcome> Done(string step, string result = "{}")
+        => Apply(SagaStepMachine.Done(_image, _plan, Attempt(step), new CommandReply.Done(result, 1, Replayed: false), _now));
+
+    private Decision<SagaState, SagaOutcome> Fail(params (string Step, SagaFailure Why)[] failed)
+        => Apply(SagaStepMachine.Failed(_image, _plan, [.. failed.Select(one => new FailedAttempt(Attempt(one.Step), one.Why))], 0, _now));
+
+    private Decision<SagaState, SagaOutcome> Wake() => Apply(SagaMachine.TakeOver(_image, _plan, Options, "one", driverEnded: false, _now));
+
+    private Decision<SagaState, SagaOutcome> Approve() => Apply(SagaWaits.Signal(_image, _plan, new SignalSaga("approval", "{}"), Options, "one", _now));
+
+    private Decision<SagaState, SagaOutcome> Act(SagaVerb verb, string? result = null)
+        => Apply(SagaOperatorMachine.Act(_image, _plan, new ActOnSaga { Verb = verb, RequestId = $"{Guid.NewGuid()}", Result = result }, Options, "one", _now));
+
+    private Decision<SagaState, SagaOutcome> Apply(Decision<SagaState, SagaOutcome> decision)
+    {
+        if (decision.Writes) _image = decision.Reply.Image;
+        return decision;
+    }
+
+    [Saga("custom")]
+    private sealed class Custom(Action<SagaBuilder<Order>> build) : SagaDefinition<Order>
+    {
+        protected override void Build(SagaBuilder<Order> saga) => build(saga);
+    }
+}
