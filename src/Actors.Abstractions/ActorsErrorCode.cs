@@ -135,6 +135,12 @@ public enum ActorsErrorCode
     /// <summary>The action is not possible in the saga's status.</summary>
     SagaActionConflict = 53,
 
+    /// <summary>A saga definition in JSON cannot work. The fact "pointer" says where (RFC 6901).</summary>
+    InvalidSagaDefinition = 54,
+
+    /// <summary>The version of the saga definition exists with other content, or its name belongs to a class.</summary>
+    SagaDefinitionConflict = 55,
+
     /// <summary>The subscription has stopped because events that it needs were deleted.</summary>
     SubscriptionStopped = 60,
 

@@ -57,6 +57,8 @@ public static class Problems
         [ActorsErrorCode.SagaInputDiffers] = new(409, "A saga with this id already exists with different input."),
         [ActorsErrorCode.SagaNotCancellable] = new(409, "The saga can no longer be cancelled."),
         [ActorsErrorCode.SagaActionConflict] = new(409, "The saga's status does not allow the action."),
+        [ActorsErrorCode.InvalidSagaDefinition] = new(400, "The saga definition is not valid."),
+        [ActorsErrorCode.SagaDefinitionConflict] = new(409, "The saga definition already exists with different content."),
         [ActorsErrorCode.SubscriptionStopped] = new(409, "The subscription has stopped."),
         [ActorsErrorCode.SubscriptionConflict] = new(409, "The events of the subscription are handled elsewhere."),
         [ActorsErrorCode.AddressNotAllowed] = new(422, "The address is not allowed."),

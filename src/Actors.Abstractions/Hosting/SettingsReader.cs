@@ -26,7 +26,7 @@ internal sealed class SettingsReader<TOptions>(string section, IConfiguration co
         {
             var key = path + property.Name;
             var setting = configuration.GetSection($"{section}:{key}");
-            if (property.GetValue(options) is IDictionary entries)
+            if (property.GetValue(options) is IDictionary entries and not IDictionary<string, string>)
             {
                 foreach (var child in setting.GetChildren())
                 {

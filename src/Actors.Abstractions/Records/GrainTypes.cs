@@ -45,6 +45,9 @@ public static class GrainTypes
     /// <summary>A saga; the kind of its record is <c>saga/place-order</c>.</summary>
     public const string Saga = "saga";
 
+    /// <summary>The versions of a saga definition in JSON.</summary>
+    public const string SagaDefinition = "saga-definition";
+
     /// <summary>Lists and counts sagas.</summary>
     public const string SagaIndex = "saga-index";
 

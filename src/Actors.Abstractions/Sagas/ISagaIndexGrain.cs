@@ -14,7 +14,7 @@ public interface ISagaIndexGrain : IGrainWithStringKey
     [Alias("Count")]
     Task<Page<SagaCount>> CountAsync(ListSagas request, CancellationToken cancellationToken);
 
-    /// <summary>Returns the saga definitions of the called silo with all of their versions, by name, the newest version first.</summary>
+    /// <summary>Returns the saga classes of the called silo and the newest version of each definition in JSON, by name, the newest version first.</summary>
     [Alias("ListDefinitions")]
     Task<Page<SagaDefinitionDescription>> ListDefinitionsAsync(CancellationToken cancellationToken);
 }

@@ -37,7 +37,7 @@ public abstract class SagaBlueprint
 
         try
         {
-            var input = Normalize(json);
+            var input = Normalize(id, json);
             return (input, ValidateKeys(new SagaContext(id, input, ImmutableDictionary<string, string>.Empty, null)));
         }
         catch (JsonException exception)
@@ -52,14 +52,7 @@ public abstract class SagaBlueprint
     public (string Payload, Refusal? Refusal) ReadSignal(string signal, string json)
     {
         ArgumentNullException.ThrowIfNull(json);
-        var waits = Plan.Steps.Where(step => step.Do == SagaCommand.SignalKind).Select(step => step.Name).ToList();
-        if (!waits.Contains(signal))
-        {
-            return ("", new Refusal(ActorsErrorCode.InvalidRequest, waits.Count == 0
-                ? $"Sagas of '{Plan.Definition}' wait for no signals."
-                : $"Sagas of '{Plan.Definition}' do not wait for the signal '{signal}'. Use one of: {string.Join(", ", waits)}."));
-        }
-
+        if (ValidateSignal(signal) is { } unknown) return ("", unknown);
         if (json.Length > SagaRules.InputLengthMax)
         {
             return ("", new Refusal(ActorsErrorCode.TooLarge, $"The payload has {json.Length} characters. Use at most {SagaRules.InputLengthMax}."));
@@ -75,7 +68,16 @@ public abstract class SagaBlueprint
         }
     }
 
-    private protected abstract string Normalize(string json);
+    /// <summary>Returns a refusal if no step waits for the signal, or null.</summary>
+    internal Refusal? ValidateSignal(string signal)
+    {
+        var waits = Plan.Steps.Where(step => step.Do == SagaCommand.SignalKind).Select(step => step.Name).ToList();
+        return waits.Contains(signal) ? null : new Refusal(ActorsErrorCode.InvalidRequest, waits.Count == 0
+            ? $"Sagas of '{Plan.Definition}' wait for no signals."
+            : $"Sagas of '{Plan.Definition}' do not wait for the signal '{signal}'. Use one of: {string.Join(", ", waits)}.");
+    }
+
+    private protected abstract string Normalize(string id, string json);
 
     private protected abstract string NormalizeSignal(string signal, string json);
 
@@ -88,6 +90,9 @@ public abstract class SagaBlueprint
         for (var i = 0; i < Plan.Steps.Length; i++)
         {
             var step = Plan.Steps[i];
+
+            // A condition can be what protects its steps from such an input.
+            if (step.When is not null) continue;
             var wrong = (step.Do is null ? null : ValidateKey(i, undo: false, context))
                 ?? (step.Undo is null ? null : ValidateKey(i, undo: true, context));
             if (wrong is null) continue;
@@ -118,7 +123,7 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
 {
     public override SagaCommand Command(int step, bool undo, SagaContext context) => steps[step].Command(undo, new SagaContext<TInput>(context));
 
-    private protected override string Normalize(string json) => ActorsJson.Write(ActorsJson.Read<TInput>(json));
+    private protected override string Normalize(string id, string json) => ActorsJson.Write(ActorsJson.Read<TInput>(json));
 
     private protected override string NormalizeSignal(string signal, string json) => steps.First(step => step.ToPlan().Name == signal).ReadSignal(json);
 

@@ -42,10 +42,10 @@ public sealed class SagaContext<TInput>
 /// <param name="Error">Why the saga compensates, or null.</param>
 public sealed record SagaContext(string Id, string Input, ImmutableDictionary<string, string> Results, SagaError? Error);
 
-/// <summary>The stored input or a result of a saga does not match its type in this build. Another build may be able to read it.</summary>
+/// <summary>This silo cannot read what a step needs, such as an input that does not match its type in this build. Another one may be able to.</summary>
 public sealed class SagaDataException : Exception
 {
-    private SagaDataException(string message, Exception cause)
+    internal SagaDataException(string message, Exception? cause = null)
         : base(message, cause)
     {
     }

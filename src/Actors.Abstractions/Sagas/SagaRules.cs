@@ -21,12 +21,14 @@ public static class SagaRules
     /// <summary>The longest reason of an operator's action, in characters.</summary>
     public const int ReasonLengthMax = 500;
 
-    private const int RetentionDaysMax = 3650;
-    private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan WaitMin = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan WaitMax = TimeSpan.FromDays(365);
-    private static readonly TimeSpan DelayMin = TimeSpan.FromMilliseconds(1);
-    private static readonly TimeSpan DurationMax = TimeSpan.FromHours(1);
+    internal const int AttemptsMax = 10_000;
+    internal const int DelayFactorMax = 10;
+    internal const int RetentionDaysMax = 3650;
+    internal static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(10);
+    internal static readonly TimeSpan WaitMin = TimeSpan.FromSeconds(1);
+    internal static readonly TimeSpan WaitMax = TimeSpan.FromDays(365);
+    internal static readonly TimeSpan DelayMin = TimeSpan.FromMilliseconds(1);
+    internal static readonly TimeSpan DurationMax = TimeSpan.FromHours(1);
 
     /// <summary>Returns what is wrong with the tags, or null.</summary>
     public static Refusal? ValidateTags(IReadOnlyCollection<string> tags)
@@ -77,7 +79,7 @@ public static class SagaRules
         return faults.ToImmutable();
     }
 
-    private static IEnumerable<string> Validate(SagaPlanStep step, bool afterPivot)
+    internal static IEnumerable<string> Validate(SagaPlanStep step, bool afterPivot)
     {
         var isUndone = step.Class is SagaStepClass.Compensatable or SagaStepClass.Compensation;
         if (Names.ValidateType("step name", step.Name) is { } wrong) yield return $"cannot have this name. {wrong.Detail}";
@@ -102,10 +104,10 @@ public static class SagaRules
 
     private static IEnumerable<string> Validate(SagaRetry retry)
     {
-        if (retry.Attempts is < 1 or > 10_000) yield return $"{retry.Attempts} attempts. Use 1 to 10,000.";
+        if (retry.Attempts is < 1 or > AttemptsMax) yield return $"{retry.Attempts} attempts. Use 1 to 10,000.";
         if (retry.Delay < DelayMin || retry.Delay > DurationMax) yield return $"a delay of {retry.Delay}. Use 1 ms to 1 h.";
         if (retry.DelayMax < retry.Delay || retry.DelayMax > DurationMax) yield return $"a maximum delay of {retry.DelayMax}. Use the first delay to 1 h.";
-        if (!(retry.DelayFactor is >= 1 and <= 10)) yield return $"a delay factor of {retry.DelayFactor}. Use 1 to 10.";
+        if (!(retry.DelayFactor is >= 1 and <= DelayFactorMax)) yield return $"a delay factor of {retry.DelayFactor}. Use 1 to 10.";
     }
 
     private static bool IsJson(string text)

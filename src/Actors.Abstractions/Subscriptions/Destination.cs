@@ -1,6 +1,6 @@
 namespace Actors.Subscriptions;
 
-/// <summary>Where silos deliver the events of a subscription: to a webhook, as commands, as new sagas, or to consumers that ask for them. Exactly one is set.</summary>
+/// <summary>Where silos deliver the events of a subscription: to a webhook, as commands, to sagas, or to consumers that ask for them. Exactly one is set.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.Destination")]
 public sealed record Destination
 {
@@ -30,6 +30,13 @@ public sealed record Destination
     /// <summary>The definition of the saga that each event starts. The event's key is the saga's id, and its data the input.</summary>
     [Id(5)]
     public string? Saga { get; init; }
+
+    /// <summary>
+    /// With <see cref="Saga"/>: the event does not start the saga, but is the signal with this name, and its data the payload. If the saga does not
+    /// exist, the attempt fails. If it no longer waits for the signal, the event is handled.
+    /// </summary>
+    [Id(6)]
+    public string? Signal { get; init; }
 }
 
 /// <summary>A command to an entity, sent once for each event.</summary>

@@ -60,6 +60,7 @@ public static class SubscriptionRules
             { Timeout.TotalSeconds: not (>= 0.1 and <= 3600) } to => Invalid($"'timeoutSeconds' is {to.Timeout.TotalSeconds}. Use 0.1 to 3600."),
             { } to when new[] { to.Webhook is not null, to.Command is not null, to.Saga is not null, to.IsPulled }.Count(isSet => isSet) != 1
                 => Invalid("The destination is missing or not clear. Use one of 'webhook', 'command', 'saga' and 'pull' in 'to'."),
+            { Signal: not null, Saga: null } => Invalid("The signal has no saga. Add its definition."),
             { Webhook: { } url } => ValidateUrl(url),
             { Command: { } target } => Validate(target, command.Events),
             { Saga: { } definition } => Names.ValidateType("saga definition's name", definition),

@@ -85,9 +85,39 @@ public sealed class SagaClient
     public async Task<ImmutableArray<SagaCount>> CountByStatusAsync(ListSagas request, CancellationToken cancellationToken = default)
         => (await _calls.ListAsync(attempt => Index.CountAsync(request, attempt), cancellationToken).ConfigureAwait(false)).Items;
 
-    /// <summary>Returns the saga definitions of a silo with all of their versions, by name, the newest version first.</summary>
+    /// <summary>Returns the saga classes of a silo and the newest version of each definition in JSON, by name, the newest version first.</summary>
     public async Task<ImmutableArray<SagaDefinitionDescription>> ListDefinitionsAsync(CancellationToken cancellationToken = default)
         => (await _calls.ListAsync(attempt => Index.ListDefinitionsAsync(attempt), cancellationToken).ConfigureAwait(false)).Items;
+
+    /// <summary>Adds a version of a saga definition in JSON. New sagas start with the highest version. It can be repeated with the same document.</summary>
+    /// <param name="definition">The definition's name.</param>
+    /// <param name="version">The version, 1 or more.</param>
+    /// <param name="document">The definition as JSON text.</param>
+    /// <param name="cancellationToken">Stops waiting. The version may still be added.</param>
+    /// <exception cref="ActorsException">
+    /// <see cref="ActorsErrorCode.InvalidSagaDefinition"/>, <see cref="ActorsErrorCode.SagaDefinitionConflict"/>, or the call failed.
+    /// </exception>
+    public async Task<SagaDefinitionReply.Done> DefineAsync(string definition, int version, string document, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(document);
+        var grain = Definition(definition);
+        return Accept(await _calls.InvokeAsync(attempt => grain.DefineAsync(version, document, attempt), repeatable: true, cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <summary>Returns a version of a saga definition in JSON, as JSON text.</summary>
+    /// <exception cref="ActorsException"><see cref="ActorsErrorCode.UnknownSagaDefinition"/>, or the call failed.</exception>
+    public async Task<string> ReadDefinitionAsync(string definition, int version, CancellationToken cancellationToken = default)
+    {
+        var grain = Definition(definition);
+        return Accept(await _calls.ReadAsync(attempt => grain.DescribeAsync(version, attempt), cancellationToken).ConfigureAwait(false)).Document;
+    }
+
+    private static SagaDefinitionReply.Done Accept(SagaDefinitionReply reply)
+        => reply is SagaDefinitionReply.Refused refused ? throw new ActorsException(refused.Refusal) : (SagaDefinitionReply.Done)reply;
+
+    private ISagaDefinitionGrain Definition(string name) => Names.ValidateType("saga definition", name) is { } wrong
+        ? throw new ActorsException(wrong)
+        : _calls.Grain<ISagaDefinitionGrain>(GrainTypes.SagaDefinition, name);
 
     private ISagaIndexGrain Index => _calls.Grain<ISagaIndexGrain>(GrainTypes.SagaIndex, "0");
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Actors.Calls;
 using Actors.Entities;
 using Actors.Feed;
@@ -79,6 +80,7 @@ internal sealed class DestinationHost : IDisposable
     {
         { IsPulled: true } => OfferAsync(received, cancellationToken),
         { Command: { } command } => SendAsync(received, command, cancellationToken),
+        { Saga: { } definition, Signal: { } signal } => SignalAsync(received, definition, signal, cancellationToken),
         { Saga: { } definition } => _actors.Sagas.StartAsync(definition, received.Key, received.Data, tags: null, cancellationToken),
         _ => PostAsync(received, cancellationToken),
     };
@@ -87,6 +89,18 @@ internal sealed class DestinationHost : IDisposable
     {
         var (kind, id, body) = (EntityAttribute.KindOf(command.Type), command.Id ?? received.Key, command.Body ?? received.Data);
         return EventContext.SendAsync(_calls, _subscription.Name, received, kind, id, command.Name, body, cancellationToken);
+    }
+
+    private async Task SignalAsync(FeedEvent received, string definition, string signal, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _actors.Sagas.Get(definition, received.Key).SignalAsync(signal, JsonElement.Parse(received.Data), cancellationToken).ConfigureAwait(false);
+        }
+        catch (ActorsException exception) when (exception.Refusal.Facts.ContainsKey("sagaStatus"))
+        {
+            // The saga has its signal from an earlier event, or will never wait for it. No retry can change that.
+        }
     }
 
     private async Task OfferAsync(FeedEvent received, CancellationToken cancellationToken)

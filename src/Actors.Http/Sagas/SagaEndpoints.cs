@@ -39,8 +39,7 @@ internal static class SagaEndpoints
         sagas.MapPost("/actions/{verb}", ActOnManyAsync).WithName("ActOnSagas")
             .WithSummary("Executes an operator's action on the sagas of one page, with the same filters as the list. Repeat it with the cursor until there is none. 'retry' finds stuck sagas only, and 'resume' paused ones.")
             .ProducesProblems(InvalidCursor);
-        v1.MapGet("/saga-definitions", ListDefinitionsAsync).WithName("ListSagaDefinitions").WithTags("Sagas")
-            .WithSummary("Lists the saga definitions with their steps. New sagas start with the highest version.");
+        v1.MapSagaDefinitions();
     }
 
     /// <summary>An operator can see and repair sagas without reading their inputs and results.</summary>
@@ -199,12 +198,6 @@ internal static class SagaEndpoints
     {
         var counts = await actors.Sagas.CountByStatusAsync(Filter(definition, prefix, status, step, tag, retrying), cancellationToken).ConfigureAwait(false);
         return TypedResults.Ok(new SagaCountBody(counts.Sum(one => one.Count), counts.ToDictionary(one => WireNames.Of(one.Status), one => one.Count)));
-    }
-
-    private static async Task<Ok<ListBody<SagaPlanBody>>> ListDefinitionsAsync(ActorsClient actors, CancellationToken cancellationToken)
-    {
-        var found = await actors.Sagas.ListDefinitionsAsync(cancellationToken).ConfigureAwait(false);
-        return TypedResults.Ok(new ListBody<SagaPlanBody>([.. found.Select(one => Of(one.Plan) with { InputSchema = Json(one.InputSchema) })]));
     }
 
     private static ListSagas Filter(string? definition, string? prefix, QueryWords<SagaStatus> status, string? step, string? tag, QueryFlag retrying)

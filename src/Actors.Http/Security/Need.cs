@@ -86,6 +86,10 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["ActOnSaga"] = One(Sagas, Verb.Operate, "definition", "id"),
         ["ActOnSagas"] = SomeSagas(Verb.Operate),
         ["ListSagaDefinitions"] = One(Cluster, Verb.See),
+        ["GetSagaDefinition"] = request => new Need(Sagas, Verb.Read, $"{request.RouteValues["definition"]}/", IsPrefix: true),
+
+        // Its steps leave the cluster, or are commands to anything.
+        ["PutSagaDefinition"] = One(Right.All, Verb.Write),
 
         ["DescribeSubscription"] = One(Subscriptions, Verb.See, "name"),
         ["ListSubscriptions"] = Many(Subscriptions, Verb.See),

@@ -82,7 +82,7 @@ internal static class SubscriptionBodies
         {
             // The largest durations do not fit into a TimeSpan. The rules refuse all beyond an hour.
             var timeout = TimeSpan.FromSeconds(Math.Clamp(TimeoutSeconds, 0, 1_000_000));
-            var to = new Destination { Webhook = To.Webhook?.Url, Command = To.Command?.Read(), Saga = To.Saga?.Definition, IsPulled = To.Pull is not null, Attempts = Attempts, Timeout = timeout };
+            var to = new Destination { Webhook = To.Webhook?.Url, Command = To.Command?.Read(), Saga = To.Saga?.Definition, Signal = To.Saga?.Signal, IsPulled = To.Pull is not null, Attempts = Attempts, Timeout = timeout };
             return new OpenSubscription(new EventSelection(Events.Kind, [.. Events.Types ?? []], Events.Prefix), From) { To = to, IfVersion = version };
         }
     }
@@ -91,19 +91,20 @@ internal static class SubscriptionBodies
     /// <param name="Webhook">Posts each event to an address.</param>
     /// <param name="Command">Sends a command for each event.</param>
     /// <param name="Pull">Keeps the events for consumers that ask for them. An empty object.</param>
-    /// <param name="Saga">Starts a saga for each event.</param>
+    /// <param name="Saga">Starts or signals a saga for each event.</param>
     internal sealed record DestinationBody(WebhookBody? Webhook = null, CommandBody? Command = null, PullBody? Pull = null, SagaTargetBody? Saga = null)
     {
         internal static DestinationBody Of(Destination to) => new(
             to.Webhook is { } url ? new WebhookBody(url) : null,
             to.Command is { } one ? new CommandBody(one.Type, one.Name, one.Id, one.Body is { } body ? JsonElement.Parse(body) : null) : null,
             to.IsPulled ? new PullBody() : null,
-            to.Saga is { } definition ? new SagaTargetBody(definition) : null);
+            to.Saga is { } definition ? new SagaTargetBody(definition, to.Signal) : null);
     }
 
     /// <summary>Starts a saga for each event. Its id is the key of the event, and its input the event's data.</summary>
     /// <param name="Definition">The saga definition, such as 'ship-parcel'.</param>
-    internal sealed record SagaTargetBody(string Definition);
+    /// <param name="Signal">Sends this signal to the saga instead, with the event's data as its payload.</param>
+    internal sealed record SagaTargetBody(string Definition, string? Signal = null);
 
     /// <summary>Consumers ask for the events. There is nothing to choose.</summary>
     internal sealed record PullBody;

@@ -1,12 +1,14 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using Actors.Commands;
 using Actors.Records;
+using Actors.Security;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Entities;
 
 /// <summary>The entity types of this silo.</summary>
-internal sealed class EntityRegistry
+internal sealed class EntityRegistry : ICommandTargets
 {
     private readonly FrozenDictionary<string, EntityType> _types;
     private readonly Lazy<ImmutableArray<EntityTypeDescription>> _descriptions;
@@ -30,11 +32,18 @@ internal sealed class EntityRegistry
         return wrong;
     }
 
+    public Refusal? Check(string type, string command, string? body)
+    {
+        if (SecurityEntities.Contains(type) || Find(type) is not { } found) return RefuseUnknown(type);
+        found.Read(command, body ?? "{}", out var refusal);
+        return body is null && refusal?.Code != ActorsErrorCode.UnknownCommand ? null : refusal;
+    }
+
     internal EntityType? Find(string name) => _types.GetValueOrDefault(name);
 
     internal Refusal RefuseUnknown(string name) => new(
         ActorsErrorCode.UnknownEntityType,
-        $"Unknown entity type '{name}'. Use one of: {string.Join(", ", _types.Keys.Order(StringComparer.Ordinal))}. "
+        $"Unknown entity type '{name}'. Use one of: {string.Join(", ", _types.Keys.Where(type => !SecurityEntities.Contains(type)).Order(StringComparer.Ordinal))}. "
             + "Register your own types with AddEntity.");
 
     private static List<EntityType> Read(IEnumerable<EntityRegistration> registrations, EntityOptions options, List<string> wrong)

@@ -1,3 +1,4 @@
+using Actors.Commands;
 using Actors.Entities.Counters;
 using Actors.Entities.Documents;
 using Actors.Hosting;
@@ -16,6 +17,7 @@ internal static class EntityServices
         services.AddActorsOptions<EntityOptions, EntityOptionsValidator>("Actors:Entities");
         services.TryAddSingleton(new RecordType<EntityState>(EntityMachine.Facets));
         services.TryAddSingleton<EntityRegistry>();
+        services.TryAddSingleton<ICommandTargets>(provider => provider.GetRequiredService<EntityRegistry>());
         services.AddSingleton(new EntityRegistration(typeof(AccessToken)));
         services.AddSingleton(new EntityRegistration(typeof(Counter)));
         services.AddSingleton(new EntityRegistration(typeof(Document)));

@@ -23,7 +23,7 @@ internal static class GrainRecordKeys
         var key = grain.Key.ToString()!;
         return RecordKey.Create(
             Kinds.GetOrAdd((grain.Type, stateName), static names => KindOf(names.Type.ToString()!, names.State)),
-            KeyRules.Validate(key) is null && !key.StartsWith(HashPrefix, StringComparison.Ordinal) ? key : HashPrefix + Hash(key));
+            Names.Validate("key", key) is null && !key.StartsWith(HashPrefix, StringComparison.Ordinal) ? key : HashPrefix + Hash(key));
     }
 
     private static string KindOf(string type, string stateName)

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Actors.Commands;
 using Actors.Records;
+using Actors.Sagas.Definitions;
 
 namespace Actors.Sagas;
 
@@ -50,7 +51,7 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
             }
 
             var reply = await SendAsync(command, call, step.Timeout, stopping);
-            return Classify(reply, attempt.Undo ? step.UndoRetry : step.Retry, attempt.InDoubt);
+            return Classify(reply, blueprint, attempt.Undo ? step.UndoRetry : step.Retry, attempt.InDoubt);
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
@@ -93,7 +94,8 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
         }
         catch (Exception exception)
         {
-            return Failure(SagaErrorCodes.DefinitionFailed, $"{exception.GetType().Name}: {exception.Message}", attempt.InDoubt, retryable: false);
+            var detail = blueprint is JsonBlueprint ? exception.Message : $"{exception.GetType().Name}: {exception.Message}";
+            return Failure(SagaErrorCodes.DefinitionFailed, detail, attempt.InDoubt, retryable: false);
         }
     }
 
@@ -131,12 +133,15 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
         }
     }
 
-    private static (CommandReply.Done? Reply, SagaFailure Failure) Classify(CommandReply reply, SagaRetry retry, bool inDoubt)
+    private static (CommandReply.Done? Reply, SagaFailure Failure) Classify(CommandReply reply, SagaBlueprint blueprint, SagaRetry retry, bool inDoubt)
     {
         if (reply is CommandReply.Done done) return (done, default);
         var refusal = ((CommandReply.Refused)reply).Refusal;
         var code = refusal.Reason ?? WireNames.Of(refusal.Code);
-        if (OtherBuild.Contains(refusal.Code)) return (null, AwaitBuild(code, refusal.Detail));
+
+        // No compiler has checked a command in JSON. If it is invalid, the cause is its content, and another build would not help.
+        var isWrong = refusal.Code == ActorsErrorCode.InvalidCommand && blueprint is JsonBlueprint;
+        if (OtherBuild.Contains(refusal.Code) && !isWrong) return (null, AwaitBuild(code, refusal.Detail));
         var (mayHaveRun, retryable) = refusal.Code switch
         {
             ActorsErrorCode.OutcomeUnknown => (true, true),
@@ -146,7 +151,7 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
             ActorsErrorCode.RequestIdReused => (true, false),
 
             // The request did not get as far as the target's receipts, so this says nothing about earlier attempts.
-            ActorsErrorCode.NotAllowed or ActorsErrorCode.AddressNotAllowed => (inDoubt, retry.RetriedCodes.Contains(code)),
+            ActorsErrorCode.NotAllowed or ActorsErrorCode.AddressNotAllowed or ActorsErrorCode.InvalidCommand => (inDoubt, retry.RetriedCodes.Contains(code)),
             _ => (false, retry.RetriedCodes.Contains(code)),
         };
         return (null, Failure(code, refusal.Detail, mayHaveRun, retryable) with { RetryAfter = RetryAfter(refusal) });

@@ -52,7 +52,7 @@ internal sealed partial class SagaDriver(
         {
             if (state.IsFinal())
             {
-                var plan = (registry.Find(state.Definition, state.DefinitionVersion) ?? registry.Newest(state.Definition))?.Plan;
+                var plan = (registry.Of(state).Blueprint ?? registry.Find(state.Definition, state.DefinitionVersion) ?? registry.Newest(state.Definition))?.Plan;
                 if (await cell.ExecuteAsync((image, now) => SagaMachine.Expire(image, plan, now))) host.Deactivate();
             }
             else if (!_run.IsCompleted && !(state.DeadlineAt <= cell.Now.Utc))

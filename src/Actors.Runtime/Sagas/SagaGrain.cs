@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Records;
+using Actors.Sagas.Definitions;
 using Actors.Security;
 using Actors.Storage;
 using Microsoft.Extensions.Logging;
@@ -16,6 +17,7 @@ internal sealed class SagaGrain(
     TimeProvider time,
     RecordType<SagaState> type,
     SagaRegistry registry,
+    SagaCatalog catalog,
     IOptions<SagaOptions> options,
     SagaParticipants participants,
     IClusterMembershipService membership,
@@ -37,6 +39,7 @@ internal sealed class SagaGrain(
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         await base.OnActivateAsync(cancellationToken);
+        if (Cell.Image.State is { } state && registry.Of(state).Blueprint is null) await catalog.FindAsync(SagaVersion.Of(state), cancellationToken);
         _driver = new SagaDriver(Key, Cell, registry, this, _options, Time, logger);
     }
 
@@ -57,7 +60,7 @@ internal sealed class SagaGrain(
 
     public async Task<SagaReply> StartAsync(StartSaga request, CancellationToken cancellationToken)
     {
-        if (registry.Newest(Definition) is not { } newest) return new SagaReply.Refused(registry.RefuseUnknown(Definition));
+        if (await catalog.NewestAsync(Definition, cancellationToken) is not { } newest) return new SagaReply.Refused(registry.RefuseUnknown(Definition));
         if (SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
 
         // A new saga needs a valid input. For an existing one, only the hash of the input is compared with that of the first start.
@@ -85,7 +88,7 @@ internal sealed class SagaGrain(
         var image = await ReadAsync();
         return image.State is { } state
             ? new SagaReply.Done(Describe(state))
-            : new SagaReply.Refused(registry.Newest(Definition) is null ? registry.RefuseUnknown(Definition) : SagaDecisions.NotFound());
+            : new SagaReply.Refused(await catalog.NewestAsync(Definition, cancellationToken) is null ? registry.RefuseUnknown(Definition) : SagaDecisions.NotFound());
     }
 
     public async Task<SagaReply> ActAsync(ActOnSaga request, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Records;
+using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Orleans.Concurrency;
 
@@ -7,7 +8,7 @@ namespace Actors.Sagas;
 
 /// <summary>Lists and counts sagas. Runs on the silo that receives the call.</summary>
 [StatelessWorker(maxLocalWorkers: 16), Reentrant, GrainType(GrainTypes.SagaIndex)]
-internal sealed class SagaIndexGrain(IRecordStore store, SagaRegistry registry) : Grain, ISagaIndexGrain
+internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : Grain, ISagaIndexGrain
 {
     private static readonly ImmutableArray<SagaStatus> Moving = [SagaStatus.Running, SagaStatus.Compensating];
     private static readonly ImmutableArray<SagaStatus> Unfinished = [.. Moving, SagaStatus.Waiting, SagaStatus.Stuck, SagaStatus.Paused];
@@ -34,8 +35,8 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaRegistry registry) 
             status => new SagaCount(status, counts.Where(one => one.Status == WireNames.Of(status)).Sum(one => one.Count)))]);
     }
 
-    public Task<Page<SagaDefinitionDescription>> ListDefinitionsAsync(CancellationToken cancellationToken)
-        => Task.FromResult(new Page<SagaDefinitionDescription>(registry.Descriptions));
+    public async Task<Page<SagaDefinitionDescription>> ListDefinitionsAsync(CancellationToken cancellationToken)
+        => new(await catalog.ListAsync(cancellationToken));
 
     private Task<Page<SagaDescription>> PageAsync(ListSagas request, CancellationToken cancellationToken) => RecordListing.PageAsync(
         store,

@@ -20,6 +20,12 @@ public sealed class SagaOptions
 
     /// <summary>How often a saga that waits for another build is checked. 1 s to 1 h. Default: 15 s.</summary>
     public TimeSpan WaitPeriod { get; set; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>
+    /// Values by name, such as API keys, that definitions in JSON send in headers with <c>{{secrets.NAME}}</c>. They are not stored, so they can be
+    /// replaced while sagas run. Default: none.
+    /// </summary>
+    public IDictionary<string, string> Secrets { get; set; } = new Dictionary<string, string>();
 }
 
 /// <summary>Validates the options and the registered definitions together, so that all errors are reported at once.</summary>

@@ -1,10 +1,12 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Reflection;
 using Actors.Records;
+using Actors.Sagas.Definitions;
 
 namespace Actors.Sagas;
 
-/// <summary>The saga definitions of this build.</summary>
+/// <summary>The saga definitions that this silo has in memory: the classes of its build, and those in JSON that it has read.</summary>
 internal sealed class SagaRegistry
 {
     private readonly Dictionary<(string Name, int Version), (Type Class, SagaBlueprint Blueprint)> _definitions = [];
@@ -26,6 +28,9 @@ internal sealed class SagaRegistry
 
     internal ImmutableArray<string> Names { get; }
 
+    /// <summary>The definitions in JSON that <see cref="SagaCatalog"/> has read.</summary>
+    internal ConcurrentDictionary<SagaVersion, JsonBlueprint> Documents { get; } = [];
+
     /// <summary>The definition classes with their steps.</summary>
     internal IEnumerable<(Type Class, SagaPlan Plan)> Plans => _definitions.Values.Select(entry => (entry.Class, entry.Blueprint.Plan));
 
@@ -41,14 +46,15 @@ internal sealed class SagaRegistry
     internal Refusal RefuseUnknown(string definition) => new(
         ActorsErrorCode.UnknownSagaDefinition,
         Names.IsEmpty
-            ? $"Unknown saga definition '{definition}'. Register it with AddSaga."
-            : $"Unknown saga definition '{definition}'. Use one of: {string.Join(", ", Names)}. Register your own definitions with AddSaga.");
+            ? $"Unknown saga definition '{definition}'. Register it with AddSaga, or PUT /v1/saga-definitions/{definition}/versions/1."
+            : $"Unknown saga definition '{definition}'. The classes of this silo are: {string.Join(", ", Names)}. Register your own with AddSaga, or PUT /v1/saga-definitions/{definition}/versions/1.");
 
     internal SagaBlueprint? Find(string definition, int version) => _definitions.GetValueOrDefault((definition, version)).Blueprint;
 
     /// <summary>Returns the blueprint that a saga was started with, or why this build cannot execute the saga.</summary>
     internal (SagaBlueprint? Blueprint, SagaFailure Why) Of(SagaState state)
     {
+        if (Documents.TryGetValue(SagaVersion.Of(state), out var document)) return (document, default);
         if (Find(state.Definition, state.DefinitionVersion) is not { } blueprint)
         {
             return (null, new SagaFailure(

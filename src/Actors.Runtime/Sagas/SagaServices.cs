@@ -1,5 +1,6 @@
 using Actors.Hosting;
 using Actors.Records;
+using Actors.Sagas.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -11,6 +12,7 @@ internal static class SagaServices
     {
         services.AddActorsOptions<SagaOptions, SagaOptionsValidator>("Actors:Sagas");
         services.TryAddSingleton<SagaRegistry>();
+        services.TryAddSingleton<SagaCatalog>();
         services.TryAddSingleton<SagaParticipants>();
         services.AddHostedService<SagaStatusMonitor>();
         services.TryAddSingleton(new RecordType<SagaState>(SagaDescriptions.Facets));

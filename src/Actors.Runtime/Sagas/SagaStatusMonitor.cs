@@ -1,3 +1,4 @@
+using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -8,7 +9,8 @@ namespace Actors.Sagas;
 /// Counts the sagas that have not ended, for the metric "actors.saga.unfinished". It counts them in the store, because a stuck saga has no
 /// activation. Every silo counts all sagas.
 /// </summary>
-internal sealed partial class SagaStatusMonitor(IRecordStore store, SagaRegistry registry, TimeProvider time, ILogger<SagaStatusMonitor> logger) : BackgroundService
+internal sealed partial class SagaStatusMonitor(
+    IRecordStore store, SagaRegistry registry, SagaCatalog catalog, TimeProvider time, ILogger<SagaStatusMonitor> logger) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(15);
     private static readonly SagaStatus[] Unfinished = [SagaStatus.Running, SagaStatus.Waiting, SagaStatus.Compensating, SagaStatus.Stuck, SagaStatus.Paused];
@@ -27,7 +29,7 @@ internal sealed partial class SagaStatusMonitor(IRecordStore store, SagaRegistry
     {
         try
         {
-            foreach (var definition in registry.Names)
+            foreach (var definition in await catalog.NamesAsync(stopping).ConfigureAwait(false))
             {
                 foreach (var status in Unfinished)
                 {
@@ -36,7 +38,7 @@ internal sealed partial class SagaStatusMonitor(IRecordStore store, SagaRegistry
                 }
             }
         }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        catch (Exception) when (stopping.IsCancellationRequested)
         {
             // The silo stops.
         }

@@ -1,17 +1,17 @@
-using Actors.Entities;
+using Actors.Commands;
 using Actors.Outbound;
-using Actors.Sagas;
+using Actors.Sagas.Definitions;
 
 namespace Actors.Subscriptions;
 
 /// <summary>Finds out when a subscription is created what would otherwise fail with every event.</summary>
-internal sealed class DestinationCheck(OutboundCaller caller, SigningKeys keys, EntityRegistry entities, SagaRegistry sagas)
+internal sealed class DestinationCheck(OutboundCaller caller, SigningKeys keys, ICommandTargets targets, SagaCatalog sagas)
 {
     /// <summary>Returns why nothing could be delivered, or null. The destination has passed <see cref="SubscriptionRules"/>.</summary>
     internal async Task<Refusal?> CheckAsync(Destination to, CancellationToken cancellationToken) => to switch
     {
-        { Command: { } command } => Check(command),
-        { Saga: { } definition } => sagas.Newest(definition) is null ? sagas.RefuseUnknown(definition) : null,
+        { Command: { } command } => targets.Check(command.Type, command.Name, command.Body),
+        { Saga: { } definition } => await CheckAsync(definition, to.Signal, cancellationToken).ConfigureAwait(false),
         { Webhook: { } url } => keys.Missing ?? await caller.CheckAsync(new Uri(url), cancellationToken).ConfigureAwait(false),
         _ => null,
     };
@@ -19,12 +19,9 @@ internal sealed class DestinationCheck(OutboundCaller caller, SigningKeys keys, 
     /// <summary>The key with which the webhook of a subscription verifies requests.</summary>
     internal string KeyOf(string subscription) => keys.Show(subscription);
 
-    private Refusal? Check(CommandDestination command)
+    private async Task<Refusal?> CheckAsync(string definition, string? signal, CancellationToken cancellationToken)
     {
-        if (entities.Find(command.Type) is not { } type) return entities.RefuseUnknown(command.Type);
-        type.Read(command.Name, command.Body ?? "{}", out var refusal);
-
-        // Without a body, the command gets the data of events, which is not known yet.
-        return command.Body is null && refusal?.Code != ActorsErrorCode.UnknownCommand ? null : refusal;
+        if (await sagas.NewestAsync(definition, cancellationToken).ConfigureAwait(false) is not { } newest) return sagas.RefuseUnknown(definition);
+        return signal is null ? null : newest.ValidateSignal(signal);
     }
 }

@@ -1,0 +1,34 @@
+namespace Actors.Sagas;
+
+/// <summary>A grain that owns the versions of one saga definition in JSON.</summary>
+[Alias("Actors.Sagas.ISagaDefinitionGrain")]
+public interface ISagaDefinitionGrain : IGrainWithStringKey
+{
+    /// <summary>Adds a version, which never changes. Returns when it is durable. A repeat with the same document changes nothing.</summary>
+    [Alias("Define")]
+    Task<SagaDefinitionReply> DefineAsync(int version, string document, CancellationToken cancellationToken);
+
+    /// <summary>Returns a version.</summary>
+    [Alias("Describe")]
+    Task<SagaDefinitionReply> DescribeAsync(int version, CancellationToken cancellationToken);
+}
+
+/// <summary>The reply of a saga definition: <see cref="Done"/> or <see cref="Refused"/>.</summary>
+[GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaDefinitionReply")]
+public abstract record SagaDefinitionReply
+{
+    private SagaDefinitionReply()
+    {
+    }
+
+    /// <summary>The version exists.</summary>
+    /// <param name="Plan">Its steps.</param>
+    /// <param name="Document">The definition as JSON text.</param>
+    /// <param name="Created">Whether this request added it.</param>
+    [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaDefinitionReply.Done")]
+    public sealed record Done([property: Id(0)] SagaPlan Plan, [property: Id(1)] string Document, [property: Id(2)] bool Created = false) : SagaDefinitionReply;
+
+    /// <summary>The request was refused. Nothing was changed.</summary>
+    [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaDefinitionReply.Refused")]
+    public sealed record Refused([property: Id(0)] Refusal Refusal) : SagaDefinitionReply;
+}

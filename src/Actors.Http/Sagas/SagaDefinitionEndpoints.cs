@@ -1,0 +1,47 @@
+using System.Globalization;
+using System.Text.Json;
+using Actors.Requests;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+using static Actors.ActorsErrorCode;
+using static Actors.Sagas.SagaBodies;
+
+namespace Actors.Sagas;
+
+/// <summary>Saga definitions over HTTP.</summary>
+internal static class SagaDefinitionEndpoints
+{
+    internal static void MapSagaDefinitions(this IEndpointRouteBuilder v1)
+    {
+        var definitions = v1.MapGroup("/saga-definitions").WithTags("Sagas");
+        definitions.MapGet("", ListAsync).WithName("ListSagaDefinitions")
+            .WithSummary("Lists the saga definitions with their steps. New sagas start with the highest version.");
+        definitions.MapPut("/{definition}/versions/{version}", PutAsync).WithName("PutSagaDefinition")
+            .WithSummary("Adds a version of a saga definition in JSON. It never changes, and the request can be repeated with the same content.")
+            .Produces<SagaPlanBody>(StatusCodes.Status201Created).ProducesProblems(InvalidSagaDefinition, SagaDefinitionConflict);
+        definitions.MapGet("/{definition}/versions/{version}", GetAsync).WithName("GetSagaDefinition")
+            .WithSummary("Returns a version of a saga definition in JSON.").ProducesProblems(UnknownSagaDefinition);
+    }
+
+    private static async Task<Ok<ListBody<SagaPlanBody>>> ListAsync(ActorsClient actors, CancellationToken cancellationToken)
+    {
+        var found = await actors.Sagas.ListDefinitionsAsync(cancellationToken).ConfigureAwait(false);
+        return TypedResults.Ok(new ListBody<SagaPlanBody>([.. found.Select(one => Of(one.Plan) with { InputSchema = Json(one.InputSchema) })]));
+    }
+
+    private static async Task<Versioned<SagaPlanBody>> PutAsync(
+        ActorsClient actors, string definition, string version, AnyBody body, CancellationToken cancellationToken)
+    {
+        var done = await actors.Sagas.DefineAsync(definition, Read(version), body.Json, cancellationToken).ConfigureAwait(false);
+        return new Versioned<SagaPlanBody>(Of(done.Plan), done.Plan.Version, status: done.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+    }
+
+    private static async Task<Ok<JsonElement>> GetAsync(ActorsClient actors, string definition, string version, CancellationToken cancellationToken)
+        => TypedResults.Ok(Json(await actors.Sagas.ReadDefinitionAsync(definition, Read(version), cancellationToken).ConfigureAwait(false)));
+
+    private static int Read(string version) => int.TryParse(version, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        ? number
+        : throw RequestHeaders.Refuse($"The version is '{version}'. Use a whole number from 1 to {int.MaxValue}.");
+}

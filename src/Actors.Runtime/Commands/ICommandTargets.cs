@@ -1,0 +1,11 @@
+namespace Actors.Commands;
+
+/// <summary>What callers may send commands to. Sagas and subscriptions ask it before they store such a command.</summary>
+internal interface ICommandTargets
+{
+    /// <summary>Returns why the command can never be executed, or null.</summary>
+    /// <param name="type">The entity type.</param>
+    /// <param name="command">The command's name.</param>
+    /// <param name="body">The command as JSON text; null if it is not known yet.</param>
+    Refusal? Check(string type, string command, string? body);
+}

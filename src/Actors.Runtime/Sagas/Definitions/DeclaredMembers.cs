@@ -1,0 +1,62 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Actors.Sagas.Definitions;
+
+/// <summary>The members of an input or of a signal's payload, such as <c>{"sku": "string", "note": "string?"}</c>.</summary>
+internal sealed class DeclaredMembers(DefinitionPart declaration)
+{
+    internal const string Secret = "secret";
+
+    private static readonly string[] Types = ["string", "number", "integer", "boolean", "object", "array", Secret];
+
+    private readonly Dictionary<string, string> _types = declaration.Members.ToDictionary(
+        member => member.Name, member => member.Part.OneOf([.. Types, .. Types.Select(type => $"{type}?")]));
+
+    internal string Allowed => _types.Count == 0 ? "No members are declared." : $"Allowed members: {string.Join(", ", _types.Select(one => $"{one.Key}: {one.Value}"))}.";
+
+    /// <summary>The JSON schema, as JSON text.</summary>
+    internal string Schema => ActorsJson.Write(new
+    {
+        Type = "object",
+        Properties = _types.Keys.ToDictionary(name => name, name => new { Type = TypeOf(name) is not Secret and var type ? type : "string" }),
+        Required = _types.Keys.Where(name => !IsOptional(name)).ToList(),
+        AdditionalProperties = false,
+    });
+
+    /// <summary>The type of a member; null if it is not declared.</summary>
+    internal string? TypeOf(string name) => _types.GetValueOrDefault(name)?.TrimEnd('?');
+
+    /// <summary>Returns a value in the form in which it is stored: with all members in their order, and with its secrets marked.</summary>
+    /// <exception cref="JsonException">The value does not match.</exception>
+    internal string Normalize(string json)
+    {
+        var sent = DefinitionReader.Parse(json);
+        if (sent.ValueKind != JsonValueKind.Object) throw new JsonException($"It is not a JSON object. {Allowed}");
+        foreach (var member in sent.EnumerateObject())
+        {
+            if (!_types.ContainsKey(member.Name)) throw new JsonException($"The member '{member.Name}' is unknown. {Allowed}");
+        }
+
+        return ActorsJson.Write(_types.Keys.ToDictionary(name => name, name => Read(name, sent.TryGetProperty(name, out var value) ? value : default)));
+    }
+
+    private bool IsOptional(string name) => _types[name].EndsWith('?');
+
+    private object? Read(string name, JsonElement value)
+    {
+        // What is a secret already, such as a member of an event, stays one.
+        var plain = Placeholder.Reveal(value);
+        return (TypeOf(name), plain.ValueKind) switch
+        {
+            (_, JsonValueKind.Undefined or JsonValueKind.Null) => IsOptional(name) ? null : throw new JsonException($"The member '{name}' is missing. {Allowed}"),
+            (Secret, JsonValueKind.String) when plain.ValueEquals(SecretJson.Hidden) => throw new HiddenSecretException(),
+            (Secret, JsonValueKind.String) => new JsonObject { [SecretJson.Member] = plain.GetString() },
+            ("integer", JsonValueKind.Number) when plain.TryGetInt64(out _) => value,
+            ("number", JsonValueKind.Number) when plain.TryGetDecimal(out _) => value,
+            ("string", JsonValueKind.String) or ("boolean", JsonValueKind.True or JsonValueKind.False) => value,
+            ("object", JsonValueKind.Object) or ("array", JsonValueKind.Array) => value,
+            _ => throw new JsonException($"The member '{name}' has the wrong type. {Allowed}"),
+        };
+    }
+}

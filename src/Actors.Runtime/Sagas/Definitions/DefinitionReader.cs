@@ -1,0 +1,142 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Actors.Records;
+using static Actors.Sagas.SagaRules;
+
+namespace Actors.Sagas.Definitions;
+
+/// <summary>Reads and validates a definition in JSON. README.md in this folder describes the format.</summary>
+internal sealed class DefinitionReader
+{
+    private const int LengthMax = 64 * 1024;
+
+    private readonly List<JsonStep> _steps = [];
+    private readonly HashSet<string> _names = [];
+
+    /// <exception cref="DefinitionException">The document is not valid.</exception>
+    internal static JsonBlueprint Read(string name, int version, string document, IDictionary<string, string> secrets)
+    {
+        if (document.Length > LengthMax) throw new DefinitionException("", $"The definition has {document.Length} characters. Use at most {LengthMax}, and at most {StepsMax} steps.");
+        var root = new DefinitionPart(Parse(document), "");
+        root.Allow("input", "steps", "deadlineSeconds", "retentionDays");
+        var input = new DeclaredMembers(root.Require("input"));
+        var reader = new DefinitionReader();
+        reader.ReadSteps(root.Require("steps"), new PlaceholderScope(input, ImmutableDictionary<string, DeclaredMembers?>.Empty), default);
+        var attribute = new SagaAttribute(name) { Version = version };
+        if (root["retentionDays"] is { } days) attribute.RetentionDays = days.Integer(0, RetentionDaysMax);
+        var plan = SagaPlan.Create(attribute, root["deadlineSeconds"]?.Seconds(WaitMin, WaitMax), [.. reader._steps.Select(step => step.Plan)]) with
+        {
+            Hash = Convert.ToHexStringLower(SHA256.HashData(CanonicalJson.Write(document))),
+        };
+        var blueprint = new JsonBlueprint(plan, document, input, [.. reader._steps], secrets);
+        return blueprint.Faults is [var fault, ..] ? throw root.Require("steps").Fault(fault) : blueprint;
+    }
+
+    /// <exception cref="DefinitionException">The text is no JSON that every reader accepts.</exception>
+    internal static JsonElement Parse(string json)
+    {
+        try
+        {
+            // Reading refuses repeated members, and writing refuses half a surrogate pair.
+            return JsonSerializer.SerializeToElement(ActorsJson.Read<JsonElement>(json), ActorsJson.Options);
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException or ArgumentException)
+        {
+            throw new DefinitionException("", $"The text is not valid JSON. It can have at most {ActorsJson.DepthMax} levels and no repeated members.");
+        }
+    }
+
+    /// <summary>Returns what the steps after these can refer to.</summary>
+    private PlaceholderScope ReadSteps(DefinitionPart list, PlaceholderScope before, Place place)
+    {
+        if (!list.Items.Any()) throw list.Fault("There are no steps. Add at least one.");
+        var after = before;
+        foreach (var part in list.Items)
+        {
+            var name = part.Require("name").Name("step name");
+            if (!_names.Add(name)) throw part.Require("name").Fault($"The name '{name}' is taken. Give each step its own name.");
+            if (part["parallel"] is { } group)
+            {
+                part.Allow("name", "parallel");
+                if (place.Group is not null) throw part.Fault($"The group is inside of the group '{place.Group}'. Add its steps to that group.");
+                after = ReadSteps(group, after, place with { Group = name });
+                continue;
+            }
+
+            var step = ReadStep(part, name, place.Group is null ? after : before);
+            Add(part, step with { Plan = step.Plan with { Group = place.Group, When = place.When, IsOtherwise = place.IsOtherwise } });
+            if (step.Plan.Do is not null) after = after.With(name, step.Signal);
+            if (step.Plan.Class != SagaStepClass.Condition) continue;
+            ReadSteps(part.Require("then"), after, new Place(Group: null, name, IsOtherwise: false));
+            if (part["otherwise"] is { } otherwise) ReadSteps(otherwise, after, new Place(Group: null, name, IsOtherwise: true));
+        }
+
+        return after;
+    }
+
+    private void Add(DefinitionPart part, JsonStep step)
+    {
+        var afterPivot = _steps.Exists(one => one.Plan.Class == SagaStepClass.Pivot);
+        if (Validate(step.Plan, afterPivot).FirstOrDefault() is { } fault) throw part.Fault($"The step '{step.Plan.Name}' {fault}");
+        _steps.Add(step);
+    }
+
+    private static JsonStep ReadStep(DefinitionPart part, string name, PlaceholderScope scope)
+    {
+        if (part["when"] is { } condition)
+        {
+            part.Allow("name", "when", "then", "otherwise");
+            return new JsonStep(SagaPlanStep.Create(name, SagaStepClass.Condition) with { Do = SagaCommand.ConditionKind }, new ConditionCall(condition, scope));
+        }
+
+        if (part["signal"] is { } signal)
+        {
+            part.Allow("name", "signal", "timeoutSeconds");
+            return new JsonStep(Wait(SagaCommand.SignalKind, part.Require("timeoutSeconds")), Signal: new DeclaredMembers(signal));
+        }
+
+        if (part["delaySeconds"] is not { } delay) return ReadCalls(part, name, scope);
+        part.Allow("name", "delaySeconds");
+        return new JsonStep(Wait(SagaCommand.DelayKind, delay));
+
+        SagaPlanStep Wait(string kind, DefinitionPart time) => SagaPlanStep.Create(name, SagaStepClass.Wait) with { Do = kind, Timeout = time.Seconds(WaitMin, WaitMax) };
+    }
+
+    private static JsonStep ReadCalls(DefinitionPart part, string name, PlaceholderScope scope)
+    {
+        if ((part["do"] ?? part["undo"]) is null) throw part.Fault("The step does nothing. Add one of: do, parallel, when, signal, delaySeconds.");
+        part.Allow("name", "class", "do", "undo", "timeoutSeconds", "retry", "undoRetry");
+        var word = part["class"]?.OneOf("compensatable", "pivot", "retriable", "query", "compensation");
+        if (word is null && part["undo"] is null) throw part.Fault("The step has no 'undo'. Add one, or add the 'class' pivot, retriable or query.");
+        var plan = SagaPlanStep.Create(name, word is null ? SagaStepClass.Compensatable : Enum.Parse<SagaStepClass>(word, ignoreCase: true));
+        var command = part["do"] is { } forward ? JsonCall.Read(forward, scope) : null;
+        var undo = part["undo"] is { } backward ? JsonCall.Read(backward, command is null ? scope : scope.With(name)) : null;
+        plan = plan with
+        {
+            Do = command?.Kind,
+            Undo = undo?.Kind,
+            Timeout = part["timeoutSeconds"]?.Seconds(TimeoutMin, DurationMax) ?? plan.Timeout,
+            Retry = ReadRetry(part["retry"], plan.Retry),
+            UndoRetry = ReadRetry(part["undoRetry"], plan.UndoRetry),
+        };
+        return new JsonStep(plan, command, undo);
+    }
+
+    private static SagaRetry ReadRetry(DefinitionPart? part, SagaRetry usual)
+    {
+        if (part is null) return usual;
+        part.Allow("attempts", "delaySeconds", "delayFactor", "delayMaxSeconds", "retriedCodes");
+        var delay = part["delaySeconds"]?.Seconds(DelayMin, DurationMax) ?? usual.Delay;
+        return new SagaRetry
+        {
+            Attempts = part["attempts"]?.Integer(1, AttemptsMax) ?? usual.Attempts,
+            Delay = delay,
+            DelayFactor = part["delayFactor"]?.Number(1, DelayFactorMax) ?? usual.DelayFactor,
+            DelayMax = part["delayMaxSeconds"]?.Seconds(delay, DurationMax) ?? (delay > usual.DelayMax ? delay : usual.DelayMax),
+            RetriedCodes = [.. part["retriedCodes"]?.Items.Select(code => code.Name("code")) ?? []],
+        };
+    }
+
+    private readonly record struct Place(string? Group, string? When, bool IsOtherwise);
+}

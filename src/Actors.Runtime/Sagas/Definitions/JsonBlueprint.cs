@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Actors.Commands;
+using Actors.Outbound;
+
+namespace Actors.Sagas.Definitions;
+
+/// <summary>A definition in JSON that is ready to run.</summary>
+internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMembers input, ImmutableArray<JsonStep> steps, IDictionary<string, string> secrets)
+    : SagaBlueprint(plan)
+{
+    internal string Document => document;
+
+    internal string InputSchema => input.Schema;
+
+    public override SagaCommand Command(int step, bool undo, SagaContext context)
+    {
+        var call = (undo ? steps[step].Undo : steps[step].Do)!;
+        var values = new SagaValues(context, secrets);
+        try
+        {
+            Require([call], placeholder => placeholder.IsSetting, values);
+        }
+        catch (DefinitionException exception)
+        {
+            // A setting that this silo lacks is no reason to compensate.
+            throw new SagaDataException(exception.Message);
+        }
+
+        return call.Make(values);
+    }
+
+    /// <inheritdoc cref="JsonCall.CheckAsync"/>
+    internal Task CheckAsync(ICommandTargets targets, OutboundCaller caller, CancellationToken cancellationToken)
+    {
+        var calls = steps.SelectMany(step => step.Calls).ToList();
+        Require(calls, placeholder => placeholder.IsSetting, AtStart("", "{}"));
+        return Task.WhenAll(calls.Select(call => call.CheckAsync(targets, caller, cancellationToken)));
+    }
+
+    private protected override string Normalize(string id, string json)
+    {
+        var stored = input.Normalize(json);
+        Require(steps.Where(step => step.Plan.When is null).SelectMany(step => step.Calls), placeholder => placeholder.IsKnownAtStart, AtStart(id, stored));
+        return stored;
+    }
+
+    private protected override string NormalizeSignal(string signal, string json) => steps.First(step => step.Plan.Name == signal).Signal!.Normalize(json);
+
+    private protected override string Explain(string what, string json, JsonException exception) => $"The {what} is not valid. {exception.Message}";
+
+    private protected override string Key(int step, bool undo, SagaContext context) => (undo ? steps[step].Undo : steps[step].Do)?.Key(new SagaValues(context, secrets)) ?? "";
+
+    private static void Require(IEnumerable<JsonCall> calls, Func<Placeholder, bool> which, SagaValues values)
+    {
+        foreach (var placeholder in calls.SelectMany(call => call.Templates.Placeholders).Where(which)) placeholder.Read(values);
+    }
+
+    private SagaValues AtStart(string id, string json) => new(new SagaContext(id, json, ImmutableDictionary<string, string>.Empty, Error: null), secrets);
+}
+
+/// <summary>A step of a definition in JSON.</summary>
+internal sealed record JsonStep(SagaPlanStep Plan, JsonCall? Do = null, JsonCall? Undo = null, DeclaredMembers? Signal = null)
+{
+    internal IEnumerable<JsonCall> Calls => new[] { Do, Undo }.OfType<JsonCall>();
+}

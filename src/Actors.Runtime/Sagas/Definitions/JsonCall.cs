@@ -1,0 +1,154 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Actors.Commands;
+using Actors.Outbound;
+using Actors.Records;
+
+namespace Actors.Sagas.Definitions;
+
+/// <summary>The command of a step in JSON, or of its undo.</summary>
+internal abstract class JsonCall(PlaceholderScope scope)
+{
+    /// <summary>The kind of its target; see <see cref="SagaCommand.Kind"/>.</summary>
+    internal abstract string Kind { get; }
+
+    internal Templates Templates { get; } = new(scope);
+
+    /// <summary>Returns the id of the entity, or the address.</summary>
+    internal Func<SagaValues, string> Key { get; private protected init; } = _ => "";
+
+    internal static JsonCall Read(DefinitionPart part, PlaceholderScope scope) => part["url"] is not null ? new HttpCall(part, scope)
+        : part["entity"] is not null ? new EntityCall(part, scope)
+        : throw part.Fault("The target is missing. Add 'url' for an HTTP request, or 'entity' for a command.");
+
+    /// <exception cref="DefinitionException">A value is missing or cannot be used.</exception>
+    internal abstract SagaCommand Make(SagaValues values);
+
+    /// <summary>Checks what depends on the build and the settings of the silo. That is done once, when the definition is added.</summary>
+    /// <exception cref="DefinitionException">The command could not be sent.</exception>
+    internal virtual Task CheckAsync(ICommandTargets targets, OutboundCaller caller, CancellationToken cancellationToken) => Task.CompletedTask;
+}
+
+/// <summary>A request to a service.</summary>
+internal sealed class HttpCall : JsonCall
+{
+    private const int HeadersMax = 32;
+    private static readonly string[] Reserved = ["Actors-", "Connection", "Content-", "Host", "Idempotency-Key", "traceparent", "Transfer-Encoding"];
+
+    private readonly DefinitionPart _url;
+    private readonly Uri _origin;
+    private readonly string _method;
+    private readonly Func<SagaValues, string> _body;
+    private readonly Dictionary<string, Func<SagaValues, string>> _headers = [];
+
+    internal HttpCall(DefinitionPart part, PlaceholderScope scope)
+        : base(scope)
+    {
+        part.Allow("url", "method", "headers", "body");
+        _url = part.Require("url");
+
+        // Otherwise who starts a saga would choose where its secrets are sent.
+        var origin = string.Join('/', _url.Text.Split('?')[0].Split('/').Take(3));
+        if (origin.AsSpan().ContainsAny('{', '@') || SagaCommand.ValidateKey(Kind, origin) is not null)
+        {
+            throw _url.Fault("Use an address such as 'https://payments.example/charges/{{id}}', with placeholders in the path and the query only, and without a user name.");
+        }
+
+        _origin = new Uri(origin);
+        Key = Templates.Text(_url, PlaceholderUse.Address);
+        _method = part["method"]?.OneOf("GET", "POST", "PUT", "PATCH", "DELETE") ?? "POST";
+        _body = part["body"] is { } body ? Templates.Json(body) : _ => "";
+        foreach (var (name, value) in part["headers"]?.Members ?? [])
+        {
+            if (_headers.Count == HeadersMax) throw value.Fault($"There are too many headers. Use at most {HeadersMax}.");
+            if (Reserved.Any(prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))) throw value.Fault($"The header '{name}' is set by the silo. Remove it.");
+            if (name.Length == 0 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_') || !IsHeaderValue(value.Text))
+            {
+                throw value.Fault("The header is not valid. Use letters, digits, '-' and '_' in its name, and printable ASCII characters in its value.");
+            }
+
+            _headers[name] = Templates.Text(value, PlaceholderUse.Header);
+        }
+    }
+
+    internal override string Kind => SagaCommand.HttpKind;
+
+    internal static bool IsHeaderValue(string text) => !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
+
+    internal override SagaCommand Make(SagaValues values) => new(Kind, Key(values), _method, SecretJson.Reveal(_body(values)))
+    {
+        Headers = _headers.ToImmutableDictionary(header => header.Key, header => header.Value(values)),
+    };
+
+    internal override async Task CheckAsync(ICommandTargets targets, OutboundCaller caller, CancellationToken cancellationToken)
+    {
+        if (await caller.CheckAsync(_origin, cancellationToken) is { } refusal) throw _url.Fault(refusal.Detail);
+    }
+}
+
+/// <summary>A command to an entity.</summary>
+internal sealed class EntityCall : JsonCall
+{
+    private readonly DefinitionPart _part;
+    private readonly string _type;
+    private readonly string _command;
+    private readonly string? _constantBody;
+    private readonly Func<SagaValues, string> _body;
+
+    internal EntityCall(DefinitionPart part, PlaceholderScope scope)
+        : base(scope)
+    {
+        part.Allow("entity", "id", "command", "body");
+        _part = part;
+        _type = part.Require("entity").Name("entity type");
+        _command = part.Require("command").Name("command name");
+        _body = part["body"] is { } body ? Templates.Json(body) : _ => "{}";
+        _constantBody = Templates.Placeholders.Count == 0 ? part["body"]?.Value.GetRawText() ?? "{}" : null;
+        Key = Templates.Text(part.Require("id"), PlaceholderUse.Text);
+    }
+
+    internal override string Kind => $"{GrainTypes.Entity}/{_type}";
+
+    internal override SagaCommand Make(SagaValues values) => new(Kind, Key(values), _command, _body(values));
+
+    internal override Task CheckAsync(ICommandTargets targets, OutboundCaller caller, CancellationToken cancellationToken)
+        => targets.Check(_type, _command, _constantBody) is { } refusal ? Task.FromException(_part.Fault(refusal.Detail)) : Task.CompletedTask;
+}
+
+/// <summary>The decision of a condition: a comparison of two values.</summary>
+internal sealed class ConditionCall : JsonCall
+{
+    private static readonly string[] Comparisons = ["equals", "notEquals", "greaterThan", "lessThan"];
+
+    private readonly DefinitionPart _part;
+    private readonly string _comparison;
+    private readonly Func<SagaValues, string> _left;
+    private readonly Func<SagaValues, string> _right;
+
+    internal ConditionCall(DefinitionPart part, PlaceholderScope scope)
+        : base(scope)
+    {
+        part.Allow(["value", .. Comparisons]);
+        _part = part;
+        _comparison = Array.FindAll(Comparisons, name => part[name] is not null) is [var one] ? one : throw part.Fault($"Use exactly one of: {string.Join(", ", Comparisons)}.");
+        _left = Templates.Json(part.Require("value"), PlaceholderUse.Condition);
+        if (Templates.Placeholders.Count == 0) throw part.Require("value").Fault("The value is always the same. Use a placeholder, such as '{{input.total}}'.");
+        _right = Templates.Json(part.Require(_comparison), PlaceholderUse.Condition);
+    }
+
+    internal override string Kind => SagaCommand.ConditionKind;
+
+    internal override SagaCommand Make(SagaValues values) => SagaCommand.Decided(_comparison switch
+    {
+        "equals" => AreEqual(_left(values), _right(values)),
+        "notEquals" => !AreEqual(_left(values), _right(values)),
+        "greaterThan" => Number(_left(values)) > Number(_right(values)),
+        _ => Number(_left(values)) < Number(_right(values)),
+    });
+
+    private static bool AreEqual(string left, string right) => CanonicalJson.Write(left).SequenceEqual(CanonicalJson.Write(right));
+
+    private decimal Number(string json) => JsonElement.Parse(json) is { ValueKind: JsonValueKind.Number } value && value.TryGetDecimal(out var number)
+        ? number
+        : throw _part.Fault($"'{_comparison}' compares numbers, but one of the values is none.");
+}

@@ -1,0 +1,116 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json;
+using Actors.Records;
+
+namespace Actors.Sagas.Definitions;
+
+/// <summary>A path to a value of a saga, such as <c>{{input.customer.name}}</c> or <c>{{results.flight.seats.0}}</c>.</summary>
+internal sealed class Placeholder
+{
+    private readonly DefinitionPart _part;
+    private readonly string[] _path;
+    private readonly PlaceholderUse _use;
+
+    /// <exception cref="DefinitionException">The value can never exist, or must not be used here.</exception>
+    internal Placeholder(DefinitionPart part, string path, PlaceholderUse use, PlaceholderScope scope)
+    {
+        (_part, _path, _use) = (part, path.Trim().Split('.'), use);
+        var wrong = _path switch
+        {
+            _ when _path.Contains("") || _path.Contains(SecretJson.Member) => "is no path. Use names that are separated by '.'.",
+            ["id"] => null,
+            ["input", .. var rest] => Check(scope.Input, rest),
+            ["results", var step, .. var rest] when scope.Results.TryGetValue(step, out var members) => members is null ? null : Check(members, rest),
+            ["results", var step, ..] => $"needs the result of '{step}', which is unknown, or not always done before. "
+                + (scope.Results.IsEmpty ? "No results exist here." : $"Use one of: {string.Join(", ", scope.Results.Keys.Order(StringComparer.Ordinal))}."),
+            ["secrets", _] => use == PlaceholderUse.Header ? null : "can be used in headers only.",
+            _ => "is unknown. Use id, input.MEMBER, results.STEP.MEMBER or secrets.NAME.",
+        };
+        if (wrong is not null) throw Fault(wrong);
+    }
+
+    /// <summary>Whether the value is known when a saga starts.</summary>
+    internal bool IsKnownAtStart => _path[0] is "id" or "input";
+
+    internal bool IsSetting => _path[0] == "secrets";
+
+    internal static JsonElement Reveal(JsonElement value)
+        => value.ValueKind == JsonValueKind.Object && value.TryGetProperty(SecretJson.Member, out var secret) ? secret : value;
+
+    /// <summary>Returns the value. Errors never contain it.</summary>
+    /// <exception cref="DefinitionException">It is missing, or cannot be used here.</exception>
+    internal JsonElement Read(SagaValues values)
+    {
+        var value = _path.Aggregate(values.Root, Find);
+        if (value.ValueKind == JsonValueKind.Undefined)
+        {
+            return _use == PlaceholderUse.Condition ? JsonElement.Parse("null")
+                : throw Fault(IsSetting ? $"has no value. Add the setting Actors__Sagas__Secrets__{_path[1]} to all silos." : "has no value.");
+        }
+
+        var wrong = _use switch
+        {
+            PlaceholderUse.Value or PlaceholderUse.Condition => null,
+            _ when value.ValueKind is JsonValueKind.Null or JsonValueKind.Object or JsonValueKind.Array => "must be a string, a number, true or false, and no secret.",
+            PlaceholderUse.Address when TextOf(value) is "" or "." or ".." => "is part of an address, so it must not be empty, '.' or '..'.",
+            PlaceholderUse.Header when !HttpCall.IsHeaderValue(TextOf(value)) => "is part of a header, so it can have printable ASCII characters only.",
+            _ => null,
+        };
+        return wrong is null ? value : throw Fault(wrong);
+    }
+
+    internal string ReadText(SagaValues values) => _use == PlaceholderUse.Address ? Uri.EscapeDataString(TextOf(Read(values))) : TextOf(Read(values));
+
+    private static string TextOf(JsonElement value) => value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText();
+
+    private static JsonElement Find(JsonElement parent, string name) => parent.ValueKind switch
+    {
+        JsonValueKind.Object when parent.TryGetProperty(name, out var member) => member,
+        JsonValueKind.Array when int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var i) && i < parent.GetArrayLength() => parent[i],
+        _ => default,
+    };
+
+    private string? Check(DeclaredMembers members, string[] path) => (path is [var name, ..] ? members.TypeOf(name) : "object") switch
+    {
+        null => $"is not declared. {members.Allowed}",
+        "object" or "array" when path.Length > 1 => null,
+        _ when path.Length > 1 => $"cannot exist, because '{path[0]}' is no object or array.",
+        DeclaredMembers.Secret when _use != PlaceholderUse.Value => "is a secret. Use it as a whole value in a body.",
+        "object" or "array" when _use is not (PlaceholderUse.Value or PlaceholderUse.Condition) => "cannot be part of a text. Use one of its members.",
+        _ => null,
+    };
+
+    private DefinitionException Fault(string wrong) => _part.Fault($"'{string.Join('.', _path)}' {wrong}");
+}
+
+/// <summary>Where a placeholder is, which decides what its value may be.</summary>
+internal enum PlaceholderUse
+{
+    Unknown = 0,
+
+    /// <summary>A whole value in a body. It keeps its type.</summary>
+    Value = 1,
+
+    /// <summary>What a condition compares. It is null if it is missing.</summary>
+    Condition = 2,
+    Text = 3,
+    Address = 4,
+    Header = 5,
+}
+
+/// <summary>What the placeholders of a step can refer to.</summary>
+/// <param name="Input">The members of the input.</param>
+/// <param name="Results">The steps that are always done before, with the members of their results if these are declared.</param>
+internal sealed record PlaceholderScope(DeclaredMembers Input, ImmutableDictionary<string, DeclaredMembers?> Results)
+{
+    internal PlaceholderScope With(string step, DeclaredMembers? members = null) => this with { Results = Results.SetItem(step, members) };
+}
+
+/// <summary>The values of a saga as one object, in which placeholders are paths.</summary>
+internal sealed class SagaValues(SagaContext saga, IDictionary<string, string> secrets)
+{
+    internal JsonElement Root { get; } = JsonSerializer.SerializeToElement(
+        new { saga.Id, Input = new JsonText(saga.Input), Results = saga.Results.ToDictionary(one => one.Key, one => new JsonText(one.Value)), Secrets = secrets },
+        StateJson.Options);
+}

@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using Actors.Records;
+using Actors.Storage;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Actors.Sagas.Definitions;
+
+/// <summary>Finds saga definitions: among the classes of this build, and else in the store. Documents never change, so each is read once.</summary>
+internal sealed partial class SagaCatalog(SagaRegistry registry, IRecordStore store, IOptions<SagaOptions> options, ILogger<SagaCatalog> logger)
+{
+    /// <summary>The record with the document that has a hash.</summary>
+    internal static RecordKey KeyOf(string hash) => RecordKey.Create("saga-document", hash);
+
+    /// <summary>The highest version, which new sagas start with; null if the definition is unknown.</summary>
+    internal async ValueTask<SagaBlueprint?> NewestAsync(string definition, CancellationToken cancellationToken)
+    {
+        if (registry.Newest(definition) is { } compiled) return compiled;
+        var found = await store.AskAsync(one => one.ReadAsync(RecordKey.Create(GrainTypes.SagaDefinition, definition), cancellationToken));
+        return found.Record is { } record ? await FindAsync(NewestOf(record), cancellationToken) : null;
+    }
+
+    /// <summary>Returns a definition in JSON, and adds it to the registry; null if there is none that this build can read.</summary>
+    internal async Task<JsonBlueprint?> FindAsync(SagaVersion version, CancellationToken cancellationToken)
+    {
+        if (registry.Documents.TryGetValue(version, out var known)) return known;
+        if ((await store.AskAsync(one => one.ReadAsync(KeyOf(version.Hash), cancellationToken))).Record is not { } record) return null;
+        try
+        {
+            return registry.Documents.GetOrAdd(version, Read(version.Definition, version.Number, StateJson.Read<SagaDocument>(record.State).Text));
+        }
+        catch (DefinitionException exception)
+        {
+            LogUnreadable(version.Definition, version.Number, exception.Message);
+            return null;
+        }
+    }
+
+    /// <exception cref="DefinitionException">The document is not valid.</exception>
+    internal JsonBlueprint Read(string definition, int version, string document) => DefinitionReader.Read(definition, version, document, options.Value.Secrets);
+
+    internal Refusal RefuseUnknown(string definition) => registry.RefuseUnknown(definition);
+
+    internal async Task<IEnumerable<string>> NamesAsync(CancellationToken cancellationToken)
+        => registry.Names.Concat((await ListStoredAsync(cancellationToken)).Select(version => version.Definition));
+
+    internal async Task<ImmutableArray<SagaDefinitionDescription>> ListAsync(CancellationToken cancellationToken)
+    {
+        var all = registry.Descriptions.ToList();
+        foreach (var version in await ListStoredAsync(cancellationToken))
+        {
+            if (await FindAsync(version, cancellationToken) is { } found) all.Add(new SagaDefinitionDescription(found.Plan, found.InputSchema));
+        }
+
+        return [.. all.OrderBy(one => one.Plan.Definition, StringComparer.Ordinal)];
+    }
+
+    private static SagaVersion NewestOf(StoredRecord record)
+    {
+        var (number, hash) = StateJson.Read<SagaDefinitionState>(record.State).Hashes.Last();
+        return new SagaVersion(record.Key.Key, number, hash);
+    }
+
+    private async Task<List<SagaVersion>> ListStoredAsync(CancellationToken cancellationToken)
+    {
+        List<SagaVersion> newest = [];
+        var query = new RecordQuery { Kind = GrainTypes.SagaDefinition };
+        while (true)
+        {
+            var records = await store.AskAsync(one => one.ListAsync(query, cancellationToken));
+            newest.AddRange(records.Where(record => !registry.Names.Contains(record.Key.Key)).Select(NewestOf));
+            if (records.Count < query.Limit) return newest;
+            query = query with { After = records[^1].Key };
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "This build cannot read version {Version} of the saga definition '{Definition}'. Deploy the build that has stored it. {Detail}")]
+    private partial void LogUnreadable(string definition, int version, string detail);
+}
+
+/// <summary>Identifies a version of a definition and its content.</summary>
+internal readonly record struct SagaVersion(string Definition, int Number, string Hash)
+{
+    internal static SagaVersion Of(SagaState saga) => new(saga.Definition, saga.DefinitionVersion, saga.PlanHash);
+}

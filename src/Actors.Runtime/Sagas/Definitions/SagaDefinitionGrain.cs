@@ -1,0 +1,57 @@
+using Actors.Commands;
+using Actors.Outbound;
+using Actors.Records;
+using Actors.Storage;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Concurrency;
+
+namespace Actors.Sagas.Definitions;
+
+/// <summary>Owns the versions of one definition in JSON.</summary>
+[Reentrant, GrainType(GrainTypes.SagaDefinition)]
+internal sealed class SagaDefinitionGrain(
+    IRecordStore store, TimeProvider time, SagaRegistry registry, SagaCatalog catalog, ICommandTargets targets, OutboundCaller caller)
+    : RecordGrain<SagaDefinitionState>(store, time, new RecordType<SagaDefinitionState>(_ => Facets.None)), ISagaDefinitionGrain
+{
+    public async Task<SagaDefinitionReply> DefineAsync(int version, string document, CancellationToken cancellationToken)
+    {
+        if (version < 1) return Refuse(ActorsErrorCode.InvalidRequest, $"The version is {version}. Use 1 or more.");
+        if (registry.Names.Contains(Key.Key)) return Refuse(ActorsErrorCode.SagaDefinitionConflict, $"'{Key.Key}' is the name of a saga class. Use another name.");
+        try
+        {
+            var blueprint = catalog.Read(Key.Key, version, document);
+            if (SagaDefinitionMachine.Define(Cell.Image, blueprint.Plan, document).Writes)
+            {
+                await blueprint.CheckAsync(targets, caller, cancellationToken);
+                await StoreAsync(blueprint, cancellationToken);
+            }
+
+            return await Cell.ExecuteAsync((image, _) => SagaDefinitionMachine.Define(image, blueprint.Plan, document));
+        }
+        catch (DefinitionException exception)
+        {
+            return new SagaDefinitionReply.Refused(new Refusal(ActorsErrorCode.InvalidSagaDefinition, exception.Message).With("pointer", exception.Pointer));
+        }
+    }
+
+    public async Task<SagaDefinitionReply> DescribeAsync(int version, CancellationToken cancellationToken)
+    {
+        var hash = await Cell.ReadAsync((image, _) => image.State?.Hashes.GetValueOrDefault(version));
+        return hash is not null && await catalog.FindAsync(new SagaVersion(Key.Key, version, hash), cancellationToken) is { } found
+            ? new SagaDefinitionReply.Done(found.Plan, found.Document)
+            : Refuse(ActorsErrorCode.UnknownSagaDefinition, $"There is no version {version} of '{Key.Key}' in JSON. GET /v1/saga-definitions lists the definitions.");
+    }
+
+    public override Task WakeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private static SagaDefinitionReply.Refused Refuse(ActorsErrorCode code, string detail) => new(new Refusal(code, detail));
+
+    /// <summary>The document is durable before a version names it. One that no version names is harmless.</summary>
+    private async Task StoreAsync(JsonBlueprint blueprint, CancellationToken cancellationToken)
+    {
+        var cell = new RecordCell<SagaDocument>(
+            SagaCatalog.KeyOf(blueprint.Plan.Hash), ServiceProvider.GetRequiredService<IRecordStore>(), new RecordType<SagaDocument>(_ => Facets.None), Time, deactivate: () => { });
+        await cell.LoadAsync(cancellationToken);
+        if (!cell.Image.Exists) await cell.ExecuteAsync((_, _) => Decide.Write(new SagaDocument(blueprint.Document), true));
+    }
+}

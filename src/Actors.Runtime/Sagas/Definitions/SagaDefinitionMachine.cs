@@ -1,0 +1,39 @@
+using System.Collections.Immutable;
+using Actors.Records;
+
+namespace Actors.Sagas.Definitions;
+
+/// <summary>Decides which versions a definition in JSON has. Pure.</summary>
+internal static class SagaDefinitionMachine
+{
+    // Every start of a saga reads the record.
+    private const int VersionsMax = 1000;
+
+    public static Decision<SagaDefinitionState, SagaDefinitionReply> Define(RecordImage<SagaDefinitionState> image, SagaPlan plan, string document)
+    {
+        var hashes = image.State?.Hashes ?? ImmutableSortedDictionary<int, string>.Empty;
+        if (hashes.TryGetValue(plan.Version, out var hash))
+        {
+            return hash == plan.Hash
+                ? Decide.Keep<SagaDefinitionState, SagaDefinitionReply>(new SagaDefinitionReply.Done(plan, document))
+                : Refuse(ActorsErrorCode.SagaDefinitionConflict, $"Version {plan.Version} has different content, and sagas may use it. Use a version above {hashes.Keys.Last()}.");
+        }
+
+        if (hashes.Count >= VersionsMax) return Refuse(ActorsErrorCode.TooLarge, $"The definition has {VersionsMax} versions, which is the maximum. Use a new name.");
+        return Decide.Write<SagaDefinitionState, SagaDefinitionReply>(
+            new SagaDefinitionState(hashes.Add(plan.Version, plan.Hash)),
+            new SagaDefinitionReply.Done(plan, document, Created: true),
+            [new RecordEvent("saga-defined", new SagaDefined(plan.Version, plan.Hash))]);
+    }
+
+    private static Decision<SagaDefinitionState, SagaDefinitionReply> Refuse(ActorsErrorCode code, string detail)
+        => Decide.Keep<SagaDefinitionState, SagaDefinitionReply>(new SagaDefinitionReply.Refused(new Refusal(code, detail)));
+
+    private sealed record SagaDefined(int Version, string Hash);
+}
+
+/// <summary>The record of a definition in JSON: the hashes of its documents, by version.</summary>
+internal sealed record SagaDefinitionState(ImmutableSortedDictionary<int, string> Hashes);
+
+/// <summary>The record of a document. Its key is its hash.</summary>
+internal sealed record SagaDocument(string Text);
