@@ -29,6 +29,8 @@ namespace Actors.Participant;
 /// </example>
 public static class SagaStep
 {
+    private const string BeforeWork = "actors_before_work";
+
     /// <summary>Sagas can undo a step whose outcome they do not know for 89 days.</summary>
     private static readonly TimeSpan Retention = TimeSpan.FromDays(100);
 
@@ -41,7 +43,7 @@ public static class SagaStep
     {
         ArgumentNullException.ThrowIfNull(connection);
         await OpenAsync(connection, cancellationToken).ConfigureAwait(false);
-        await ExecuteAsync(connection, null, "CREATE TABLE IF NOT EXISTS actors_receipts (id text PRIMARY KEY, response text, created_at bigint NOT NULL)", cancellationToken).ConfigureAwait(false);
+        await ExecuteAsync(connection, null, "CREATE TABLE IF NOT EXISTS actors_receipts (id text PRIMARY KEY, status integer, response text, created_at bigint NOT NULL)", cancellationToken).ConfigureAwait(false);
         await ExecuteAsync(connection, null, "DELETE FROM actors_receipts WHERE created_at < @at", cancellationToken, ("at", Now() - (long)Retention.TotalSeconds)).ConfigureAwait(false);
     }
 
@@ -50,7 +52,8 @@ public static class SagaStep
     /// <param name="connection">A connection to the service's database. It is opened if it is closed.</param>
     /// <param name="work">
     /// Makes the changes in the transaction and returns the response, such as <c>Results.Ok(value)</c>. The transaction is committed if the status is 200 to
-    /// 299, except 202. Otherwise it is rolled back, and the step counts as refused (4xx), or is tried again (202, 5xx).
+    /// 299, except 202. Otherwise it is rolled back, and the step counts as refused (4xx), or is tried again (202, 5xx). Refuse with 409 or 422:
+    /// for a pivot, such a response is kept, so that a late attempt is not executed after the saga has compensated.
     /// </param>
     /// <returns>The response. 400 if the request has no Idempotency-Key, and 409 if the step was undone before it arrived.</returns>
     public static async Task<IResult> HandleAsync(HttpContext http, DbConnection connection, Func<DbTransaction, Task<IResult>> work)
@@ -70,13 +73,19 @@ public static class SagaStep
         // The saga does not know whether the step was executed. If it was not, the receipt that this adds refuses it later.
         var isUnneeded = headers["Actors-In-Doubt"] == "true" && headers["Actors-Undoes"].ToString() is { Length: > 0 } undone
             && await AddAsync(transaction, undone, cancellationToken).ConfigureAwait(false);
+        var isPivot = headers["Actors-Pivot"] == "true";
+        if (isPivot) await transaction.SaveAsync(BeforeWork, cancellationToken).ConfigureAwait(false);
         var result = isUnneeded ? Results.Ok() : await work(transaction).ConfigureAwait(false);
         if (result is INestedHttpResult either) result = either.Result;
-        if ((result as IStatusCodeHttpResult)?.StatusCode is < 200 or > 299 or 202) return result;
+        var status = (result as IStatusCodeHttpResult)?.StatusCode ?? StatusCodes.Status200OK;
+        if (isPivot && status is 409 or 422) await transaction.RollbackAsync(BeforeWork, cancellationToken).ConfigureAwait(false);
+        else if (status is < 200 or > 299 or 202) return result;
         var value = (result as IValueHttpResult)?.Value;
         var options = http.RequestServices.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions;
         var response = value is null ? "null" : JsonSerializer.Serialize(value, value.GetType(), options);
-        await ExecuteAsync(connection, transaction, "UPDATE actors_receipts SET response = @response WHERE id = @id", cancellationToken, ("response", response), ("id", id)).ConfigureAwait(false);
+        await ExecuteAsync(
+            connection, transaction, "UPDATE actors_receipts SET status = @status, response = @response WHERE id = @id", cancellationToken,
+            ("status", status < 300 ? StatusCodes.Status200OK : status), ("response", response), ("id", id)).ConfigureAwait(false);
         await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
         return result;
     }
@@ -87,9 +96,10 @@ public static class SagaStep
 
     private static async Task<IResult> RepeatAsync(DbTransaction transaction, string id, CancellationToken cancellationToken)
     {
-        await using var command = Create(transaction.Connection!, transaction, "SELECT response FROM actors_receipts WHERE id = @id", ("id", id));
-        return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is string response
-            ? Results.Content(response, "application/json")
+        await using var command = Create(transaction.Connection!, transaction, "SELECT response, status FROM actors_receipts WHERE id = @id AND response IS NOT NULL", ("id", id));
+        await using var receipt = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+        return await receipt.ReadAsync(cancellationToken).ConfigureAwait(false)
+            ? Results.Content(receipt.GetString(0), "application/json", statusCode: receipt.GetInt32(1))
             : Results.Problem("The saga has undone this step before it arrived.", statusCode: StatusCodes.Status409Conflict);
     }
 

@@ -47,7 +47,7 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
             if (command.Kind == SagaCommand.HttpKind)
             {
                 var undone = attempt.Undo ? SagaKeys.Do(state.Definition, id, state.Start, step.Name) : null;
-                command = SagaParticipants.Describe(command, $"{state.Definition}/{id}", step.Name, undone, inDoubt: call.Undoes is not null);
+                command = SagaParticipants.Describe(command, $"{state.Definition}/{id}", step, undone, inDoubt: call.Undoes is not null);
             }
 
             var reply = await SendAsync(command, call, step.Timeout, stopping);

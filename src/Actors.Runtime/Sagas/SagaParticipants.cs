@@ -26,11 +26,12 @@ internal sealed class SagaParticipants(OutboundCaller caller, IServiceScopeFacto
     /// <param name="step">The step.</param>
     /// <param name="undone">The request id of the step's command, if the request undoes it.</param>
     /// <param name="inDoubt">Whether it is unknown if the step was executed.</param>
-    internal static SagaCommand Describe(SagaCommand command, string saga, string step, string? undone, bool inDoubt)
+    internal static SagaCommand Describe(SagaCommand command, string saga, SagaPlanStep step, string? undone, bool inDoubt)
     {
         var headers = (command.Headers ?? ImmutableDictionary<string, string>.Empty)
             .SetItem("Actors-Saga", string.Join('/', saga.Split('/').Select(Uri.EscapeDataString)))
-            .SetItem("Actors-Step", step);
+            .SetItem("Actors-Step", step.Name);
+        if (step.Class == SagaStepClass.Pivot) headers = headers.SetItem("Actors-Pivot", "true");
         if (undone is not null) headers = headers.SetItem("Actors-Undoes", IdempotencyKey(undone));
         return command with { Headers = inDoubt ? headers.SetItem("Actors-In-Doubt", "true") : headers };
     }

@@ -51,7 +51,7 @@ public sealed class CommandTests(CliServer server) : IDisposable
         await OutputAsync("saga", "start", "place-order", "cli-1", """{"orderId":"cli-1","sku":"pear","quantity":2,"total":9.5,"card":"4000000000000002"}""");
         await Doors.Eventually.HoldsAsync(async () => (await OutputAsync("saga", "list", "--status", "compensated")).Contains("card-declined", StringComparison.Ordinal));
         Assert.Matches(@"charge +do +refused", await OutputAsync("saga", "history", "place-order", "cli-1"));
-        await AssertFailsAsync(4, "Only a stuck saga can be retried", "saga", "retry", "place-order", "cli-1");
+        await AssertFailsAsync(4, "Only a saga that is stuck", "saga", "retry", "place-order", "cli-1");
         Assert.Matches(@"saga/place-order +cli-1 +saga-compensated ", await OutputAsync("event", "list", "--prefix", "cli-1"));
     }
 

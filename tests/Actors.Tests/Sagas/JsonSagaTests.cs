@@ -172,6 +172,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
         Assert.Equal(expected == SagaStatus.Stuck ? 202 : 409, (await SendAsync(HttpMethod.Post, "sagas/test/1/actions/compensate")).Status);
         await EndAsync(saga);
         Assert.Equal(["/hold", "/pay", "/pay", "/release"], Paths);
+        Assert.All(_service.Requests, request => Assert.Equal(request.Path == "/pay", request.Headers.ContainsKey("Actors-Pivot")));
     }
 
     [Theory]

@@ -76,16 +76,31 @@ public abstract class SagaStepTests : IAsyncLifetime
         Assert.Equal(400, (await SendAsync("", "booked")).Status);
     }
 
+    /// <summary>The saga has compensated after the refusal, and nothing would undo the late attempt.</summary>
+    [Fact]
+    public async Task A_pivot_that_was_refused_stays_refused()
+    {
+        Assert.Equal(503, (await SendAsync("do", "paid", status: 503, isPivot: true)).Status);
+        var refused = await SendAsync("do", "paid", status: 422, value: 7, isPivot: true);
+        Assert.Equal(422, refused.Status);
+        Assert.Equal(refused, await SendAsync("do", "paid", isPivot: true));
+        Assert.Empty(await EffectsAsync());
+        await SendAsync("other", "paid", isPivot: true);
+        Assert.Equal(["paid"], await EffectsAsync());
+    }
+
     protected abstract Task PrepareAsync();
 
     protected abstract DbConnection Connect();
 
-    private async Task<(int Status, string Body)> SendAsync(string id, string effect, string? undoes = null, bool inDoubt = false, int status = 200, int value = 0)
+    private async Task<(int Status, string Body)> SendAsync(
+        string id, string effect, string? undoes = null, bool inDoubt = false, int status = 200, int value = 0, bool isPivot = false)
     {
         using var body = new MemoryStream();
         var http = new DefaultHttpContext { RequestServices = Services, Response = { Body = body } };
         http.Request.Headers["Idempotency-Key"] = id;
         if (undoes is not null) http.Request.Headers["Actors-Undoes"] = undoes;
+        if (isPivot) http.Request.Headers["Actors-Pivot"] = "true";
         if (inDoubt) http.Request.Headers["Actors-In-Doubt"] = "true";
         await using var connection = Connect();
         var result = await SagaStep.HandleAsync(http, connection, async transaction =>
