@@ -21,6 +21,30 @@ const ship = (order, input = {}) => call('PUT', `/v1/sagas/ship-parcel/${order}`
 
 const setLocked = isLocked => call('POST', '/v1/entities/mail-server/smtp/commands/set-locked', { isLocked });
 
+const add = (id, amount) => ({ entity: 'counter', id, command: 'add', body: { amount } });
+const book = name => ({ name, do: add(name, 1), undo: add(name, -1) });
+const trip = {
+  input: { total: 'number' },
+  deadlineSeconds: 7200,
+  steps: [
+    { name: 'book', parallel: [book('flight'), book('hotel')] },
+    {
+      name: 'expensive',
+      when: { value: '{{input.total}}', greaterThan: 1000 },
+      then: [{ name: 'approval', signal: { by: 'string' }, timeoutSeconds: 3600 }],
+      otherwise: [book('voucher')],
+    },
+
+    // If the carrier is closed, the saga retries this step much later.
+    {
+      name: 'send-tickets',
+      class: 'pivot',
+      do: { entity: 'carrier', id: 'courier', command: 'book-carrier', body: { order: '{{id}}' } },
+      retry: { attempts: 2, delaySeconds: 3600, retriedCodes: ['carrier-closed'] },
+    },
+  ],
+};
+
 async function waitForStuck(count) {
   while ((await call('GET', '/v1/sagas/count?status=stuck')).body.count < count) await new Promise(resolve => setTimeout(resolve, 50));
 }
@@ -45,6 +69,9 @@ export async function create() {
     ...['o-10', 'o-11'].map(order => ship(order, { carrier: 'alpine-post' })),
     ...['o-1', 'o-2', 'o-4'].map(order => ship(order)),
   ]);
+
+  await call('PUT', '/v1/saga-definitions/trip/versions/1', trip);
+  await call('PUT', '/v1/sagas/trip/t-1', { input: { total: 2400 } });
 
   await acquire('deploy:checkout', 'ci-4190', { metadata: { host: 'runner-2', commit: '9f31c04' } });
   for (const owner of ['ci-4191', 'ci-4192', 'ana@laptop']) wait('deploy:checkout', owner);

@@ -19,6 +19,7 @@ const pages = {
   '/sagas/ship-parcel/o-5': ['.steps td', 'no-address'],
   '/sagas/ship-parcel/o-10': ['.steps td', 'retrying'],
   '/sagas/place-order/o-1': ['.steps td', 'done'],
+  '/sagas/trip/t-1': ['.steps td', 'waiting for its signal'],
   '/entities': ['td', 'settings'],
   '/entities/document/settings': ['.json', 'freeFrom'],
   '/entities/counter/visits': ['.json', '41'],
@@ -140,4 +141,7 @@ test('The pictures for the README are taken', async t => {
   const saga = await open(t, '/sagas/ship-parcel/o-5?status=stuck', { before, theme: 'dark' });
   await sees(saga, '.steps td', 'no-address');
   await takePicture(saga, 'saga', 620);
+  const shapes = await open(t, '/sagas/trip/t-1?definition=trip', { before });
+  await sees(shapes, '.steps td', 'waiting for its signal');
+  await takePicture(shapes, 'shapes', 700);
 });

@@ -38,6 +38,23 @@ test('Sagas with the same problem are retried together', async t => {
   await sees(page, 'main h1', '2 sagas, 1 role and 1 subscription need attention');
 });
 
+test('A saga shows its groups and branches, and is signalled and retried before its time', async t => {
+  const setClosed = isClosed => call('POST', '/v1/entities/carrier/courier/commands/set-closed', { isClosed });
+  await setClosed(true);
+  await call('PUT', '/v1/sagas/trip/t-2', { input: { total: 1800 } });
+  const page = await open(t, '/sagas/trip/t-2');
+  await sees(page, '.steps .parallel.last th', 'in parallel: book');
+  await sees(page, '.steps .branch td', 'skipped');
+  await sees(page, '.details .sentence', 'Deadline');
+  await page.getByRole('button', { name: 'Signal…' }).click();
+  await page.getByLabel('Payload as JSON').fill('{"by": "Eve"}');
+  await page.getByRole('button', { name: 'Send', exact: true }).click();
+  await page.getByRole('button', { name: 'Retry now…' }).click();
+  await setClosed(false);
+  await page.getByRole('button', { name: 'Retry', exact: true }).click();
+  await sees(page, '.details .sentence', 'completed');
+});
+
 test('A leader is asked to hand over to a chosen candidate', async t => {
   const campaign = id => call('PUT', `/v1/roles/scheduler/candidates/${id}`, { ttlSeconds: 600 });
   const page = await open(t, '/leaders/scheduler');

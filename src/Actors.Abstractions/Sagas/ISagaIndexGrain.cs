@@ -65,6 +65,18 @@ public sealed record ListSagas
     /// </summary>
     [Id(9)]
     public SagaOrder? Order { get; init; }
+
+    /// <summary>The code of the saga's error; null for no condition.</summary>
+    [Id(10)]
+    public string? Code { get; init; }
+
+    /// <summary>Only sagas that were started at this time or later, by the database's clock; null for no condition.</summary>
+    [Id(11)]
+    public DateTimeOffset? StartedFrom { get; init; }
+
+    /// <summary>Only sagas that were started before this time, by the database's clock; null for no condition.</summary>
+    [Id(12)]
+    public DateTimeOffset? StartedBefore { get; init; }
 }
 
 /// <summary>An order of sagas.</summary>

@@ -34,10 +34,10 @@ internal static class SagaEndpoints
             .WithSummary("Sends a signal to the step of a saga that waits for it, or will. It can be repeated with the same payload.")
             .Produces<SagaBody>(StatusCodes.Status202Accepted).ProducesProblems(ActorsErrorCode.NotFound, SagaActionConflict, TooLarge);
         sagas.MapGet("", ListAsync).WithName("ListSagas")
-            .WithSummary("Lists sagas by definition, id prefix, status, current step, and tag. Their inputs and results are only included with 'view=full'.").ProducesProblems(InvalidCursor);
+            .WithSummary("Lists sagas by definition, id prefix, status, current step, error code, tag, and start time. Their inputs and results are only included with 'view=full'.").ProducesProblems(InvalidCursor);
         sagas.MapGet("/count", CountAsync).WithName("CountSagas").WithSummary("Counts sagas by status, with the same filters as the list.");
         sagas.MapPost("/actions/{verb}", ActOnManyAsync).WithName("ActOnSagas")
-            .WithSummary("Executes an operator's action on the sagas of one page, with the same filters as the list. Repeat it with the cursor until there is none. 'retry' finds stuck sagas only, and 'resume' paused ones.")
+            .WithSummary("Executes an operator's action on the sagas of one page, with the same filters as the list. Repeat it with the cursor until there is none. Without a status, 'retry' finds stuck sagas, and 'resume' paused ones.")
             .ProducesProblems(InvalidCursor);
         v1.MapSagaDefinitions();
     }
@@ -120,27 +120,20 @@ internal static class SagaEndpoints
         ?? throw new RefusedException(new Refusal(ActorsErrorCode.NotFound, $"Unknown saga action '{verb}'. Use {WireWords.Of(typeof(SagaVerb))}."));
 
     private static async Task<Ok<ChangedSagasBody>> ActOnManyAsync(
-        ActorsClient actors,
-        string verb,
-        string? definition,
-        string? prefix,
-        QueryWords<SagaStatus> status,
-        string? step,
-        string? tag,
-        Page page,
-        IdempotencyKey key,
-        OptionalBody<SagasActionBody> body,
-        CancellationToken cancellationToken)
+        ActorsClient actors, string verb, SagaFilter filter, Page page, IdempotencyKey key, OptionalBody<SagasActionBody> body, CancellationToken cancellationToken)
     {
         var known = Read(verb);
-        var statuses = (known, status.Values) switch
+        var request = filter.Request with { Limit = page.Limit, Cursor = page.Cursor, IsSummary = true };
+        if (request is { Statuses: [], IsRetrying: false })
         {
-            (SagaVerb.Retry, []) => new QueryWords<SagaStatus>([SagaStatus.Stuck]),
-            (SagaVerb.Resume, []) => new QueryWords<SagaStatus>([SagaStatus.Paused]),
-            (_, []) => throw RequestHeaders.Refuse("Name the status of the sagas, such as '?status=running'."),
-            _ => status,
-        };
-        var request = Filter(definition, prefix, statuses, step, tag, new QueryFlag(false)) with { Limit = page.Limit, Cursor = page.Cursor, IsSummary = true };
+            request = known switch
+            {
+                SagaVerb.Retry => request with { Statuses = [SagaStatus.Stuck] },
+                SagaVerb.Resume => request with { Statuses = [SagaStatus.Paused] },
+                _ => throw RequestHeaders.Refuse("Name the status of the sagas, such as '?status=running'."),
+            };
+        }
+
         var found = await actors.Sagas.ListAsync(request, cancellationToken).ConfigureAwait(false);
         var requestId = key.Value ?? Guid.NewGuid().ToString("N");
         var changed = 0;
@@ -163,19 +156,9 @@ internal static class SagaEndpoints
     }
 
     private static async Task<Ok<ListBody<SagaBody>>> ListAsync(
-        ActorsClient actors,
-        string? definition,
-        string? prefix,
-        QueryWords<SagaStatus> status,
-        string? step,
-        string? tag,
-        QueryFlag retrying,
-        QueryWord<SagaOrder> order,
-        View view,
-        Page page,
-        CancellationToken cancellationToken)
+        ActorsClient actors, SagaFilter filter, QueryWord<SagaOrder> order, View view, Page page, CancellationToken cancellationToken)
     {
-        var request = Filter(definition, prefix, status, step, tag, retrying) with
+        var request = filter.Request with
         {
             Limit = page.Limit,
             Cursor = page.Cursor,
@@ -186,33 +169,10 @@ internal static class SagaEndpoints
         return TypedResults.Ok(new ListBody<SagaBody>([.. found.Items.Select(Of)], found.NextCursor));
     }
 
-    private static async Task<Ok<SagaCountBody>> CountAsync(
-        ActorsClient actors,
-        string? definition,
-        string? prefix,
-        QueryWords<SagaStatus> status,
-        string? step,
-        string? tag,
-        QueryFlag retrying,
-        CancellationToken cancellationToken)
+    private static async Task<Ok<SagaCountBody>> CountAsync(ActorsClient actors, SagaFilter filter, CancellationToken cancellationToken)
     {
-        var counts = await actors.Sagas.CountByStatusAsync(Filter(definition, prefix, status, step, tag, retrying), cancellationToken).ConfigureAwait(false);
+        var counts = await actors.Sagas.CountByStatusAsync(filter.Request, cancellationToken).ConfigureAwait(false);
         return TypedResults.Ok(new SagaCountBody(counts.Sum(one => one.Count), counts.ToDictionary(one => WireNames.Of(one.Status), one => one.Count)));
-    }
-
-    private static ListSagas Filter(string? definition, string? prefix, QueryWords<SagaStatus> status, string? step, string? tag, QueryFlag retrying)
-    {
-        if (definition is not null && Names.ValidateType("saga definition's name", definition) is { } wrong) throw new RefusedException(wrong);
-        if (step is "" || tag is "") throw RequestHeaders.Refuse("'step' or 'tag' is empty. Give it a value or leave it out.");
-        return new ListSagas
-        {
-            Definition = definition,
-            Prefix = prefix ?? "",
-            Statuses = [.. status.Values.Distinct()],
-            Step = step,
-            Tag = tag,
-            IsRetrying = retrying.IsSet,
-        };
     }
 
     private static Versioned<SagaBody> Answer(SagaDescription saga, int status = StatusCodes.Status200OK) => new(Of(saga), saga.Version, status: status);

@@ -39,7 +39,7 @@ internal static class SagaDescriptions
         DefinitionVersion = state.DefinitionVersion,
         Input = state.Input.Text,
         Result = state.Status == SagaStatus.Compensated || state.Results.IsEmpty ? null : Results(state),
-        Error = ShowsCause(state) ? state.Cause : state.LastError,
+        Error = ErrorOf(state),
         Cause = ShowsCause(state) ? null : state.Cause,
         StartedAt = state.StartedAt,
         UpdatedAt = state.UpdatedAt,
@@ -57,6 +57,8 @@ internal static class SagaDescriptions
         SagaOrder.UpdatedLast => sagas.OrderByDescending(saga => saga.UpdatedAt),
         _ => throw new ArgumentOutOfRangeException(nameof(order), order, message: null),
     };
+
+    internal static SagaError? ErrorOf(SagaState state) => ShowsCause(state) ? state.Cause : state.LastError;
 
     private static bool ShowsCause(SagaState state) => state.Status is SagaStatus.Compensating or SagaStatus.Compensated;
 

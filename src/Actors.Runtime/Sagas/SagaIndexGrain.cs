@@ -10,11 +10,15 @@ namespace Actors.Sagas;
 [StatelessWorker(maxLocalWorkers: 16), Reentrant, GrainType(GrainTypes.SagaIndex)]
 internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : Grain, ISagaIndexGrain
 {
+    private static readonly ImmutableArray<SagaStatus> All = [.. Enum.GetValues<SagaStatus>().Skip(1)];
     private static readonly ImmutableArray<SagaStatus> Moving = [SagaStatus.Running, SagaStatus.Compensating];
     private static readonly ImmutableArray<SagaStatus> Unfinished = [.. Moving, SagaStatus.Waiting, SagaStatus.Stuck, SagaStatus.Paused];
 
     // Sorting reads all sagas that match, because an index by time would cost every step of every saga a write.
     private const int SortedMax = 10_000;
+
+    // Conditions that are in no index are checked saga by saga. A list does that page by page, but a count or an order must do it in one call.
+    private const int ScannedMax = 100_000;
 
     public Task<Page<SagaDescription>> ListAsync(ListSagas request, CancellationToken cancellationToken)
         => request.Order is { } order ? SortAsync(request, order, cancellationToken) : PageAsync(request, cancellationToken);
@@ -23,6 +27,7 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : 
     {
         var query = Query(request);
         if (RecordListing.Validate(query) is { } refusal) return new Page<SagaCount>([], Refusal: refusal);
+        if (await RefuseScanAsync(request, cancellationToken) is { } tooMany) return new Page<SagaCount>([], Refusal: tooMany);
         var statuses = Statuses(request);
         if (!statuses.IsEmpty)
         {
@@ -31,7 +36,7 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : 
         }
 
         var counts = await store.AskAsync(one => one.CountByStatusAsync(query, cancellationToken));
-        return new Page<SagaCount>([.. Enum.GetValues<SagaStatus>().Skip(1).Select(
+        return new Page<SagaCount>([.. All.Select(
             status => new SagaCount(status, counts.Where(one => one.Status == WireNames.Of(status)).Sum(one => one.Count)))]);
     }
 
@@ -52,6 +57,7 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : 
         if (RecordListing.Validate(Query(request) with { Limit = request.Limit }) is { } invalid) return new Page<SagaDescription>([], Refusal: invalid);
         if (!request.IsSummary || request.Cursor is not null) return Refuse("A sorted list is a summary and has one page. Leave out the full view and the cursor, or the order.");
         if (!FiltersRows(request) && (await CountAsync(request, cancellationToken)).Items.Sum(one => one.Count) > SortedMax) return TooMany();
+        if (await RefuseScanAsync(request, cancellationToken) is { } tooMany) return new Page<SagaDescription>([], Refusal: tooMany);
         var read = 0;
         List<SagaDescription> first = [];
         var next = request with { Limit = RecordQuery.LimitMax };
@@ -69,6 +75,16 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : 
             => Refuse($"More than {SortedMax} sagas match, which is too many to sort. Add a condition such as a status, or leave out the order.");
 
         static Page<SagaDescription> Refuse(string detail) => new([], Refusal: new Refusal(ActorsErrorCode.InvalidRequest, detail));
+    }
+
+    private async Task<Refusal?> RefuseScanAsync(ListSagas request, CancellationToken cancellationToken)
+    {
+        if (!FiltersRows(request)) return null;
+        var counts = await Task.WhenAll(Statuses(request).Select(
+            status => store.AskAsync(one => one.CountAsync(Query(request) with { Status = WireNames.Of(status) }, cancellationToken))));
+        return counts.Sum() <= ScannedMax ? null : new Refusal(
+            ActorsErrorCode.InvalidRequest,
+            $"These conditions would have to be checked on more than {ScannedMax} sagas. Add a definition, status, prefix or tag, or list the sagas page by page.");
     }
 
     private async Task<long> CountAsync(RecordQuery query, ListSagas request, CancellationToken cancellationToken)
@@ -99,7 +115,8 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : 
         { Statuses.IsEmpty: false } => request.Statuses,
         { IsRetrying: true } => Moving,
         { Step: not null } => Unfinished,
-        _ => [],
+        { Code: not null } => All.Remove(SagaStatus.Completed),
+        _ => FiltersRows(request) ? All : [],
     };
 
     // Only stuck sagas have a tag for their step; a tag that changed with every step would make each write update an index.
@@ -111,12 +128,15 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : 
         : null;
 
     private static bool FiltersRows(ListSagas request)
-        => request.IsRetrying || (request.Step is not null && (request.Tag is not null || !IsTaggedByStep(request)));
+        => request is not { IsRetrying: false, Code: null, StartedFrom: null, StartedBefore: null }
+            || (request.Step is not null && (request.Tag is not null || !IsTaggedByStep(request)));
 
     private static SagaState? Read(StoredRecord row, ListSagas request)
     {
         if (request.Tag is { } tag && !row.Tags.Contains(SagaDescriptions.TagOfUser(tag))) return null;
         var state = StateJson.Read<SagaState>(row.State);
+        if (state.StartedAt < request.StartedFrom || state.StartedAt >= request.StartedBefore) return null;
+        if (request.Code is { } code && SagaDescriptions.ErrorOf(state)?.Code != code) return null;
         return (request.Step is null || state.Step == request.Step) && (!request.IsRetrying || state.IsRetrying()) ? state : null;
     }
 

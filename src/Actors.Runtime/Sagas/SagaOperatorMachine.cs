@@ -176,7 +176,7 @@ internal static class SagaOperatorMachine
         var attempt = new SagaAttempt(SagaPath.IndexOf(plan, state.Step!), state.Direction == SagaDirection.Backward, state.Attempts + 1, state.InDoubt);
         if (plan.Steps[attempt.Step].Class == SagaStepClass.Condition && request.Result is not ("true" or "false"))
         {
-            return SagaDecisions.Refuse(image, new Refusal(ActorsErrorCode.InvalidRequest, $"The step '{state.Step}' is a condition. Add the result true or false."));
+            return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, $"The step '{state.Step}' is a condition. Add the result true or false."));
         }
 
         var done = SagaStepMachine.Done(

@@ -23,12 +23,20 @@ public sealed class SagaListTests
         }
 
         while (await CountAsync(host, "retrying=true") < 1 || await CountAsync(host, "status=stuck") < 2) await Task.Delay(50, Cancel);
+        var second = (string?)(await ReadAsync(host, "/v1/sagas/sell-once/1"))["startedAt"];
+        Assert.Equal(HttpStatusCode.BadRequest, (await host.Http.GetAsync("/v1/sagas?startedFrom=today", Cancel)).StatusCode);
         var expected = new Dictionary<string, int>
         {
             ["step=sell"] = 3,
             ["step=sell&status=stuck"] = 2,
             ["step=sell&status=stuck,running"] = 3,
             ["step=restock"] = 0,
+            ["code=not-reserved"] = 3,
+            ["code=not-reserved&status=stuck&step=sell"] = 2,
+            ["code=timeout"] = 0,
+            [$"startedFrom={second}"] = 2,
+            [$"startedBefore={second}"] = 1,
+            ["startedBefore=2020-01-01T00:00:00Z"] = 0,
             ["retrying=true"] = 1,
             ["retrying=true&step=sell"] = 1,
             ["retrying=true&status=stuck"] = 0,
@@ -54,6 +62,7 @@ public sealed class SagaListTests
         Assert.Equal(("sell-patiently", "running", 1), ((string)saga["definition"]!, (string)saga["status"]!, (int)saga["attempts"]!));
         Assert.InRange((DateTimeOffset)saga["nextAttemptAt"]! - (DateTimeOffset)saga["startedAt"]!, TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(90));
         Assert.Equal(["restock"], (await ReadAsync(host, "/v1/sagas/sell-patiently/1"))["result"]!.AsObject().Select(step => step.Key));
+        Assert.Equal("1 0 False", await RetryAsync(host, "?retrying=true"));
     }
 
     private static async Task<int> CountAsync(ActorsTestHost host, string query) => (int)(await ReadAsync(host, $"/v1/sagas/count?{query}"))["count"]!;

@@ -98,7 +98,7 @@ public sealed class SagaShapeTests
         Start(saga => saga.When("outer", _ => false, then => then.When(
             "inner", _ => false, yes => yes.Delay("a", TimeSpan.FromDays(1)), no => no.Delay("b", TimeSpan.FromDays(1)))));
         Act(SagaVerb.Pause);
-        Assert.Equal(ActorsErrorCode.InvalidRequest, Act(SagaVerb.MarkDone).Reply.Refusal?.Code);
+        Assert.Equal(ActorsErrorCode.SagaActionConflict, Act(SagaVerb.MarkDone).Reply.Refusal?.Code);
         Act(SagaVerb.MarkDone, "false");
         Assert.Equal((SagaStatus.Completed, "done skipped skipped skipped"), (State.Status, Statuses));
     }

@@ -21,6 +21,7 @@ const statuses = {
   'saga-waiting': 'waiting',
   'saga-retried': 'waiting',
   'saga-cancelled': 'undoing',
+  'saga-compensation-forced': 'undoing',
   'saga-terminated': 'stopped',
 };
 
@@ -46,6 +47,7 @@ export const isNotable = event => event.type === 'leader-elected' || ['attention
 export function describeEvent({ type, data }) {
   if (type.startsWith('leader-')) return join([data.leader, data.term && `term ${data.term}`, data.reason]);
   if (type.startsWith('lock-')) return join([data.owner, data.fencingToken && `token ${data.fencingToken}`, data.reason]);
+  if (type === 'saga-defined') return `version ${data.version}`;
   if (type.startsWith('saga-')) return data.error ? join([data.error.step, data.error.detail], ': ') : data.step ?? '';
   return undefined;
 }

@@ -7,19 +7,16 @@ const unfinished = ['running', 'waiting', 'compensating'];
  * A call has a status for its icon, a text, and what is known of its attempt, duration and error.
  */
 export function stepsOf(saga, plan, history) {
-  const isUndone = saga.direction === 'backward';
-  const current = plan.steps.findIndex(step => step.name === saga.step);
-  return plan.steps.map((step, i) => ({
+  return plan.steps.map(step => ({
     ...step,
     call: step.do ? callOf(saga, step, 'do', history) : null,
-    undo: !isUndone || !step.undo ? null
-      : callOf(saga, step, 'undo', history) ?? (i < current ? { status: 'pending', text: 'pending' } : null),
+    undo: callOf(saga, step, 'undo', history) ?? (step.status === 'to-undo' ? { status: 'pending', text: 'pending' } : null),
   }));
 }
 
 function callOf(saga, step, op, history) {
   const isUndo = op === 'undo';
-  const isCurrent = saga.step === step.name && isUndo === (saga.direction === 'backward');
+  const isCurrent = (saga.step === step.name || step.status === 'current') && isUndo === (saga.direction === 'backward');
   const index = history.findLastIndex(entry => entry.step === step.name && entry.op === op && entry.outcome !== 'stuck');
   const { outcome, attempt, at, code, detail } = history[index] ?? {};
   if (isCurrent) {
@@ -28,8 +25,12 @@ function callOf(saga, step, op, history) {
     if (current) return { attempt, attemptsMax, at, ...current };
   }
 
-  if (!outcome) return null;
-  const took = index > 0 ? Date.parse(at) - Date.parse(history[index - 1].at) : undefined;
+  if (!outcome) return !isUndo && ['to-undo', 'undone'].includes(step.status) ? { status: 'stopped', text: 'interrupted' } : null;
+  const decision = step.class === 'condition' ? saga.result?.[step.name] : undefined;
+  if (decision !== undefined) return { status: 'done', text: decision ? 'yes' : 'no', at };
+
+  // The results of a group are stored together, so their times say nothing about one step.
+  const took = index > 0 && (isUndo || !step.group) ? Date.parse(at) - Date.parse(history[index - 1].at) : undefined;
   return outcome === 'done'
     ? { status: isUndo ? 'undone' : 'done', text: isUndo ? 'undone' : 'done', took, attempt, at }
     : { status: 'stopped', text: outcome, took, attempt, at, code, detail };
@@ -37,7 +38,8 @@ function callOf(saga, step, op, history) {
 
 function currentCall({ status, error }, step, isUndo) {
   // The detail of the error is shown above the steps.
-  const code = error?.code;
+  const code = error?.step === step.name ? error.code : undefined;
+  if (status === 'stuck' && !code) return { status: 'waiting', text: 'not done yet' };
   if (status === 'stuck') return { status: 'attention', text: 'stuck', code };
   if (status === 'terminated') return { status: 'stopped', text: 'terminated', code };
   if (status === 'waiting') return { status: 'waiting', text: 'waiting', code };

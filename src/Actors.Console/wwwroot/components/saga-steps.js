@@ -4,7 +4,10 @@ import { Json } from './json.js';
 import { stepsOf } from './saga-history.js';
 import { StatusIcon } from './status.js';
 
-const notes = { compensation: 'only when undone', pivot: 'point of no return', retriable: 'retried until it succeeds' };
+const notes = { compensation: 'only when undone', pivot: 'point of no return', retriable: 'retried until it succeeds', condition: 'condition' };
+
+const noteOf = ({ class: stepClass, group, when, unless }) =>
+  [when && `if ${when}`, unless && `unless ${unless}`, group && `in parallel: ${group}`, notes[stepClass]].filter(Boolean).join(', ');
 
 /**
  * The steps of a saga. A line goes down from step to step. If the saga is undone, a second line comes back up. What is still to come is
@@ -25,16 +28,21 @@ function Step({ saga, steps, index: i }) {
   const isUndone = saga.direction === 'backward';
   const isOver = isUndone || saga.status === 'terminated';
   const reached = steps.findLastIndex(one => one.call);
+  const isSkipped = step.status === 'skipped' && step.do;
   const rowClass = [
     step.class === 'pivot' && i < steps.length - 1 && 'pivot',
-    i > reached && 'ahead',
+    (i > reached || isSkipped) && 'ahead',
+    (step.when ?? step.unless) && 'branch',
+    step.group && 'parallel',
+    step.group && steps[i - 1]?.group !== step.group && 'first',
+    step.group && steps[i + 1]?.group !== step.group && 'last',
     isUndone && i === reached && 'turn',
   ].filter(Boolean).join(' ');
-  const result = saga.result?.[step.name];
-  const notRun = step.class === 'compensation' ? '' : isOver ? 'not run' : 'pending';
+  const result = step.class === 'condition' ? null : saga.result?.[step.name];
+  const notRun = step.class === 'compensation' ? '' : isSkipped ? 'skipped' : isOver ? 'not run' : 'pending';
   return html`<tr class=${rowClass}>
     <td class="path">${pathLines(saga, steps, i)}</td>
-    <th scope="row">${step.name}${notes[step.class] && html`<small>${notes[step.class]}</small>`}</th>
+    <th scope="row">${step.name}${noteOf(step) && html`<small>${noteOf(step)}</small>`}</th>
     <td>${step.call ? html`<${Call} call=${step.call} />` : html`<span class="soft">${notRun}</span>`}
       ${result !== undefined && result !== null && html`<details class="result"><summary>Result</summary><${Json} value=${result} /></details>`}
       ${step.undo && html`<div class="w0"><small>undo</small> <${Call} call=${step.undo} /></div>`}</td>
@@ -52,7 +60,7 @@ function pathLines(saga, steps, i) {
   const up = at => firstUndo < 0 || at <= firstUndo || at > reached ? 'none' : current >= 0 && at <= current ? 'to-undo' : 'undone';
   const parts = line => `above-${i > 0 ? line(i) : 'none'} below-${i < steps.length - 1 ? line(i + 1) : 'none'}`;
   const { call, undo } = steps[i];
-  const ahead = isUndone || steps[i].class === 'compensation' ? 'none' : 'pending';
+  const ahead = isUndone || steps[i].status === 'skipped' ? 'none' : 'pending';
   return html`<span class=${`down ${parts(down)}`}><${StatusIcon} status=${call?.status ?? ahead} /></span>
     <span class=${`up ${parts(up)}`}>${undo && html`<${StatusIcon} status=${undo.status} />`}</span>`;
 }

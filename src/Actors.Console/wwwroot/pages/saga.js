@@ -30,7 +30,7 @@ export function Saga({ definition, id }) {
   const { data: saga, problem } = useData(path, 2);
   const refusal = useRefusal(`sagas:read:${definition}/${id}`);
   const history = useData(refusal ? null : `${path}/history`, 2).data?.items;
-  const planned = useData(`${path}/plan`, 60);
+  const planned = useData(`${path}/plan`, 2);
   if (!saga) return html`<${NoDetails} kind=${`Saga ${definition}`} name=${id} problem=${problem} />`;
   const { status, text: statusText } = sagaStatus(saga);
   const isFinal = finalStatuses.includes(saga.status);
@@ -39,7 +39,7 @@ export function Saga({ definition, id }) {
     <${DetailsHeader} kind=${html`Saga <a href=${link('sagas', [], { definition })}>${definition}</a>`} name=${id} status=${html`
       <${Status} status=${status}><b>${statusText}</b><//>${saga.step && html` at <b>${saga.step}</b>`}
       ${' '}${isFinal ? html`after ${duration(Date.parse(saga.updatedAt) - Date.parse(saga.startedAt))}, <${Since} at=${saga.updatedAt} suffix=" ago" />` : html`for <${Since} at=${saga.updatedAt} />`}
-      ${saga.nextAttemptAt && html`. ${waitsAt(saga, plan) ? 'Waits until' : 'Next attempt at'} <${Time} at=${saga.nextAttemptAt} />.`}`}>
+      ${saga.nextAttemptAt && html`. ${waitsAt(saga, plan) ? 'Waits until' : 'Next attempt at'} <${Time} at=${saga.nextAttemptAt} />`}${saga.deadlineAt && html`. Deadline: <${Time} at=${saga.deadlineAt} />`}`}>
       ${!isFinal && html`<${Actions} path=${path} saga=${saga} plan=${plan} />`}
     <//>
     ${saga.error && html`<p class=${`error is-${status}`}><b>${saga.error.code}</b> ${saga.error.detail}</p>`}
@@ -72,7 +72,9 @@ const History = ({ items }) => html`<details class="block"><summary><h2>History<
 function Actions({ path, saga, plan }) {
   const indexOf = find => plan?.steps.findIndex(find) ?? -1;
   const pivot = indexOf(step => step.class === 'pivot');
-  const isPastPivot = pivot >= 0 && indexOf(step => step.name === saga.step) > pivot;
+  const isPastPivot = pivot >= 0 && indexOf(step => step.name === saga.step) >= pivot;
+  const isStuckAtPivot = saga.status === 'stuck' && plan?.steps[pivot]?.name === saga.step;
+  const isDelayed = saga.nextAttemptAt && saga.status !== 'waiting' && !waitsAt(saga, plan);
   const canContinue = ['stuck', 'paused'].includes(saga.status);
   const isSignal = waitsAt(saga, plan)?.do === 'signal';
   const confirm = (action, options) => () => confirmAction({
@@ -87,7 +89,7 @@ function Actions({ path, saga, plan }) {
   });
   const retry = confirm('retry', {
     title: `Retry ${saga.step}`,
-    text: html`<p>The saga repeats this step and then continues. The step is not carried out twice. If the cause still exists, the saga gets stuck again.</p>`,
+    text: html`<p>The saga repeats this step and then continues. The step is not carried out twice. If the cause still exists, the step fails again.</p>`,
     fields: saga.input !== undefined && html`<label>Input <textarea name="input" rows="6" spellcheck="false">${text(saga.input)}</textarea></label>`,
     reason: 'optional',
     button: 'Retry',
@@ -122,6 +124,13 @@ function Actions({ path, saga, plan }) {
     button: 'Cancel saga',
     done: 'The saga is being undone.',
   });
+  const compensate = confirm('compensate', {
+    title: `Compensate ${saga.id}`,
+    text: html`<p>The steps before <b>${saga.step}</b> are undone. That step itself cannot be undone, so first make sure that it was not carried out.</p>`,
+    button: 'Compensate',
+    isDangerous: true,
+    done: 'The saga is being undone.',
+  });
   const terminate = confirm('terminate', {
     title: `Terminate ${saga.id}`,
     text: html`<p>The saga ends as it is. Nothing is undone, and the remaining steps are not carried out.</p>`,
@@ -133,9 +142,11 @@ function Actions({ path, saga, plan }) {
   return html`
     ${isSignal && saga.status === 'running' && html`<${ActionButton} needs=${`sagas:write:${saga.definition}/${saga.id}`} class="primary" onClick=${signal}>Signal…<//>`}
     ${saga.status === 'stuck' && html`<${ActionButton} needs=${needs} class="primary" onClick=${retry}>Retry…<//>`}
+    ${isDelayed && html`<${ActionButton} needs=${needs} onClick=${retry}>Retry now…<//>`}
+    ${isStuckAtPivot && html`<${ActionButton} needs=${needs} onClick=${compensate}>Compensate…<//>`}
     ${saga.status === 'paused' && html`<${ActionButton} needs=${needs} class="primary" onClick=${resume}>Resume…<//>`}
     ${canContinue ? html`<${ActionButton} needs=${needs} onClick=${markDone}>Mark as done…<//>` : html`<${ActionButton} needs=${needs} onClick=${pause}>Pause…<//>`}
     <${ActionButton} needs=${needs} disabled=${isPastPivot || saga.direction === 'backward'}
-      title=${isPastPivot ? 'The saga is past the point of no return.' : undefined} onClick=${cancel}>Cancel…<//>
+      title=${isPastPivot ? 'The saga has reached the point of no return.' : undefined} onClick=${cancel}>Cancel…<//>
     <${ActionButton} needs=${needs} class="danger" onClick=${terminate}>Terminate…<//>`;
 }

@@ -20,8 +20,8 @@ export function Sagas() {
 }
 
 function List({ filter }) {
-  const { status = 'all', definition, step, tag, prefix } = filter;
-  const others = { definition, step, tag, prefix };
+  const { status = 'all', definition, step, code, tag, prefix } = filter;
+  const others = { definition, step, code, tag, prefix };
   const isFiltered = Object.values(others).some(Boolean);
   const all = useData('/v1/overview', 2).data?.sagas;
   const matching = useData(isFiltered ? `/v1/sagas/count${query(others)}` : null, 5).data?.byStatus;
@@ -37,6 +37,7 @@ function List({ filter }) {
           <option value="">all</option>${[...new Set([...definitions, definition].filter(Boolean))].map(name => html`<option key=${name}>${name}</option>`)}</select></label>
         <${FilterField} value=${prefix} label="Id begins with" onChange=${next => setFilter({ prefix: next })} />
         <${FilterField} value=${step} label="Current step" onChange=${next => setFilter({ step: next })} />
+        <${FilterField} value=${code} label="Error code" onChange=${next => setFilter({ code: next })} />
         <${FilterField} value=${tag} label="Tag" onChange=${next => setFilter({ tag: next })} />
         ${status === 'stuck' && counts?.stuck > 1 && html`<${ActionButton}
           needs=${`sagas:operate:${definition ? `${definition}/${prefix ?? ''}` : ''}*`} class="end" onClick=${() => retryAll(counts.stuck, others)}>Retry all ${counts.stuck}…<//>`}

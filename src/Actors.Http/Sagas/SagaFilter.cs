@@ -1,0 +1,57 @@
+using System.Globalization;
+using Actors.Requests;
+using Microsoft.AspNetCore.Http;
+
+namespace Actors.Sagas;
+
+/// <summary>The conditions in the query by which sagas are listed, counted, and chosen for an action.</summary>
+internal sealed record SagaFilter(ListSagas Request) : IRequestParameter<SagaFilter>
+{
+    public static SagaFilter Read(HttpRequest request, string name)
+    {
+        var definition = Text(request, "definition");
+        if (definition is not null && Names.ValidateType("saga definition's name", definition) is { } wrong) throw new RefusedException(wrong);
+        return new SagaFilter(new ListSagas
+        {
+            Definition = definition,
+            Prefix = request.Query["prefix"].ToString(),
+            Statuses = [.. QueryWords<SagaStatus>.Read(request, "status").Values.Distinct()],
+            Step = Text(request, "step"),
+            Code = Text(request, "code"),
+            Tag = Text(request, "tag"),
+            IsRetrying = QueryFlag.Read(request, "retrying").IsSet,
+            StartedFrom = Time(request, "startedFrom"),
+            StartedBefore = Time(request, "startedBefore"),
+        });
+    }
+
+    public static IEnumerable<ParameterDescription> Describe(string name) =>
+    [
+        ParameterDescription.Query<string>("definition", "The name of the definition."),
+        ParameterDescription.Query<string>("prefix", "The beginning of the id."),
+        .. QueryWords<SagaStatus>.Describe("status"),
+        ParameterDescription.Query<string>("step", "The current step."),
+        ParameterDescription.Query<string>("code", "The code of the error."),
+        ParameterDescription.Query<string>("tag", "A tag that the saga was started with."),
+        .. QueryFlag.Describe("retrying"),
+        ParameterDescription.Query<string>("startedFrom", "Only sagas that were started at this time (RFC 3339) or later."),
+        ParameterDescription.Query<string>("startedBefore", "Only sagas that were started before this time (RFC 3339)."),
+    ];
+
+    private static string? Text(HttpRequest request, string name) => request.Query[name] switch
+    {
+        [] => null,
+        [{ Length: > 0 } text] => text,
+        _ => throw RequestHeaders.Refuse($"'{name}' is empty or repeated. Give it one value or leave it out."),
+    };
+
+    private static DateTimeOffset? Time(HttpRequest request, string name)
+    {
+        if (Text(request, name) is not { } text) return null;
+
+        // The '+' of a time that was copied from a response arrives as a space.
+        return DateTimeOffset.TryParseExact(text.Replace(' ', '+'), "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            ? time
+            : throw RequestHeaders.Refuse($"'{name}' is '{text}'. Use a time such as 2026-12-21T08:00:00Z.");
+    }
+}
