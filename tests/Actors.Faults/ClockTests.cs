@@ -13,6 +13,7 @@ public sealed class ClockTests
 
     [Fact]
     [Seconds(70)]
+    [SagaScenario(41)]
     public async Task A_node_serves_everything_while_its_clock_is_set_back_an_hour_and_then_forward_a_day()
     {
         var library = ServerBinaries.FindFaketime();

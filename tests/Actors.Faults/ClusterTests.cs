@@ -8,6 +8,7 @@ public sealed class ClusterTests
 {
     [Fact]
     [Seconds(30)]
+    [SagaScenario(11)]
     public async Task Two_silos_and_a_front_end_serve_every_pillar_and_outlive_the_kill_of_a_silo()
     {
         await using var redis = await RedisServer.TryStartAsync(Cancel);

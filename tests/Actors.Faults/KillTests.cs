@@ -12,6 +12,7 @@ public sealed class KillTests
 
     [Fact]
     [Seconds(70)]
+    [SagaScenario(3)]
     public async Task Five_hundred_sagas_survive_each_of_ten_kills_and_the_books_add_up()
     {
         var seed = Random.Shared.Next();

@@ -45,7 +45,7 @@ internal static class SomeCommand
 
     private static MethodInfo[] All() =>
     [
-        .. typeof(SomeCommand).Assembly.GetTypes().SelectMany(type => type.GetMethods()).Where(method => method.IsDefined(typeof(FactAttribute)))
+        .. typeof(SomeCommand).Assembly.GetTypes().SelectMany(type => type.GetMethods()).Where(method => method.GetCustomAttribute<FactAttribute>() is { Explicit: false })
             .OrderBy(method => $"{method.DeclaringType}.{method.Name}", StringComparer.Ordinal),
     ];
 }

@@ -18,6 +18,7 @@ public sealed class DeploymentTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SagaScenario(13)]
     public async Task No_saga_turns_back_because_its_target_is_of_the_build_before()
     {
         await using var cluster = await SiloCluster.StartAsync(2, (number, actors) =>

@@ -67,6 +67,7 @@ public abstract class TwinSpec(Twins twins)
     }
 
     [Fact]
+    [SagaScenario(26)]
     public async Task A_saga_that_both_start_ends_once()
     {
         var orders = new Orders("pear", 20);

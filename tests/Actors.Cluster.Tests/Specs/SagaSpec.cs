@@ -62,6 +62,7 @@ public abstract class SagaSpec(ISagaDoor door, IEntityDoor entities)
     }
 
     [Fact]
+    [SagaScenario(22)]
     public async Task A_saga_of_the_same_id_with_other_input_is_refused()
     {
         await RestockAsync(5);

@@ -2,21 +2,36 @@ using System.Collections.Concurrent;
 using Actors.Faults.Histories;
 using Actors.Faults.Robustness.Bank;
 using Actors.Tests.Support.Histories;
+using Npgsql;
 
 namespace Actors.Faults.Robustness;
 
 /// <summary>Moves money between accounts by sagas; some accounts take none. Afterwards every balance is what the sagas say it must be.</summary>
-internal sealed class BankWorkload(int seed, IReadOnlyList<string> doors, Func<bool> ended)
+internal sealed class BankWorkload(int seed, IReadOnlyList<string> doors, string database, Func<bool> ended)
 {
     private const int Clients = 2;
+
+    // One statement is one snapshot. A saga that has not ended holds its amount if it has withdrawn it, and not yet deposited it anywhere.
+    private const string Total = """
+        with holders as (select by from actors.event where kind = 'entity/account' group by by having bool_and(type = 'withdraw'))
+        select (select coalesce(sum((state::json -> 'state' ->> 'moved')::bigint), 0) from actors.record where kind = 'entity/account')
+             + (select coalesce(sum((state::json -> 'input' ->> 'amount')::bigint), 0) from actors.record
+                where kind = 'saga/transfer' and status not in ('completed', 'compensated') and kind || '/' || key in (select by from holders))
+        """;
+
     private static readonly string[] Open = ["ada", "bob", "cleo", "dan"];
     private static readonly string[] Accounts = [.. Open, Account.Closed];
 
     private readonly ConcurrentQueue<string> _accepted = [];
+    private readonly List<decimal> _totals = [];
 
     internal int Accepted => _accepted.Count;
 
-    internal Task RunAsync() => Task.WhenAll(Enumerable.Range(0, Clients).Select(TransferAsync));
+    /// <summary>Whether balances plus holds were the same at every read.</summary>
+    internal HistoryVerdict Totals => new(
+        _totals.Count, _totals.Count == 0 ? ["the total was never read"] : [.. _totals.Where(total => total != 0).Select(total => $"balances plus holds were off by {total}")]);
+
+    internal Task RunAsync() => Task.WhenAll(Enumerable.Range(0, Clients).Select(TransferAsync).Append(AuditAsync()));
 
     /// <summary>Waits for the end of every accepted transfer, and adds up. Returns what is wrong.</summary>
     internal async Task<HistoryVerdict> CheckAsync(HttpClient http)
@@ -50,6 +65,24 @@ internal sealed class BankWorkload(int seed, IReadOnlyList<string> doors, Func<b
         }
 
         throw new RobustnessException($"transfer {id} has not ended after two minutes: {(await http.SendAsync(HttpMethod.Get, $"/v1/sagas/transfer/{id}")).Body}");
+    }
+
+    private async Task AuditAsync()
+    {
+        await using var source = NpgsqlDataSource.Create(database);
+        while (!ended())
+        {
+            await Task.Delay(500);
+            try
+            {
+                await using var command = source.CreateCommand(Total);
+                _totals.Add((decimal)(await command.ExecuteScalarAsync())!);
+            }
+            catch (NpgsqlException)
+            {
+                // The faults take the database away. If no read succeeds at all, the verdict says so.
+            }
+        }
     }
 
     private async Task TransferAsync(int client)

@@ -50,7 +50,7 @@ internal sealed class RobustnessRun(RobustnessOptions options, Action<string> sa
         using var log = new HistoryLog(options.Folder, "run");
         using var reading = new CancellationTokenSource();
         var counters = new CounterWorkload(fronts, log, () => _ended);
-        var bank = new BankWorkload(options.Seed, doors, () => _ended);
+        var bank = new BankWorkload(options.Seed, doors, cluster.Database, () => _ended);
         var shop = new ShopLoad(options.Seed);
         await using var subscription = new SubscriptionWorkload(options.Seed, options.Folder, cluster.Redis.ConnectionString, () => _ended);
         await ShopLoad.StockAsync(fronts[0]);
@@ -70,7 +70,7 @@ internal sealed class RobustnessRun(RobustnessOptions options, Action<string> sa
         await counters.ReadAsync();
         await shop.SettleAsync(fronts[0]);
         await shop.CheckAsync(fronts[0]);
-        List<(string Name, HistoryVerdict Verdict)> verdicts = [("bank", await bank.CheckAsync(fronts[0]))];
+        List<(string Name, HistoryVerdict Verdict)> verdicts = [("bank", await bank.CheckAsync(fronts[0])), ("bank totals", bank.Totals)];
         foreach (var feed in feeds) verdicts.Add(($"feed, {feed.Connections} connections", await feed.CheckAsync(cluster.Database)));
         verdicts.Add(("subscription", await subscription.CheckAsync(fronts[0], cluster.Database)));
         await reading.CancelAsync();

@@ -99,6 +99,7 @@ public sealed class EntityCommandTests(EntityHost host) : IClassFixture<EntityHo
     }
 
     [Fact]
+    [SagaScenario(19)]
     public async Task A_caller_whose_ids_name_what_he_does_may_send_another_body()
     {
         var call = new CommandCall { Command = "add", Body = """{"amount":2}""", RequestId = "r-1", IgnoresBody = true };

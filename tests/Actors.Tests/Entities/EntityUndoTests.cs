@@ -24,6 +24,7 @@ public sealed class EntityUndoTests(EntityHost host) : IClassFixture<EntityHost>
     }
 
     [Fact]
+    [SagaScenario(18)]
     public async Task An_undo_that_overtakes_its_do_undoes_nothing_and_bars_the_do()
     {
         var undone = Done(await host.SendAsync("payment", "u-2", "refund", Refund, "undo", "do"));

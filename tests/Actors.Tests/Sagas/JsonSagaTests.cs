@@ -39,6 +39,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
     }
 
     [Fact]
+    [SagaScenario(64)]
     public async Task A_saga_keeps_its_version_over_a_crash_and_new_ones_get_the_highest()
     {
         const string First = Wait + ",{'name':'a','class':'pivot','do':{'url':'SERVICE/old'},'timeoutSeconds':60}";
@@ -58,6 +59,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
     }
 
     [Fact]
+    [SagaScenario(66)]
     public async Task Of_different_documents_for_one_version_exactly_one_is_accepted()
     {
         var replies = await Task.WhenAll(Enumerable.Range(1, 16).Select(i => DefineAsync($"{{'name':'a','delaySeconds':{i}}}")));
@@ -66,6 +68,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
     }
 
     [Fact]
+    [SagaScenario(81)]
     public async Task What_the_silo_must_not_or_cannot_send_is_refused_and_nothing_is_defined()
     {
         var calls = new Dictionary<string, string>
@@ -139,6 +142,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
     }
 
     [Fact]
+    [SagaScenario(44)]
     public async Task The_deadline_ends_a_wait_also_after_a_crash()
     {
         await DefineAsync($"{Hold},{Wait}", more: "'deadlineSeconds':600,");
@@ -151,6 +155,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
     }
 
     [Fact]
+    [SagaScenario(70)]
     public async Task The_deadline_undoes_a_step_that_a_service_never_finishes()
     {
         _service.Answer = (request, http) => Receiver.StatusAsync(http, request.Path == "/hold" ? 202 : 200);
@@ -163,6 +168,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
     [Theory]
     [InlineData(409, SagaStatus.Compensated)]
     [InlineData(401, SagaStatus.Stuck)]
+    [SagaScenario(51)]
     public async Task Only_a_refusal_by_the_service_itself_resolves_a_pivot_in_doubt(int status, SagaStatus expected)
     {
         _service.Answer = (request, http) => Receiver.StatusAsync(http, request.Path != "/pay" ? 200 : Paths.Count() == 2 ? 500 : status);
@@ -181,6 +187,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
     [InlineData("dies", SagaStatus.Compensated, "call-failed")]
     [InlineData("no-tls", SagaStatus.Compensated, "unavailable")]
     [InlineData("huge-body", SagaStatus.Stuck, "too-large")]
+    [SagaScenario(69)]
     public async Task A_service_that_misbehaves_leaves_no_saga_half_done_in_silence(string how, SagaStatus status, string code)
     {
         _service.Answer = async (request, http) =>
@@ -201,6 +208,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
     }
 
     [Fact]
+    [SagaScenario(21)]
     public async Task A_thousand_starts_at_once_are_one_saga()
     {
         await DefineAsync(Wait);

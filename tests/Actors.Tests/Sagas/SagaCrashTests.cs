@@ -26,6 +26,7 @@ public sealed class SagaCrashTests
     [InlineData(CrashMode.Cancel, "")]
     [InlineData(CrashMode.Cancel, "flight")]
     [InlineData(CrashMode.Cancel, "pay")]
+    [SagaScenario(1, 2, 4, 5, 6, 7, 26, 30, 31, 49, 50)]
     public async Task A_saga_ends_as_if_nothing_had_happened_wherever_it_happens(CrashMode mode, string refused)
     {
         for (var at = 0; ; at++)
@@ -45,6 +46,7 @@ public sealed class SagaCrashTests
 
     [Theory]
     [MemberData(nameof(Ways))]
+    [SagaScenario(1, 2, 4, 5, 6, 7, 26, 31, 49, 50)]
     public async Task A_saga_with_groups_and_a_condition_does_all_or_nothing_wherever_it_is_disturbed(CrashMode mode, string refused)
     {
         for (var at = 0; ; at++)
@@ -65,6 +67,7 @@ public sealed class SagaCrashTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
+    [SagaScenario(17)]
     public async Task A_step_that_arrives_after_its_undo_is_refused(int which)
     {
         await using var world = new SagaWorld(CrashMode.Late, which);
@@ -75,6 +78,7 @@ public sealed class SagaCrashTests
     }
 
     [Fact]
+    [SagaScenario(53)]
     public async Task A_failing_undo_is_stuck_and_a_retry_finishes_the_compensation()
     {
         await using var world = new SagaWorld(CrashMode.Crash, -1);
@@ -91,7 +95,31 @@ public sealed class SagaCrashTests
         Assert.Equal(["hotel", "flight", "-flight", "-hotel", "-note"], world.Participants.Effects);
     }
 
+    [Theory]
+    [InlineData(SagaVerb.Retry, "hotel flight -flight -hotel -note")]
+    [InlineData(SagaVerb.MarkDone, "hotel flight -flight -note")]
+    [InlineData(SagaVerb.Terminate, "hotel flight -flight")]
+    [SagaScenario(8)]
+    public async Task An_action_that_a_crash_interrupts_has_its_whole_effect_or_can_be_repeated(SagaVerb verb, string effects)
+    {
+        for (var at = 0; ; at++)
+        {
+            await using var world = new SagaWorld(CrashMode.Crash, at);
+            world.Participants.Refuse = step => step is "pay" or "-hotel" ? new Refusal(ActorsErrorCode.CommandRefused, "No.") : null;
+            for (var actions = 0; (await world.RunAsync()).Status == SagaStatus.Stuck; actions++)
+            {
+                Assert.InRange(actions, 0, 1);
+                world.Participants.Refuse = _ => null;
+                await (await world.NodeAsync()).ActAsync(verb);
+            }
+
+            Assert.Equal(effects, string.Join(' ', world.Participants.Effects));
+            if (world.Boundaries <= at) break;
+        }
+    }
+
     [Fact]
+    [SagaScenario(52, 63)]
     public async Task A_refused_step_after_the_pivot_is_stuck_forward_and_nothing_is_undone()
     {
         await using var world = new SagaWorld(CrashMode.Crash, -1);

@@ -62,6 +62,7 @@ public sealed class SagaDefinitionTests
     }
 
     [Fact]
+    [SagaScenario(66)]
     public void A_saga_of_a_version_that_is_gone_or_changed_cannot_be_driven()
     {
         var registry = new SagaRegistry([new(typeof(TripSaga))]);

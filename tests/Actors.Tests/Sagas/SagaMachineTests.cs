@@ -100,6 +100,7 @@ public sealed class SagaMachineTests
     }
 
     [Fact]
+    [SagaScenario(52)]
     public void Doubt_is_tried_again_under_jittered_pauses_and_then_compensated_with_the_step()
     {
         Start();
@@ -123,6 +124,7 @@ public sealed class SagaMachineTests
     }
 
     [Fact]
+    [SagaScenario(27)]
     public void A_long_pause_is_stored_and_seen_out_whoever_stops_or_looks_meanwhile()
     {
         var slow = TripSaga.Plan with
@@ -147,6 +149,7 @@ public sealed class SagaMachineTests
     }
 
     [Fact]
+    [SagaScenario(12)]
     public void A_hand_over_is_due_at_once_and_leaves_the_call_in_doubt()
     {
         Start();
@@ -156,6 +159,7 @@ public sealed class SagaMachineTests
     }
 
     [Fact]
+    [SagaScenario(51)]
     public void A_pivot_in_doubt_is_stuck_and_never_compensated_nor_cancelled()
     {
         ToPivot();
@@ -189,6 +193,7 @@ public sealed class SagaMachineTests
     }
 
     [Fact]
+    [SagaScenario(54, 55, 56)]
     public void Cancel_undoes_the_step_under_way_and_is_accepted_again_while_it_compensates()
     {
         Start();
@@ -207,6 +212,7 @@ public sealed class SagaMachineTests
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(6)]
+    [SagaScenario(54)]
     public void Cancel_from_the_pivot_on_is_refused(int done)
     {
         Start();
@@ -215,6 +221,7 @@ public sealed class SagaMachineTests
     }
 
     [Fact]
+    [SagaScenario(14)]
     public void Ten_processes_that_end_without_progress_are_poison_and_progress_counts_anew()
     {
         Start();
@@ -230,6 +237,7 @@ public sealed class SagaMachineTests
     }
 
     [Fact]
+    [SagaScenario(65)]
     public void A_saga_without_its_definition_waits_in_its_direction_and_goes_on()
     {
         Start();
@@ -279,6 +287,7 @@ public sealed class SagaMachineTests
     }
 
     [Fact]
+    [SagaScenario(61)]
     public void A_paused_saga_does_nothing_until_it_is_resumed_and_then_repeats_its_call()
     {
         Start();

@@ -67,6 +67,7 @@ public sealed class SagaParticipantTests : IAsyncLifetime
     [InlineData(302, "", "http-302", false)]
     [InlineData(500, "", "http-500", true)]
     [InlineData(429, "", "http-429", true)]
+    [SagaScenario(69)]
     public async Task A_refused_step_is_not_undone_and_one_in_doubt_is(int status, string body, string code, bool inDoubt)
     {
         Service.Answer = (request, http) =>
@@ -89,6 +90,7 @@ public sealed class SagaParticipantTests : IAsyncLifetime
     }
 
     [Fact]
+    [SagaScenario(70)]
     public async Task A_service_may_take_its_time_and_more_attempts_than_the_step_has()
     {
         var asked = 0;
@@ -103,6 +105,7 @@ public sealed class SagaParticipantTests : IAsyncLifetime
 
     /// <summary>The connection is cut after the commit, and the request arrives again while the first one is in progress.</summary>
     [Fact]
+    [SagaScenario(15, 71)]
     public async Task A_service_with_receipts_does_each_step_once_although_responses_are_lost()
     {
         var file = Path.GetTempFileName();
@@ -164,6 +167,7 @@ public sealed class SagaParticipantTests : IAsyncLifetime
     }
 
     [Fact]
+    [SagaScenario(81)]
     public async Task Silos_call_no_address_that_is_not_allowed()
     {
         var saga = await RunAsync("a-1", "http://localhost:1");

@@ -15,6 +15,7 @@ public sealed class SagaRecoveryTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SagaScenario(28)]
     public async Task Sagas_that_are_fenced_again_and_again_are_not_taken_for_poison()
     {
         await using var database = new MemoryDatabase(TimeProvider.System);
@@ -38,6 +39,7 @@ public sealed class SagaRecoveryTests
     }
 
     [Fact]
+    [SagaScenario(48)]
     public async Task A_step_is_awaited_for_as_long_as_it_says_and_not_as_the_silo_does()
     {
         await using var database = new MemoryDatabase(TimeProvider.System);

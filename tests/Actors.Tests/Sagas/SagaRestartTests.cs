@@ -9,6 +9,7 @@ namespace Actors.Tests.Sagas;
 public sealed class SagaRestartTests
 {
     [Fact]
+    [SagaScenario(12)]
     public async Task Sagas_under_way_when_a_node_stops_are_finished_by_the_next()
     {
         var cancel = TestContext.Current.CancellationToken;

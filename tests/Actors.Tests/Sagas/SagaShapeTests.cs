@@ -23,6 +23,7 @@ public sealed class SagaShapeTests
     private string Statuses => string.Join(' ', SagaPath.Describe(State, _plan).Steps.Select(step => WireNames.Of(step.Status!.Value)));
 
     [Fact]
+    [SagaScenario(57)]
     public void A_group_undoes_what_is_in_doubt_and_then_what_was_done_but_not_what_was_refused()
     {
         Done("car");
@@ -81,6 +82,7 @@ public sealed class SagaShapeTests
     }
 
     [Fact]
+    [SagaScenario(58)]
     public void A_condition_stays_decided_and_skipped_steps_are_neither_signalled_nor_undone()
     {
         Decide(expensive: false);
@@ -128,6 +130,7 @@ public sealed class SagaShapeTests
     [Theory]
     [InlineData(2, SagaStatus.Running)]
     [InlineData(3, SagaStatus.Compensating)]
+    [SagaScenario(46)]
     public void Either_the_pivot_is_called_or_the_deadline_applies(int days, SagaStatus status)
     {
         Decide(expensive: false);
@@ -141,6 +144,7 @@ public sealed class SagaShapeTests
     [Theory]
     [InlineData(true, SagaStatus.Completed)]
     [InlineData(false, SagaStatus.Compensated)]
+    [SagaScenario(47)]
     public void Of_the_last_result_and_the_deadline_the_first_write_decides(bool isResultFirst, SagaStatus status)
     {
         Start(saga => saga.Deadline(TimeSpan.FromDays(1)).Query("read", step => step.Do(_ => HttpCommand.Get("https://example.com"))));
@@ -154,6 +158,7 @@ public sealed class SagaShapeTests
     [Theory]
     [InlineData(true, "pay")]
     [InlineData(false, "insurance")]
+    [SagaScenario(60)]
     public void Of_a_signal_and_its_timeout_the_first_write_decides(bool isSignalFirst, string step)
     {
         Decide(expensive: true);
@@ -165,6 +170,7 @@ public sealed class SagaShapeTests
     }
 
     [Fact]
+    [SagaScenario(62)]
     public void A_late_result_does_not_replace_that_of_an_operator()
     {
         Act(SagaVerb.Pause);
@@ -174,6 +180,7 @@ public sealed class SagaShapeTests
     }
 
     [Fact]
+    [SagaScenario(61)]
     public void An_undo_can_be_paused_and_a_paused_saga_terminated()
     {
         Act(SagaVerb.Cancel);

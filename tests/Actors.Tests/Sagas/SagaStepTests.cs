@@ -27,6 +27,7 @@ public abstract class SagaStepTests : IAsyncLifetime
     public abstract ValueTask DisposeAsync();
 
     [Fact]
+    [SagaScenario(15)]
     public async Task A_request_that_arrives_many_times_at_once_has_one_effect_and_one_response()
     {
         var replies = await Task.WhenAll(Enumerable.Range(0, 16).Select(i => SendAsync("do", "booked", value: i)));
@@ -36,6 +37,7 @@ public abstract class SagaStepTests : IAsyncLifetime
     }
 
     [Fact]
+    [SagaScenario(17)]
     public async Task An_undo_in_doubt_changes_nothing_without_its_step_and_bars_it()
     {
         Assert.Equal(200, (await SendAsync("undo", "cancelled", undoes: "do", inDoubt: true)).Status);
@@ -47,6 +49,7 @@ public abstract class SagaStepTests : IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [SagaScenario(16)]
     public async Task A_step_is_undone_once(bool inDoubt)
     {
         await SendAsync("do", "booked");
@@ -78,6 +81,7 @@ public abstract class SagaStepTests : IAsyncLifetime
 
     /// <summary>The saga has compensated after the refusal, and nothing would undo the late attempt.</summary>
     [Fact]
+    [SagaScenario(51)]
     public async Task A_pivot_that_was_refused_stays_refused()
     {
         Assert.Equal(503, (await SendAsync("do", "paid", status: 503, isPivot: true)).Status);

@@ -26,6 +26,7 @@ public sealed class SagaUpgradeTests
     [Theory]
     [InlineData("""{"id":"t-1"}""")]
     [InlineData("""{"id":"t-1","note":"by the window"}""")] // The newer build knows the member; the older one refuses such a start.
+    [SagaScenario(68)]
     public async Task A_saga_of_the_newer_build_is_finished_by_the_older_one_and_found_again_by_the_newer(string input)
     {
         await using var database = new MemoryDatabase(TimeProvider.System);
@@ -76,6 +77,7 @@ public sealed class SagaUpgradeTests
     }
 
     [Fact]
+    [SagaScenario(37)]
     public async Task A_saga_whose_input_a_build_cannot_read_waits_for_one_that_can()
     {
         await using var database = new MemoryDatabase(TimeProvider.System);

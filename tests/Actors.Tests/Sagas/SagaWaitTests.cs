@@ -22,6 +22,7 @@ public sealed class SagaWaitTests : IAsyncLifetime
     public ValueTask DisposeAsync() => Host.DisposeAsync();
 
     [Fact]
+    [SagaScenario(8)]
     public async Task A_saga_waits_for_its_signal_and_then_for_the_time_also_over_a_restart()
     {
         var saga = await StartAsync("1");
@@ -38,6 +39,7 @@ public sealed class SagaWaitTests : IAsyncLifetime
     }
 
     [Fact]
+    [SagaScenario(20)]
     public async Task Without_a_signal_in_time_what_was_done_is_undone()
     {
         var saga = await StartAsync("2");
@@ -50,6 +52,7 @@ public sealed class SagaWaitTests : IAsyncLifetime
     }
 
     [Fact]
+    [SagaScenario(20)]
     public async Task A_signal_may_come_early_and_twice_but_not_with_another_payload()
     {
         _ledger.Gate = new TaskCompletionSource();

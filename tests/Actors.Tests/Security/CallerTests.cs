@@ -47,6 +47,7 @@ public sealed class CallerTests(GuardedNode node) : IClassFixture<GuardedNode>
     private static readonly string[] Free = ["DescribeCaller", "SignIn", "SignOut"];
 
     [Fact]
+    [SagaScenario(82)]
     public async Task Every_operation_is_refused_to_strangers_and_to_callers_with_other_rights_and_open_to_the_owner()
     {
         var none = await node.TokenAsync("elsewhere", "locks:write:elsewhere");

@@ -44,6 +44,7 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
     }
 
     [Fact]
+    [SagaScenario(41)]
     public async Task A_clock_an_hour_off_is_refused_unless_told()
     {
         var slow = new FakeTimeProvider(DateTimeOffset.UtcNow.AddHours(-1));
@@ -81,6 +82,7 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
     }
 
     [Fact]
+    [SagaScenario(32)]
     public async Task A_unit_that_the_database_refuses_with_an_error_fails_alone()
     {
         await ScalarAsync("alter table actors.record add constraint no_poison check (state <> '\"poison\"')");
@@ -271,6 +273,7 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
     }
 
     [Fact]
+    [SagaScenario(33)]
     public async Task Lists_and_counts_that_take_long_leave_other_reads_their_connections()
     {
         await using var user = await ConnectAsync();

@@ -20,6 +20,7 @@ public sealed class PostgresReplicationTests : IAsyncLifetime
     }
 
     [Fact]
+    [SagaScenario(35)]
     public async Task A_commit_that_no_standby_has_is_unknown_and_is_seen_by_nobody_before_one_has_it()
     {
         await using var database = await OpenAsync(_server.ConnectionString, TimeSpan.FromSeconds(1));

@@ -87,6 +87,7 @@ public abstract partial class RecordDatabaseSpec
     }
 
     [Fact]
+    [SagaScenario(38)]
     public async Task A_batch_with_fenced_units_commits_the_others_and_leaves_nothing_of_the_fenced()
     {
         var keys = Enumerable.Range(0, 30).Select(number => Key($"k{number:00}")).ToArray();

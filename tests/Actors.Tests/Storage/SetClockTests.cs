@@ -20,6 +20,7 @@ public sealed class SetClockTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [SagaScenario(42)]
     public async Task What_is_due_soon_is_not_delayed_by_a_clock_that_is_set_back(bool sqlite)
     {
         await using var database = await OpenAsync(sqlite);

@@ -30,6 +30,7 @@ public sealed class StoreOverloadTests : IAsyncLifetime
     }
 
     [Fact]
+    [SagaScenario(39)]
     public async Task Commits_beyond_the_rows_that_may_wait_are_refused_and_not_written()
     {
         var sent = _store.CommitAsync(Unit("sent"));

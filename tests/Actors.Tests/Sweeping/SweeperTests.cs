@@ -42,6 +42,7 @@ public sealed class SweeperTests
     }
 
     [Fact]
+    [SagaScenario(36)]
     public async Task A_database_that_is_down_holds_up_nothing_that_is_due_in_another()
     {
         await using var down = new Unscannable();

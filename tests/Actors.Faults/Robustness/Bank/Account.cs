@@ -12,10 +12,10 @@ public sealed class Account : Entity<AccountState>, IHandle<Deposit, long>, IHan
     internal const string Closed = "closed";
 
     public HandlerResult<long> Handle(Deposit command)
-        => Id.StartsWith(Closed, StringComparison.Ordinal) ? Refuse("account-closed", $"Account {Id} is closed.") : Become(State.Moved + command.Amount);
+        => Id.StartsWith(Closed, StringComparison.Ordinal) ? Refuse("account-closed", $"Account {Id} is closed.") : Become(State.Moved + command.Amount).Emit(command);
 
     public HandlerResult<long> Handle(Withdraw command)
-        => Start + State.Moved < command.Amount ? Refuse("no-funds", $"Account {Id} has {Start + State.Moved}.") : Become(State.Moved - command.Amount);
+        => Start + State.Moved < command.Amount ? Refuse("no-funds", $"Account {Id} has {Start + State.Moved}.") : Become(State.Moved - command.Amount).Emit(command);
 
     private static HandlerResult<long> Become(long moved) => Update(new AccountState { Moved = moved }, moved);
 }
