@@ -108,7 +108,7 @@ public enum SagaVerb
     Resume = 5,
 
     /// <summary>
-    /// Continue as if the step, or the undo, that the saga is stuck or paused at was done: an operator has done it, or it is not needed.
+    /// Continue as if the step, or the undo, that the saga is stuck or paused at was done. Such a step is later undone like any other.
     /// </summary>
     MarkDone = 6,
 

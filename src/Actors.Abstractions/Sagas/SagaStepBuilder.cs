@@ -172,7 +172,7 @@ public sealed class SagaStepBuilder<TInput>
             return new StepCommand(SagaCommand.HttpKind, context => command(context).Address, context =>
             {
                 var made = command(context);
-                return new SagaCommand(SagaCommand.HttpKind, made.Address, made.Method, made.Body is null ? "" : SecretJson.Reveal(Write(made.Body))) { Headers = made.Headers };
+                return new SagaCommand(SagaCommand.HttpKind, made.Address, made.Method, made.Body is null ? "" : Write(made.Body)) { Headers = made.Headers };
             });
         }
 

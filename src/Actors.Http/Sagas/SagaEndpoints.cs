@@ -86,6 +86,7 @@ internal static class SagaEndpoints
     }
 
     private static async Task<Versioned<SagaBody>> ActAsync(
+        HttpContext http,
         ActorsClient actors,
         string definition,
         string id,
@@ -95,6 +96,11 @@ internal static class SagaEndpoints
         OptionalBody<SagaActionBody> body,
         CancellationToken cancellationToken)
     {
+        if ((body.Value?.Input ?? body.Value?.Result) is not null && !Caller.Can(http, Verb.Write))
+        {
+            throw new RefusedException(new Refusal(NotAllowed, $"An input or a result decides what the saga does, so it also needs the right 'sagas:write:{definition}/{id}'."));
+        }
+
         var handle = actors.Sagas.Get(definition, id);
         var saga = await handle.ActAsync(
             new ActOnSaga

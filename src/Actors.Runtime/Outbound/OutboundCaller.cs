@@ -95,7 +95,7 @@ internal sealed class OutboundCaller : IDisposable
             using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, over.Token).ConfigureAwait(false);
             var isOutage = response.StatusCode
                 is HttpStatusCode.TooManyRequests or HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout;
-            var retryAfter = isOutage ? RetryAfter(response) : null;
+            var retryAfter = RetryAfter(response);
             if (isOutage) breaker.Fail(entered, retryAfter);
             else breaker.Succeed(entered);
             var text = await ReadAsync(response.Content, over.Token).ConfigureAwait(false);

@@ -139,6 +139,9 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
         var refusal = ((CommandReply.Refused)reply).Refusal;
         var code = refusal.Reason ?? WireNames.Of(refusal.Code);
 
+        // The saga acts on these codes, so a target that happens to use one must not be taken at its word.
+        if (code is SagaErrorCodes.UnderWay or SagaErrorCodes.DoubtExpired && refusal.Code != ActorsErrorCode.OutcomeUnknown) code = $"refused-{code}";
+
         // No compiler has checked a command in JSON. If it is invalid, the cause is its content, and another build would not help.
         var isWrong = refusal.Code == ActorsErrorCode.InvalidCommand && blueprint is JsonBlueprint;
         if (OtherBuild.Contains(refusal.Code) && !isWrong) return (null, AwaitBuild(code, refusal.Detail));

@@ -127,8 +127,9 @@ internal sealed class SagaGrain(
             request = request with { Payload = payload };
         }
 
+        var hadEnded = Cell.Image.State?.IsFinal();
         var outcome = await Cell.ExecuteAsync((image, now) => SagaWaits.Signal(image, blueprint?.Plan, request, _options, Process, now));
-        if (outcome.Action is not SagaAction.None || outcome.Image.State?.IsFinal() == true) Driver.Drive();
+        if (outcome.Action is not SagaAction.None || outcome.Image.State?.IsFinal() != hadEnded) Driver.Drive();
         else await Cell.ConfirmAsync();
         return ReplyOf(outcome);
     }

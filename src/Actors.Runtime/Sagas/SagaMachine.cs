@@ -53,6 +53,7 @@ internal static class SagaMachine
             Trace = trace,
             Tags = request.Tags,
         };
+        if (state.CheckSize() is { } full) return SagaDecisions.Refuse(image, full);
         state = SagaPath.Advance(state, plan).AddHistory(now, "start", "accepted");
         return SagaWaits.Arrive(image, state, plan, DueChange.In(options.Lease), now, "saga-started", created: true);
     }

@@ -100,6 +100,13 @@ internal static class SagaOperatorMachine
         };
         if (rule is not null) return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, rule));
         if (plan is null) return SagaDecisions.Refuse(image, SagaDecisions.PlanMissing(state));
+
+        // A refusal of the changed command would say nothing about the earlier one.
+        if (request.Input is not null && state is { InDoubt: true, Direction: SagaDirection.Forward } && state.Cursor <= plan.Pivot)
+        {
+            return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, $"The step '{state.Step}' may have been executed with the current input. Retry it without another one."));
+        }
+
         var next = state.AddHistory(now, WireNames.Of(request.Verb), "accepted", state.Step, detail: request.Reason) with
         {
             Input = request.Input is { } input ? new JsonText(input) : state.Input,
@@ -109,6 +116,7 @@ internal static class SagaOperatorMachine
             LastError = null,
             RetryAt = null,
         };
+        if (request.Input is not null && next.CheckSize() is { } full) return SagaDecisions.Refuse(image, full);
         if (state.LastError?.Code == SagaErrorCodes.DoubtExpired)
         {
             // The operator confirms by the retry that the call was not executed. This replaces the expired receipt.
@@ -179,6 +187,7 @@ internal static class SagaOperatorMachine
             return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, $"The step '{state.Step}' is a condition. Add the result true or false."));
         }
 
+        if (request.Result is { } result && state.CheckSize(result) is { } full) return SagaDecisions.Refuse(image, full);
         var done = SagaStepMachine.Done(
             new RecordImage<SagaState>(moving, image.Version), plan, attempt, new CommandReply.Done(request.Result ?? "null", Version: 0, Replayed: false), now);
         return done.Next is { RetryAt: null } next && !next.IsFinal() ? done with { Due = DueChange.In(options.Lease) } : done;

@@ -13,6 +13,7 @@ namespace Actors.Sagas;
 internal sealed class SagaParticipants(OutboundCaller caller, IServiceScopeFactory services)
 {
     private const int DetailLengthMax = 200;
+    private const int KeyLengthMin = 8;
 
     internal Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, CancellationToken cancellationToken)
         => command.Kind == SagaCommand.HttpKind ? RequestAsync(command, call, cancellationToken) : CallAsync(command, cancellationToken);
@@ -37,14 +38,14 @@ internal sealed class SagaParticipants(OutboundCaller caller, IServiceScopeFacto
     }
 
     /// <summary>What the response says about the command.</summary>
-    internal static CommandReply Read(OutboundReply reply) => reply.Status switch
+    private static CommandReply Read(OutboundReply reply, SagaCommand sent) => reply.Status switch
     {
         202 or 425 => Refuse(ActorsErrorCode.OutcomeUnknown, SagaErrorCodes.UnderWay, $"The service returned {reply.Status}: it still works on the request.", reply),
         >= 200 and < 300 => new CommandReply.Done(ToJson(reply.Text), Version: 0, Replayed: false),
         0 when reply.IsUnsent => Refuse(ActorsErrorCode.Unavailable, null, reply.Text, reply),
         0 => Refuse(ActorsErrorCode.OutcomeUnknown, SagaErrorCodes.CallFailed, reply.Text, reply),
-        408 or 429 or >= 500 => Refuse(ActorsErrorCode.OutcomeUnknown, $"http-{reply.Status}", Explain(reply), reply),
-        _ => Refuse(reply.Status is 409 or 422 ? ActorsErrorCode.CommandRefused : ActorsErrorCode.NotAllowed, CodeOf(reply) ?? $"http-{reply.Status}", Explain(reply), reply),
+        408 or 429 or >= 500 => Refuse(ActorsErrorCode.OutcomeUnknown, $"http-{reply.Status}", Explain(reply, sent), reply),
+        _ => Refuse(reply.Status is 409 or 422 ? ActorsErrorCode.CommandRefused : ActorsErrorCode.NotAllowed, CodeOf(reply) ?? $"http-{reply.Status}", Explain(reply, sent), reply),
     };
 
     private async Task<CommandReply> RequestAsync(SagaCommand command, CommandCall call, CancellationToken cancellationToken)
@@ -52,13 +53,30 @@ internal sealed class SagaParticipants(OutboundCaller caller, IServiceScopeFacto
         var address = new Uri(command.Key);
         if (caller.CheckEncryption(address) is { } refusal) return new CommandReply.Refused(refusal);
         using var request = new HttpRequestMessage(HttpMethod.Parse(command.Name), address);
-        if (command.Body.Length > 0) request.Content = new StringContent(command.Body, Encoding.UTF8, "application/json");
+        if (command.Body.Length > 0) request.Content = new StringContent(SecretJson.Reveal(command.Body), Encoding.UTF8, "application/json");
         foreach (var (name, value) in command.Headers ?? []) request.Headers.TryAddWithoutValidation(name, value);
         request.Headers.Add("Idempotency-Key", IdempotencyKey(call.RequestId!));
 
         // The saga has a time limit of its own.
-        return Read(await caller.SendAsync(request, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false));
+        var reply = await caller.SendAsync(request, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
+        return Read(reply, command);
     }
+
+    /// <summary>Services like to quote the key or the card that they refuse, and errors are logged and shown to callers who may not read.</summary>
+    private static string HideSecrets(string text, SagaCommand sent)
+    {
+        var keys = (sent.Headers ?? []).Where(header => !header.Key.StartsWith("Actors-", StringComparison.Ordinal))
+            .SelectMany(header => header.Value.Split(' ')).Where(word => word.Length >= KeyLengthMin);
+        var secrets = sent.Body.Length == 0 ? [] : SecretsOf(JsonElement.Parse(sent.Body, new JsonDocumentOptions { MaxDepth = int.MaxValue }), isSecret: false);
+        return keys.Concat(secrets).Aggregate(text, (hidden, secret) => hidden.Replace(secret, SecretJson.Hidden, StringComparison.Ordinal));
+    }
+
+    private static IEnumerable<string> SecretsOf(JsonElement value, bool isSecret) => value.ValueKind switch
+    {
+        JsonValueKind.Object => value.EnumerateObject().SelectMany(member => SecretsOf(member.Value, isSecret || member.Name == SecretJson.Member)),
+        JsonValueKind.Array => value.EnumerateArray().SelectMany(item => SecretsOf(item, isSecret)),
+        _ => isSecret && value.ToString() is var text && text.Length >= SecretJson.Hidden.Length ? [text] : [],
+    };
 
     /// <summary>The application's code must not run in the turn of the grain: if it blocks, the saga could not be cancelled.</summary>
     private Task<CommandReply> CallAsync(SagaCommand command, CancellationToken cancellationToken) => Task.Run<CommandReply>(
@@ -102,9 +120,9 @@ internal sealed class SagaParticipants(OutboundCaller caller, IServiceScopeFacto
         return ActorsJson.Write(text);
     }
 
-    private static string Explain(OutboundReply reply)
+    private static string Explain(OutboundReply reply, SagaCommand sent)
     {
-        var text = MemberOf(reply, "detail") ?? reply.Text;
+        var text = HideSecrets(MemberOf(reply, "detail") ?? reply.Text, sent);
         return $"The service returned {reply.Status}. {OutboundReply.Shorten(text, DetailLengthMax)}".TrimEnd();
     }
 

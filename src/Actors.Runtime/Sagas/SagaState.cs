@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Actors.Records;
@@ -9,6 +10,10 @@ namespace Actors.Sagas;
 internal sealed record SagaState
 {
     private const int HistoryMax = 200;
+
+    // Together these keep the record well below its limit, so that there is always room to say that the saga is stuck, and to cancel it.
+    private const int HistoryDetailsMax = 20_000;
+    private const int DataBytesMax = 512 * 1024;
 
     public required string Definition { get; init; }
 
@@ -105,6 +110,12 @@ internal sealed record SagaState
     /// <summary>The result of a step as JSON text; null if it was not done.</summary>
     internal string? ResultOf(string step) => Results.FirstOrDefault(result => result.Step == step)?.Value.Text;
 
+    /// <summary>Returns a refusal if the input, the results and the signals are too large, together with more JSON text, or null.</summary>
+    internal Refusal? CheckSize(string more = "")
+        => Results.Concat(Signals).Select(one => one.Value.Text).Append(Input.Text).Append(more).Sum(Encoding.UTF8.GetByteCount) <= DataBytesMax
+            ? null
+            : new Refusal(ActorsErrorCode.TooLarge, $"The input, results and signals of a saga can have at most {DataBytesMax} bytes together. Use ids instead of large values.");
+
     /// <summary>Whether a step was done but had nothing to change.</summary>
     internal bool WasUnchanged(string step) => Results.Any(result => result.Step == step && result.Unchanged);
 
@@ -131,8 +142,9 @@ internal sealed record SagaState
             Code = code,
             Detail = detail,
         };
-        var history = History.Length < HistoryMax ? History : History.RemoveRange(0, History.Length - HistoryMax + 1);
-        return this with { History = history.Add(entry) };
+        var history = History.Add(entry);
+        while (history.Length > HistoryMax || history.Sum(one => one.Detail?.Length) > HistoryDetailsMax) history = history.RemoveAt(0);
+        return this with { History = history };
     }
 
     /// <summary>

@@ -87,6 +87,9 @@ internal static class SagaStepMachine
     {
         var result = new SagaResult(plan.Steps[attempt.Step].Name, new JsonText(reply.Body)) { Unchanged = reply.Unchanged };
         var state = Move(image.State!, plan, result, attempt.Number, now);
+
+        // A step without a result always fits, so an operator can mark this one as done.
+        if (reply.Body != "null" && state.CheckSize() is { } full) return SagaMachine.Stop(image, new SagaError(result.Step, SagaErrorCodes.TooLarge, full.Detail), now);
         var next = Progress(state, image, now);
         if (state.Step is null || !SagaPath.AreParallel(plan, attempt.Step, state.Cursor)) return SagaWaits.Arrive(image, next, plan, DueChange.Keep, now);
 

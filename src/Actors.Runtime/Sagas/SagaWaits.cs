@@ -53,6 +53,7 @@ internal static class SagaWaits
             return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, $"It skips the step '{request.Name}' because of a condition."));
         }
 
+        if (state.CheckSize(request.Payload) is { } full) return SagaDecisions.Refuse(image, full);
         var signalled = state.AddHistory(now, "signal", "accepted", request.Name) with { Signals = state.Signals.Add(new SagaResult(request.Name, new JsonText(request.Payload))) };
         if (state.Status != SagaStatus.Running || plan.Steps[state.Cursor].Name != request.Name)
         {

@@ -71,7 +71,7 @@ public sealed class JsonDefinitionTests
             """);
         var command = Make(blueprint, "{'text':'../{{secrets.key}}','n':2.50,'card':'4242','more':{'list':[0,{}]}}");
         Assert.Equal("https://a.example/..%2F%7B%7Bsecrets.key%7D%7D?s=s%261", command.Key);
-        Assert.Equal(Json("{'all':[2.50,{},true],'text':'2.50 x ../{{secrets.key}}','card':'4242'}"), command.Body);
+        Assert.Equal(Json("{'all':[2.50,{},true],'text':'2.50 x ../{{secrets.key}}','card':'4242'}"), SecretJson.Reveal(command.Body));
         Assert.Equal("Bearer k-1", command.Headers!["Authorization"]);
     }
 
@@ -81,6 +81,8 @@ public sealed class JsonDefinitionTests
     [InlineData("{'text':1}", "wrong type")]
     [InlineData("{'text':'a','other':1}", "'other' is unknown")]
     [InlineData("{'text':'a','card':'***'}", "stands for a secret")]
+    [InlineData("{'text':'a','more':{'x':{'$actors-\\u0073ecret':true}}}", "not declared as one")]
+    [InlineData("{'text':'a','card':{'$actors-secret':'x','$ne':null}}", "wrong type")]
     [InlineData("{'text':'..'}", "part of an address")]
     [InlineData("{'text':'a\\nb'}", "part of a header")]
     public void An_input_that_cannot_work_starts_nothing(string input, string detail)

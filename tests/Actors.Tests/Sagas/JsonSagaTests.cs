@@ -28,7 +28,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
         _host = SchemaHandler.Watch(await ActorsTestHost.StartAsync(SagaHost.Configure, silo =>
         {
             silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
-            silo.Configuration["Actors:Sagas:Secrets:key"] = "k-1";
+            silo.Configuration["Actors:Sagas:Secrets:key"] = "key-4711";
         }));
     }
 
@@ -109,8 +109,30 @@ public sealed class JsonSagaTests : IAsyncLifetime
             """);
         Assert.Equal(SagaStatus.Completed, (await EndAsync(await StartAsync())).Status);
         var check = _service.Requests.Single(request => request.Path == "/check");
-        Assert.Equal(("k-1", """{"card":"4242424242424242"}"""), (check.Headers["Key"], check.Body));
+        Assert.Equal(("key-4711", """{"card":"4242424242424242"}"""), (check.Headers["Key"], check.Body));
         Assert.Equal("***", (string?)(await SendAsync(HttpMethod.Get, "sagas/test/1")).Body!["input"]!["card"]);
+    }
+
+    [Fact]
+    public async Task Secrets_that_a_service_quotes_in_its_refusal_are_hidden()
+    {
+        _service.Answer = (request, http) => Results.Problem($"No: {request.Headers["Key"]} {request.Body}", statusCode: 422).ExecuteAsync(http);
+        await DefineAsync("{'name':'a','class':'pivot','do':{'url':'SERVICE','headers':{'Key':'Bearer {{secrets.key}}'},'body':'{{input}}'}}");
+        Assert.Equal("""The service returned 422. No: Bearer *** {"card":"***"}""", (await EndAsync(await StartAsync())).Error?.Detail);
+    }
+
+    [Fact]
+    public async Task A_service_that_still_works_says_when_to_ask_again()
+    {
+        _service.Answer = (_, http) =>
+        {
+            http.Response.Headers.RetryAfter = "1800";
+            return Receiver.StatusAsync(http, 202);
+        };
+        await DefineAsync(Hold);
+        var saga = await StartAsync();
+        await UntilAsync(async () => await saga.DescribeAsync(Cancel) is var found && found.NextAttemptAt - found.StartedAt >= TimeSpan.FromMinutes(29));
+        Assert.Single(Paths);
     }
 
     [Fact]

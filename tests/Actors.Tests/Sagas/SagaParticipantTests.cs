@@ -64,6 +64,7 @@ public sealed class SagaParticipantTests : IAsyncLifetime
     [Theory]
     [InlineData(409, "", "http-409", false)]
     [InlineData(422, """{"code":"no-rooms","detail":"All rooms are taken."}""", "no-rooms", false)]
+    [InlineData(409, """{"code":"under-way"}""", "refused-under-way", false)]
     [InlineData(302, "", "http-302", false)]
     [InlineData(500, "", "http-500", true)]
     [InlineData(429, "", "http-429", true)]

@@ -204,6 +204,30 @@ public sealed class SagaShapeTests
     }
 
     [Fact]
+    public void The_input_of_a_pivot_in_doubt_cannot_be_changed()
+    {
+        Decide(expensive: false);
+        Done("voucher");
+        Fail(("pay", Doubt with { Retryable = false }));
+        var retry = new ActOnSaga { Verb = SagaVerb.Retry, RequestId = "r", Input = "{}" };
+        Assert.Equal(ActorsErrorCode.SagaActionConflict, SagaOperatorMachine.Act(_image, _plan, retry, Options, "one", _now).Reply.Refusal?.Code);
+    }
+
+    [Fact]
+    public void A_saga_that_is_full_is_stuck_and_has_room_for_its_repair()
+    {
+        Done("hotel", $"\"{new string('x', (512 * 1024) - 4)}\"");
+        Done("flight");
+        Assert.Equal((SagaStatus.Stuck, "flight", SagaErrorCodes.TooLarge), (State.Status, State.Step, State.LastError?.Code));
+        Assert.Equal(ActorsErrorCode.TooLarge, Approve().Reply.Refusal?.Code);
+        Assert.Equal(ActorsErrorCode.TooLarge, Act(SagaVerb.MarkDone, "{}").Reply.Refusal?.Code);
+        Act(SagaVerb.MarkDone);
+        Assert.Equal((SagaStatus.Running, "car"), (State.Status, State.Step));
+        var talkative = Enumerable.Range(0, 200).Aggregate(State, (state, _) => state.AddHistory(_now, "do", "failed", detail: new string('\u0001', 500)));
+        Assert.InRange(StateJson.Write(talkative).Length, 0, 768 * 1024);
+    }
+
+    [Fact]
     public void Shapes_that_cannot_work_are_refused()
     {
         var day = TimeSpan.FromDays(1);

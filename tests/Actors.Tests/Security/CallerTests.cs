@@ -217,6 +217,8 @@ public sealed class CallerTests(GuardedNode node) : IClassFixture<GuardedNode>
 
         Assert.Equal(403, (await node.SendAsync(token, HttpMethod.Get, $"{saga}/result")).Status);
         Assert.Equal(409, (await node.SendAsync(token, HttpMethod.Post, $"{saga}/actions/cancel")).Status);
+        Assert.Equal(403, (await node.SendAsync(token, HttpMethod.Post, $"{saga}/actions/retry", """{"input":{}}""")).Status);
+        Assert.Equal(403, (await node.SendAsync(token, HttpMethod.Post, $"{saga}/actions/mark-done", """{"result":1}""")).Status);
     }
 
     [Fact]

@@ -115,7 +115,7 @@ public sealed class CanaryTests : IAsyncLifetime
         foreach (var (template, operations) in document["paths"]!.AsObject().Where(path => path.Value!["get"] is not null))
         {
             var path = template.Replace("{type}", "vault", StringComparison.Ordinal).Replace("{definition}", "place-order", StringComparison.Ordinal);
-            path = string.Join('/', path.Split('/').Select(part => part.StartsWith('{') ? "canary" : part));
+            path = string.Join('/', path.Split('/').Select(part => part == "{version}" ? "1" : part.StartsWith('{') ? "canary" : part));
             var operation = operations!["get"]!;
             var known = operation["parameters"]?.AsArray().Select(parameter => (string)parameter!["name"]!).ToHashSet() ?? [];
             path += $"?{string.Join('&', Most.Where(one => known.Contains(one.Split('=')[0])))}";

@@ -55,10 +55,11 @@ public sealed class SecretTests
     }
 
     [Fact]
-    public void A_service_that_a_saga_calls_gets_the_value()
+    public void The_request_of_a_saga_knows_its_secrets_until_it_is_sent()
     {
         var context = new SagaContext("s", ActorsJson.Write(new Card("4242", 3)), ImmutableDictionary<string, string>.Empty, null);
-        Assert.Equal("""{"number":"4242","month":3}""", new SendCard().ToBlueprint().Command(0, undo: false, context).Body);
+        var body = new SendCard().ToBlueprint().Command(0, undo: false, context).Body;
+        Assert.Equal(("""{"number":"4242","month":3}""", """{"number":"***","month":3}"""), (SecretJson.Reveal(body), SecretJson.Hide(body)));
     }
 
     [Fact]

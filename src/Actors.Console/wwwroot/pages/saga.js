@@ -104,7 +104,7 @@ function Actions({ path, saga, plan }) {
   const resume = confirm('resume', { title: `Resume ${saga.id}`, text: html`<p>The saga continues.</p>`, reason: 'optional', button: 'Resume', done: 'The saga continues.' });
   const markDone = confirm('mark-done', {
     title: `Mark ${saga.step} as done`,
-    text: html`<p>The saga continues as if this ${saga.direction === 'backward' ? 'step was undone' : 'step was carried out'}. Do this if you have done it yourself, or if it is not needed.</p>`,
+    text: html`<p>The saga continues as if this ${saga.direction === 'backward' ? 'step was undone' : 'step was carried out'}. Do this if you have done it yourself${saga.direction === 'backward' ? ', or if it is not needed' : ''}.</p>`,
     fields: saga.direction === 'forward' && html`<label>Result as JSON, if later steps need it <textarea name="result" rows="3" spellcheck="false"></textarea></label>`,
     button: 'Mark as done',
     done: 'The saga continues.',

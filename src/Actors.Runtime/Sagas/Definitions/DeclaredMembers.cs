@@ -45,8 +45,10 @@ internal sealed class DeclaredMembers(DefinitionPart declaration)
 
     private object? Read(string name, JsonElement value)
     {
-        // What is a secret already, such as a member of an event, stays one.
-        var plain = Placeholder.Reveal(value);
+        // Otherwise a caller could mark any value as a secret, and so hide it from conditions and operators, but not from services.
+        var isMarked = value.ValueKind is JsonValueKind.Object or JsonValueKind.Array && value.GetRawText().Contains(SecretJson.Member, StringComparison.Ordinal);
+        if (isMarked && TypeOf(name) != Secret) throw new JsonException($"The member '{name}' contains a secret, but is not declared as one. {Allowed}");
+        var plain = isMarked ? JsonElement.Parse(SecretJson.Reveal(value.GetRawText())) : value;
         return (TypeOf(name), plain.ValueKind) switch
         {
             (_, JsonValueKind.Undefined or JsonValueKind.Null) => IsOptional(name) ? null : throw new JsonException($"The member '{name}' is missing. {Allowed}"),

@@ -27,6 +27,8 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
             throw new SagaDataException(exception.Message);
         }
 
+        // The start has not checked the steps of branches. A step must not be done if its undo cannot be made.
+        if (!undo) Require(steps[step].Calls, placeholder => placeholder.IsKnownAtStart, values);
         return call.Make(values);
     }
 

@@ -75,7 +75,7 @@ internal sealed class HttpCall : JsonCall
 
     internal static bool IsHeaderValue(string text) => !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
-    internal override SagaCommand Make(SagaValues values) => new(Kind, Key(values), _method, SecretJson.Reveal(_body(values)))
+    internal override SagaCommand Make(SagaValues values) => new(Kind, Key(values), _method, _body(values))
     {
         Headers = _headers.ToImmutableDictionary(header => header.Key, header => header.Value(values)),
     };

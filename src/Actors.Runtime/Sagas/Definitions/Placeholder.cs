@@ -35,9 +35,6 @@ internal sealed class Placeholder
 
     internal bool IsSetting => _path[0] == "secrets";
 
-    internal static JsonElement Reveal(JsonElement value)
-        => value.ValueKind == JsonValueKind.Object && value.TryGetProperty(SecretJson.Member, out var secret) ? secret : value;
-
     /// <summary>Returns the value. Errors never contain it.</summary>
     /// <exception cref="DefinitionException">It is missing, or cannot be used here.</exception>
     internal JsonElement Read(SagaValues values)

@@ -22,7 +22,7 @@ function serve(port, book) {
 
     // If the undo has overtaken its step, the step must be refused when it arrives.
     if (headers['actors-in-doubt'] && !receipts.has(undone)) receipts.set(undone, [409, { code: 'undone' }]);
-    else bookings.delete(url);
+    else if (receipts.get(undone)?.[0] !== 409) bookings.delete(url);
     return [200, {}];
   }
 
