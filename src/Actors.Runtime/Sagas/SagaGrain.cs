@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas.Definitions;
-using Actors.Security;
 using Actors.Storage;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -19,7 +18,7 @@ internal sealed class SagaGrain(
     SagaRegistry registry,
     SagaCatalog catalog,
     IOptions<SagaOptions> options,
-    SagaParticipants participants,
+    SagaTransport transport,
     IClusterMembershipService membership,
     ILocalSiloDetails local,
     ILogger<SagaGrain> logger)
@@ -40,7 +39,7 @@ internal sealed class SagaGrain(
     {
         await base.OnActivateAsync(cancellationToken);
         if (Cell.Image.State is { } state && registry.Of(state).Blueprint is null) await catalog.FindAsync(SagaVersion.Of(state), cancellationToken);
-        _driver = new SagaDriver(Key, Cell, registry, this, _options, Time, logger);
+        _driver = new SagaDriver(Key, Cell, registry, this, _options, transport.TimeOf(Key), logger);
     }
 
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
@@ -153,15 +152,8 @@ internal sealed class SagaGrain(
     public bool HasEnded(string process)
         => membership.CurrentSnapshot.GetSiloStatus(SiloAddress.FromParsableString(process)) is SiloStatus.None or SiloStatus.Dead;
 
-    public async Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, CancellationToken cancellationToken)
-    {
-        // A method of the application acts for the whole process, which must be able to use its locks later.
-        if (command.Kind is SagaCommand.HttpKind or SagaCommand.MethodKind) return await participants.SendAsync(command, call, cancellationToken);
-
-        // The saga's own events say who has started and retried it.
-        new CalledBy($"{Key}").Enter();
-        return await GrainFactory.GetRecordGrain<ICommandGrain>(command.Kind, command.Key).ExecuteLongAsync(call, cancellationToken);
-    }
+    public Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, CancellationToken cancellationToken)
+        => transport.SendAsync(Key, command, call, cancellationToken);
 
     public void Deactivate() => DeactivateOnIdle();
 

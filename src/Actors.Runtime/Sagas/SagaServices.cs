@@ -14,6 +14,7 @@ internal static class SagaServices
         services.TryAddSingleton<SagaRegistry>();
         services.TryAddSingleton<SagaCatalog>();
         services.TryAddSingleton<SagaParticipants>();
+        services.TryAddSingleton<SagaTransport>();
         services.AddHostedService<SagaStatusMonitor>();
         services.TryAddSingleton(new RecordType<SagaState>(SagaDescriptions.Facets));
         return services;

@@ -1,0 +1,23 @@
+using Actors.Commands;
+using Actors.Records;
+using Actors.Security;
+using Actors.Storage;
+
+namespace Actors.Sagas;
+
+/// <summary>Carries all calls of sagas to their targets. The saga lab derives from it to lose, repeat and delay them.</summary>
+internal class SagaTransport(IGrainFactory grains, SagaParticipants participants, TimeProvider time)
+{
+    /// <summary>The clock of a saga's timeouts, and of the delays between its attempts.</summary>
+    internal virtual TimeProvider TimeOf(RecordKey saga) => time;
+
+    internal virtual async Task<CommandReply> SendAsync(RecordKey saga, SagaCommand command, CommandCall call, CancellationToken cancellationToken)
+    {
+        // A method of the application acts for the whole process, which must be able to use its locks later.
+        if (command.Kind is SagaCommand.HttpKind or SagaCommand.MethodKind) return await participants.SendAsync(command, call, cancellationToken);
+
+        // The saga's own events say who has started and retried it.
+        new CalledBy($"{saga}").Enter();
+        return await grains.GetRecordGrain<ICommandGrain>(command.Kind, command.Key).ExecuteLongAsync(call, cancellationToken);
+    }
+}
