@@ -35,6 +35,26 @@ public sealed class TransferTests
         Assert.Equal(100, await BalanceAsync(host.Client, "alice"));
     }
 
+    // The lab repeats the test with a crash, a lost reply or a late call at each point of the saga.
+    [Fact]
+    public async Task No_fault_loses_money()
+    {
+        await using var lab = await SagaLab.StartAsync(Configure);
+        var runs = await lab.VerifyAsync(async run =>
+        {
+            await OpenAsync(run.Client, "alice", 100);
+            await OpenAsync(run.Client, "bob", 0);
+
+            var transfer = await run.ExecuteAsync<Transfer>(new TransferInput("alice", "bob", 30));
+
+            var moved = transfer.Status == SagaStatus.Completed ? 30 : 0;
+            Assert.Equal(100 - moved, await BalanceAsync(run.Client, "alice"));
+            Assert.Equal(moved, await BalanceAsync(run.Client, "bob"));
+        });
+
+        Assert.Equal(SagaStatus.Completed, runs[0].Saga.Status);
+    }
+
     [Fact]
     public async Task A_transfer_survives_the_loss_of_a_silo()
     {

@@ -1,0 +1,91 @@
+using Actors.Commands;
+using Actors.Sagas;
+
+namespace Actors.Testing.Lab;
+
+/// <summary>Records the calls of one saga and their replies. Throws if they show that an effect does not happen exactly once.</summary>
+internal sealed class CallLedger
+{
+    private readonly OrderedDictionary<string, HeldCall> _sent = [];
+    private readonly Dictionary<string, CommandReply.Done> _done = [];
+    private readonly HashSet<string> _undone = [];
+    private readonly List<(string Line, int Times)> _log = [];
+
+    /// <summary>The names of the calls, in the order of their first attempts.</summary>
+    internal IEnumerable<string> Calls => _sent.Keys;
+
+    /// <summary>The steps; null until the saga has started.</summary>
+    internal SagaPlan? Plan { get; set; }
+
+    internal SagaStatus? End { get; private set; }
+
+    internal bool HasRetries { get; private set; }
+
+    internal IEnumerable<string> Log => _log.Select(entry => entry.Times > 1 ? $"{entry.Line} ({entry.Times} times)" : entry.Line);
+
+    internal void Note(string line)
+    {
+        if (_log is [.., var last] && last.Line == line) _log[^1] = (line, last.Times + 1);
+        else _log.Add((line, 1));
+    }
+
+    internal void Sent(HeldCall call)
+    {
+        HasRetries |= !_sent.TryAdd(call.Name, call);
+        if (_sent[call.Name].Text == call.Text) return;
+        throw new InvalidOperationException(
+            $"The attempts of {call.Name} differ: first {_sent[call.Name].Text}, then {call.Text}. Make the command only from the saga's id, input and results.");
+    }
+
+    internal void Replied(HeldCall call, CommandReply reply)
+    {
+        Note($"{call.Name}: {Describe(reply)}");
+
+        // A query has no undo, and can get another reply each time. Only an entity says whether it has really changed nothing.
+        if (!call.IsToEntity && Plan!.Steps.Any(step => step.Name == call.Step && step.Class == SagaStepClass.Query)) return;
+        if (FindWrong(call, reply) is { } wrong) throw new InvalidOperationException(wrong);
+        if (reply is not CommandReply.Done done) return;
+        if (!done.Unchanged) _done.TryAdd(call.Name, done);
+        if (call.IsUndo) _undone.Add(call.Step);
+    }
+
+    internal void Ended(SagaStatus status)
+    {
+        End = status;
+        Note($"the saga is {WireNames.Of(status)}");
+        foreach (var call in _sent.Values)
+        {
+            if (status == SagaStatus.Completed && call.IsUndo) throw new InvalidOperationException($"The saga is completed, but it has sent {call.Name}.");
+            if (status == SagaStatus.Compensated && _done.ContainsKey(call.Name) && !_undone.Contains(call.Step))
+            {
+                throw new InvalidOperationException($"The saga is compensated, but '{call.Step}' was done and not undone.");
+            }
+        }
+    }
+
+    private static string Describe(CommandReply reply) => reply is CommandReply.Refused { Refusal: var refusal }
+        ? $"refused ({refusal.Reason ?? WireNames.Of(refusal.Code)})"
+        : $"done {((CommandReply.Done)reply).Body}";
+
+    private string? FindWrong(HeldCall call, CommandReply reply)
+    {
+        var isEffect = reply is CommandReply.Done { Replayed: false, Unchanged: false };
+        var isUndone = _undone.Contains(call.Step);
+        if (isEffect && call.IsToEntity && End is not null) return $"The entity executed {call.Name} after the saga had ended.";
+        if (!_done.TryGetValue(call.Name, out var first))
+        {
+            // A method may ignore a late call without refusing it. Only the test can tell.
+            return isEffect && isUndone && call.Command.Kind != SagaCommand.MethodKind
+                ? $"The target executed {call.Name} after the step was undone. It must remember the undo, and refuse the call."
+                : null;
+        }
+
+        if (call.IsToEntity) return isEffect ? $"The entity executed {call.Name} twice." : null;
+
+        // Services and methods do not say whether they have recognized a repeat, but another reply shows that they have not.
+        var differs = reply is CommandReply.Done done ? done.Body != first.Body : reply is CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
+        return differs && !isUndone
+            ? $"The step '{call.Step}' is not idempotent: first {Describe(first)}, then {Describe(reply)}. A repeat must change nothing and get the first reply."
+            : null;
+    }
+}

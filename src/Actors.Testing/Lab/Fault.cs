@@ -1,0 +1,50 @@
+namespace Actors.Testing.Lab;
+
+/// <summary>What goes wrong in one run.</summary>
+/// <param name="Kind">What happens.</param>
+/// <param name="Point">The write or call, by a name that is the same in all runs.</param>
+internal sealed record Fault(FaultKind Kind, string Point)
+{
+    internal static Fault None { get; } = new(FaultKind.None, "");
+
+    /// <summary>Whether a step can use up its attempts, so that a correct saga compensates or is stuck.</summary>
+    internal bool CausesTimeouts => Kind is FaultKind.LateReply or FaultKind.NoReply or FaultKind.LateCall;
+
+    internal static IEnumerable<Fault> List(SagaFaults faults, IEnumerable<string> writes, IEnumerable<string> calls)
+    {
+        return
+        [
+            .. At(SagaFaults.Kills, calls.Concat(writes), FaultKind.KillBefore, FaultKind.KillAfter),
+            .. At(SagaFaults.RepeatedCalls, calls, FaultKind.Twice),
+            .. At(SagaFaults.LostReplies, calls, FaultKind.LateReply, FaultKind.NoReply),
+            .. At(SagaFaults.LateCalls, calls, FaultKind.LateCall, FaultKind.LateCopy),
+        ];
+
+        IEnumerable<Fault> At(SagaFaults flag, IEnumerable<string> points, params FaultKind[] kinds)
+            => faults.HasFlag(flag) ? points.SelectMany(point => kinds.Select(kind => new Fault(kind, point))) : [];
+    }
+
+    public override string ToString() => Kind switch
+    {
+        FaultKind.KillBefore => $"the silo is killed before {Point}",
+        FaultKind.KillAfter => $"the silo is killed after {Point}",
+        FaultKind.Twice => $"{Point} arrives twice",
+        FaultKind.LateReply => $"the reply to {Point} comes after the timeout",
+        FaultKind.NoReply => $"the reply to {Point} never comes",
+        FaultKind.LateCall => $"{Point} arrives after the saga has ended",
+        FaultKind.LateCopy => $"a copy of {Point} arrives after the saga has ended",
+        _ => "no fault is injected",
+    };
+}
+
+internal enum FaultKind
+{
+    None = 0,
+    KillBefore = 1,
+    KillAfter = 2,
+    Twice = 3,
+    LateReply = 4,
+    NoReply = 5,
+    LateCall = 6,
+    LateCopy = 7,
+}

@@ -1,0 +1,30 @@
+using Actors.Commands;
+using Actors.Sagas;
+
+namespace Actors.Testing.Lab;
+
+/// <summary>An attempt of a step or of its undo. It has left the saga, and the lab decides when it arrives.</summary>
+internal sealed class HeldCall(SagaCommand command, CommandCall call, Func<CancellationToken, Task<CommandReply>> send)
+{
+    // See SagaKeys: the step follows the prefix, the definition, the id and the start.
+    private readonly string[] _path = call.RequestId!.Split('/')[4..];
+
+    internal SagaCommand Command => command;
+
+    internal string Step => _path[0];
+
+    internal bool IsUndo => _path.Length > 1;
+
+    internal bool IsToEntity => command.Kind is not (SagaCommand.HttpKind or SagaCommand.MethodKind);
+
+    /// <summary>The same for all attempts, in all runs.</summary>
+    internal string Name => $"the {(IsUndo ? "undo" : "call")} of '{Step}'";
+
+    /// <summary>What must be the same in all attempts. Headers need not be: a token can be renewed.</summary>
+    internal string Text => $"{command.Name} {(IsToEntity ? $"{command.Kind}/" : "")}{command.Key} {command.Body}";
+
+    /// <summary>What the saga awaits. Continuations are not deferred, so they are in the grain's queue before the lab's next request.</summary>
+    internal TaskCompletionSource<CommandReply> Reply { get; } = new();
+
+    internal Task<CommandReply> SendAsync(CancellationToken cancellationToken) => send(cancellationToken);
+}

@@ -1,0 +1,146 @@
+using Actors.Participant;
+using Actors.Sagas;
+using Actors.Testing;
+using Actors.Tests.Outbound;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.DependencyInjection;
+using Shop;
+
+namespace Actors.Tests.Sagas;
+
+/// <summary>The lab finds mistakes in definitions and services that work as long as nothing fails.</summary>
+public sealed class SagaLabMistakeTests
+{
+    private static readonly Target Apple = new("apple");
+
+    private readonly List<string> _tickets = [];
+
+    [Theory]
+    [InlineData(SagaFaults.Kills, "the silo is killed after the call of 'issue'")]
+    [InlineData(SagaFaults.RepeatedCalls, "the call of 'issue' arrives twice")]
+    [InlineData(SagaFaults.LostReplies, "the reply to the call of 'issue' comes after the timeout")]
+    [InlineData(SagaFaults.LateCalls, "the call of 'issue' arrives after the saga has ended")]
+    public async Task The_check_of_the_test_finds_a_method_that_is_not_idempotent(SagaFaults faults, string fault)
+    {
+        await using var lab = await StartAsync<IssuesSilently>();
+        await FailsAsync(lab.VerifyAsync(TestAsync, faults), fault, "2 tickets");
+
+        async Task TestAsync(SagaLabRun run)
+        {
+            _tickets.Clear();
+            await run.ExecuteAsync<IssuesSilently>(Apple);
+            Assert.True(_tickets.Count == 1, $"{_tickets.Count} tickets");
+        }
+    }
+
+    [Fact]
+    public Task A_method_that_replies_differently_to_a_repeat_is_found()
+        => FailsAsync<IssuesNumbers>("the silo is killed after the call of 'issue'", "The step 'issue' is not idempotent: first done 1, then done 2.");
+
+    [Fact]
+    public Task A_command_that_differs_between_attempts_is_found()
+        => FailsAsync<InventsAnId>("the silo is killed after the call of 'charge'", "The attempts of the call of 'charge' differ");
+
+    [Fact]
+    public Task An_undo_that_needs_the_result_of_its_step_is_found()
+        => FailsAsync<RefundsTheResult>("the reply to the call of 'charge' never comes", "The saga is stuck at 'charge' (definition-failed)");
+
+    [Fact]
+    public async Task A_service_that_executes_a_call_after_its_undo_is_found_and_passes_with_receipts()
+    {
+        await using var service = await Receiver.StartAsync();
+        await using var lab = await StartAsync<BooksOverHttp>();
+        var input = new Target(service.Address.ToString());
+        await FailsAsync(
+            lab.VerifyAsync(run => run.ExecuteAsync<BooksOverHttp>(input)), "the call of 'book' arrives after the saga has ended", "after the step was undone");
+
+        await using var connection = new SqliteConnection("Data Source=:memory:");
+        await connection.OpenAsync(TestContext.Current.CancellationToken);
+        await SagaStep.PrepareAsync(connection, TestContext.Current.CancellationToken);
+        var booked = 0;
+        service.Answer = async (request, http) =>
+        {
+            var result = await SagaStep.HandleAsync(http, connection, _ => Task.FromResult(Results.Ok(booked += request.Path == "/book" ? 1 : -1)));
+            await result.ExecuteAsync(http);
+        };
+        await lab.VerifyAsync(async run =>
+        {
+            booked = 0;
+            var saga = await run.ExecuteAsync<BooksOverHttp>(input);
+            Assert.Equal(saga.Status == SagaStatus.Completed ? 1 : 0, booked);
+        });
+    }
+
+    private static async Task FailsAsync(Task verifying, string fault, string wrong)
+    {
+        var failure = await Assert.ThrowsAsync<SagaLabException>(() => verifying);
+        TestContext.Current.TestOutputHelper?.WriteLine(failure.Message);
+        Assert.StartsWith($"The run failed when {fault}.", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(wrong, failure.Message, StringComparison.Ordinal);
+    }
+
+    private static Task<int> IssueAsync(List<string> tickets, string id)
+    {
+        tickets.Add(id);
+        return Task.FromResult(tickets.Count(ticket => ticket == id));
+    }
+
+    private async Task FailsAsync<TDefinition>(string fault, string wrong)
+        where TDefinition : SagaDefinition, new()
+    {
+        await using var lab = await StartAsync<TDefinition>();
+        await FailsAsync(lab.VerifyAsync(run => run.ExecuteAsync<TDefinition>(Apple)), fault, wrong);
+    }
+
+    private Task<SagaLab> StartAsync<TDefinition>()
+        where TDefinition : SagaDefinition, new()
+        => SagaLab.StartAsync(actors => actors.AddEntity<Payment>().AddSaga<TDefinition>(), silo =>
+        {
+            silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
+            silo.Services.AddSingleton(_tickets);
+        });
+
+    internal sealed record Target(string Name);
+
+    [Saga("issues-silently")]
+    internal sealed class IssuesSilently : SagaDefinition<Target>
+    {
+        protected override void Build(SagaBuilder<Target> saga) => saga
+            .Pivot("issue", step => step.Do<List<string>>((tickets, x, _) => IssueAsync(tickets, x.Id)));
+    }
+
+    [Saga("issues-numbers")]
+    internal sealed class IssuesNumbers : SagaDefinition<Target>
+    {
+        protected override void Build(SagaBuilder<Target> saga) => saga
+            .Pivot("issue", step => step.Do<List<string>, int>((tickets, x, _) => IssueAsync(tickets, x.Id)));
+    }
+
+    [Saga("invents-an-id")]
+    internal sealed class InventsAnId : SagaDefinition<Target>
+    {
+        protected override void Build(SagaBuilder<Target> saga) => saga
+            .Pivot("charge", step => step.Do<Payment>(_ => Guid.NewGuid().ToString(), _ => new Charge(5, "4000-0001")));
+    }
+
+    [Saga("refunds-the-result")]
+    internal sealed class RefundsTheResult : SagaDefinition<Target>
+    {
+        protected override void Build(SagaBuilder<Target> saga) => saga
+            .Compensatable("charge", step => step
+                .Do<Payment>(x => x.Id, _ => new Charge(5, "4000-0001"))
+                .Undo<Payment>(x => x.Id, x => new Refund($"It was {x.Result<PaymentReceipt>("charge").Status}.")));
+    }
+
+    [Saga("books-over-http")]
+    internal sealed class BooksOverHttp : SagaDefinition<Target>
+    {
+        // A request can take longer than this. It does not time out, because the lab's clock stands still meanwhile.
+        protected override void Build(SagaBuilder<Target> saga) => saga
+            .Compensatable("book", step => step
+                .Do(x => HttpCommand.Post($"{x.Input.Name}book"))
+                .Undo(x => HttpCommand.Post($"{x.Input.Name}cancel"))
+                .Timeout(TimeSpan.FromMilliseconds(10)));
+    }
+}
