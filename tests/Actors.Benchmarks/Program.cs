@@ -7,6 +7,7 @@ using Actors.Benchmarks.Hot;
 using Actors.Benchmarks.Locking;
 using Actors.Benchmarks.Nodes;
 using Actors.Benchmarks.Reports;
+using Actors.Benchmarks.Sagas;
 using Actors.Benchmarks.Writes;
 
 if (BenchOptions.Parse(args) is not { } options)
@@ -26,9 +27,17 @@ if (options.Steady > TimeSpan.Zero) await SteadyLoad.RunAsync(options.Steady, in
 else if (options.Cluster) await ClusterBench.RunAsync(options.Length, interrupted.Token);
 else if (options.Node) await RunNodesAsync(interrupted.Token);
 else if (options.Events) await EventLines.RunAsync(options, interrupted.Token);
+else if (options.SagaSteps || options.SagaWaits) await RunSagasAsync(options, interrupted.Token);
 else if (options.Locks != LockWork.None) await LockLines.RunAsync(options, interrupted.Token);
 else await RunLinesAsync(options, interrupted.Token);
 return 0;
+
+static async Task RunSagasAsync(BenchOptions options, CancellationToken cancellationToken)
+{
+    // First, because it measures the heap of this process.
+    if (options.SagaWaits) await WaitLine.RunAsync(options, cancellationToken);
+    if (options.SagaSteps) await StepLine.RunAsync(options, cancellationToken);
+}
 
 static async Task RunNodesAsync(CancellationToken cancellationToken)
 {

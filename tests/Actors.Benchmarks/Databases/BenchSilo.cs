@@ -1,5 +1,6 @@
 using Actors.Benchmarks.Grains;
 using Actors.Benchmarks.Peers;
+using Actors.Benchmarks.Sagas;
 using Actors.Storage;
 using Actors.Testing;
 using Microsoft.Extensions.DependencyInjection;
@@ -19,6 +20,8 @@ internal sealed class BenchSilo : IAsyncDisposable
 
     internal IGrainFactory Grains => _host.Services.GetRequiredService<IGrainFactory>();
 
+    internal ActorsClient Client => _host.Services.GetRequiredService<ActorsClient>();
+
     internal IRecordStore Store => _host.Services.GetRequiredService<IRecordStore>();
 
     internal static async Task<BenchSilo> StartAsync(BenchDatabase database, AdoNetPeer peer, CancellationToken cancellationToken)
@@ -31,13 +34,14 @@ internal sealed class BenchSilo : IAsyncDisposable
             .UseLocalhostClustering(LoopbackPorts.Next(), LoopbackPorts.Next())
             // The slowest line has calls that wait for seconds; none may be given up while it is measured.
             .Configure<SiloMessagingOptions>(options => options.ResponseTimeout = TimeSpan.FromMinutes(2))
-            .AddActors()
+            .AddActors(actors => actors.AddEntity<Tally>().AddSaga<ThreeSteps>().AddSaga<AwaitsApproval>())
             .AddActorsGrainStorage(OurWriterGrain.Provider)
             .AddAdoNetGrainStorage(PeerWriterGrain.Provider, options =>
             {
                 database.UseAsPeer(options);
                 if (peer.Lean) options.GrainStorageSerializer = new PlainJson();
             }));
+        builder.Services.AddActorsClient();
         var host = builder.Build();
         await host.StartAsync(cancellationToken);
         return new BenchSilo(host);

@@ -11,7 +11,7 @@ namespace Actors.Benchmarks.Databases;
 /// <summary>A PostgreSQL of our own with one database per side.</summary>
 internal sealed class PostgresBench : BenchDatabase
 {
-    private const string Tuned = ";Maximum Pool Size=16;Max Auto Prepare=20;Auto Prepare Min Usages=2;No Reset On Close=true";
+    internal const string Tuned = ";Maximum Pool Size=16;Max Auto Prepare=20;Auto Prepare Min Usages=2;No Reset On Close=true";
 
     private readonly PostgresServer _server;
     private readonly string _ours;
@@ -25,6 +25,11 @@ internal sealed class PostgresBench : BenchDatabase
     }
 
     internal override string Name => "PostgreSQL";
+
+    internal PostgresServer Server => _server;
+
+    /// <summary>The connection string of our side's database.</summary>
+    internal string Ours => _ours;
 
     internal static async Task<PostgresBench> StartAsync(AdoNetPeer peer, CancellationToken cancellationToken)
     {
