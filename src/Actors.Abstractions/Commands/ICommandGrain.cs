@@ -66,7 +66,7 @@ public sealed record CommandCall
 
     /// <summary>
     /// How long the receipt of this request is kept, 1 min to 365 days. A repeat after that is executed again. Null: the target's own
-    /// setting, 24 h by default.
+    /// setting, 24 h by default, and a command that succeeds without a change leaves no receipt.
     /// </summary>
     [Id(7)]
     public TimeSpan? ReceiptRetention { get; init; }

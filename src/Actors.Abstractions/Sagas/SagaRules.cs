@@ -89,6 +89,11 @@ public static class SagaRules
         if (step.Class != SagaStepClass.Compensation && step.Do is null) yield return "has no command. Add one with Do.";
         if (isUndone && step.Undo is null) yield return "has no undo. Add one with Undo.";
         if (!isUndone && step.Undo is not null) yield return "has an undo, but pivots, queries and retriable steps are never undone. Remove Undo.";
+        if (step is { Do: SagaCommand.HttpKind or SagaCommand.MethodKind, Undo: not (null or SagaCommand.MethodKind) } && step.Undo != step.Do)
+        {
+            yield return "is undone by another target, which cannot know whether the step was executed. Use the same target, or make the undo a compensation of its own.";
+        }
+
         if (step.Class == SagaStepClass.Pivot && step.When is not null) yield return $"is the pivot but depends on '{step.When}'. Move it before or after the condition's steps.";
         if (step.Group is not null && Names.ValidateType("group name", step.Group) is { } group) yield return $"cannot be in this group. {group.Detail}";
         if (step is { Group: not null, Class: not (SagaStepClass.Compensatable or SagaStepClass.Retriable or SagaStepClass.Query) })

@@ -103,7 +103,7 @@ internal sealed partial class EntityGrain(
 
                 // A write would store a receipt, and the retry would get the stored refusal. So a refusal that is retried writes nothing.
                 if (decision.Writes && EntityReceipts.IsRetriedRefusal(call, decision.Reply)) decision = Decide.Keep<EntityState, CommandReply>(decision.Reply);
-                if (!decision.Writes && EntityReceipts.IsFinalRefusal(call, decision.Reply))
+                if (!decision.Writes && EntityReceipts.IsFinal(call, decision.Reply))
                 {
                     decision = EntityMachine.WriteReceipt(image, decision.Reply, RetentionOf(call), now);
                 }

@@ -22,11 +22,11 @@ internal static class EntityReceipts
         : null;
 
     /// <summary>
-    /// Whether the reply is a refusal that must be stored although it changes nothing. Another attempt of the request may still be under
-    /// way, and must never be executed.
+    /// Whether the reply must be stored although it changes nothing. Another attempt of the request may still be under way, and must never be
+    /// executed. That holds for final refusals, and for every success of a caller who has asked for a receipt.
     /// </summary>
-    internal static bool IsFinalRefusal(CommandCall call, CommandReply reply)
-        => call.RequestId is not null && reply is CommandReply.Refused refused && !call.Retries(refused.Refusal);
+    internal static bool IsFinal(CommandCall call, CommandReply reply)
+        => call.RequestId is not null && (reply is CommandReply.Refused refused ? !call.Retries(refused.Refusal) : call.ReceiptRetention is not null);
 
     /// <summary>Whether the request of a receipt has changed something. A refused or barred request has not.</summary>
     internal static bool HasChanged(StoredReceipt receipt) => Read(receipt) is CommandReply.Done { Unchanged: false };

@@ -41,6 +41,37 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
         if (hasEffect && (attempt.InDoubt || undoesDoubt) && now - state.CallSince > DoubtMax) return (null, Expired(step, attempt, undoesDoubt));
         if (MakeCommand(blueprint, state, attempt, out var command) is { } failure) return (null, failure);
         if (step.Class == SagaStepClass.Condition) return (new CommandReply.Done(command.Body, Version: 0, Replayed: false), default);
+        if (undoesDoubt && await ResolveAsync(blueprint, state, attempt, command, stopping) is { } resolved)
+        {
+            if (resolved.Reply is not { Unchanged: false }) return resolved;
+            undoesDoubt = false;
+        }
+
+        return await CallAsync(blueprint, state, attempt, command, undoesDoubt, stopping);
+    }
+
+    /// <summary>
+    /// Finds out what a step in doubt has changed by repeating it, if its undo goes to another target, which has no receipt of it. Otherwise returns null.
+    /// </summary>
+    private async Task<(CommandReply.Done? Reply, SagaFailure Failure)?> ResolveAsync(
+        SagaBlueprint blueprint, SagaState state, SagaAttempt attempt, SagaCommand undo, CancellationToken stopping)
+    {
+        if (blueprint.Plan.Steps[attempt.Step].Do is SagaCommand.HttpKind or SagaCommand.MethodKind) return null;
+        var repeat = attempt with { Undo = false, InDoubt = true };
+        if (MakeCommand(blueprint, state with { Cause = null }, repeat, out var command) is { } wrong) return wrong.AwaitsBuild ? (null, wrong) : null;
+        if ((command.Kind, command.Key) == (undo.Kind, undo.Key)) return null;
+        var (reply, failure) = await CallAsync(blueprint, state, repeat, command, undoesDoubt: false, stopping);
+        var isRefused = reply is null && !failure.MayHaveRun && !failure.Retryable;
+        return isRefused ? (new CommandReply.Done("null", Version: 0, Replayed: false, Unchanged: true), default) : (reply, failure);
+    }
+
+    private async Task<(CommandReply.Done? Reply, SagaFailure Failure)> CallAsync(
+        SagaBlueprint blueprint, SagaState state, SagaAttempt attempt, SagaCommand command, bool undoesDoubt, CancellationToken stopping)
+    {
+        var step = blueprint.Plan.Steps[attempt.Step];
+
+        // A saga that compensates does not wait for a refused step to succeed.
+        if (state.Direction == SagaDirection.Backward) step = step with { Retry = step.Retry with { RetriedCodes = [] } };
         try
         {
             var call = MakeCall(state, step, attempt.Undo, undoesDoubt, command);
@@ -105,7 +136,7 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
         Body = command.Body,
         RequestId = undo ? SagaKeys.Undo(state.Definition, id, state.Start, step.Name) : SagaKeys.Do(state.Definition, id, state.Start, step.Name),
 
-        // If the step had nothing to change, another attempt may still be in progress in a frozen activation. The undo undoes or bars it.
+        // If the step had nothing to change, its receipt tells the target that there is nothing to undo.
         Undoes = undoesDoubt || (undo && state.WasUnchanged(step.Name)) ? SagaKeys.Do(state.Definition, id, state.Start, step.Name) : null,
         ReceiptRetention = ReceiptRetention,
 

@@ -21,6 +21,7 @@ public sealed class JsonDefinitionTests
     [InlineData("{'name':'a','signal':{'by':'text'},'timeoutSeconds':1}", "/steps/0/signal/by", "Use one of")]
     [InlineData("{'name':'a','name':'b'}", "", "not valid JSON")]
     [InlineData("{'name':'\\ud800'}", "", "not valid JSON")]
+    [InlineData("{'name':'a','do':" + Call + ",'undo':{'entity':'counter','id':'a','command':'get'}}", "/steps/0", "another target")]
     [InlineData(A + "," + A, "/steps/1/name", "taken")]
     [InlineData("{'name':'a','do':" + Call + "}", "/steps/0", "no 'undo'")]
     [InlineData("{'name':'a','class':'retriable','do':" + Call + "}", "/steps/0", "not after a pivot")]

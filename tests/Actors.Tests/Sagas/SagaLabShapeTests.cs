@@ -16,6 +16,7 @@ public sealed class SagaLabShapeTests
     [InlineData(30, false, null, "deadline")]
     [InlineData(30, true, "bob", "insufficient-funds")]
     [InlineData(30, true, "cook", "no-account")]
+    [SagaScenario(2, 4, 5, 6, 7, 8, 15, 16, 17, 50)]
     public async Task A_shared_bill_is_paid_once_or_not_at_all(int share, bool approved, string? missing, string? error)
     {
         await using var lab = await SagaLab.StartAsync(actors => actors.AddEntity<Bank.Account>().AddSaga<ShareBill>());

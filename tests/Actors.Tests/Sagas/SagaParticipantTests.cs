@@ -207,7 +207,7 @@ public sealed class SagaParticipantTests : IAsyncLifetime
     [Saga("book-trip")]
     internal sealed class BookTrip : SagaDefinition<Trip>
     {
-        private static readonly SagaRetry Quick = new() { Attempts = 3, Delay = TimeSpan.FromMilliseconds(5) };
+        private static readonly SagaRetry Quick = new() { Attempts = 3, Delay = TimeSpan.FromMilliseconds(5), DelayMax = TimeSpan.FromMilliseconds(50) };
 
         protected override void Build(SagaBuilder<Trip> saga) => saga
             .Compensatable("flight", step => step
