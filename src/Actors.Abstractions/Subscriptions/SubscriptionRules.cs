@@ -6,6 +6,9 @@ namespace Actors.Subscriptions;
 /// <summary>The limits of subscriptions. The client, the HTTP API and the grain use the same.</summary>
 public static class SubscriptionRules
 {
+    /// <summary>Why a subscription has stopped, or why a dead letter cannot be retried.</summary>
+    public const string EventsLost = "Events were deleted before they were handled. Use 'seek' to choose where the subscription continues.";
+
     /// <summary>The number of lanes into which the keys of every subscription are divided. So at most as many processes share the work.</summary>
     public const int Lanes = 8;
 

@@ -27,10 +27,10 @@ internal sealed class LaneReader(EventSelection selection, int lane, ActorsClien
     }
 
     /// <summary>Reads more events, or waits for the next one. Returns why the lane cannot continue; otherwise null.</summary>
-    internal async Task<Refusal?> ReadAsync(TimeSpan wait, CancellationToken cancellationToken)
+    internal async Task<string?> ReadAsync(TimeSpan wait, CancellationToken cancellationToken)
     {
         var batch = await ReadAsync(selection, _next, wait, cancellationToken).ConfigureAwait(false);
-        if (batch.Refusal is { } refusal) return refusal;
+        if (batch.Refusal is not null) return SubscriptionRules.EventsLost;
         _events.AddRange(batch.Events);
         (_next, HasMore) = (batch.Next, batch.HasMore);
         if (_events.Count == 0) Position = _next;

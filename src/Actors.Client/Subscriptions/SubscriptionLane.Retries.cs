@@ -14,9 +14,9 @@ internal sealed partial class SubscriptionLane
         {
             // All types: the selection may have changed since the event failed.
             var batch = await _reader.ReadAsync(new EventSelection(failed.Kind, [], failed.Key), cursor, TimeSpan.Zero, owned.Lost).ConfigureAwait(false);
-            if (batch.Refusal is { } refusal)
+            if (batch.Refusal is not null)
             {
-                _failed.Put(failed with { RetryAt = null, Error = Shorten(refusal.Detail) });
+                _failed.Put(failed with { RetryAt = null, Error = SubscriptionRules.EventsLost });
                 return;
             }
 

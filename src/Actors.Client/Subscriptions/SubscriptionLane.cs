@@ -110,8 +110,8 @@ internal sealed partial class SubscriptionLane(
         if (_reader.Events.Count < size && (within > TimeSpan.Zero || (settings.Batch is not null && _reader.HasMore)))
         {
             if (_failed.HasChanges) await SyncAsync(stopping).ConfigureAwait(false);
-            var refusal = await _reader.ReadAsync(Limit(within, wait), stopping).ConfigureAwait(false);
-            if (refusal is not null || _reader.Events.Count == 0 || IsSaveDue) await SyncAsync(stopping, refusal?.Detail).ConfigureAwait(false);
+            var fault = await _reader.ReadAsync(Limit(within, wait), stopping).ConfigureAwait(false);
+            if (fault is not null || _reader.Events.Count == 0 || IsSaveDue) await SyncAsync(stopping, fault).ConfigureAwait(false);
             return;
         }
 

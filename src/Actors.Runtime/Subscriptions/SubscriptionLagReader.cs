@@ -29,10 +29,17 @@ internal sealed class SubscriptionLagReader(IGrainFactory grains)
             while (!isEnd && (found == 0 || events < countMax))
             {
                 var batch = await Feed.ReadAsync(request, cancellationToken);
+                if (batch.Refusal is not null && request.After is not "")
+                {
+                    // Events were deleted before they were handled, so the lane is behind by all that are left.
+                    request = request with { After = "" };
+                    continue;
+                }
+
                 if (found == 0 && batch.Events is [var first, ..] && first.At < oldest) oldest = first.At;
                 found += batch.Events.Length;
                 events += batch.Events.Length;
-                isEnd = batch.Refusal is not null || batch.Next == request.After;
+                isEnd = !batch.HasMore;
                 request = request with { After = batch.Next };
             }
         }
@@ -40,16 +47,24 @@ internal sealed class SubscriptionLagReader(IGrainFactory grains)
         return new SubscriptionLag(Math.Min(events, countMax), now - oldest);
     }
 
-    /// <summary>Returns when the oldest event was committed that the subscription still needs, of any kind; null if it needs none.</summary>
+    /// <summary>
+    /// Returns when the oldest event was committed that the subscription still needs, of any kind; null if it needs none. If it has lost events, it needs
+    /// all that are left.
+    /// </summary>
     internal async Task<DateTimeOffset?> NeedsSinceAsync(SubscriptionState state, CancellationToken cancellationToken)
     {
         DateTimeOffset? oldest = null;
         foreach (var position in state.Lanes.SelectMany(lane => lane.Failed.Select(failed => failed.After).Append(lane.Position)).Distinct())
         {
             var batch = await Feed.ReadAsync(new ReadFeed { After = position, Limit = 1 }, cancellationToken);
+            if (batch.Refusal is not null) return DateTimeOffset.UnixEpoch;
             if (batch.Events is [var first, ..] && (oldest is null || first.At < oldest)) oldest = first.At;
         }
 
         return oldest;
     }
+
+    /// <summary>Whether events were deleted that a lane has not read.</summary>
+    internal async Task<bool> HasLostAsync(LaneState lane, CancellationToken cancellationToken)
+        => (await Feed.ReadAsync(new ReadFeed { After = lane.Position, Limit = 1 }, cancellationToken)).Refusal?.Code == ActorsErrorCode.CursorExpired;
 }

@@ -50,7 +50,7 @@ internal static class SubscriptionMachine
         if (isCurrent) next = Advance(next, command);
         var changed = ReferenceEquals(next, lane) ? state : state with { Lanes = state.Lanes.SetItem(command.Lane, next) };
         var events = SubscriptionEvents.DeadLetters(lane, next).ToImmutableArray();
-        if (command.Fault is { } fault && isCurrent && state.Status == SubscriptionStatus.Active)
+        if (command.Fault is { } fault && isCurrent && state.Status != SubscriptionStatus.Stopped)
         {
             changed = changed with { Status = SubscriptionStatus.Stopped, Reason = fault, Revision = image.VersionAfter() };
             events = events.Add(SubscriptionEvents.Stopped(fault));

@@ -48,6 +48,7 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
             var measured = new List<SubscriptionMeasure>();
             foreach (var (name, state) in await ListAsync(stopping).ConfigureAwait(false))
             {
+                await StopIfLostAsync(name, state, stopping).ConfigureAwait(false);
                 var lag = await _lag.ReadAsync(state, time.GetUtcNow(), countMax: 0, stopping).ConfigureAwait(false);
                 var failed = state.Lanes.SelectMany(lane => lane.Failed).ToLookup(one => one.RetryAt is null);
                 measured.Add(new SubscriptionMeasure(name, lag.Age, failed[true].Count(), failed[false].Count()));
@@ -64,6 +65,19 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
             // No value is better than an old one.
             SubscriptionInstruments.Measured([]);
             LogUnmeasured(exception);
+        }
+    }
+
+    /// <summary>Reports lost events in the place of a subscriber, because there may be none. The report does not count if the lane has moved since it was read.</summary>
+    private async Task StopIfLostAsync(string name, SubscriptionState state, CancellationToken cancellationToken)
+    {
+        if (state.Status == SubscriptionStatus.Stopped) return;
+        foreach (var (number, lane) in state.Lanes.Index().DistinctBy(one => one.Item.Position))
+        {
+            if (!await _lag.HasLostAsync(lane, cancellationToken).ConfigureAwait(false)) continue;
+            var report = new SyncLane { Lane = number, Term = lane.Term, Epoch = state.Epoch, Reports = lane.Reports, Fault = SubscriptionRules.EventsLost };
+            await grains.GetRecordGrain<ISubscriptionGrain>(GrainTypes.Subscription, name).SyncAsync(report, cancellationToken).ConfigureAwait(false);
+            return;
         }
     }
 
