@@ -31,6 +31,9 @@ public sealed record FeedFilter(string? Kind = null, string KeyPrefix = "")
     /// <summary>The slots of the keys.</summary>
     public SlotRange Slots { get; init; } = SlotRange.All;
 
+    /// <summary>Whether to leave the events of the last moments for the next read. This saves a query if the reader waits for more anyway.</summary>
+    public bool MayLag { get; init; }
+
     public bool Matches(RecordKey key, string type)
         => (Types.IsEmpty || Types.Contains(type))
             && (Kind is null || key.Kind == Kind || IsBelow(key.Kind, Kind))

@@ -41,6 +41,8 @@ internal sealed class FeedTail(IRecordDatabase database, TimeProvider time)
     {
         lock (_gate)
         {
+            // A reader that asked the database here would get ahead of the tail, and so would have to ask it each time.
+            if (filter.MayLag && _recent.Count > 0 && after == _end) return Task.FromResult(new FeedPage([], after, Gone: false));
             if (FindAfter(after) is { } first)
             {
                 var count = Math.Min(limit, _recent.Count - first);

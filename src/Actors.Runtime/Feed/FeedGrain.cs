@@ -19,6 +19,7 @@ internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEndin
         {
             Types = AuditEvents.Expand(request.Types),
             Slots = request.Lane is { } lane ? SlotRange.Split(lane.Count)[lane.Number] : SlotRange.All,
+            MayLag = request.Wait > TimeSpan.Zero,
         };
         var limit = Math.Clamp(request.Limit, 1, RecordQuery.LimitMax);
         var wait = request.Wait < WaitMax ? request.Wait : WaitMax;

@@ -69,6 +69,37 @@ public sealed class RecordStoreTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Readers_that_follow_the_end_of_the_feed_do_not_ask_the_database()
+    {
+        await using var store = new RecordStore([new TailOnly()], new RecordStoreOptions(), TimeProvider.System);
+        await store.MigrateAsync(Cancel);
+        var filter = new FeedFilter("lock") { MayLag = true };
+        await AppendAsync(store, "first");
+        var cursor = await store.FeedEndAsync(Cancel);
+
+        // The first wait ends when the tail has started.
+        await store.WaitForEventsAsync(cursor, TimeSpan.FromMinutes(1), Cancel);
+        foreach (var key in new[] { "a", "b" })
+        {
+            await AppendAsync(store, key);
+            await store.WaitForEventsAsync(cursor, TimeSpan.FromMinutes(1), Cancel);
+            var read = await store.ReadFeedAsync(cursor, filter, 10, Cancel);
+            Assert.Equal(key, Assert.Single(read.Events).Event.Key.Key);
+            cursor = read.Next;
+            Assert.Empty((await store.ReadFeedAsync(cursor, filter, 10, Cancel)).Events);
+        }
+    }
+
+    [Fact]
+    public async Task A_cursor_that_does_not_know_a_database_reads_it_from_its_beginning()
+    {
+        for (var i = 0; i < 30; i++) await AppendAsync(_store, $"k{i}");
+        var cursor = FeedCursor.Start.With(_databases[0].Id, await _databases[0].FeedEndAsync(Cancel));
+        var read = await _store.ReadFeedAsync(cursor, new FeedFilter(), 100, Cancel);
+        Assert.Equal(30 - await _databases[0].CountAsync(new RecordQuery { Kind = "lock" }, Cancel), read.Events.Count);
+    }
+
+    [Fact]
     public async Task A_store_is_there_while_one_of_its_databases_is()
     {
         await using var one = new RecordStore([new Unreachable(), _databases[0]], new RecordStoreOptions(), TimeProvider.System);
@@ -84,6 +115,15 @@ public sealed class RecordStoreTests : IAsyncLifetime
     [InlineData("MjswLjA")]
     [InlineData("é")]
     public void What_is_no_cursor_is_none(string text) => Assert.Null(FeedCursor.TryParse(text));
+
+    private static Task<WriteResult> AppendAsync(RecordStore store, string key) => store.CommitAsync(
+        new RecordWrite { Key = RecordKey.Create("lock", key), Action = WriteAction.Insert, ExpectedVersion = 0, State = "{}", Events = [new NewEvent("made", "{}")] });
+
+    private sealed class TailOnly() : DatabaseDecorator(new MemoryDatabase(TimeProvider.System))
+    {
+        public override Task<FeedPage> ReadFeedAsync(FeedPosition after, FeedFilter filter, int limit, CancellationToken cancellationToken)
+            => filter.Kind is null ? base.ReadFeedAsync(after, filter, limit, cancellationToken) : throw new InvalidOperationException("A reader has asked the database.");
+    }
 
     private sealed class Unreachable() : DatabaseDecorator(new MemoryDatabase(TimeProvider.System))
     {
