@@ -44,6 +44,16 @@ public sealed class CommandTests(CliServer server) : IDisposable
     }
 
     [Fact]
+    public async Task An_operator_creates_pauses_and_deletes_a_subscription()
+    {
+        await OutputAsync("subscription", "create", "printed", """{"events":{"kind":"entity/order"},"to":{"pull":{}}}""");
+        await OutputAsync("subscription", "pause", "printed", "--reason", "no paper");
+        Assert.Matches("printed +paused .*no paper", await OutputAsync("subscription", "list", "--prefix", "printed"));
+        await OutputAsync("subscription", "delete", "printed");
+        await AssertFailsAsync(3, "not-found", "subscription", "get", "printed");
+    }
+
+    [Fact]
     public async Task Entities_and_sagas()
     {
         Assert.Equal(10, JsonNode.Parse(await OutputAsync("entity", "send", "stock", "pear", "restock", """{"quantity":10}""", "-o", "json"))!["available"]!.GetValue<int>());
