@@ -26,6 +26,9 @@ internal sealed class Callers : IDisposable
     /// <summary>A token that was revoked works for as long in other processes.</summary>
     internal static readonly TimeSpan Memory = TimeSpan.FromSeconds(30);
 
+    private static readonly TimeSpan RefusalDelay = TimeSpan.FromSeconds(1);
+
+    private readonly TokenBucketRateLimiter _promptRefusals = new(new() { TokenLimit = 100, TokensPerPeriod = 10, ReplenishmentPeriod = TimeSpan.FromSeconds(1) });
     private readonly ConcurrentDictionary<string, Check> _known = new(StringComparer.Ordinal);
     private readonly ConcurrencyLimiter _places = new(new() { PermitLimit = Environment.ProcessorCount * 2, QueueLimit = WaitingMax });
     private readonly ActorsClient _actors;
@@ -46,35 +49,61 @@ internal sealed class Callers : IDisposable
     /// <exception cref="ActorsException">It cannot be checked at the moment.</exception>
     internal async Task<Caller?> FindAsync(string token, CancellationToken cancellationToken)
     {
+        Caller? caller = null;
+        try
+        {
+            return caller = await IdentifyAsync(token, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (caller is null)
+            {
+                // A connection that waits for its refusal costs nothing. One that gets it at once sends the next guess.
+                using var prompt = _promptRefusals.AttemptAcquire();
+                if (!prompt.IsAcquired) await Task.Delay(RefusalDelay, _time, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task<Caller?> IdentifyAsync(string token, CancellationToken cancellationToken)
+    {
         var digest = SHA256.HashData(Encoding.UTF8.GetBytes(token));
         if (_owner is not null && CryptographicOperations.FixedTimeEquals(digest, _owner)) return new Caller(Owner, Right.Everything);
         if (IdOf(token) is not { } id) return await _issuers.FindAsync(token).ConfigureAwait(false);
         var text = Convert.ToHexStringLower(digest);
         if (_known.Count >= KnownMax) _known.Clear();
-        var check = _known.AddOrUpdate(text, _ => Start(), (_, old) => _time.GetElapsedTime(old.Since) < Memory ? old : Start());
+        var check = _known.AddOrUpdate(text, _ => Start(isNew: true), (_, old) => _time.GetElapsedTime(old.Since) < Memory ? old : Start(isNew: false));
+        var caller = await check.Result.Value.WaitAsync(cancellationToken).ConfigureAwait(false);
+        return caller?.ExpiresAt > _time.GetUtcNow() ? caller : null;
+
+        Check Start(bool isNew) => new(new(() => CheckAsync(id, text, isNew)), _time.GetTimestamp());
+    }
+
+    /// <summary>
+    /// Looks a token up, and forgets it unless it is valid. Guesses must not keep the processors and the database from those who have a token, so few new
+    /// tokens are looked up at once. Those that were valid before do not wait behind them.
+    /// </summary>
+    private async Task<Caller?> CheckAsync(string id, string digest, bool isNew)
+    {
         Caller? caller = null;
         try
         {
-            caller = await check.Result.Value.WaitAsync(cancellationToken).ConfigureAwait(false);
-            return caller?.ExpiresAt > _time.GetUtcNow() ? caller : null;
+            using var place = isNew ? await _places.AcquireAsync().ConfigureAwait(false) : null;
+            if (place is { IsAcquired: false })
+            {
+                throw new ActorsException(new Refusal(ActorsErrorCode.Overloaded, "Too many unknown tokens are being checked. Try again later.").With("retryAfterSeconds", "1"));
+            }
+
+            return caller = await ReadAsync(id, digest).ConfigureAwait(false);
         }
         finally
         {
-            if (caller is null && check.Result.Value.IsCompleted) _known.TryRemove(KeyValuePair.Create(text, check));
+            if (caller is null) _known.TryRemove(digest, out _);
         }
-
-        Check Start() => new(new(() => CheckAsync(id, text)), _time.GetTimestamp());
     }
 
-    /// <summary>Looks a token up. Guesses must not keep the processors and the database from those who have a token, so few are looked up at once.</summary>
-    private async Task<Caller?> CheckAsync(string id, string digest)
+    private async Task<Caller?> ReadAsync(string id, string digest)
     {
-        using var place = await _places.AcquireAsync().ConfigureAwait(false);
-        if (!place.IsAcquired)
-        {
-            throw new ActorsException(new Refusal(ActorsErrorCode.Overloaded, "Too many unknown tokens are being checked. Try again later.").With("retryAfterSeconds", "1"));
-        }
-
         var stored = (await _actors.Entities.Get<AccessToken>(id).DescribeAsync().ConfigureAwait(false))?.State;
         if (stored?.Digest != digest || await CountParentsAsync(stored).ConfigureAwait(false) is not { } parents) return null;
         return new Caller(stored.Name, [.. stored.Rights.Select(right => Right.TryParse(right, out _)).OfType<Right>()], stored.ExpiresAt, id, parents);
@@ -128,7 +157,11 @@ internal sealed class Callers : IDisposable
         return parents;
     }
 
-    public void Dispose() => _places.Dispose();
+    public void Dispose()
+    {
+        _places.Dispose();
+        _promptRefusals.Dispose();
+    }
 
     /// <summary>A token being looked up, or its result. Requests that come at once with one token share it.</summary>
     private sealed record Check(Lazy<Task<Caller?>> Result, long Since);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Net.Security;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Actors.Testing;
@@ -40,6 +41,18 @@ internal sealed class HttpSide : LockSide
     }
 
     internal override Task<ILocker> BeginAsync() => Task.FromResult<ILocker>(new Locker(_http));
+
+    /// <summary>Sends forged tokens, each after the refusal of the one before.</summary>
+    internal async Task ForgeAsync(CancellationToken over)
+    {
+        while (!over.IsCancellationRequested)
+        {
+            var token = $"act_{RandomNumberGenerator.GetHexString(16, lowercase: true)}_{new string('0', 64)}";
+            using var request = new HttpRequestMessage(HttpMethod.Get, "/v1/locks") { Headers = { Authorization = new("Bearer", token) } };
+            using var answer = await _http.SendAsync(request, CancellationToken.None);
+            if (answer.IsSuccessStatusCode) throw new InvalidOperationException("A forged token was accepted.");
+        }
+    }
 
     public override async ValueTask DisposeAsync()
     {

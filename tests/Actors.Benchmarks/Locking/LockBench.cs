@@ -70,6 +70,25 @@ internal sealed class LockBench : IAsyncDisposable
         return results;
     }
 
+    /// <summary>Returns the rate of pairs while forged tokens arrive, as a share of the rate without them: the median of the rounds.</summary>
+    internal async Task<double> RunFloodAsync(int callers, int forgers, TimeSpan length)
+    {
+        var side = (HttpSide)_sides[^1];
+        var load = await PairLoad.BeginAsync(side, callers, "flood-");
+        var shares = new List<double>();
+        for (var round = 0; round < Rounds; round++)
+        {
+            var alone = await load.RunAsync(length);
+            using var over = new CancellationTokenSource();
+            var flood = Task.WhenAll(Enumerable.Range(0, forgers).Select(_ => side.ForgeAsync(over.Token)));
+            shares.Add((await load.RunAsync(length)).Rate / alone.Rate);
+            await over.CancelAsync();
+            await flood;
+        }
+
+        return shares.Order().ElementAt(Rounds / 2);
+    }
+
     /// <summary>All callers want one lock.</summary>
     internal async Task<IReadOnlyList<LockResult>> RunHandOffsAsync(int callers, TimeSpan length, CancellationToken cancellationToken)
     {

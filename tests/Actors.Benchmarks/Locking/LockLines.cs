@@ -7,6 +7,7 @@ internal static class LockLines
 {
     private const int Crowd = 64;
     private const int Few = 16;
+    private const int Forgers = 512;
 
     internal static async Task RunAsync(BenchOptions options, CancellationToken cancellationToken)
     {
@@ -15,6 +16,7 @@ internal static class LockLines
         {
             await using var secured = await LockBench.StartHttpAsync(cancellationToken);
             Console.WriteLine(LockTables.Of($"pairs/s, {Few} callers, distinct keys, over HTTP", "acquire", await secured.RunPairsAsync(Few, length, cancellationToken)));
+            Console.WriteLine($"While {Forgers} connections send forged tokens: {await secured.RunFloodAsync(Few, Forgers, length):0.00}x the pairs/s.");
             return;
         }
 
