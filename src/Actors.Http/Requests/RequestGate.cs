@@ -22,7 +22,7 @@ internal sealed class RequestGate(IOptions<ActorsHttpOptions> options)
     internal Refusal? TryEnter(in RequestLoad load)
     {
         var room = load.Waits ? _waits : _requests;
-        if (room.TryEnter(load.Key) is { } full) return Refuse(load, full);
+        if (room.TryEnter(load) is { } full) return Refuse(load, full);
         if (Interlocked.Add(ref _bytes, load.BodyBytes) <= _bytesMax || load.BodyBytes == 0) return null;
         Leave(load);
         return Refuse(load, "bytes");
@@ -31,57 +31,66 @@ internal sealed class RequestGate(IOptions<ActorsHttpOptions> options)
     internal void Leave(in RequestLoad load)
     {
         Interlocked.Add(ref _bytes, -load.BodyBytes);
-        (load.Waits ? _waits : _requests).Leave(load.Key);
+        (load.Waits ? _waits : _requests).Leave(load);
     }
 
     private static Refusal Refuse(in RequestLoad load, string full)
     {
         RequestInstruments.Shed(load.Waits, full);
-        return new Refusal(
-            ActorsErrorCode.Overloaded,
-            full == "key"
-                ? "There are too many concurrent requests for this name. Nothing was done. Try again later."
-                : "There are too many concurrent requests. Nothing was done. Try again later.").With("retryAfterSeconds", "1");
+        var which = full switch { "key" => " for this name", "caller" => " of this caller", _ => "" };
+        return new Refusal(ActorsErrorCode.Overloaded, $"There are too many concurrent requests{which}. Nothing was done. Try again later.").With("retryAfterSeconds", "1");
     }
 
-    /// <summary>
-    /// Limits the requests of one kind. One key can use at most half of the places, so that it cannot block all others. Keys are counted
-    /// one by one and not in hash buckets, where a busy key would also block the other keys of its bucket.
-    /// </summary>
+    /// <summary>Limits the requests of one kind. One key or caller can use at most half of the places, so that it cannot block all others.</summary>
     private sealed class Room(int max)
     {
-        private readonly ConcurrentDictionary<string, int> _keys = new(StringComparer.Ordinal);
-        private readonly int _keyMax = max / 2;
+        private readonly Shares _keys = new(max / 2);
+        private readonly Shares _callers = new(max / 2);
         private int _count;
 
         internal int Count => Volatile.Read(ref _count);
 
         /// <summary>
-        /// Returns null, or which limit is reached. Checks the key first, so that requests refused for their key never use a place.
+        /// Returns null, or which limit is reached. Checks the shares first, so that requests refused for them never use a place.
         /// </summary>
-        internal string? TryEnter(string key)
+        internal string? TryEnter(in RequestLoad load)
         {
-            if (_keys.AddOrUpdate(key, 1, static (_, count) => count + 1) > _keyMax)
+            if (!_keys.TryEnter(load.Key)) return "key";
+            if (load.By is { } caller && !_callers.TryEnter(caller))
             {
-                LeaveKey(key);
-                return "key";
+                _keys.Leave(load.Key);
+                return "caller";
             }
 
             if (Interlocked.Increment(ref _count) <= max) return null;
-            Leave(key);
+            Leave(load);
             return "all";
         }
 
-        internal void Leave(string key)
+        internal void Leave(in RequestLoad load)
         {
             Interlocked.Decrement(ref _count);
-            LeaveKey(key);
+            _keys.Leave(load.Key);
+            if (load.By is { } caller) _callers.Leave(caller);
+        }
+    }
+
+    /// <summary>Counts names one by one and not in hash buckets, where a busy name would also block the others of its bucket.</summary>
+    private sealed class Shares(int max)
+    {
+        private readonly ConcurrentDictionary<string, int> _counts = new(StringComparer.Ordinal);
+
+        internal bool TryEnter(string name)
+        {
+            if (_counts.AddOrUpdate(name, 1, static (_, count) => count + 1) <= max) return true;
+            Leave(name);
+            return false;
         }
 
-        // Removes the key only if its count is still 0, because another request may have entered in between.
-        private void LeaveKey(string key)
+        // Removes the name only if its count is still 0, because another request may have entered in between.
+        internal void Leave(string name)
         {
-            if (_keys.AddOrUpdate(key, 0, static (_, count) => count - 1) == 0) _keys.TryRemove(new KeyValuePair<string, int>(key, 0));
+            if (_counts.AddOrUpdate(name, 0, static (_, count) => count - 1) == 0) _counts.TryRemove(new KeyValuePair<string, int>(name, 0));
         }
     }
 }

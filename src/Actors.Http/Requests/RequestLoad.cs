@@ -1,3 +1,4 @@
+using Actors.Security;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -7,7 +8,8 @@ namespace Actors.Requests;
 /// <param name="Waits">Whether it mostly waits: a long poll or an event stream.</param>
 /// <param name="Key">The lock, role, entity or saga that it is for: the beginning of its path.</param>
 /// <param name="BodyBytes">The size of its body, or an estimate.</param>
-internal readonly record struct RequestLoad(bool Waits, string Key, long BodyBytes)
+/// <param name="By">The name of its caller; null if callers are not identified.</param>
+internal readonly record struct RequestLoad(bool Waits, string Key, long BodyBytes, string? By = null)
 {
     // As in /v1/entities/{type}/{id}. For names of one segment, such as /v1/locks/{name}, the key includes the next segment.
     private const int KeySegments = 4;
@@ -25,7 +27,8 @@ internal readonly record struct RequestLoad(bool Waits, string Key, long BodyByt
         return new RequestLoad(
             RequestHeaders.Waits(request) || context.GetEndpoint()?.Metadata.GetMetadata<StreamMark>() is not null,
             KeyOf(request.Path.Value ?? ""),
-            hasBody ? Math.Min(request.ContentLength ?? UnknownBytes, JsonBody.BytesMax) : 0);
+            hasBody ? Math.Min(request.ContentLength ?? UnknownBytes, JsonBody.BytesMax) : 0,
+            Caller.Of(context) is var caller && caller != Caller.Anyone ? caller.Name : null);
     }
 
     private static string KeyOf(string path)

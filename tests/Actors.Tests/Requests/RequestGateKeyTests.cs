@@ -22,6 +22,18 @@ public sealed class RequestGateKeyTests
     }
 
     [Fact]
+    public void API6_one_caller_gets_half_of_the_places()
+    {
+        var (a, b, c) = (Load("a") with { By = "greedy" }, Load("b") with { By = "greedy" }, Load("c") with { By = "greedy" });
+        Assert.Null(_gate.TryEnter(a));
+        Assert.Null(_gate.TryEnter(b));
+        for (var i = 0; i < 3; i++) Assert.Contains("of this caller", _gate.TryEnter(c)!.Detail, StringComparison.Ordinal);
+        Assert.Null(_gate.TryEnter(c with { By = "modest" }));
+        _gate.Leave(a);
+        Assert.Null(_gate.TryEnter(c));
+    }
+
+    [Fact]
     public async Task What_is_refused_for_its_key_takes_no_place_meanwhile()
     {
         var hot = Fill();
