@@ -75,17 +75,4 @@ internal sealed class Issuers(IOptions<SecurityOptions> options, ILogger logger)
 
         foreach (var right in issuer.Grants.Where(grant => grant.To == token.Subject).SelectMany(grant => grant.Can)) yield return Right.Parse(right);
     }
-
-    /// <summary>A JSON Web Key Set that is read again when it has changed.</summary>
-    private sealed class KeysFile(string path)
-    {
-        private (DateTime Written, IList<SecurityKey> Keys) _read;
-
-        internal IList<SecurityKey> Read()
-        {
-            var written = File.GetLastWriteTimeUtc(path);
-            if (_read.Keys is null || _read.Written != written) _read = (written, new JsonWebKeySet(File.ReadAllText(path)).GetSigningKeys());
-            return _read.Keys;
-        }
-    }
 }

@@ -18,11 +18,13 @@ public sealed class IssuerNode : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
+        // As Kubernetes mounts it.
+        File.CreateSymbolicLink($"{_file}.link", _file);
         Publish(Key, ShortKey);
         _host = await ActorsTestHost.StartAsync(_ => { }, silo =>
         {
             silo.Configuration["Actors:Security:Issuers:0:Issuer"] = Issuer;
-            silo.Configuration["Actors:Security:Issuers:0:KeysFile"] = _file;
+            silo.Configuration["Actors:Security:Issuers:0:KeysFile"] = $"{_file}.link";
             silo.Configuration["Actors:Security:Issuers:0:Grants:0:To"] = "reports";
             silo.Configuration["Actors:Security:Issuers:0:Grants:0:Can:0"] = "locks:see:*";
         });
@@ -31,8 +33,11 @@ public sealed class IssuerNode : IAsyncLifetime
     public async ValueTask DisposeAsync()
     {
         await _host!.DisposeAsync();
+        File.Delete($"{_file}.link");
         File.Delete(_file);
     }
+
+    internal void WriteHalf() => File.WriteAllText(_file, """{"keys":[{"kty":""");
 
     internal void Rotate()
     {
@@ -82,11 +87,24 @@ public sealed class IssuerTests(IssuerNode node) : IClassFixture<IssuerNode>
     public async Task An_attack_does_not_get_in(string attack, Func<IssuerNode, string> forge) => Assert.True(await node.ListLocksAsync(forge(node)) == 401, attack);
 
     [Fact]
+    public async Task A_file_without_keys_stops_the_start()
+    {
+        var refused = await Assert.ThrowsAnyAsync<Exception>(() => ActorsTestHost.StartAsync(silo: silo =>
+        {
+            silo.Configuration["Actors:Security:Issuers:0:Issuer"] = IssuerNode.Issuer;
+            silo.Configuration["Actors:Security:Issuers:0:KeysFile"] = Path.Combine(Support.Repository.Root, "LICENSE");
+        }));
+        Assert.Contains("Actors__Security__Issuers__0__KeysFile", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_token_has_the_rights_of_its_scope_and_of_the_settings()
     {
         Assert.Equal(200, await node.ListLocksAsync(Token(node)));
         Assert.Equal(403, await node.ListLocksAsync(Token(node, scope: "openid locks:see:orders.* locks:wirte:*")));
         Assert.Equal(200, await node.ListLocksAsync(Token(node, scope: "openid", subject: "reports")));
+        node.WriteHalf();
+        Assert.Equal(200, await node.ListLocksAsync(Token(node)));
         node.Rotate();
         Assert.Equal(200, await node.ListLocksAsync(Token(node)));
     }
