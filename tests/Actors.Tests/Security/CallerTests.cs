@@ -1,8 +1,12 @@
+using System.Net.Sockets;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Actors.Security;
 using Actors.Testing;
 using Actors.Tests.Requests;
 using Actors.Tests.Support;
+using Microsoft.AspNetCore.Http;
 using Shop;
 
 namespace Actors.Tests.Security;
@@ -90,6 +94,43 @@ public sealed class CallerTests(GuardedNode node) : IClassFixture<GuardedNode>
         var (status, problem) = await node.SendAsync(token, HttpMethod.Post, "/v1/entities/stock/apple/commands/restock", """{"quantity":1}""");
         Assert.Equal((403, "not-allowed"), (status, (string?)problem!["code"]));
         Assert.Contains("'entities:write:stock/apple'", (string)problem["detail"]!, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("/v1/locks/orders-secret")]
+    [InlineData("/v1/locks/ORDERS.7")]
+    [InlineData("/v1/locks/orders%2Dsecret")]
+    [InlineData("/v1/locks/orders.7/../secret")]
+    [InlineData("/v1/locks/orders.7%2F..%2Fsecret")]
+    [InlineData("/v1/locks?prefix=orders")]
+    [InlineData("/v1/locks?prefix=secret&prefix=orders.")]
+    [InlineData("/v1/locks?prefix=orders.&prefix=secret")]
+    public async Task API1_another_spelling_opens_no_other_name(string path)
+        => Assert.Matches(" 40[03] ", await SendRawAsync(path, $"Authorization: Bearer {await node.TokenAsync("orders", "locks:see:orders.*")}"));
+
+    [Fact]
+    public async Task RFC_6750_only_one_token_in_one_header_counts()
+    {
+        var header = $"Authorization: Bearer {GuardedNode.Owner}";
+        Assert.Matches(" 200 ", await SendRawAsync("/v1/locks", header));
+        Assert.Matches(" 401 ", await SendRawAsync("/v1/locks", $"{header}\r\n{header}"));
+        Assert.Matches(" 401 ", await SendRawAsync("/v1/locks", $"{header} {GuardedNode.Owner}"));
+        Assert.Matches(" 401 ", await SendRawAsync("/v1/locks", header + new string('7', 9000)));
+        Assert.Matches(" 401 ", await SendRawAsync($"/v1/locks?access_token={GuardedNode.Owner}", "Accept: */*"));
+    }
+
+    [Fact]
+    public void API9_no_right_covers_an_operation_that_is_not_in_the_table() => Assert.Null(Need.Of("Unlisted", new DefaultHttpContext().Request));
+
+    /// <summary>Sends what an HTTP client would correct, and returns the status line.</summary>
+    private async Task<string?> SendRawAsync(string path, string headers)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var client = new TcpClient();
+        await client.ConnectAsync("127.0.0.1", node.Host.Http.BaseAddress!.Port, cancel);
+        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"GET {path} HTTP/1.1\r\nHost: localhost\r\n{headers}\r\n\r\n"), cancel);
+        using var reader = new StreamReader(client.GetStream());
+        return await reader.ReadLineAsync(cancel);
     }
 
     [Fact]

@@ -18,6 +18,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
     private readonly List<ECDsaSecurityKey> _keys = [NewKey("one")];
     private WebApplication? _issuer;
+    private int _fetches;
 
     private string Issuer => _issuer!.Urls.Single();
 
@@ -38,7 +39,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
         _issuer = builder.Build();
         _issuer.Use((context, next) => context.Request.Headers.Authorization == $"Bearer {Credential}" ? next(context) : Task.FromResult(context.Response.StatusCode = 401));
         _issuer.MapGet("/.well-known/openid-configuration", () => new { issuer = Issuer, jwks_uri = $"{Issuer}/keys" });
-        _issuer.MapGet("/keys", () => new { keys = _keys.Select(JsonWebKeyConverter.ConvertFromECDsaSecurityKey).Select(one => new { kty = one.Kty, kid = one.Kid, crv = one.Crv, x = one.X, y = one.Y }) });
+        _issuer.MapGet("/keys", () => new { fetch = Interlocked.Increment(ref _fetches), keys = _keys.Select(JsonWebKeyConverter.ConvertFromECDsaSecurityKey).Select(one => new { kty = one.Kty, kid = one.Kid, crv = one.Crv, x = one.X, y = one.Y }) });
         await _issuer.StartAsync();
     }
 
@@ -51,12 +52,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     [Fact]
     public async Task Its_tokens_have_rights_and_new_keys_are_accepted()
     {
-        await using var host = await ActorsTestHost.StartAsync(_ => { }, silo =>
-        {
-            silo.Configuration["Actors:Security:Issuers:0:Issuer"] = Issuer;
-            silo.Configuration["Actors:Security:Issuers:0:AuthoritiesFile"] = PathOf("ca.crt");
-            silo.Configuration["Actors:Security:Issuers:0:TokenFile"] = PathOf("token");
-        });
+        await using var host = await StartAsync();
         Assert.Equal(200, await ListLocksAsync("scope", "openid locks:see:*"));
         Assert.Equal(200, await ListLocksAsync("scp", "locks:see:*"));
         Assert.Equal(200, await ListLocksAsync("roles", new[] { "Reader", "locks:see:*" }));
@@ -70,6 +66,36 @@ public sealed class DiscoveryTests : IAsyncLifetime
             return (await HttpNode.SendAsync(host, HttpMethod.Get, "/v1/locks", null, ("Authorization", $"Bearer {token}"))).Status;
         }
     }
+
+    [Fact]
+    public async Task RFC_8725_3_2_a_signature_of_zeros_does_not_get_in()
+    {
+        await using var host = await StartAsync();
+        Assert.Equal(200, await StatusAsync(host, Token(_keys[0])));
+        Assert.Equal(401, await StatusAsync(host, TestTokens.WithSignature(Token(_keys[0]), Base64UrlEncoder.Encode(new byte[64]))));
+    }
+
+    [Fact]
+    public async Task API4_unknown_keys_do_not_flood_the_issuer()
+    {
+        await using var host = await StartAsync();
+        for (var i = 0; i < 90; i++) Assert.Equal(401, await StatusAsync(host, Token(NewKey($"unknown-{i}"))));
+
+        // At the start, for the first unknown key, and then every 30 seconds.
+        Assert.InRange(_fetches, 1, 5);
+    }
+
+    private Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(silo: silo =>
+    {
+        silo.Configuration["Actors:Security:Issuers:0:Issuer"] = Issuer;
+        silo.Configuration["Actors:Security:Issuers:0:AuthoritiesFile"] = PathOf("ca.crt");
+        silo.Configuration["Actors:Security:Issuers:0:TokenFile"] = PathOf("token");
+    });
+
+    private string Token(ECDsaSecurityKey key) => TestTokens.Create(new SigningCredentials(key, SecurityAlgorithms.EcdsaSha256), Issuer, "actors", claims: [("sub", "orders")]);
+
+    private static async Task<int> StatusAsync(ActorsTestHost host, string token)
+        => (await HttpNode.SendAsync(host, HttpMethod.Get, "/v1/caller", null, ("Authorization", $"Bearer {token}"))).Status;
 
     private string PathOf(string file) => Path.Combine(_folder, file);
 

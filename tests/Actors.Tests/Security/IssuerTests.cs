@@ -1,5 +1,7 @@
+using System.Text.Json.Nodes;
 using Actors.Testing;
 using Actors.Tests.Requests;
+using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 
 namespace Actors.Tests.Security;
@@ -72,6 +74,23 @@ public sealed class IssuerTests(IssuerNode node) : IClassFixture<IssuerNode>
         { "3.8 another key of the same name", node => Token(node, with: TestTokens.Rs256(TestTokens.NewKey("one"))) },
         { "3.9 another audience", node => Token(node, audience: "billing") },
         { "3.10 a key in the token", node => Token(node, with: TestTokens.Rs256(TestTokens.NewKey("new")), header: ("jku", "https://evil.example.com/keys")) },
+        { "3.1 the algorithm 'None'", node => Unsigned(node, "None") },
+        { "3.1 the algorithm 'NONE'", node => Unsigned(node, "NONE") },
+        { "3.1 the modulus as a shared secret", node => Token(node, with: new(new SymmetricSecurityKey(node.Key.Rsa.ExportParameters(false).Modulus) { KeyId = node.Key.KeyId }, "HS256")) },
+        { "3.3 no signature", node => Unsigned(node, "RS256") },
+        { "3.3 a signature that is cut off", node => Token(node)[..^8] },
+        { "3.3 the signature of another token", node => TestTokens.WithSignature(Token(node), Token(node, subject: "other").Split('.')[2]) },
+        { "3.8 the issuer with a slash", node => Token(node, issuer: $"{IssuerNode.Issuer}/") },
+        { "3.8 no issuer", node => Without(node, "iss") },
+        { "3.8 no subject", node => Without(node, "sub") },
+        { "3.9 a longer audience", node => Token(node, audience: "actors-test") },
+        { "3.9 no audience", node => Without(node, "aud") },
+        { "3.10 a key without an id", node => Token(node, with: TestTokens.Rs256(TestTokens.NewKey(null))) },
+        { "3.10 a path as the id of the key", node => Token(node, with: TestTokens.Rs256(TestTokens.NewKey("../../dev/null"))) },
+        { "3.10 the key itself in the token", WithOwnKey },
+        { "3.12 an ID token, whose audience is a client", node => Token(node, audience: "web-shop", scope: "openid") },
+        { "3.12 a token that a service has signed", node => Token(node, issuer: "orders", with: TestTokens.Rs256(TestTokens.NewKey("one"))) },
+        { "a token without a beginning", node => Without(node, "iat", "nbf") },
         { "an unknown critical header", node => Token(node, header: ("crit", new[] { "exp2" })) },
         { "an expired token", node => Token(node, from: -120, to: -60) },
         { "a token for later", node => Token(node, from: 60, to: 120) },
@@ -116,6 +135,23 @@ public sealed class IssuerTests(IssuerNode node) : IClassFixture<IssuerNode>
         Assert.Equal($"{IssuerNode.Issuer}/owner", await node.NameAsync(Token(node, subject: "owner")));
         Assert.Equal($"{IssuerNode.Issuer}/a%2Fb", await node.NameAsync(Token(node, subject: "a/b")));
         Assert.Equal(401, await node.ListLocksAsync(Token(node, subject: new string('x', 256))));
+    }
+
+    private static string Unsigned(IssuerNode node, string algorithm)
+        => $"{Base64UrlEncoder.Encode($$"""{"alg":"{{algorithm}}","kid":"{{node.Key.KeyId}}"}""")}.{Token(node).Split('.')[1]}.";
+
+    private static string Without(IssuerNode node, params string[] claims)
+    {
+        var body = JsonNode.Parse(Base64UrlEncoder.Decode(Token(node).Split('.')[1]))!.AsObject();
+        foreach (var claim in claims) Assert.True(body.Remove(claim));
+        return new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(body.ToJsonString(), TestTokens.Rs256(node.Key));
+    }
+
+    private static string WithOwnKey(IssuerNode node)
+    {
+        var key = TestTokens.NewKey("own");
+        var shown = JsonWebKeyConverter.ConvertFromRSASecurityKey(key);
+        return Token(node, with: TestTokens.Rs256(key), header: ("jwk", new Dictionary<string, object> { ["kty"] = shown.Kty, ["n"] = shown.N, ["e"] = shown.E }));
     }
 
     private static string Token(

@@ -46,6 +46,8 @@ internal static class TestTokens
     /// <summary>An encrypted token, whose parts are no Base64.</summary>
     internal static string Encrypted { get; } = $"{Base64UrlEncoder.Encode("""{"alg":"RSA-OAEP","enc":"A256GCM"}""")}.a.b.c.d";
 
+    internal static string WithSignature(string token, string signature) => $"{token[..token.LastIndexOf('.')]}.{signature}";
+
     /// <summary>Changes the claims, and keeps the signature.</summary>
     internal static string Change(string token, string old, string replacement)
     {
