@@ -16,6 +16,9 @@ internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, Ca
             return;
         }
 
+        // Caches do not know that a cookie or a certificate has opened the response.
+        context.Response.Headers.CacheControl = "no-store";
+        context.Response.Headers.XContentTypeOptions = "nosniff";
         var token = TokenOf(context.Request);
         if (await FindAsync(context, token, context.RequestAborted).ConfigureAwait(false) is not { } caller)
         {

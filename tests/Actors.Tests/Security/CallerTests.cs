@@ -267,6 +267,7 @@ public sealed class CallerTests(GuardedNode node) : IClassFixture<GuardedNode>
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "/v1/caller/session") { Headers = { { "Authorization", $"Bearer {GuardedNode.Owner}" } } };
         using var response = await node.Host.Http.SendAsync(request, TestContext.Current.CancellationToken);
+        Assert.True(response.Headers.CacheControl!.NoStore);
         var cookie = Assert.Single(response.Headers.GetValues("Set-Cookie"));
         Assert.All(["__Host-actors=act_", "secure", "samesite=strict", "httponly", "path=/"], part => Assert.Contains(part, cookie, StringComparison.OrdinalIgnoreCase));
         Assert.DoesNotContain(GuardedNode.Owner, cookie, StringComparison.Ordinal);
