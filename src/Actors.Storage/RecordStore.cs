@@ -12,6 +12,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     private readonly IReadOnlyList<ReadLane> _readers;
     private readonly IReadOnlyList<QueryRoom> _queries;
     private readonly IReadOnlyList<FeedTail> _tails;
+    private readonly SecretCipher _cipher;
 
     /// <param name="databases">The databases.</param>
     /// <param name="options">The limits of the store.</param>
@@ -29,6 +30,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         _readers = [.. databases.Select(database => new ReadLane(database, options.WaitingReadsMax))];
         _queries = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
         _tails = [.. databases.Select(database => new FeedTail(database, time))];
+        _cipher = new SecretCipher(options.SecretKeys, logger ?? NullLogger<RecordStore>.Instance);
     }
 
     public TimeSpan BusyRetryMax { get; }
@@ -47,16 +49,20 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(write);
         WriteRules.Check(write);
-        return _commits[IndexOf(write.Key)].CommitAsync(write);
+        return _commits[IndexOf(write.Key)].CommitAsync(_cipher.Encrypt(write));
     }
 
-    public Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken)
-        => _readers[IndexOf(key)].ReadAsync(key, cancellationToken);
+    public async Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken)
+    {
+        var read = await _readers[IndexOf(key)].ReadAsync(key, cancellationToken).ConfigureAwait(false);
+        return read.Record is { } record ? read with { Record = _cipher.Decrypt(record) } : read;
+    }
 
-    public Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
+    public async Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
     {
         var database = IndexOf(key);
-        return _queries[database].AskAsync(() => _databases[database].ReadReceiptAsync(key, requestId, cancellationToken));
+        var read = await _queries[database].AskAsync(() => _databases[database].ReadReceiptAsync(key, requestId, cancellationToken)).ConfigureAwait(false);
+        return read.Receipt is { } receipt ? read with { Receipt = _cipher.Decrypt(key, receipt) } : read;
     }
 
     public IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanDue(SlotRange slots, int limit, CancellationToken cancellationToken)
@@ -87,8 +93,8 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         }
 
         var pages = await AskAllAsync(database => database.ListAsync(query, cancellationToken)).ConfigureAwait(false);
-        if (pages.Length == 1) return pages[0];
-        return [.. pages.SelectMany(page => page).OrderBy(record => record.Key, Utf8KeyOrder.Instance).Take(query.Limit)];
+        if (pages.Length == 1) return [.. pages[0].Select(_cipher.Decrypt)];
+        return [.. pages.SelectMany(page => page).OrderBy(record => record.Key, Utf8KeyOrder.Instance).Take(query.Limit).Select(_cipher.Decrypt)];
     }
 
     public async Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken)
@@ -137,7 +143,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
             foreach (var read in page.Events)
             {
                 cursor = cursor.With(id, read.Position);
-                events.Add((read, cursor));
+                events.Add((_cipher.Decrypt(read), cursor));
             }
 
             cursor = cursor.With(id, page.Next);

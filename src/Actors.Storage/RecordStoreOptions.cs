@@ -49,4 +49,10 @@ public sealed class RecordStoreOptions
     /// ones are refused at once. 16 to 10,000. Default: 512.
     /// </summary>
     public int QueriesMax { get; set; } = 512;
+
+    /// <summary>
+    /// The keys with which members marked <c>[Secret]</c> are stored, 32 bytes each in base64. The first one encrypts, and all of them decrypt.
+    /// Default: none, and secrets are stored in clear text.
+    /// </summary>
+    public IReadOnlyList<string> SecretKeys { get; set; } = [];
 }

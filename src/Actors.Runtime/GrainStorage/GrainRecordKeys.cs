@@ -52,7 +52,9 @@ internal static class GrainStateText
     internal static string Write(BinaryData state)
     {
         var bytes = state.ToMemory().Span;
-        return Utf8.IsValid(bytes) && !bytes.Contains((byte)0) && !bytes.StartsWith("base64:"u8) && !bytes.SequenceEqual("cleared"u8)
+
+        // Texts that the store has encrypted begin with "$".
+        return Utf8.IsValid(bytes) && !bytes.Contains((byte)0) && !bytes.StartsWith("base64:"u8) && !bytes.StartsWith("$"u8) && !bytes.SequenceEqual("cleared"u8)
             ? Encoding.UTF8.GetString(bytes)
             : Prefix + Convert.ToBase64String(bytes);
     }

@@ -45,6 +45,7 @@ public sealed class CanaryTests : IAsyncLifetime
             {
                 silo.Configuration["Actors:Security:OwnerTokenFile"] = Path.Combine(_folder, "owner");
                 silo.Configuration["Actors:Outbound:SigningKeys:0"] = Signing;
+                silo.Configuration["Actors:Storage:SecretKeys:0"] = Convert.ToBase64String(new byte[32]);
                 silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
                 silo.Services.AddSingleton<ILoggerProvider>(_telltale).Configure<LoggerFilterOptions>(logging => logging.MinLevel = LogLevel.Debug);
             });
@@ -79,14 +80,15 @@ public sealed class CanaryTests : IAsyncLifetime
         Assert.All(["log ", "metric ", "span "], kind => Assert.Contains(_telltale.Told, one => one.StartsWith(kind, StringComparison.Ordinal)));
 
         // Code inside the cluster can read them.
-        var vault = await _host!.Client.Entities.Get<Vault>("canary").DescribeAsync(Cancel);
+        await _host!.RestartAsync();
+        var vault = await _host.Client.Entities.Get<Vault>("canary").DescribeAsync(Cancel);
         Assert.Equal((Code, Cut), (vault!.State.Code, vault.State.Keys[0].Cut));
 
         // Latin-1 keeps each byte.
         await _host.DisposeAsync();
         var stored = Directory.GetFiles(Path.Combine(_folder, "data")).Select(file => File.ReadAllText(file, Encoding.Latin1)).ToList();
-        Assert.Contains(stored, file => file.Contains(Code, StringComparison.Ordinal));
-        Assert.Empty(Found(stored, [.. tokens.Select(token => token.Split('_')[^1]), Signing]));
+        Assert.Contains(stored, file => file.Contains("canary", StringComparison.Ordinal));
+        Assert.Empty(Found(stored, [.. Secrets, .. tokens.Select(token => token.Split('_')[^1]), Signing]));
     }
 
     /// <summary>Does everything that has to do with secrets, also in vain.</summary>
