@@ -30,6 +30,7 @@ internal sealed partial class SubscriptionLane(
     private readonly LaneReader _reader = new(settings.Subscription.Events, owned.Partition, actors);
     private readonly FailedEvents _failed = new();
     private LaneProgress _lane = null!;
+    private (Guid Id, long Since) _first;
     private long _synced;
     private long _saved;
     private bool _handled;
@@ -106,7 +107,7 @@ internal sealed partial class SubscriptionLane(
         }
 
         var size = _suspects > 0 ? 1 : settings.Batch?.Max ?? ChunkSize;
-        var within = _reader.Events is [var first, ..] ? first.At + (settings.Batch?.Within ?? TimeSpan.Zero) - Now : WaitMax;
+        var within = _reader.Events is [var first, ..] ? (settings.Batch?.Within ?? TimeSpan.Zero) - AgeOf(first) : WaitMax;
         if (_reader.Events.Count < size && (within > TimeSpan.Zero || (settings.Batch is not null && _reader.HasMore)))
         {
             if (_failed.HasChanges) await SyncAsync(stopping).ConfigureAwait(false);
@@ -125,6 +126,14 @@ internal sealed partial class SubscriptionLane(
     private DateTimeOffset Now => _lane.Now + time.GetElapsedTime(_synced);
 
     private bool IsSaveDue => time.GetElapsedTime(_synced) >= SavePeriod;
+
+    /// <summary>After a clock was set, the time of an event can be in the future. It is at least as old as its wait in this process.</summary>
+    private TimeSpan AgeOf(FeedEvent first)
+    {
+        if (_first.Id != first.Id) _first = (first.Id, time.GetTimestamp());
+        var (age, waited) = (Now - first.At, time.GetElapsedTime(_first.Since));
+        return age > waited ? age : waited;
+    }
 
     private static TimeSpan Limit(TimeSpan wait, TimeSpan max) => wait < TimeSpan.Zero ? TimeSpan.Zero : wait < max ? wait : max;
 

@@ -4,8 +4,11 @@ using System.Net;
 using System.Net.Http.Json;
 using Actors.Commands;
 using Actors.Entities;
+using Actors.Storage;
+using Actors.Storage.Memory;
 using Actors.Subscriptions;
 using Actors.Testing;
+using Actors.Testing.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Subscriptions;
@@ -68,6 +71,15 @@ public sealed class SubscriptionTests
         await ActAsync(host, new ActOnSubscription { Verb = SubscriptionVerb.Retry });
         await Copies.UntilAsync(host, "a", [1, 2, 3, 4, 5]);
         Assert.Empty((await DescribeAsync(host)).Failed);
+    }
+
+    [Fact]
+    public async Task An_event_is_handled_although_a_clock_has_put_it_into_the_future()
+    {
+        await using var database = new EventsOfTomorrow();
+        await using var host = await StartAsync(database: database);
+        await WriteAsync(host, "a", 1);
+        await Copies.UntilAsync(host, "a", [1]);
     }
 
     [Fact]
@@ -138,10 +150,11 @@ public sealed class SubscriptionTests
         await Copies.UntilAsync(host, "a", [1, 2, 3]);
     }
 
-    private static Task<ActorsTestHost> StartAsync(Faults? faults = null) => ActorsTestHost.StartAsync(
+    private static Task<ActorsTestHost> StartAsync(Faults? faults = null, IRecordDatabase? database = null) => ActorsTestHost.StartAsync(
         actors => actors.AddEntity<Note>().AddEntity<Copy>(),
         silo =>
         {
+            if (database is not null) silo.Services.AddSingleton(database);
             silo.Services.AddSingleton(faults ?? new Faults());
             silo.Services.AddSubscriber<Copier>(Name, options => options.On<Note, Noted>().FromOldest().Attempts = 2);
         });
@@ -153,6 +166,15 @@ public sealed class SubscriptionTests
 
     private static async Task<SubscriptionDescription> DescribeAsync(ActorsTestHost host)
         => await host.Client.Subscriptions.DescribeAsync(Name, Cancel) ?? throw new InvalidOperationException("The subscription does not exist.");
+
+    private sealed class EventsOfTomorrow() : DatabaseDecorator(new MemoryDatabase(TimeProvider.System))
+    {
+        public override async Task<FeedPage> ReadFeedAsync(FeedPosition after, FeedFilter filter, int limit, CancellationToken cancellationToken)
+        {
+            var page = await base.ReadFeedAsync(after, filter, limit, cancellationToken);
+            return page with { Events = [.. page.Events.Select(one => one with { At = one.At.AddDays(1) })] };
+        }
+    }
 }
 
 /// <summary>What has become of the notes.</summary>
