@@ -57,6 +57,10 @@ public static class SettingsFiles
 
         public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
 
+        /// <summary>A variable such as <c>Keys__0_FILE</c> would otherwise add the path of its file to the list.</summary>
+        public override IEnumerable<string> GetChildKeys(IEnumerable<string> earlierKeys, string? parentPath)
+            => base.GetChildKeys(earlierKeys.Where(key => !(IsPath(key) && key[..^Suffix.Length].All(char.IsAsciiDigit))), parentPath);
+
         public override void Load()
         {
             Faults.Clear();
