@@ -56,10 +56,10 @@ internal sealed class ApiException : Exception
     internal static ApiException Unreachable(Uri url, Exception exception)
     {
         var cause = exception is OperationCanceledException ? "no answer in time" : exception.GetBaseException().Message.TrimEnd('.');
-        return new ApiException(
-            $"Cannot reach the server at {url} ({cause}). Start one with 'actors dev', or set --server or ACTORS_URL to the address of yours.",
-            ExitCodes.Unavailable,
-            exception)
+        var help = exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
+            ? "This machine must trust the authority of its certificate. On Linux, set SSL_CERT_FILE to the authority's PEM file."
+            : "Start one with 'actors dev', or set --server or ACTORS_URL to the address of yours.";
+        return new ApiException($"Cannot reach the server at {url} ({cause}). {help}", ExitCodes.Unavailable, exception)
         {
             Retryable = true,
             OutcomeUnknown = exception is not HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError },

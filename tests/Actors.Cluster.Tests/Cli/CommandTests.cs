@@ -44,6 +44,13 @@ public sealed class CommandTests(CliServer server) : IDisposable
     }
 
     [Fact]
+    public async Task A_failed_handshake_says_how_to_trust_the_server()
+    {
+        var result = await ActorsProcess.RunAsync(new UriBuilder(server.Url) { Scheme = "https" }.Uri, "lock", "list");
+        Assert.Contains("SSL_CERT_FILE", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_operator_creates_pauses_and_deletes_a_subscription()
     {
         await OutputAsync("subscription", "create", "printed", """{"events":{"kind":"entity/order"},"to":{"pull":{}}}""");
