@@ -38,7 +38,7 @@ internal static class PostgresSchema
         // A state of a few kilobytes stays in its row as it is: compressing it costs several times what writing it does.
         "alter table actors.record set (toast_tuple_target = 8160);",
         // Not null, because a first null in a row would cost more than an empty text.
-        "alter table actors.event add column by text not null default '';",
+        "alter table actors.event add column if not exists by text not null default '';",
     ];
 
     // Events that were restored on another server, or into a newer one, can have transaction numbers that its next commits get too.
