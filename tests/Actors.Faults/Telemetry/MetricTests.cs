@@ -10,7 +10,7 @@ public sealed class MetricTests
     private const string Mark = "zzkey";
 
     private static readonly string[] LabelsAllowed =
-        ["otel_scope_name", "le", "actors_entity_type", "answer", "code", "definition", "event", "how", "mode", "outcome", "status", "subscription", "what"];
+        ["otel_scope_name", "le", "actors_entity_type", "answer", "code", "definition", "event", "how", "mode", "outcome", "reason", "status", "subscription", "what"];
 
     private static readonly Lazy<Task<Metrics>> Loaded = new(LoadAsync);
 
@@ -51,6 +51,7 @@ public sealed class MetricTests
         await LeadersAsync(http);
         await EntitiesAsync(http);
         await SagasAsync(http);
+        await http.SendAsync(HttpMethod.Get, $"/v1/locks/{Mark}", null, ("Sec-Fetch-Site", "cross-site"));
 
         // One event of the feed, a first sweep, and the first measurement of the subscription that counts the shop's sales.
         using (var feed = await http.GetAsync("/v1/events?after=", HttpCompletionOption.ResponseHeadersRead, Cancel))
