@@ -32,6 +32,9 @@ public sealed class KillTests
             node.Kill();
             await placing;
             await node.StartAsync(Cancel);
+
+            // On a slow machine, a saga could meet all ten kills in one step, and would rightly be taken for their cause.
+            if (kill == Kills / 2) await load.SettleAsync(node.Http);
         }
 
         Assert.True(load.Accepted >= OrdersPerKill, $"only {load.Accepted} sagas were accepted: the kills left nothing to check");
