@@ -22,7 +22,7 @@ public sealed class SubscriptionLossTests
         Assert.SkipWhen(server is null, ServerBinaries.PostgresMissing);
         var builder = new InProcessTestClusterBuilder(3);
         builder.AddActors(actors => actors.UsePostgres(server.ConnectionString).AddEntity<Parcel>().AddEntity<Journey>());
-        builder.ConfigureSilo((_, silo) => silo.Services.AddSubscriber<Tracker>("track", options => options.On<Parcel, Scanned>().FromOldest()));
+        builder.ConfigureSilo((_, silo) => silo.Services.AddActorsClient().AddSubscriber<Tracker>("track", options => options.On<Parcel, Scanned>().FromOldest()));
         await using var cluster = builder.Build();
         await cluster.DeployAsync(Cancel);
         var entities = cluster.Client.GetActorsClient().Entities;
