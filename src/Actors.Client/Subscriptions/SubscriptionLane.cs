@@ -39,6 +39,7 @@ internal sealed partial class SubscriptionLane(
     private int _suspects;
 
     /// <summary>Runs until the lane moves to another process.</summary>
+    /// <exception cref="ActorsException">The lane has seen a higher term. This process must join the group again to get a new one.</exception>
     internal async Task RunAsync(CancellationToken stopping)
     {
         while (!stopping.IsCancellationRequested)
@@ -54,11 +55,11 @@ internal sealed partial class SubscriptionLane(
             {
                 break;
             }
-            catch (ActorsException exception) when (exception.Code == ActorsErrorCode.StaleFencingToken || (exception.Code == ActorsErrorCode.NotFound && !settings.Creates))
+            catch (ActorsException exception) when (exception.Code == ActorsErrorCode.NotFound && !settings.Creates)
             {
                 return;
             }
-            catch (ActorsException exception)
+            catch (ActorsException exception) when (exception.Code != ActorsErrorCode.StaleFencingToken)
             {
                 LogInterrupted(exception, settings.Name, owned.Partition);
                 await Task.Delay(Pause, time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -35,6 +35,25 @@ public sealed class SubscriptionTests
         }
     }
 
+    /// <summary>After a restore, an owner from before it can report with a term that the restored group has not reached.</summary>
+    [Fact]
+    public async Task A_subscriber_gets_new_terms_if_its_lanes_have_seen_higher_ones()
+    {
+        await using var host = await StartAsync();
+        await WriteAsync(host, "a", 1);
+        await Copies.UntilAsync(host, "a", [1]);
+        var group = await host.Client.Leaders.Partitions.DescribeAsync(SubscriptionRules.GroupPrefix + Name, Cancel);
+        foreach (var lane in group.Partitions)
+        {
+            await host.Client.Subscriptions.SyncAsync(Name, new SyncLane { Lane = lane.Partition, Term = lane.Term + 12 }, Cancel);
+        }
+
+        // Each lane reports at least every 5 s.
+        await Task.Delay(TimeSpan.FromSeconds(6), Cancel);
+        await WriteAsync(host, "a", 2);
+        await Copies.UntilAsync(host, "a", [1, 2]);
+    }
+
     [Fact]
     public async Task A_backlog_of_which_a_half_was_handled_at_a_crash_is_handled_to_the_end()
     {
