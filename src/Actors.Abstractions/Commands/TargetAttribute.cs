@@ -1,8 +1,9 @@
 namespace Actors.Commands;
 
 /// <summary>Marks a class whose commands go to one kind of record, such as an entity class.</summary>
+/// <param name="kind">The kind. For a grain of your own that implements <see cref="ICommandGrain"/>, its grain type.</param>
 [AttributeUsage(AttributeTargets.Class)]
-public abstract class TargetAttribute(string kind) : Attribute
+public class TargetAttribute(string kind) : Attribute
 {
     /// <summary>The kind of record, such as "entity/stock".</summary>
     public string Kind { get; } = kind;

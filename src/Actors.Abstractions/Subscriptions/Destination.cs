@@ -37,7 +37,17 @@ public sealed record Destination
     /// </summary>
     [Id(6)]
     public string? Signal { get; init; }
+
+    /// <summary>With <see cref="Webhook"/>: posts arrays of events. Default: null, each event alone.</summary>
+    [Id(7)]
+    public BatchLimits? Batch { get; init; }
 }
+
+/// <summary>Limits the events that are handled together.</summary>
+/// <param name="Max">The maximum number of events, 1 to 1,000.</param>
+/// <param name="Within">How long an event waits for others, 0 to 1 h from its commit.</param>
+[GenerateSerializer, Immutable, Alias("Actors.Subscriptions.BatchLimits")]
+public sealed record BatchLimits([property: Id(0)] int Max, [property: Id(1)] TimeSpan Within);
 
 /// <summary>A command to an entity, sent once for each event.</summary>
 /// <param name="Type">The entity type, such as "counter".</param>

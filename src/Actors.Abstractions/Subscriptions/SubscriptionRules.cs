@@ -64,6 +64,8 @@ public static class SubscriptionRules
             { } to when new[] { to.Webhook is not null, to.Command is not null, to.Saga is not null, to.IsPulled }.Count(isSet => isSet) != 1
                 => Invalid("The destination is missing or not clear. Use one of 'webhook', 'command', 'saga' and 'pull' in 'to'."),
             { Signal: not null, Saga: null } => Invalid("The signal has no saga. Add its definition."),
+            { Batch: not null } and not { Webhook: not null, Batch: { Max: >= 1 and <= 1000, Within.TotalHours: >= 0 and <= 1 } }
+                => Invalid("The 'batch' is not valid. Use it with a webhook, with a 'max' of 1 to 1000 and 'withinSeconds' from 0 to 3600."),
             { Webhook: { } url } => ValidateUrl(url),
             { Command: { } target } => Validate(target, command.Events),
             { Saga: { } definition } => Names.ValidateType("saga definition's name", definition),

@@ -35,7 +35,7 @@ internal sealed class DestinationHost : IDisposable
         (_subscription, _to, _version) = (subscription, subscription.To!, subscription.Version);
         (_webhooks, _actors, _calls) = (webhooks, actors, calls);
         var opened = new OpenSubscription(subscription.Events, From: null);
-        var settings = new SubscriberSettings(subscription.Name, opened, _to.Attempts, _to.Timeout + Margin, Creates: false);
+        var settings = new SubscriberSettings(subscription.Name, opened, _to.Attempts, _to.Timeout + Margin, _to.Batch, Creates: false);
         Completion = new SubscriberHost(settings, HandleAsync, actors, time, logger).RunAsync(_stopping.Token);
     }
 
@@ -68,7 +68,7 @@ internal sealed class DestinationHost : IDisposable
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _over.Token);
         try
         {
-            foreach (var received in events.Where(_subscription.Events.Includes)) await DeliverAsync(received, ended.Token).ConfigureAwait(false);
+            if (events.Where(_subscription.Events.Includes).ToList() is [_, ..] selected) await DeliverAsync(selected, ended.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (_over.IsCancellationRequested)
         {
@@ -76,13 +76,14 @@ internal sealed class DestinationHost : IDisposable
         }
     }
 
-    private Task DeliverAsync(FeedEvent received, CancellationToken cancellationToken) => _to switch
+    /// <summary>Only a webhook can get more than one event.</summary>
+    private Task DeliverAsync(List<FeedEvent> events, CancellationToken cancellationToken) => _to switch
     {
-        { IsPulled: true } => OfferAsync(received, cancellationToken),
-        { Command: { } command } => SendAsync(received, command, cancellationToken),
-        { Saga: { } definition, Signal: { } signal } => SignalAsync(received, definition, signal, cancellationToken),
-        { Saga: { } definition } => _actors.Sagas.StartAsync(definition, received.Key, received.Data, tags: null, cancellationToken),
-        _ => PostAsync(received, cancellationToken),
+        { IsPulled: true } => OfferAsync(events[0], cancellationToken),
+        { Command: { } command } => SendAsync(events[0], command, cancellationToken),
+        { Saga: { } definition, Signal: { } signal } => SignalAsync(events[0], definition, signal, cancellationToken),
+        { Saga: { } definition } => _actors.Sagas.StartAsync(definition, events[0].Key, events[0].Data, tags: null, cancellationToken),
+        _ => PostAsync(events, cancellationToken),
     };
 
     private Task<string> SendAsync(FeedEvent received, CommandDestination command, CancellationToken cancellationToken)
@@ -114,9 +115,9 @@ internal sealed class DestinationHost : IDisposable
         if (reply.Status != OfferStatus.Handled) throw new DeliveryException(reply.Error ?? "Nobody has pulled the event.") { IsOpen = reply.Status == OfferStatus.Open };
     }
 
-    private async Task PostAsync(FeedEvent received, CancellationToken cancellationToken)
+    private async Task PostAsync(List<FeedEvent> events, CancellationToken cancellationToken)
     {
-        var reply = await _webhooks.SendAsync(_subscription.Name, _to.Webhook!, received, _to.Timeout, cancellationToken).ConfigureAwait(false);
+        var reply = await _webhooks.SendAsync(_subscription.Name, _to, events, cancellationToken).ConfigureAwait(false);
         if (reply.IsSuccess) return;
         if (reply.Status == Gone)
         {

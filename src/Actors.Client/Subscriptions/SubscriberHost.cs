@@ -22,11 +22,6 @@ internal delegate Task EventHandling(IReadOnlyList<FeedEvent> events, long term,
 /// <param name="Creates">Whether to create the subscription again if it was deleted. False: only users create it.</param>
 internal sealed record SubscriberSettings(string Name, OpenSubscription Subscription, int Attempts, TimeSpan Timeout, BatchLimits? Batch = null, bool Creates = true);
 
-/// <summary>Limits the events that are handled together.</summary>
-/// <param name="Max">The maximum number of events.</param>
-/// <param name="Within">How long an event waits for others, from its commit.</param>
-internal sealed record BatchLimits(int Max, TimeSpan Within);
-
 /// <summary>Joins the processes that share a subscription, and handles the events of the lanes that this process owns.</summary>
 internal sealed partial class SubscriberHost(
     SubscriberSettings settings, EventHandling handle, ActorsClient actors, TimeProvider time, ILogger<SubscriberHost> logger)

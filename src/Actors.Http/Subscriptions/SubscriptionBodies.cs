@@ -82,7 +82,17 @@ internal static class SubscriptionBodies
         {
             // The largest durations do not fit into a TimeSpan. The rules refuse all beyond an hour.
             var timeout = TimeSpan.FromSeconds(Math.Clamp(TimeoutSeconds, 0, 1_000_000));
-            var to = new Destination { Webhook = To.Webhook?.Url, Command = To.Command?.Read(), Saga = To.Saga?.Definition, Signal = To.Saga?.Signal, IsPulled = To.Pull is not null, Attempts = Attempts, Timeout = timeout };
+            var to = new Destination
+            {
+                Webhook = To.Webhook?.Url,
+                Batch = To.Webhook?.Batch is { } batch ? new BatchLimits(batch.Max, TimeSpan.FromSeconds(Math.Clamp(batch.WithinSeconds, -1, 1_000_000))) : null,
+                Command = To.Command?.Read(),
+                Saga = To.Saga?.Definition,
+                Signal = To.Saga?.Signal,
+                IsPulled = To.Pull is not null,
+                Attempts = Attempts,
+                Timeout = timeout,
+            };
             return new OpenSubscription(new EventSelection(Events.Kind, [.. Events.Types ?? []], Events.Prefix), From) { To = to, IfVersion = version };
         }
     }
@@ -95,7 +105,7 @@ internal static class SubscriptionBodies
     internal sealed record DestinationBody(WebhookBody? Webhook = null, CommandBody? Command = null, PullBody? Pull = null, SagaTargetBody? Saga = null)
     {
         internal static DestinationBody Of(Destination to) => new(
-            to.Webhook is { } url ? new WebhookBody(url) : null,
+            to.Webhook is { } url ? new WebhookBody(url, to.Batch is { } batch ? new BatchBody(batch.Max, batch.Within.TotalSeconds) : null) : null,
             to.Command is { } one ? new CommandBody(one.Type, one.Name, one.Id, one.Body is { } body ? JsonElement.Parse(body) : null) : null,
             to.IsPulled ? new PullBody() : null,
             to.Saga is { } definition ? new SagaTargetBody(definition, to.Signal) : null);
@@ -129,7 +139,13 @@ internal static class SubscriptionBodies
 
     /// <summary>A webhook.</summary>
     /// <param name="Url">The address, such as 'https://example.com/events'.</param>
-    internal sealed record WebhookBody(string Url);
+    /// <param name="Batch">Posts arrays of events. Default: each event alone.</param>
+    internal sealed record WebhookBody(string Url, BatchBody? Batch = null);
+
+    /// <summary>How many events are posted together.</summary>
+    /// <param name="Max">The maximum number of events, from 1 to 1000.</param>
+    /// <param name="WithinSeconds">How long an event waits for others, from 0 to 3600.</param>
+    internal sealed record BatchBody(int Max = 100, double WithinSeconds = 1);
 
     /// <summary>A command to an entity. It is executed once for each event.</summary>
     /// <param name="Type">The entity type, such as 'counter'.</param>

@@ -52,7 +52,7 @@ internal static class SubscriptionEndpoints
         {
             To = to with
             {
-                Webhook = to.Webhook is { } webhook && new Uri(webhook.Url) is var address ? new WebhookBody($"{address.Scheme}://{address.Authority}") : null,
+                Webhook = to.Webhook is { } webhook && new Uri(webhook.Url) is var address ? webhook with { Url = $"{address.Scheme}://{address.Authority}" } : null,
                 Command = to.Command is { } command ? command with { Body = null } : null,
             },
         };

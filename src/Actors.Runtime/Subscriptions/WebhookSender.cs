@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Actors.Feed;
@@ -11,17 +12,19 @@ namespace Actors.Subscriptions;
 /// </summary>
 internal sealed class WebhookSender(OutboundCaller caller, SigningKeys keys) : IWebhookSender
 {
-    public async Task<OutboundReply> SendAsync(string subscription, string url, FeedEvent received, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<OutboundReply> SendAsync(string subscription, Destination to, IReadOnlyList<FeedEvent> events, CancellationToken cancellationToken)
     {
         if (keys.Missing is { } missing) return new OutboundReply(0, missing.Detail) { IsOutage = true };
-        var id = received.Id.ToString();
-        var body = JsonSerializer.Serialize(
-            new CloudEvent("1.0", id, received.Kind, received.Type, received.Key, received.At, "application/json", received.By, JsonElement.Parse(SecretJson.Hide(received.Data))), ActorsJson.Options);
-        using var content = new StringContent(body, Encoding.UTF8, "application/cloudevents+json");
-        using var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = content };
+        var all = events.Select(one => new CloudEvent("1.0", $"{one.Id}", one.Kind, one.Type, one.Key, one.At, "application/json", one.By, JsonElement.Parse(SecretJson.Hide(one.Data)))).ToList();
+        var body = to.Batch is null ? ActorsJson.Write(all[0]) : ActorsJson.Write(all);
+
+        // A batch with other events must not be taken for a repeat.
+        var id = all is [var only] ? only.Id : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(body)).AsSpan(0, 16));
+        using var content = new StringContent(body, Encoding.UTF8, to.Batch is null ? "application/cloudevents+json" : "application/cloudevents-batch+json");
+        using var request = new HttpRequestMessage(HttpMethod.Post, to.Webhook) { Content = content };
         request.Headers.Add("Idempotency-Key", id);
         keys.Sign(request, subscription, id, body);
-        return await caller.SendAsync(request, timeout, cancellationToken).ConfigureAwait(false);
+        return await caller.SendAsync(request, to.Timeout, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The members have the names of the specification, except "by", which is an extension.</summary>

@@ -12,6 +12,7 @@ public sealed class SecretCipherTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SagaScenario(80)]
     public async Task Secrets_are_read_with_any_of_the_keys_and_never_without_their_own()
     {
         var (old, next) = (Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)), Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)));

@@ -125,6 +125,22 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
     }
 
     [Fact]
+    public async Task A_webhook_gets_batches_and_the_events_of_a_failed_one_alone()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        receiver.Answer = (_, http) => Receiver.StatusAsync(http, receiver.Requests.Count == 1 ? 500 : 200);
+        await PutAsync("batched", new { webhook = new { url = receiver.Address, batch = new { max = 3, withinSeconds = 3600 } } }, prefix: "batched");
+        for (var i = 1; i <= 6; i++) await WriteAsync("batched", i);
+        await UntilAsync(() => Numbers().Contains("456"));
+        Assert.Equal(["123", "1", "2", "3", "456"], Numbers().Distinct());
+        Assert.Equal(5, receiver.Requests.DistinctBy(one => one.Headers["Idempotency-Key"]).Count());
+        Assert.StartsWith("application/cloudevents-batch+json", receiver.Requests.First().Headers["Content-Type"], StringComparison.Ordinal);
+
+        IEnumerable<string> Numbers()
+            => receiver.Requests.Select(one => string.Concat(JsonElement.Parse(one.Body).EnumerateArray().Select(item => item.GetProperty("data").GetProperty("number"))));
+    }
+
+    [Fact]
     public async Task An_event_starts_a_saga_once()
     {
         await PutAsync("archive", new { saga = new { definition = "archive-note" } }, prefix: "archived");
@@ -199,6 +215,7 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
     [InlineData("""{"webhook":{"url":"http://example.com/"}}""", "address-not-allowed")]
     [InlineData("""{"webhook":{"url":"ftp://example.com/"}}""", "invalid-request")]
     [InlineData("""{"webhook":{"url":"https://me:secret@example.com/"}}""", "invalid-request")]
+    [InlineData("""{"webhook":{"url":"https://example.com/","batch":{"max":0}}}""", "invalid-request")]
     [InlineData("""{}""", "invalid-request")]
     [InlineData("""{"saga":{"definition":"none"}}""", "unknown-saga-definition")]
     [InlineData("""{"saga":{"definition":"archive-note"},"pull":{}}""", "invalid-request")]
