@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Actors.Commands;
 using Actors.Records;
 using Actors.Security;
@@ -169,30 +170,50 @@ internal sealed partial class SagaDriver(
         var plan = blueprint.Plan;
         var steps = attempt.Undo ? [attempt.Step] : SagaPath.Open(state, plan);
         var calls = await Task.WhenAll(steps.Select(step => AttemptAsync(blueprint, state, attempt with { Step = step })));
+        try
+        {
+            return await StoreAsync(plan, calls);
+        }
+        finally
+        {
+            foreach (var call in calls) call.Span?.Dispose();
+        }
+    }
+
+    private async Task<SagaOutcome> StoreAsync(SagaPlan plan, FinishedCall[] calls)
+    {
         SagaOutcome? outcome = null;
         List<FailedAttempt> failed = [];
-        foreach (var (one, reply, failure) in calls)
+        foreach (var (one, reply, failure, span) in calls)
         {
-            if (reply is null) failed.Add(new FailedAttempt(one, failure));
-            else outcome = await StoreAsync(plan, one, (image, now) => SagaStepMachine.Done(image, plan, one, reply, now));
+            // The commit and the log line belong to the span of their step.
+            if (span is not null) Activity.Current = span;
+            if (reply is not null)
+            {
+                outcome = await StoreAsync(plan, one, (image, now) => SagaStepMachine.Done(image, plan, one, reply, now));
+                continue;
+            }
+
+            failed.Add(new FailedAttempt(one, failure));
+            if (!failure.AwaitsBuild) LogAttemptFailed(key, plan.Steps[one.Step].Name, one.Undo, one.Number, failure.Code, failure.Detail);
         }
 
         if (failed.Count == 0) return outcome!;
         if (failed.Find(one => one.Failure.AwaitsBuild) is { } unknown) return await WaitAsync(unknown.Failure);
-        foreach (var (one, failure) in failed) LogAttemptFailed(key, plan.Steps[one.Step].Name, one.Undo, one.Number, failure.Code, failure.Detail);
         var jitter = Random.Shared.NextDouble();
         return await StoreAsync(plan, failed[0].Attempt, (image, now) => SagaStepMachine.Failed(image, plan, failed, jitter, now));
     }
 
-    private async Task<(SagaAttempt Attempt, CommandReply.Done? Reply, SagaFailure Failure)> AttemptAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
+    private async Task<FinishedCall> AttemptAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
     {
-        using var span = SagaTrace.StartStep(key.Key, state, blueprint.Plan.Steps[attempt.Step].Name, attempt);
+        var span = SagaTrace.StartStep(key.Key, state, blueprint.Plan.Steps[attempt.Step].Name, attempt);
+        using var interrupted = span is null ? default : _stopping.Token.Register(span.Dispose);
         var started = time.GetTimestamp();
         var (reply, failure) = await _calls.AttemptAsync(blueprint, state, attempt, cell.Now.Utc, _stopping.Token);
         _stopping.Token.ThrowIfCancellationRequested();
         SagaTrace.End(span, reply is null ? failure : null);
         SagaInstruments.Called(state.Definition, reply is null ? failure : null, time.GetElapsedTime(started));
-        return (attempt, reply, failure);
+        return new FinishedCall(attempt, reply, failure, span);
     }
 
     private async Task<SagaOutcome> StoreAsync(SagaPlan plan, SagaAttempt attempt, Func<RecordImage<SagaState>, Moment, Decision<SagaState, SagaOutcome>> decide)
@@ -234,6 +255,9 @@ internal sealed partial class SagaDriver(
     {
         if (state is not null && state.IsFinal()) _ended.TrySetResult();
     }
+
+    /// <summary>An attempt with its reply or failure. Its span stays open until that is stored.</summary>
+    private sealed record FinishedCall(SagaAttempt Attempt, CommandReply.Done? Reply, SagaFailure Failure, Activity? Span);
 }
 
 /// <summary>What a driver needs from its grain.</summary>
