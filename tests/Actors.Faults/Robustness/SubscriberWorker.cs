@@ -51,7 +51,9 @@ internal sealed class SubscriberWorker(HistoryLog log, string folder) : Actors.S
     public Task HandleAsync(EventContext context, CancellationToken cancellationToken)
     {
         var received = context.Event;
-        if (Random.Shared.Next(Hiccup) == 0) throw new InvalidDataException("This is tried again.");
+
+        // Two in a row make a dead letter, which nobody would retry after the cause was mended.
+        if (Random.Shared.Next(Hiccup) == 0 && File.Exists(Cause(folder))) throw new InvalidDataException("This is tried again.");
         if (received.Version >= FirstBad && Bad.Contains(received.Key) && File.Exists(Cause(folder))) throw new InvalidDataException("This fails until it is mended.");
         log.Note(HistoryActions.Handle, received.Key, received.Version);
         return Task.CompletedTask;
