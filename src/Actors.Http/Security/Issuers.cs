@@ -46,7 +46,7 @@ internal sealed class Issuers(IOptions<SecurityOptions> options, ILogger logger)
         var rules = TokenRules.For(issuer.Issuer, issuer.Audience);
         if (issuer.KeysFile is { } file)
         {
-            var keys = new KeysFile(file);
+            var keys = new KeysFile(file, logger);
             rules.IssuerSigningKeyResolver = (_, _, id, _) => keys.Read().Where(key => key.KeyId == id);
         }
         else

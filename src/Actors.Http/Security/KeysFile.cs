@@ -1,11 +1,13 @@
+using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Tokens;
 
 namespace Actors.Security;
 
 /// <summary>A JSON Web Key Set that is parsed again when it has changed.</summary>
-internal sealed class KeysFile(string path)
+internal sealed partial class KeysFile(string path, ILogger logger)
 {
     private Parsed _last = new("", []);
+    private bool _isUnreadable;
 
     /// <summary>Returns the keys. While the file is being written or cannot be used, these are the last ones.</summary>
     internal IList<SecurityKey> Read()
@@ -15,14 +17,18 @@ internal sealed class KeysFile(string path)
             // The time of the last write would not do: Kubernetes replaces the target of a link, and the link keeps its time.
             var text = File.ReadAllText(path);
             if (text != _last.Text) _last = new Parsed(text, new JsonWebKeySet(text).GetSigningKeys());
+            _isUnreadable = false;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            // The next token reads it again.
+            if (!Interlocked.Exchange(ref _isUnreadable, true)) LogUnreadable(path, exception.GetType().Name);
         }
 
         return _last.Keys;
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The keys file '{File}' cannot be read ({Error}). Its last keys are still accepted. Replace it with a JSON Web Key Set.")]
+    private partial void LogUnreadable(string file, string error);
 
     private sealed record Parsed(string Text, IList<SecurityKey> Keys);
 }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Actors.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Security;
@@ -80,7 +81,7 @@ internal sealed class SecurityOptionsValidator : IValidateOptions<SecurityOption
             issuer.Issuer.Length > 0 && (!needsDiscovery || issuer.Issuer.StartsWith("https://", StringComparison.Ordinal)),
             "Use the 'iss' of its tokens. Without a KeysFile, it must be an https:// address with a /.well-known/openid-configuration.");
         check.Require($"{key}:{nameof(issuer.Audience)}", issuer.Audience, issuer.Audience.Length > 0, "Use the 'aud' of tokens that are meant for Actors.");
-        check.Require($"{key}:{nameof(issuer.KeysFile)}", issuer.KeysFile, needsDiscovery || new KeysFile(issuer.KeysFile!).Read().Count > 0, "Use a file with a JSON Web Key Set that has one or more keys.");
+        check.Require($"{key}:{nameof(issuer.KeysFile)}", issuer.KeysFile, needsDiscovery || new KeysFile(issuer.KeysFile!, NullLogger.Instance).Read().Count > 0, "Use a file with a JSON Web Key Set that has one or more keys.");
         RequireFile(nameof(issuer.AuthoritiesFile), issuer.AuthoritiesFile, "certificates in PEM");
         RequireFile(nameof(issuer.TokenFile), issuer.TokenFile, "a token");
         check.Range($"{key}:{nameof(issuer.LifetimeMax)}", issuer.LifetimeMax, TimeSpan.FromMinutes(1), TimeSpan.FromDays(366));

@@ -23,7 +23,7 @@ internal static class EntityReceipts
 
     /// <summary>
     /// Whether the reply must be stored although it changes nothing. Another attempt of the request may still be under way, and must never be
-    /// executed. That holds for final refusals, and for every success of a caller who has asked for a receipt.
+    /// executed. This applies to final refusals, and to every success of a call with a receipt retention.
     /// </summary>
     internal static bool IsFinal(CommandCall call, CommandReply reply)
         => call.RequestId is not null && (reply is CommandReply.Refused refused ? !call.Retries(refused.Refusal) : call.ReceiptRetention is not null);

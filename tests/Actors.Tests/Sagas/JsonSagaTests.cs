@@ -236,7 +236,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
         await DefineAsync(Wait);
         var starts = await Task.WhenAll(Enumerable.Range(0, 1000).Select(_ => _host.Client.Sagas.StartAsync("test", "1", """{"card":"1"}""", null, Cancel)));
 
-        // If the reply to the first start is late, the client repeats it, and then nobody is told that it was the first.
+        // If the reply to the first start is late, the client repeats it, and then no reply has Created.
         Assert.InRange(starts.Count(start => start.Created), 0, 1);
         Assert.Single(starts.Select(start => (start.Saga.StartedAt, start.Saga.Version)).Distinct());
     }
