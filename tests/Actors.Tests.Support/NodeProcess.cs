@@ -92,7 +92,7 @@ public sealed class NodeProcess : ServerProcess
         // Beside this test's own output: artifacts/bin/<project>/<configuration>/.
         var output = new DirectoryInfo(AppContext.BaseDirectory);
         var program = Path.Combine(output.Parent!.Parent!.FullName, name, output.Name, $"{name}.dll");
-        if (!File.Exists(program)) throw new InvalidOperationException($"'{program}' is missing. Build the solution first.");
+        if (!File.Exists(program)) throw new InvalidOperationException($"'{program}' is missing. Reference its project.");
         return new NodeProcess(program, settings, place);
     }
 
