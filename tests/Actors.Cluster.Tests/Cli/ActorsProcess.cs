@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Actors.Tests.Support;
 
 namespace Actors.Cluster.Tests.Cli;
 
@@ -26,7 +27,7 @@ internal sealed class ActorsProcess : IDisposable
         {
             var output = new DirectoryInfo(AppContext.BaseDirectory);
             var program = Path.Combine(output.Parent!.Parent!.FullName, "Actors.Cli", output.Name, "actors.dll");
-            return File.Exists(program) ? program : throw new InvalidOperationException($"'{program}' is missing. Build the solution first.");
+            return File.Exists(program) ? program : throw new InvalidOperationException($"'{program}' is missing. Reference its project.");
         }
     }
 
@@ -58,7 +59,7 @@ internal sealed class ActorsProcess : IDisposable
     }
 
     /// <summary>Waits until it has printed this.</summary>
-    internal Task PrintsAsync(string text) => Doors.Eventually.HoldsAsync(() => _process.HasExited && !Output.Contains(text, StringComparison.Ordinal)
+    internal Task PrintsAsync(string text) => Eventually.HoldsAsync(() => _process.HasExited && !Output.Contains(text, StringComparison.Ordinal)
         ? throw new InvalidOperationException($"It ended with {_process.ExitCode} and did not print '{text}':\n{Output}\n{Errors}")
         : Task.FromResult(Output.Contains(text, StringComparison.Ordinal)));
 

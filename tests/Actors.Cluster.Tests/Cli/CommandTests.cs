@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Actors.Testing;
+using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
 
@@ -66,7 +67,7 @@ public sealed class CommandTests(CliServer server) : IDisposable
         Assert.Equal(10, JsonNode.Parse(await OutputAsync("entity", "send", "stock", "pear", "restock", """{"quantity":10}""", "-o", "json"))!["available"]!.GetValue<int>());
         Assert.Matches(@"pear +1 +\{""available"":10", await OutputAsync("entity", "list", "stock", "--prefix", "pear"));
         await OutputAsync("saga", "start", "place-order", "cli-1", """{"orderId":"cli-1","sku":"pear","quantity":2,"total":9.5,"card":"4000000000000002"}""");
-        await Doors.Eventually.HoldsAsync(async () => (await OutputAsync("saga", "list", "--status", "compensated")).Contains("card-declined", StringComparison.Ordinal));
+        await Eventually.HoldsAsync(async () => (await OutputAsync("saga", "list", "--status", "compensated")).Contains("card-declined", StringComparison.Ordinal));
         Assert.Matches(@"charge +do +refused", await OutputAsync("saga", "history", "place-order", "cli-1"));
         await AssertFailsAsync(4, "Only a saga that is stuck", "saga", "retry", "place-order", "cli-1");
         Assert.Matches(@"saga/place-order +cli-1 +saga-compensated ", await OutputAsync("event", "list", "--prefix", "cli-1"));
@@ -78,7 +79,7 @@ public sealed class CommandTests(CliServer server) : IDisposable
         await OutputAsync("entity", "send", "mail-server", "smtp", "set-locked", """{"isLocked":true}""");
         await OutputAsync("saga", "start", "ship-parcel", "p-1", """{"order":"p-1","address":"Main Street 1","carrier":"alpine-post"}""");
         var advice = Match.Empty;
-        await Doors.Eventually.HoldsAsync(async () =>
+        await Eventually.HoldsAsync(async () =>
         {
             var report = await ActorsProcess.RunAsync(server.Url, "doctor");
             advice = Regex.Match(report.Output, "stuck at 'notify-customer': .*Unlock it.* then: actors (saga retry ship-parcel p-1)\n");
@@ -86,7 +87,7 @@ public sealed class CommandTests(CliServer server) : IDisposable
         });
         await OutputAsync("entity", "send", "mail-server", "smtp", "set-locked", """{"isLocked":false}""");
         await OutputAsync(advice.Groups[1].Value.Split(' '));
-        await Doors.Eventually.HoldsAsync(async () => (await OutputAsync("saga", "get", "ship-parcel", "p-1")).Contains("completed", StringComparison.Ordinal));
+        await Eventually.HoldsAsync(async () => (await OutputAsync("saga", "get", "ship-parcel", "p-1")).Contains("completed", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -149,7 +150,7 @@ public sealed class CommandTests(CliServer server) : IDisposable
         using var events = ActorsProcess.Start("bash", ["-c", $"dotnet {ActorsProcess.Program} event watch --prefix watched -o json | head -1"], server.Url);
         await server.AcquireAsync("watched");
         await locks.PrintsAsync("watched");
-        await Doors.Eventually.HoldsAsync(async () =>
+        await Eventually.HoldsAsync(async () =>
         {
             await OutputAsync("entity", "send", "counter", "watched", "add", """{"amount":1}""");
             return events.Output.Length > 0;

@@ -109,7 +109,7 @@ public sealed class RunSafetyTests(CliServer server) : IDisposable
         var run = ActorsProcess.Start("env", [$"WORK={_work}", "dotnet", ActorsProcess.Program, "lock", "run", "--ttl", "6s", "--grace", "1s", name, "--", "bash", "-c", Crew], url);
         foreach (var worker in new[] { "child", "session", "orphan", "hop", "shell" })
         {
-            await Doors.Eventually.HoldsAsync(async () => (await File.ReadAllTextAsync(_work)).Contains(worker, StringComparison.Ordinal));
+            await Eventually.HoldsAsync(async () => (await File.ReadAllTextAsync(_work)).Contains(worker, StringComparison.Ordinal));
         }
 
         return run;

@@ -1,3 +1,5 @@
+using Actors.Tests.Support;
+
 namespace Actors.Cluster.Tests.Cli;
 
 /// <summary><c>actors lock run</c> and <c>actors role run</c> to scripts: streams, signals and exit codes.</summary>
@@ -76,7 +78,7 @@ public sealed class RunTests(CliServer server)
     {
         await server.AcquireAsync("interrupted");
         using var run = ActorsProcess.Start(server.Url, "lock", "run", "interrupted", "--", "echo", "never");
-        await Doors.Eventually.HoldsAsync(async () => (await server.GetAsync("/v1/locks/interrupted"))["waiting"]!.GetValue<int>() == 1);
+        await Eventually.HoldsAsync(async () => (await server.GetAsync("/v1/locks/interrupted"))["waiting"]!.GetValue<int>() == 1);
         run.Signal("TERM");
         Assert.Equal((143, ""), (await run.EndAsync(), run.Output));
         Assert.Equal(0, (await server.GetAsync("/v1/locks/interrupted"))["waiting"]!.GetValue<int>());
@@ -89,7 +91,7 @@ public sealed class RunTests(CliServer server)
         using var first = ActorsProcess.Start(server.Url, command);
         await first.PrintsAsync("job 1");
         using var second = ActorsProcess.Start(server.Url, command);
-        await Doors.Eventually.HoldsAsync(() => Task.FromResult(second.Errors.Contains("leads the role 'job'. Waiting.", StringComparison.Ordinal)));
+        await Eventually.HoldsAsync(() => Task.FromResult(second.Errors.Contains("leads the role 'job'. Waiting.", StringComparison.Ordinal)));
         first.Signal("TERM");
         Assert.Equal(143, await first.EndAsync());
         await second.PrintsAsync("job 2");

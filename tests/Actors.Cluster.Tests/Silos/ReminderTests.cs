@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Actors.Cluster.Tests.Doors;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Cluster.Tests.Silos;

@@ -1,5 +1,6 @@
 using Actors.Cluster.Tests.Doors;
 using Actors.Cluster.Tests.Doors.Leaders;
+using Actors.Tests.Support;
 
 namespace Actors.Cluster.Tests.Specs;
 

@@ -1,6 +1,7 @@
 using Actors.Cluster.Tests.Doors;
 using Actors.Cluster.Tests.Doors.Locks;
 using Actors.Locks;
+using Actors.Tests.Support;
 
 namespace Actors.Cluster.Tests.Specs;
 
