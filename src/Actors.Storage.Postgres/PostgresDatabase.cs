@@ -8,13 +8,14 @@ namespace Actors.Storage.Postgres;
 /// <summary>
 /// Stores records in the schema "actors" of one PostgreSQL database, which many nodes may share. The clock is that of the server.
 /// </summary>
-public sealed class PostgresDatabase : IRecordDatabase
+public sealed class PostgresDatabase : IRecordDatabase, IVersionedDatabase
 {
     private readonly PostgresSources _sources;
     private readonly CommitThreads _commits;
     private readonly PostgresStart _start;
     private readonly PostgresStorageOptions _options;
     private readonly PostgresFeed _feed;
+    private readonly ILogger _logger;
 
     /// <param name="options">The options.</param>
     /// <param name="time">The machine's clock, which is compared with that of the server. Default: the system clock.</param>
@@ -25,11 +26,12 @@ public sealed class PostgresDatabase : IRecordDatabase
         ArgumentNullException.ThrowIfNull(options);
         _sources = new PostgresSources(options);
         _commits = new CommitThreads(new PostgresCommitter(_sources.Commits, options), options.Lanes);
+        _logger = logger ?? NullLogger<PostgresDatabase>.Instance;
         _start = new PostgresStart(
-            _sources.Reads,
+            _sources.Start,
             new PostgresStartRules("Actors:Storage", "actors", options.StartTimeout, options.AllowUnsafe),
             time ?? TimeProvider.System,
-            logger ?? NullLogger<PostgresDatabase>.Instance);
+            _logger);
         _options = options;
         _feed = new PostgresFeed(_sources.Reads, options.HalfSentAge);
         Lanes = options.Lanes;
@@ -39,8 +41,17 @@ public sealed class PostgresDatabase : IRecordDatabase
 
     public string Id { get; private set; } = "";
 
-    public Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
-        => _start.RunAsync(async (connection, cancel) => Id = await PostgresSchema.MigrateAsync(connection, slots, _options, cancel).ConfigureAwait(false), cancellationToken);
+    public async Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
+    {
+        await _start.RunAsync(MigrateAsync, cancellationToken).ConfigureAwait(false);
+        _sources.Start.Clear();
+
+        async Task MigrateAsync(NpgsqlConnection connection, CancellationToken cancel)
+            => Id = await PostgresSchema.MigrateAsync(connection, slots, _options, _logger, cancel).ConfigureAwait(false);
+    }
+
+    Task IVersionedDatabase.CheckVersionAsync(CancellationToken cancellationToken)
+        => _start.RunAsync(PostgresSchema.CheckVersionAsync, cancellationToken);
 
     public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
     {

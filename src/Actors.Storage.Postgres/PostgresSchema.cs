@@ -1,5 +1,7 @@
 using System.Globalization;
 using Actors.Hosting;
+using Actors.Upgrades;
+using Microsoft.Extensions.Logging;
 using Npgsql;
 
 namespace Actors.Storage.Postgres;
@@ -10,12 +12,10 @@ namespace Actors.Storage.Postgres;
 /// </summary>
 internal static class PostgresSchema
 {
-    private const long AdvisoryLock = 0x4163746F7273; // "Actors"
-
     // Columns that change with every write (version, state, updated_at) are in no index, and the fillfactor leaves room on
     // the page: so a hot write is heap-only. PostgreSQL compares indexed values, so assigning an equal one costs nothing.
     // Every further index is partial: none can pass for the primary key in a plan made while the table was tiny.
-    private static readonly string[] Steps =
+    private static readonly SchemaStep[] Steps =
     [
         """
         create table actors.record (kind text collate "C" not null, key text collate "C" not null, slot smallint not null,
@@ -39,6 +39,7 @@ internal static class PostgresSchema
         "alter table actors.record set (toast_tuple_target = 8160);",
         // Not null, because a first null in a row would cost more than an empty text.
         "alter table actors.event add column if not exists by text not null default '';",
+        PostgresUpgrade.Step,
     ];
 
     // Events that were restored on another server, or into a newer one, can have transaction numbers that its next commits get too.
@@ -50,43 +51,67 @@ internal static class PostgresSchema
 
     /// <summary>Returns the id of the database.</summary>
     internal static async Task<string> MigrateAsync(
-        NpgsqlConnection connection, SlotRange slots, PostgresStorageOptions options, CancellationToken cancellationToken)
+        NpgsqlConnection connection, SlotRange slots, PostgresStorageOptions options, ILogger logger, CancellationToken cancellationToken)
     {
         var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
         await using (transaction.ConfigureAwait(false))
         {
-            // Held until the commit: if several nodes start at once, one migrates and the others find it done.
-            await ExecuteAsync(connection, $"select pg_advisory_xact_lock({AdvisoryLock})", cancellationToken).ConfigureAwait(false);
-            await StepAsync(connection, cancellationToken).ConfigureAwait(false);
+            var migration = new PostgresMigration(connection, logger);
+            await migration.BeginAsync(cancellationToken).ConfigureAwait(false);
+            await StepAsync(connection, migration, cancellationToken).ConfigureAwait(false);
             await PinAsync(connection, "slot_hash", Slots.HashVersion.ToString(CultureInfo.InvariantCulture), cancellationToken).ConfigureAwait(false);
             await PinAsync(connection, "slots", slots.ToString(), cancellationToken).ConfigureAwait(false);
             if (options.ClusterId is { } cluster) await PinClusterAsync(connection, cluster, options.AllowOtherCluster, cancellationToken).ConfigureAwait(false);
-            await ExecuteAsync(connection, RenumberRestoredEvents, cancellationToken).ConfigureAwait(false);
+            await migration.RunAsync(RenumberRestoredEvents, cancellationToken).ConfigureAwait(false);
             var id = (await MetaAsync(connection, "id", cancellationToken).ConfigureAwait(false))!;
             await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
             return id;
         }
     }
 
-    private static async Task StepAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    /// <summary>Returns the version of the schema; null if the database has none yet.</summary>
+    /// <exception cref="ActorsSetupException">This build does not know the version, or cannot migrate it while it is in use.</exception>
+    internal static async Task<int?> CheckVersionAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        var meta = await ScalarAsync(connection, "select to_regclass('actors.meta')::text", cancellationToken).ConfigureAwait(false);
+        if (meta is not string) return null;
+
+        var place = $"The database '{connection.Database}'";
+        var text = await MetaAsync(connection, "schema", cancellationToken).ConfigureAwait(false);
+        if (!SchemaVersion.TryParse(text, Steps.Length, out var version))
+        {
+            throw new ActorsSetupException(SchemaVersion.ExplainUnknown(place, text, Steps.Length));
+        }
+
+        if (await ScalarAsync(connection, PostgresUpgrade.RunningSilos, cancellationToken).ConfigureAwait(false) is string silos)
+        {
+            throw new ActorsSetupException(
+                $"{place} must be migrated, but silos of an earlier release use it from {silos}. They would misread it afterwards. "
+                + "Nothing was changed. Stop all of them, then start this silo again.");
+        }
+
+        return version;
+    }
+
+    private static async Task StepAsync(NpgsqlConnection connection, PostgresMigration migration, CancellationToken cancellationToken)
     {
         // Checked first, so that a node needs no right to create the schema once it exists.
-        if (await ScalarAsync(connection, "select to_regclass('actors.meta')::text", cancellationToken).ConfigureAwait(false) is not string)
+        var found = await CheckVersionAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (found is null)
         {
             await ExecuteAsync(
                 connection, "create schema if not exists actors; create table actors.meta (key text primary key, value text not null)", cancellationToken).ConfigureAwait(false);
         }
 
-        var found = int.Parse(await MetaAsync(connection, "schema", cancellationToken).ConfigureAwait(false) ?? "0", CultureInfo.InvariantCulture);
-        if (found > Steps.Length)
+        foreach (var (index, step) in Steps.Index().Skip(found ?? 0))
         {
-            throw new ActorsSetupException(
-                $"The database '{connection.Database}' has schema version {found}, but this program only supports versions up to {Steps.Length}. Run the newer program, or restore an older database.");
-        }
+            if (step.OnlyIf is { } query && await ScalarAsync(connection, query, cancellationToken).ConfigureAwait(false) is null) continue;
 
-        if (found == Steps.Length) return;
-        foreach (var step in Steps.Skip(found)) await ExecuteAsync(connection, step, cancellationToken).ConfigureAwait(false);
-        await SetMetaAsync(connection, "schema", Steps.Length.ToString(CultureInfo.InvariantCulture), cancellationToken).ConfigureAwait(false);
+            var version = (index + 1).ToString(CultureInfo.InvariantCulture);
+            if (found is not null) migration.LogStep(connection.Database, version);
+            await migration.RunAsync(step.Sql, cancellationToken).ConfigureAwait(false);
+            await SetMetaAsync(connection, "schema", version, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private static async Task PinAsync(NpgsqlConnection connection, string key, string value, CancellationToken cancellationToken)

@@ -19,6 +19,8 @@ internal sealed class PostgresSources : IAsyncDisposable
 
     private const int ListConnectionsMax = 4;
 
+    private const string StartName = "actors-start";
+
     /// <summary>The application name of the connections for commits. Users' programs with the same connection string do not have it.</summary>
     internal const string CommitsName = "actors-commits";
 
@@ -28,6 +30,7 @@ internal sealed class PostgresSources : IAsyncDisposable
         // No timeout in the driver; see CommitConnection.
         Commits = Build(options, options.Lanes, TimeSpan.Zero, $"-c lock_timeout={Milliseconds(options.LockTimeout)}", CommitsName);
         Reads = Build(options, options.ReadConnectionsMax, options.CommandTimeout, "");
+        Start = Build(options, 1, options.CommandTimeout, "", StartName);
         // Also limited by the server, so that a count does not outlive its caller.
         Lists = Build(options, ListConnectionsMax, options.CommandTimeout, $"-c statement_timeout={Milliseconds(options.CommandTimeout)}");
     }
@@ -38,12 +41,16 @@ internal sealed class PostgresSources : IAsyncDisposable
 
     internal NpgsqlDataSource Lists { get; }
 
+    /// <summary>For the migration. Its name tells a silo that is starting from one that uses the database.</summary>
+    internal NpgsqlDataSource Start { get; }
+
     internal static string Milliseconds(TimeSpan time) => time.TotalMilliseconds.ToString("0", CultureInfo.InvariantCulture);
 
     public async ValueTask DisposeAsync()
     {
         await Commits.DisposeAsync().ConfigureAwait(false);
         await Reads.DisposeAsync().ConfigureAwait(false);
+        await Start.DisposeAsync().ConfigureAwait(false);
         await Lists.DisposeAsync().ConfigureAwait(false);
     }
 
@@ -71,6 +78,13 @@ internal sealed class PostgresSources : IAsyncDisposable
         // A batch of hundreds of rows is sent in one piece, because each piece wakes the server.
         text.WriteBufferSize = 64 * 1024;
         text.CommandTimeout = (int)Math.Ceiling(commandTimeout.TotalSeconds);
+        if (name == StartName && text.TcpKeepAliveTime == 0)
+        {
+            // A migration is silent for long and has no timeout. Probes keep firewalls open, and notice a server that is gone.
+            text.TcpKeepAlive = true;
+            text.TcpKeepAliveTime = 10;
+        }
+
         builder.EnableArrays();
         builder.EnableTransportSecurity();
         return builder.Build();

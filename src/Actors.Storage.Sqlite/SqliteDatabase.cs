@@ -7,7 +7,7 @@ namespace Actors.Storage.Sqlite;
 /// Stores records in one SQLite file. One thread writes, with one transaction per batch. Two threads read: one for single records and
 /// one for listings, so that a long listing does not delay activations. The clock is that of the machine, without its jumps.
 /// </summary>
-public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider time) : IRecordDatabase
+public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider time) : IRecordDatabase, IVersionedDatabase
 {
     private readonly SlewingTimeProvider _clock = new(time);
     private readonly SemaphoreSlim _opening = new(1, 1);
@@ -22,25 +22,10 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
     private Threads Open => _threads ?? throw new InvalidOperationException("The database is not open. Call MigrateAsync first.");
 
     public async Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
-    {
-        var path = Path.GetFullPath(options.Path);
-        await _opening.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            ObjectDisposedException.ThrowIf(_closed, this);
-            _threads ??= OpenThreads(path);
-            Id = await _threads.Writer.RunAsync(session => SqliteSchema.Migrate(session, path, slots), cancellationToken).ConfigureAwait(false);
-        }
-        catch (SqliteException exception)
-        {
-            throw new ActorsSetupException(
-                $"The database file '{path}' cannot be used: {exception.Message}. Check that it is a SQLite file, that the node can write it, and that the disk is not full.", exception);
-        }
-        finally
-        {
-            _opening.Release();
-        }
-    }
+        => Id = await OpenAsync((session, path) => SqliteSchema.Migrate(session, path, slots), cancellationToken).ConfigureAwait(false);
+
+    Task IVersionedDatabase.CheckVersionAsync(CancellationToken cancellationToken)
+        => OpenAsync(SqliteSchema.ReadVersion, cancellationToken);
 
     // The next batch is collected on the writer's own thread: switching to the thread pool and back would cost more.
     public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
@@ -97,6 +82,27 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
             _closed = true;
             if (_threads is not null) await _threads.DisposeAsync().ConfigureAwait(false);
             if (_owner is not null) await _owner.DisposeAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            _opening.Release();
+        }
+    }
+
+    private async Task<T> OpenAsync<T>(Func<SqliteSession, string, T> prepare, CancellationToken cancellationToken)
+    {
+        var path = Path.GetFullPath(options.Path);
+        await _opening.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            ObjectDisposedException.ThrowIf(_closed, this);
+            _threads ??= OpenThreads(path);
+            return await _threads.Writer.RunAsync(session => prepare(session, path), cancellationToken).ConfigureAwait(false);
+        }
+        catch (SqliteException exception)
+        {
+            throw new ActorsSetupException(
+                $"The database file '{path}' cannot be used: {exception.Message}. Check that it is a SQLite file, that the node can write it, and that the disk is not full.", exception);
         }
         finally
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Actors.Hosting;
+using Actors.Upgrades;
 
 namespace Actors.Storage.Sqlite;
 
@@ -10,7 +11,7 @@ internal static class SqliteSchema
 {
     // Tags are in the row, to be read with it, and in a table of their own, to find records by them: SQLite cannot index the items of a
     // JSON column. Triggers keep both equal; a write that keeps the tags fires none.
-    private static readonly string[] Steps =
+    private static readonly SchemaStep[] Steps =
     [
         """
         create table record (id integer primary key, kind text not null, key text not null, slot integer not null,
@@ -38,6 +39,7 @@ internal static class SqliteSchema
         insert into meta values ('id', lower(hex(randomblob(4)))), ('feed_floor', '0.0.0');
         """,
         "alter table event add column by text not null default ''",
+        SqliteUpgrade.Step,
     ];
 
     internal static int Latest => Steps.Length;
@@ -47,20 +49,29 @@ internal static class SqliteSchema
     {
         var encoding = (string)session.Scalar("pragma encoding")!;
         if (encoding != "UTF-8") throw new ActorsSetupException($"The file '{path}' has the encoding {encoding}, but UTF-8 is required. Use another file.");
+        var found = ReadVersion(session, path);
         session.Once("create table if not exists meta (key text primary key, value text not null) without rowid");
-        var found = int.Parse(Meta(session, "schema") ?? "0", CultureInfo.InvariantCulture);
-        if (found > Latest)
+        foreach (var (index, step) in Steps.Index().Skip(found))
         {
-            throw new ActorsSetupException(
-                $"The file '{path}' has schema version {found}, but this program only supports versions up to {Latest}. Run the newer program, or restore an older file.");
+            if (step.OnlyIf is { } query && session.Scalar(query) is null) continue;
+            session.Once(step.Sql);
+            SetMeta(session, "schema", (index + 1).ToString(CultureInfo.InvariantCulture));
         }
 
-        foreach (var step in Steps.Skip(found)) session.Once(step);
-        SetMeta(session, "schema", Latest.ToString(CultureInfo.InvariantCulture));
         Pin(session, path, "slot_hash", Slots.HashVersion.ToString(CultureInfo.InvariantCulture));
         Pin(session, path, "slots", slots.ToString());
         return Meta(session, "id")!;
     });
+
+    /// <exception cref="ActorsSetupException">This build does not know the version.</exception>
+    internal static int ReadVersion(SqliteSession session, string path)
+    {
+        if (session.Scalar("select 1 from sqlite_schema where name = 'meta'") is null) return 0;
+
+        var text = Meta(session, "schema");
+        if (SchemaVersion.TryParse(text, Latest, out var version)) return version;
+        throw new ActorsSetupException(SchemaVersion.ExplainUnknown($"The file '{path}'", text, Latest));
+    }
 
     internal static string? Meta(SqliteSession session, string key) => (string?)session.Scalar("select value from meta where key = $1", key);
 

@@ -3,6 +3,7 @@ using System.Buffers.Text;
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
+using Actors.Upgrades;
 
 namespace Actors.Storage;
 
@@ -36,6 +37,7 @@ public sealed record FeedCursor
         if (string.IsNullOrEmpty(text) || text.Length > 65536 || !Base64Url.IsValid(text)) return null;
         var parts = Encoding.ASCII.GetString(Base64Url.DecodeFromChars(text)).Split(';');
         if (parts[0] != FormatVersion) return null;
+        if (LegacyCursors.TryParse(parts.Skip(1)) is { } legacy) return legacy;
         var cursor = Start;
         foreach (var part in parts.Skip(1))
         {

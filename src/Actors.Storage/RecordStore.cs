@@ -1,3 +1,4 @@
+using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -42,6 +43,12 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     /// <summary>Creates or updates the schema of every database. Call this once, before anything else.</summary>
     public async Task MigrateAsync(CancellationToken cancellationToken)
     {
+        // Each database checks its version before it migrates. For all but the first, others would have been changed by then.
+        foreach (var database in _databases.Skip(1).OfType<IVersionedDatabase>())
+        {
+            await database.CheckVersionAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         for (var i = 0; i < _databases.Count; i++) await _databases[i].MigrateAsync(_ranges[i], cancellationToken).ConfigureAwait(false);
     }
 
@@ -130,6 +137,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(after);
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         QueryRules.Check(filter);
+        after = LegacyCursors.Resolve(after, _databases);
         if (after.Positions.Keys.Except(_databases.Select(database => database.Id)).Any()) return new FeedRead([], after, Gone: true);
         var events = new List<(StoredEvent, FeedCursor)>();
         var cursor = after;
@@ -156,6 +164,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     public async Task<bool> WaitForEventsAsync(FeedCursor after, TimeSpan limit, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(after);
+        after = LegacyCursors.Resolve(after, _databases);
         var tails = _tails.Select((tail, i) => tail.WaitAsync(after.Positions.GetValueOrDefault(_databases[i].Id), limit, cancellationToken));
         return await (await Task.WhenAny(tails).ConfigureAwait(false)).ConfigureAwait(false);
     }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Actors.Commands;
 using Actors.Entities;
 
@@ -11,15 +12,15 @@ namespace Shop;
 public sealed class Order : Entity<OrderState>,
     IHandle<Open, OrderView>,
     IHandle<Confirm, OrderView>,
-    IHandle<Cancel, OrderView>
+    IHandle<Cancel, OrderView>,
+    IHandle<Abandon, OrderView>
 {
     public HandlerResult<OrderView> Handle(Open command)
     {
-        if (string.IsNullOrWhiteSpace(command.Sku)) return Refuse("invalid-sku", "The product's SKU is missing.");
-        if (command.Quantity < 1) return Refuse("invalid-quantity", $"The quantity must be at least 1, but is {command.Quantity}.");
-        if (command.Total <= 0) return Refuse("invalid-amount", $"The total must be more than 0, but is {command.Total}.");
+        if (Validate(command.Sku, command.Quantity, command.Total) is { } invalid) return invalid;
         if (State.Status == OrderStatus.Open && State.Saga == command.Saga) return Reply(State.ToView());
         if (State.Saga is { } saga) return Refuse("already-placed", $"Order {Id} was already placed by saga '{saga}'. Use a new order id.");
+        if (Exists) return Refuse("already-placed", $"Order {Id} was already placed. Use a new order id.");
         return Update(new OrderState
         {
             Status = OrderStatus.Open,
@@ -32,6 +33,7 @@ public sealed class Order : Entity<OrderState>,
 
     public HandlerResult<OrderView> Handle(Confirm command) => State.Status switch
     {
+        _ when command != new Confirm() => ConfirmUnopened(command.Sku ?? "", command.Quantity, command.Total),
         OrderStatus.Open => Update(State with { Status = OrderStatus.Confirmed })
             .Emit(new OrderConfirmed(State.Sku, State.Quantity)),
         OrderStatus.Confirmed => Reply(State.ToView()),
@@ -45,6 +47,35 @@ public sealed class Order : Entity<OrderState>,
         OrderStatus.Cancelled => Reply(State.ToView()),
         _ => RefuseNotOpen(),
     };
+
+    public HandlerResult<OrderView> Handle(Abandon command)
+    {
+        if (Exists) return Reply(State.ToView());
+        return Update(new OrderState { Status = OrderStatus.Cancelled, Reason = command.Reason }).Emit(new OrderCancelled(command.Reason));
+    }
+
+    private static HandlerRefusal? Validate(string sku, int quantity, decimal total)
+    {
+        if (string.IsNullOrWhiteSpace(sku)) return Refuse("invalid-sku", "The product's SKU is missing.");
+        if (quantity < 1) return Refuse("invalid-quantity", $"The quantity must be at least 1, but is {quantity}.");
+        if (total <= 0) return Refuse("invalid-amount", $"The total must be more than 0, but is {total}.");
+        return null;
+    }
+
+    private HandlerResult<OrderView> ConfirmUnopened(string sku, int quantity, decimal total)
+    {
+        if (Validate(sku, quantity, total) is { } invalid) return invalid;
+
+        var order = new OrderState { Status = OrderStatus.Confirmed, Sku = sku, Quantity = quantity, Total = total };
+        return State.Status switch
+        {
+            OrderStatus.Unknown => Update(order).Emit(new OrderConfirmed(sku, quantity)),
+            OrderStatus.Confirmed when State.ToView() == order.ToView() => Reply(State.ToView()),
+            OrderStatus.Confirmed => Refuse("already-confirmed", $"Order {Id} was confirmed with other content. Use a new order id."),
+            OrderStatus.Cancelled => Refuse("already-cancelled", $"Order {Id} was cancelled. Use a new order id."),
+            _ => Refuse("already-placed", $"Order {Id} was already placed by saga '{State.Saga}'. Use a new order id."),
+        };
+    }
 
     private static HandlerResult<OrderView> Update(OrderState next) => Update(next, next.ToView());
 
@@ -60,8 +91,15 @@ public sealed class Order : Entity<OrderState>,
 /// <param name="Total">The price of all pieces together, more than 0.</param>
 public sealed record Open(string Saga, string Sku, int Quantity, decimal Total) : ICommand<Order, OrderView>;
 
-/// <summary>Confirms the order: it will be delivered.</summary>
-public sealed record Confirm : ICommand<Order, OrderView>;
+/// <summary>Confirms the order: it will be delivered. Only an order that was never opened needs the content of <see cref="Open"/>.</summary>
+public sealed record Confirm(
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string? Sku = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Quantity = 0,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] decimal Total = 0) : ICommand<Order, OrderView>;
+
+/// <summary>Cancels an order that was never opened. Any other order stays as it is.</summary>
+/// <param name="Reason">Why it is cancelled.</param>
+public sealed record Abandon(string Reason) : ICommand<Order, OrderView>;
 
 /// <summary>Cancels the order: it will not be delivered.</summary>
 /// <param name="Reason">Why it is cancelled.</param>

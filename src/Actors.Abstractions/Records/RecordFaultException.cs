@@ -2,7 +2,8 @@ namespace Actors.Records;
 
 /// <summary>
 /// A grain could not complete a request. <see cref="Code"/> is <see cref="ActorsErrorCode.Fenced"/> (nothing was written: retry),
-/// <see cref="ActorsErrorCode.RowHeld"/> or <see cref="ActorsErrorCode.Overloaded"/> (nothing was written: retry later), or
+/// <see cref="ActorsErrorCode.RowHeld"/> or <see cref="ActorsErrorCode.Overloaded"/> (nothing was written: retry later),
+/// <see cref="ActorsErrorCode.Unavailable"/> (nothing was written: the silo does not know the record's format), or
 /// <see cref="ActorsErrorCode.OutcomeUnknown"/> (retry with the same request id).
 /// </summary>
 [GenerateSerializer, Alias("Actors.Records.RecordFaultException")]
@@ -23,7 +24,7 @@ public sealed class RecordFaultException : Exception
 
     /// <summary>
     /// The kind of failure: <see cref="ActorsErrorCode.Fenced"/>, <see cref="ActorsErrorCode.RowHeld"/>,
-    /// <see cref="ActorsErrorCode.Overloaded"/> or <see cref="ActorsErrorCode.OutcomeUnknown"/>.
+    /// <see cref="ActorsErrorCode.Overloaded"/>, <see cref="ActorsErrorCode.Unavailable"/> or <see cref="ActorsErrorCode.OutcomeUnknown"/>.
     /// </summary>
     [Id(0)]
     public ActorsErrorCode Code { get; private set; }

@@ -78,6 +78,12 @@ public sealed class SagaAttribute(string name) : Attribute
     public int Version { get; set; } = 1;
 
     /// <summary>
+    /// Whether the class only continues the sagas that were started with exactly its steps. Use it if steps were changed without a new
+    /// version, and sagas of both kinds exist: it can have the same name and version as the class with the new steps. Default: false.
+    /// </summary>
+    public bool Superseded { get; set; }
+
+    /// <summary>
     /// How many days a saga is kept after it has ended. Until then a repeated start finds it. After that its id is free, and the same start
     /// begins a new saga. A stuck saga has not ended. 1 to 3,650, or 0 to keep sagas permanently. Default: 30.
     /// </summary>

@@ -181,6 +181,7 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
         ActorsErrorCode.RowHeld when mayHaveHappened => Unknown(" A transaction in the database holds the row."),
         _ when mayHaveHappened => Unknown(""),
         ActorsErrorCode.RowHeld => new Refusal(ActorsErrorCode.RowHeld, last.Message),
+        ActorsErrorCode.Unavailable => new Refusal(ActorsErrorCode.Unavailable, last.Message),
         ActorsErrorCode.Overloaded => new Refusal(ActorsErrorCode.Overloaded, last.Message).With("retryAfterSeconds", "1"),
         _ => new Refusal(ActorsErrorCode.Unavailable, "The service did not respond in time. Nothing was changed. Try again."),
     };
@@ -192,7 +193,8 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     private static bool NothingHappened(Exception exception) => exception is RecordFaultException { Code: ActorsErrorCode.Fenced };
 
     /// <summary>Whether nothing was changed, and an immediate retry would most likely end in the same way.</summary>
-    private static bool NotNow(Exception exception) => exception is RecordFaultException { Code: ActorsErrorCode.Overloaded or ActorsErrorCode.RowHeld };
+    private static bool NotNow(Exception exception)
+        => exception is RecordFaultException { Code: ActorsErrorCode.Overloaded or ActorsErrorCode.RowHeld or ActorsErrorCode.Unavailable };
 
     // Orleans passes on exceptions that end a silo's own work in the middle of a call: an activation that fails to start throws a
     // cancellation, a silo that stops disposes its services.

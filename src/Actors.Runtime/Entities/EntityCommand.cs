@@ -8,6 +8,9 @@ namespace Actors.Entities;
 /// <summary>A command that was read from JSON and can be passed to its handler.</summary>
 internal abstract class EntityCommand
 {
+    /// <summary>The user's command.</summary>
+    internal abstract object Value { get; }
+
     /// <summary>Calls the user's handler and validates what it returns. Nothing is changed yet.</summary>
     internal abstract EntityOutcome Handle(string id, EntityValue? state, DateTimeOffset now);
 }
@@ -23,6 +26,8 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(TCommand 
         .GetProperty("State", BindingFlags.Instance | BindingFlags.NonPublic)!.GetMethod!.CreateDelegate<Func<Entity<TState>, TState>>();
 
     private const string LostChange = "It has changed the state, but Reply(...) does not store it. Return Update(State, ...), or change a copy.";
+
+    internal override object Value => command;
 
     internal override EntityOutcome Handle(string id, EntityValue? state, DateTimeOffset now)
     {

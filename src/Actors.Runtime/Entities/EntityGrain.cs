@@ -1,6 +1,7 @@
 using Actors.Commands;
 using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
@@ -52,6 +53,12 @@ internal sealed partial class EntityGrain(
     {
         try
         {
+            if (LegacyStepIds.IsLegacy(call))
+            {
+                if (await LegacyStepIds.FindReceiptAsync(Cell, call.RequestId) is { } receipt) return EntityReceipts.Read(receipt);
+                if (await LegacyStepIds.FindReceiptAsync(Cell, call.Undoes) is { } step) call = call with { Undoes = step.RequestId };
+            }
+
             if (call.RequestId is { } id && _undoing.TryGetValue(id, out var undone)) await undone;
             if (type.Read(call.Command, call.Body, out var refusal) is not { } command) return await RefuseAsync(call, refusal!);
             var request = new EntityRequest
@@ -111,7 +118,7 @@ internal sealed partial class EntityGrain(
                 writes = decision.Writes;
                 return decision;
             },
-            EntityReceipts.IdentityOf(call, RetentionOf(call)));
+            IdentityOf(call));
 
         // A command that changes nothing is a linearizable read. With a request id the cell has already asked the store for the receipt.
         if (!writes && call.RequestId is null) await Cell.ConfirmAsync();
@@ -156,6 +163,12 @@ internal sealed partial class EntityGrain(
         var reply = await CommitAsync(call, (image, now) => EntityMachine.Bar(image, EntityReceipts.Bar(undoes, RetentionOf(call)), now));
         LogBarred(undoes, Key);
         return reply;
+    }
+
+    private RequestIdentity<CommandReply>? IdentityOf(CommandCall call)
+    {
+        if (EntityReceipts.IdentityOf(call, RetentionOf(call)) is not { } identity) return null;
+        return identity with { HadHash = hash => LegacyReceipts.Matches(hash, call, registry.Find(TypeName)) };
     }
 
     private TimeSpan RetentionOf(CommandCall call) => call.ReceiptRetention ?? _options.RequestRetention;

@@ -1,5 +1,6 @@
 using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 using Orleans.Concurrency;
 
 namespace Actors.Entities;
@@ -38,7 +39,7 @@ internal sealed class EntityIndexGrain(IRecordStore store, EntityRegistry regist
 
     private static EntityDescription Describe(StoredRecord record, ListEntities request)
     {
-        var entity = EntityDescriptions.Of(record.Key, StateJson.Read<EntityState>(record.State));
+        var entity = EntityDescriptions.Of(record.Key, StoredRows.Read<EntityState>(record));
         return request.IsSummary ? entity with { State = "" } : entity;
     }
 }

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.Text.Json;
 using Actors.Storage;
+using Actors.Upgrades;
 using Orleans.Serialization.Serializers;
 using Orleans.Storage;
 
@@ -22,12 +24,15 @@ internal sealed class ActorsGrainStorage(
     // The state types that were read back successfully.
     private readonly ConcurrentDictionary<Type, bool> _readable = new();
 
+    /// <summary>The options, if the provider writes with System.Text.Json and not with its serializer.</summary>
+    internal JsonSerializerOptions? Json { get; init; }
+
     public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
         if (await records.ReadAsync(GrainRecordKeys.Of(grainId, stateName)).ConfigureAwait(false) is { } record)
         {
             var exists = record.State != GrainStateText.Cleared;
-            grainState.State = exists ? serializer.Deserialize<T>(GrainStateText.Read(record.State)) ?? New<T>() : New<T>();
+            grainState.State = exists ? Deserialize<T>(record.State) ?? New<T>() : New<T>();
             grainState.ETag = $"{record.Version}";
             grainState.RecordExists = exists;
         }
@@ -85,6 +90,7 @@ internal sealed class ActorsGrainStorage(
     /// </summary>
     private string Serialize<T>(RecordKey key, T state)
     {
+        if (Json is not null) return LegacyGrainStates.Write(state, Json);
         var data = serializer.Serialize(state);
         if (_readable.ContainsKey(typeof(T))) return GrainStateText.Write(data);
         try
@@ -100,6 +106,10 @@ internal sealed class ActorsGrainStorage(
         _readable.TryAdd(typeof(T), true);
         return GrainStateText.Write(data);
     }
+
+    private T? Deserialize<T>(string text) => LegacyGrainStates.IsMarked(text)
+        ? LegacyGrainStates.Read<T>(text, Json, serializer)
+        : serializer.Deserialize<T>(GrainStateText.Read(text));
 
     private void Clear<T>(IGrainState<T> grainState, string? etag)
     {

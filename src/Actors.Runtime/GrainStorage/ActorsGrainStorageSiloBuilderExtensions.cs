@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
 using Actors.GrainStorage;
 using Actors.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -34,6 +36,25 @@ public static class ActorsGrainStorageSiloBuilderExtensions
     /// Nothing is written there. No silo may still write there. Default: none.
     /// </param>
     public static ISiloBuilder AddActorsGrainStorage(this ISiloBuilder silo, string name, string? previous = null)
+        => AddProvider(silo, name, previous, json: null);
+
+    /// <summary>
+    /// Adds a grain storage provider that writes states with System.Text.Json. Use it to keep the format, or the options, that the provider
+    /// had in 0.1.0.
+    /// </summary>
+    /// <example>
+    /// <code>
+    /// silo.AddActorsGrainStorage("carts", new JsonSerializerOptions { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower });
+    /// </code>
+    /// </example>
+    /// <param name="silo">The silo builder.</param>
+    /// <param name="name">The provider's name; "Default" makes it the default.</param>
+    /// <param name="json">The options; null for <see cref="JsonSerializerOptions.Web"/>.</param>
+    [OverloadResolutionPriority(-1)]
+    public static ISiloBuilder AddActorsGrainStorage(this ISiloBuilder silo, string name, JsonSerializerOptions? json)
+        => AddProvider(silo, name, previous: null, json ?? JsonSerializerOptions.Web);
+
+    private static ISiloBuilder AddProvider(ISiloBuilder silo, string name, string? previous, JsonSerializerOptions? json)
     {
         ArgumentNullException.ThrowIfNull(silo);
         ArgumentException.ThrowIfNullOrEmpty(name);
@@ -43,7 +64,10 @@ public static class ActorsGrainStorageSiloBuilderExtensions
             services.GetRequiredService<GrainRecords>(),
             services.GetKeyedService<IGrainStorageSerializer>(name) ?? services.GetRequiredService<IGrainStorageSerializer>(),
             services.GetRequiredService<IActivatorProvider>(),
-            previous is null ? null : services.GetRequiredKeyedService<IGrainStorage>(previous)));
+            previous is null ? null : services.GetRequiredKeyedService<IGrainStorage>(previous))
+        {
+            Json = json,
+        });
         return silo;
     }
 

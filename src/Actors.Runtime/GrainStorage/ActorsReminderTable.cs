@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 using Orleans.Storage;
 
 namespace Actors.GrainStorage;
@@ -74,7 +75,7 @@ internal sealed class ActorsReminderTable(IRecordStore store, GrainRecords recor
 
     private static ReminderEntry Entry(StoredRecord record)
     {
-        var state = StateJson.Read<ReminderState>(record.State);
+        var state = StoredRows.Read<ReminderState>(record);
         return new ReminderEntry
         {
             GrainId = GrainId.Parse(state.Grain),

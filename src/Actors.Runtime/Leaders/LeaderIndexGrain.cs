@@ -1,5 +1,6 @@
 using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 using Orleans.Concurrency;
 
 namespace Actors.Leaders;
@@ -35,5 +36,5 @@ internal sealed class LeaderIndexGrain(IRecordStore store, TimeProvider time) : 
     }
 
     private static LeaderDescription Describe(StoredRecord record)
-        => LeaderDescriptions.Of(record.Key.Key, StateJson.Read<LeaderState>(record.State), record.UpdatedAt);
+        => LeaderDescriptions.Of(record.Key.Key, StoredRows.Read<LeaderState>(record), record.UpdatedAt);
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Actors.Leases;
 using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 
 namespace Actors.Locks;
 
@@ -30,7 +31,7 @@ internal static class LockDescriptions
     /// </summary>
     internal static LockDescription Describe(StoredRecord record)
     {
-        var state = StateJson.Read<LockState>(record.State);
+        var state = StoredRows.Read<LockState>(record);
         return Describe(record.Key.Key, state, record.Version, state.Holders, lease => record.UpdatedAt + lease.Ttl) with
         {
             Waiting = state is { Holders.IsEmpty: true, Delay: null } ? 0 : null,

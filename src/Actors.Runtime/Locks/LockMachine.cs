@@ -72,8 +72,8 @@ internal static class LockMachine
         if (repeated || (lease.Mode == command.Mode && command.Mode != LockMode.Exclusive) || LockTimes.IsGraceOver(lease, draft.Now)) return draft.Decide(draft.RepeatGrant(lease));
 
         // This also gives an exclusive lease a new token, so that a delayed downgrade with the old token is refused.
-        if (command.Mode == LockMode.Exclusive && lease.Mode == LockMode.Exclusive) return draft.Decide(draft.TryUpgrade(lease, draft.Now.Elapsed)!);
-        if (!IsConvertible(lease.Mode, command.Mode)) return draft.Decide(LockRefusals.NotConvertible(lease.Mode, command.Mode));
+        var renewsToken = command.Mode == LockMode.Exclusive && lease.Mode == LockMode.Exclusive;
+        if (!renewsToken && !IsConvertible(lease.Mode, command.Mode)) return draft.Decide(LockRefusals.NotConvertible(lease.Mode, command.Mode));
         if (command.Mode == LockMode.Exclusive) return draft.Decide(draft.TryUpgrade(lease, draft.Now.Elapsed) as LockReply ?? draft.HeldRefusal());
         var next = lease with { Mode = command.Mode };
         draft.Replace(lease, next);

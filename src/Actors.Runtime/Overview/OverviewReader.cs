@@ -6,6 +6,7 @@ using Actors.Locks;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
+using Actors.Upgrades;
 
 namespace Actors.Overview;
 
@@ -44,13 +45,13 @@ internal sealed class OverviewReader(
 
     private static VacantRole Role(StoredRecord record)
     {
-        var state = StateJson.Read<LeaderState>(record.State);
+        var state = StoredRows.Read<LeaderState>(record);
         return new VacantRole(record.Key.Key, state.Vacated.IsEmpty ? null : state.Vacated[0]);
     }
 
     private static VacantGroup Group(StoredRecord record)
     {
-        var state = StateJson.Read<PartitionState>(record.State);
+        var state = StoredRows.Read<PartitionState>(record);
         return new VacantGroup(record.Key.Key, state.Partitions.Length, state.ChangedAt);
     }
 
@@ -59,7 +60,7 @@ internal sealed class OverviewReader(
         // Whether a lock is held is in no index. The silos know the locks that they have in memory, and one page of the store has the others of a small cluster.
         var stored = ListAsync(GrainTypes.Lock, status: null, RecordQuery.LimitMax);
         var counts = (await silos.AskAsync(silo => silo.CountAsync(), CancellationToken.None)).Answers;
-        var held = (await stored).Count(record => !StateJson.Read<LockState>(record.State).Holders.IsEmpty);
+        var held = (await stored).Count(record => !StoredRows.Read<LockState>(record).Holders.IsEmpty);
         return new LockCounts(Math.Max(held, counts.Sum(one => one.Held)), counts.Sum(one => one.Contended), counts.Sum(one => one.Waiting));
     }
 
@@ -67,7 +68,7 @@ internal sealed class OverviewReader(
     private async Task<IEnumerable<SagaProblem>> ListProblemsAsync(StatusCount sagas)
     {
         var records = await ListAsync(sagas.Kind, sagas.Status, ItemsMax);
-        return records.Select(record => SagaDescriptions.Of(record.Key.Key, StateJson.Read<SagaState>(record.State)))
+        return records.Select(record => SagaDescriptions.Of(record.Key.Key, StoredRows.Read<SagaState>(record)))
             .Where(saga => saga.Error is not null)
             .GroupBy(saga => (saga.Definition, saga.Status, saga.Step, saga.Direction, saga.Error!.Code))
             .Select(group => (Sagas: group, First: group.MinBy(saga => saga.UpdatedAt)!))

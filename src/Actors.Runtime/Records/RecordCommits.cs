@@ -1,4 +1,5 @@
 using Actors.Storage;
+using Actors.Upgrades;
 
 namespace Actors.Records;
 
@@ -70,7 +71,7 @@ internal sealed class RecordCommits<TState>(
         _readTimestamp = time.GetTimestamp();
         _readUtc = snapshot.Now;
         Committed = snapshot.Record is { } record
-            ? new RecordImage<TState>(StateJson.Read<TState>(record.State), record.Version)
+            ? new RecordImage<TState>(StoredRows.Read<TState>(record, snapshot.Now), record.Version)
             : new RecordImage<TState>(null, snapshot.Floor);
         _committedFacets = snapshot.Record is { } stored ? new Facets(stored.Status, stored.Tags) : Facets.None;
         _newest = Committed;

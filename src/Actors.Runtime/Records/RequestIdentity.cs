@@ -34,8 +34,12 @@ internal sealed record RequestIdentity<TReply>(
     Func<TReply, string> Write,
     Func<StoredReceipt, TReply> Read)
 {
+    /// <summary>Whether an earlier release had this hash for the request. Null if none had another one.</summary>
+    internal Func<Guid, bool>? HadHash { get; init; }
+
     /// <summary>Whether a receipt belongs to this request: it has the same body hash, or blocks the id for every body.</summary>
-    internal bool Fits(StoredReceipt receipt) => receipt.BodyHash == BodyHash || receipt.BodyHash == RequestIdentity.AnyBody;
+    internal bool Fits(StoredReceipt receipt)
+        => receipt.BodyHash == BodyHash || receipt.BodyHash == RequestIdentity.AnyBody || HadHash?.Invoke(receipt.BodyHash) is true;
 }
 
 /// <summary>The request id was used before with another body. Nothing was carried out.</summary>

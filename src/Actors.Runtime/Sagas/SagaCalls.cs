@@ -4,6 +4,7 @@ using System.Globalization;
 using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas.Definitions;
+using Actors.Upgrades;
 
 namespace Actors.Sagas;
 
@@ -47,6 +48,7 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
             undoesDoubt = false;
         }
 
+        if (attempt.Undo && LegacySagas.UndoesByReceipt(state, step, now)) undoesDoubt |= SharesTarget(blueprint, state, attempt, command);
         return await CallAsync(blueprint, state, attempt, command, undoesDoubt, stopping);
     }
 
@@ -77,7 +79,7 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
             var call = MakeCall(state, step, attempt.Undo, undoesDoubt, command);
             if (command.Kind == SagaCommand.HttpKind)
             {
-                var undone = attempt.Undo ? SagaKeys.Do(state.Definition, id, state.Start, step.Name) : null;
+                var undone = attempt.Undo ? RequestIdOf(state, step, undo: false) : null;
                 command = SagaParticipants.Describe(command, $"{state.Definition}/{id}", step, undone, inDoubt: call.Undoes is not null);
             }
 
@@ -134,16 +136,33 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
     {
         Command = command.Name,
         Body = command.Body,
-        RequestId = undo ? SagaKeys.Undo(state.Definition, id, state.Start, step.Name) : SagaKeys.Do(state.Definition, id, state.Start, step.Name),
+        RequestId = RequestIdOf(state, step, undo),
 
         // If the step had nothing to change, its receipt tells the target that there is nothing to undo.
-        Undoes = undoesDoubt || (undo && state.WasUnchanged(step.Name)) ? SagaKeys.Do(state.Definition, id, state.Start, step.Name) : null,
+        Undoes = undoesDoubt || (undo && state.WasUnchanged(step.Name)) ? RequestIdOf(state, step, undo: false) : null,
         ReceiptRetention = ReceiptRetention,
 
         // An undo and a step after the pivot must succeed in the end. If they are refused, an operator can retry them under the same id.
         RetriedCodes = undo || step.Class is SagaStepClass.Retriable or SagaStepClass.Query ? [CommandCall.AnyCode] : [.. step.Retry.RetriedCodes, .. OtherBuildCodes],
         IgnoresBody = true,
     };
+
+    private string RequestIdOf(SagaState state, SagaPlanStep step, bool undo)
+    {
+        var requestId = undo
+            ? SagaKeys.Undo(state.Definition, id, state.Start, step.Name)
+            : SagaKeys.Do(state.Definition, id, state.Start, step.Name);
+        return LegacyStepIds.AsSent(state, requestId);
+    }
+
+    /// <summary>Whether the undo goes to the target of its step, which has the step's receipt.</summary>
+    private bool SharesTarget(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt, SagaCommand undo)
+    {
+        if (blueprint.Plan.Steps[attempt.Step].Do != undo.Kind) return false;
+
+        var failure = MakeCommand(blueprint, state with { Cause = null }, attempt with { Undo = false }, out var command);
+        return failure is null && command.Key == undo.Key;
+    }
 
     private async Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
     {

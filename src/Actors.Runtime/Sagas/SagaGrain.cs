@@ -3,6 +3,7 @@ using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
+using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
@@ -64,7 +65,7 @@ internal sealed class SagaGrain(
 
         // A new saga needs a valid input. For an existing one, only the hash of the input is compared with that of the first start.
         var (input, refusal) = newest.ReadInput(Key.Key, request.Input);
-        var hash = SagaState.HashOf(request.Input);
+        var hash = LegacySagas.MatchInput(Cell.Image.State, registry, Key.Key, request.Input) ?? SagaState.HashOf(request.Input);
         var trace = SagaTrace.Current;
         var outcome = await Cell.ExecuteAsync((image, now) => refusal is null || image.Exists
             ? SagaMachine.Start(image, newest.Plan, request with { Input = input }, hash, _options, Process, now, trace)

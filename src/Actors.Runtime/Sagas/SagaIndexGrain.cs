@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
+using Actors.Upgrades;
 using Orleans.Concurrency;
 
 namespace Actors.Sagas;
@@ -134,7 +135,7 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : 
     private static SagaState? Read(StoredRecord row, ListSagas request)
     {
         if (request.Tag is { } tag && !row.Tags.Contains(SagaDescriptions.TagOfUser(tag))) return null;
-        var state = StateJson.Read<SagaState>(row.State);
+        var state = StoredRows.Read<SagaState>(row);
         if (state.StartedAt < request.StartedFrom || state.StartedAt >= request.StartedBefore) return null;
         if (request.Code is { } code && SagaDescriptions.ErrorOf(state)?.Code != code) return null;
         return (request.Step is null || state.Step == request.Step) && (!request.IsRetrying || state.IsRetrying()) ? state : null;

@@ -10,12 +10,14 @@ namespace Actors.Sagas;
 internal sealed class SagaRegistry
 {
     private readonly Dictionary<(string Name, int Version), (Type Class, SagaBlueprint Blueprint)> _definitions = [];
+    private readonly Dictionary<SagaVersion, (Type Class, SagaBlueprint Blueprint)> _superseded = [];
     private readonly Lazy<ImmutableArray<SagaDefinitionDescription>> _descriptions;
 
     public SagaRegistry(IEnumerable<SagaDefinitionType> definitions)
     {
         var faults = ImmutableArray.CreateBuilder<string>();
         foreach (var type in definitions.Select(definition => definition.Type).Distinct()) Add(type, faults);
+        faults.AddRange(_superseded.Keys.Select(ExplainSuperseded).OfType<string>());
         Faults = faults.ToImmutable();
         _descriptions = new(() => [.. _definitions.Values
             .OrderBy(entry => entry.Blueprint.Plan.Definition, StringComparer.Ordinal).ThenByDescending(entry => entry.Blueprint.Plan.Version)
@@ -32,7 +34,8 @@ internal sealed class SagaRegistry
     internal ConcurrentDictionary<SagaVersion, JsonBlueprint> Documents { get; } = [];
 
     /// <summary>The definition classes with their steps.</summary>
-    internal IEnumerable<(Type Class, SagaPlan Plan)> Plans => _definitions.Values.Select(entry => (entry.Class, entry.Blueprint.Plan));
+    internal IEnumerable<(Type Class, SagaPlan Plan)> Plans
+        => _definitions.Values.Concat(_superseded.Values).Select(entry => (entry.Class, entry.Blueprint.Plan));
 
     /// <summary>The definitions with the schemas of their inputs, by name, the newest version first.</summary>
     internal ImmutableArray<SagaDefinitionDescription> Descriptions => _descriptions.Value;
@@ -55,6 +58,7 @@ internal sealed class SagaRegistry
     internal (SagaBlueprint? Blueprint, SagaFailure Why) Of(SagaState state)
     {
         if (Documents.TryGetValue(SagaVersion.Of(state), out var document)) return (document, default);
+        if (_superseded.TryGetValue(SagaVersion.Of(state), out var superseded)) return (superseded.Blueprint, default);
         if (Find(state.Definition, state.DefinitionVersion) is not { } blueprint)
         {
             return (null, new SagaFailure(
@@ -78,6 +82,14 @@ internal sealed class SagaRegistry
         return type.GetGenericArguments()[0];
     }
 
+    private string? ExplainSuperseded(SagaVersion version)
+    {
+        var saga = $"The saga class {TypeNames.Full(_superseded[version].Class)} is superseded";
+        if (Newest(version.Definition) is null) return $"{saga}, but no class replaces it. Register that class, or remove 'Superseded'.";
+        if (Find(version.Definition, version.Number)?.Plan.Hash != version.Hash) return null;
+        return $"{saga} by a class with the same version and steps, so their sagas cannot be told apart. Remove it.";
+    }
+
     private void Add(Type type, ImmutableArray<string>.Builder faults)
     {
         var saga = $"The saga class {TypeNames.Full(type)}";
@@ -96,7 +108,13 @@ internal sealed class SagaRegistry
 
         faults.AddRange(blueprint.Faults.Select(fault => $"{saga} is invalid. {fault}"));
         var (name, version) = (blueprint.Plan.Definition, blueprint.Plan.Version);
-        if (!_definitions.TryAdd((name, version), (type, blueprint)))
+        if (type.GetCustomAttribute<SagaAttribute>()!.Superseded)
+        {
+            var key = new SagaVersion(name, version, blueprint.Plan.Hash);
+            if (_superseded.TryAdd(key, (type, blueprint))) return;
+            faults.Add($"{saga} has the same name, version and steps as {TypeNames.Full(_superseded[key].Class)}. Remove one of them.");
+        }
+        else if (!_definitions.TryAdd((name, version), (type, blueprint)))
         {
             faults.Add($"{saga} is version {version} of '{name}', and so is {TypeNames.Full(_definitions[(name, version)].Class)}. "
                 + "Rename one of them, or give it another version.");

@@ -1,5 +1,6 @@
 using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 using Orleans.Concurrency;
 
 namespace Actors.Sessions;
@@ -17,7 +18,7 @@ internal sealed class SessionIndexGrain(IRecordStore store) : Grain, ISessionInd
     // Every renewal writes the row, so the session was not renewed after that.
     private static SessionDescription Describe(StoredRecord record)
     {
-        var state = StateJson.Read<SessionState>(record.State);
+        var state = StoredRows.Read<SessionState>(record);
         return new SessionDescription
         {
             SessionId = record.Key.Key,

@@ -2,6 +2,7 @@ using Actors.Feed;
 using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 using Orleans.Concurrency;
 
 namespace Actors.Subscriptions;
@@ -76,7 +77,7 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
         var name = this.GetPrimaryKeyString();
         var record = await store.AskAsync(one => one.ReadAsync(RecordKey.Create(GrainTypes.Subscription, name), cancellationToken));
         return record.Record is null ? new Refusal(ActorsErrorCode.NotFound, $"There is no subscription '{name}'. Create it with PUT, and with 'pull' in 'to'.")
-            : StateJson.Read<SubscriptionState>(record.Record.State).To is { IsPulled: true } ? null
+            : StoredRows.Read<SubscriptionState>(record.Record).To is { IsPulled: true } ? null
             : new Refusal(ActorsErrorCode.SubscriptionConflict, $"The events of the subscription '{name}' are delivered. Only one with 'pull' in 'to' has events to pull.");
     }
 

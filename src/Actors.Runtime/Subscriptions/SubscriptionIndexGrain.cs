@@ -1,5 +1,6 @@
 using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 using Orleans.Concurrency;
 
 namespace Actors.Subscriptions;
@@ -15,5 +16,5 @@ internal sealed class SubscriptionIndexGrain(IRecordStore store) : Grain, ISubsc
     }
 
     private static SubscriptionDescription Describe(StoredRecord record)
-        => SubscriptionDescriptions.Of(record.Key.Key, StateJson.Read<SubscriptionState>(record.State));
+        => SubscriptionDescriptions.Of(record.Key.Key, StoredRows.Read<SubscriptionState>(record));
 }

@@ -1,6 +1,7 @@
 using Actors.Records;
 using Actors.Storage;
 using Actors.Sweeping;
+using Actors.Upgrades;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -85,7 +86,7 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
     {
         var query = new RecordQuery { Kind = GrainTypes.Subscription, Limit = RecordQuery.LimitMax };
         var records = await store.AskAsync(one => one.ListAsync(query, cancellationToken)).ConfigureAwait(false);
-        return records.Select(record => (record.Key.Key, StateJson.Read<SubscriptionState>(record.State)));
+        return records.Select(record => (record.Key.Key, StoredRows.Read<SubscriptionState>(record)));
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not determine how far subscriptions are behind. Retrying.")]

@@ -1,5 +1,6 @@
 using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 using Orleans.Concurrency;
 
 namespace Actors.Leaders.Partitions;
@@ -15,5 +16,5 @@ internal sealed class PartitionIndexGrain(IRecordStore store) : Grain, IPartitio
     }
 
     private static GroupDescription Describe(StoredRecord record)
-        => PartitionDescriptions.Of(record.Key.Key, StateJson.Read<PartitionState>(record.State));
+        => PartitionDescriptions.Of(record.Key.Key, StoredRows.Read<PartitionState>(record));
 }

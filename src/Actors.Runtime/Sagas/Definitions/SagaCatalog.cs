@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -27,7 +28,7 @@ internal sealed partial class SagaCatalog(SagaRegistry registry, IRecordStore st
         if ((await store.AskAsync(one => one.ReadAsync(KeyOf(version.Hash), cancellationToken))).Record is not { } record) return null;
         try
         {
-            return registry.Documents.GetOrAdd(version, Read(version.Definition, version.Number, StateJson.Read<SagaDocument>(record.State).Text));
+            return registry.Documents.GetOrAdd(version, Read(version.Definition, version.Number, StoredRows.Read<SagaDocument>(record).Text));
         }
         catch (DefinitionException exception)
         {
@@ -57,7 +58,7 @@ internal sealed partial class SagaCatalog(SagaRegistry registry, IRecordStore st
 
     private static SagaVersion NewestOf(StoredRecord record)
     {
-        var (number, hash) = StateJson.Read<SagaDefinitionState>(record.State).Hashes.Last();
+        var (number, hash) = StoredRows.Read<SagaDefinitionState>(record).Hashes.Last();
         return new SagaVersion(record.Key.Key, number, hash);
     }
 

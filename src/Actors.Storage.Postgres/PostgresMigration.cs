@@ -1,0 +1,38 @@
+using Microsoft.Extensions.Logging;
+using Npgsql;
+
+namespace Actors.Storage.Postgres;
+
+/// <summary>The transaction of a migration. It has no time limit, because a step takes as long as its tables are large.</summary>
+internal sealed partial class PostgresMigration(NpgsqlConnection connection, ILogger logger)
+{
+    private const long AdvisoryLock = 0x4163746F7273; // "Actors"
+
+    // The role or the database may have such limits. Not every version of PostgreSQL has all three.
+    private const string LiftLimits =
+        "select set_config(name, '0', true) from pg_settings where name in ('statement_timeout', 'lock_timeout', 'transaction_timeout')";
+
+    /// <summary>Takes a lock until the commit: if several nodes start at once, one migrates and the others find it done.</summary>
+    internal async Task BeginAsync(CancellationToken cancellationToken)
+    {
+        await RunAsync(LiftLimits, cancellationToken).ConfigureAwait(false);
+        if (await RunAsync($"select pg_try_advisory_xact_lock({AdvisoryLock})", cancellationToken).ConfigureAwait(false) is true) return;
+
+        LogWaiting(connection.Database);
+        await RunAsync($"select pg_advisory_xact_lock({AdvisoryLock})", cancellationToken).ConfigureAwait(false);
+    }
+
+    internal async Task<object?> RunAsync(string sql, CancellationToken cancellationToken)
+    {
+        var command = new NpgsqlCommand(sql, connection) { CommandTimeout = 0 };
+        await using (command.ConfigureAwait(false)) return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "Migrating the database '{Database}' to schema version {Version}. This waits for open transactions on its tables.")]
+    internal partial void LogStep(string database, string version);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Waiting for another process that prepares the database '{Database}'.")]
+    private partial void LogWaiting(string database);
+}

@@ -1,0 +1,33 @@
+using System.Globalization;
+
+namespace Actors.Storage;
+
+/// <summary>A step of a database's schema. The schema's number is that of the last step that was run.</summary>
+/// <param name="Sql">The statements.</param>
+/// <param name="OnlyIf">
+/// A query that returns a row if the step is needed; null if it always is. A database that does not need it keeps its number, so that the
+/// previous release can still use it.
+/// </param>
+internal sealed record SchemaStep(string Sql, string? OnlyIf = null)
+{
+    public static implicit operator SchemaStep(string sql) => new(sql);
+}
+
+/// <summary>Reads the number of a schema.</summary>
+internal static class SchemaVersion
+{
+    /// <summary>Returns false if this build does not know the version. A database without one is new, and has version 0.</summary>
+    internal static bool TryParse(string? text, int latest, out int version)
+        => int.TryParse(text ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out version) && version <= latest;
+
+    internal static string ExplainUnknown(string place, string? text, int latest)
+        => $"{place} has schema version {text}, but this program only supports versions up to {latest}. Nothing was changed. "
+            + "Run the newer program, or restore a backup from before the upgrade.";
+}
+
+/// <summary>A database whose schema has a version.</summary>
+internal interface IVersionedDatabase
+{
+    /// <summary>Throws if this build does not know the version. Writes nothing.</summary>
+    Task CheckVersionAsync(CancellationToken cancellationToken);
+}

@@ -1,0 +1,41 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Orleans.Storage;
+
+namespace Actors.Upgrades;
+
+/// <summary>The states of users' grains in the format of 0.1.0: System.Text.Json, behind <see cref="LegacyGrainRows.Mark"/>.</summary>
+internal static partial class LegacyGrainStates
+{
+    internal static bool IsMarked(string text) => text.StartsWith(LegacyGrainRows.Mark, StringComparison.Ordinal);
+
+    internal static string Write<T>(T state, JsonSerializerOptions json) => LegacyGrainRows.Mark + JsonSerializer.Serialize(state, json);
+
+    /// <summary>Reads a marked state. If 0.2.0 has used the database, some marked states come from the provider's serializer.</summary>
+    internal static T? Read<T>(string marked, JsonSerializerOptions? json, IGrainStorageSerializer serializer)
+    {
+        var text = marked[LegacyGrainRows.Mark.Length..];
+        return HasWritten<T>(serializer, text)
+            ? serializer.Deserialize<T>(new BinaryData(text))
+            : JsonSerializer.Deserialize<T>(text, json ?? JsonSerializerOptions.Web);
+    }
+
+    private static bool HasWritten<T>(IGrainStorageSerializer serializer, string text)
+    {
+        if (serializer is JsonGrainStorageSerializer && OrleansJson().IsMatch(text)) return true;
+        try
+        {
+            // A serializer that writes the same text again has lost nothing of it.
+            return serializer.Serialize(serializer.Deserialize<T>(new BinaryData(text))).ToString() == text;
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            // Each serializer refuses a foreign format with an exception of its own. If the state is broken, the next reader throws too.
+            return false;
+        }
+    }
+
+    // Orleans names the type of a state with its assembly.
+    [GeneratedRegex("""^\{\s*("\$id":\s*"\d+",\s*)?"\$type":\s*"[^"]+, """)]
+    private static partial Regex OrleansJson();
+}
