@@ -44,13 +44,13 @@ x-member: &member
 
 x-silo: &silo
   <<: *node
-  image: actors-silo:0.1.0
+  image: actors-silo:0.3.0
   build: {context: .., dockerfile: deploy/images/silo.Dockerfile}
   healthcheck: {test: [CMD, ./Actors.Silo, ready], interval: 10s, timeout: 5s, retries: 3, start_period: 60s}
 
 x-front: &front
   <<: *node
-  image: actors-client:0.1.0
+  image: actors-client:0.3.0
   build: {context: .., dockerfile: deploy/images/client.Dockerfile}
   healthcheck: {test: [CMD, ./Actors.Web, ready], interval: 10s, timeout: 5s, retries: 3, start_period: 60s}
   environment: *member

@@ -7,4 +7,4 @@ resources:
 images:
   - name: actors-client
     newName: registry.example.com/actors-client
-    newTag: 0.1.0
+    newTag: 0.3.0

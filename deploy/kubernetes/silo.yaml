@@ -71,7 +71,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: silo
-          image: actors-silo:0.1.0
+          image: actors-silo:0.3.0
           ports:
             - {name: http, containerPort: 7400}
             - {name: silo, containerPort: 11111}
