@@ -56,7 +56,7 @@ public sealed partial class FileShapeTests
     [GeneratedRegex(@"//.*\b(T[O]DO|F[I]XME)\b|^\s*#(end)?region")]
     private static partial Regex Marker();
 
-    [GeneratedRegex(@"(?<docs>(?:^[ ]*///.*\n)*)^[ ]*public static [^\n(]*?\b(?<name>(Add|Use|Map)\w+)(<\w+(, \w+)*>)?\(", RegexOptions.Multiline)]
+    [GeneratedRegex(@"(?<docs>(?:^[ ]*///.*\n)*)(?:^[ ]*\[.*\]\n)*^[ ]*public static [^\n(]*?\b(?<name>(Add|Use|Map)\w+)(<\w+(, \w+)*>)?\(", RegexOptions.Multiline)]
     private static partial Regex EntryPoint();
 
     [GeneratedRegex(@"(?<docs>(?:^[ ]*///.*\n)*)^[ ]*public [^\n({=]*?(?<name>\w+) \{ get;", RegexOptions.Multiline)]

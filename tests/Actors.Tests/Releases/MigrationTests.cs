@@ -1,0 +1,233 @@
+using System.Buffers.Text;
+using System.Data.Common;
+using System.Text;
+using Actors.Hosting;
+using Actors.Storage;
+using Actors.Storage.Postgres;
+using Actors.Tests.Storage;
+using Actors.Tests.Support;
+using Npgsql;
+
+namespace Actors.Tests.Releases;
+
+/// <summary>The steps of the schemas, on the stores of the releases.</summary>
+public sealed class MigrationTests(SharedPostgres postgres)
+{
+    private const string OldSqlite = "0.1.0/sqlite.db.gz";
+    private const string OldPostgres = "0.1.0/postgres.sql.gz";
+    private const string Version = "select value from meta where key = 'schema'";
+    private const string Events = "select position || kind || key || version || type || data || at from event order by position";
+    private const string Waiting = "from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'";
+
+    private const string SqliteTables =
+        """
+        select t.name || ' ' || coalesce(c.name || c.type || c."notnull" || c.pk || coalesce(c.dflt_value, ''), t.sql, '')
+        from sqlite_schema t left join pragma_table_info(t.name) c order by 1
+        """;
+
+    private const string PostgresTables =
+        """
+        select concat_ws(' ', table_name, column_name, udt_name, is_nullable, column_default, collation_name)
+        from information_schema.columns where table_schema = 'actors'
+        union select indexdef from pg_indexes where schemaname = 'actors'
+        union select prosrc from pg_proc where pronamespace = 'actors'::regnamespace order by 1
+        """;
+
+    public static TheoryData<string> Stores => [.. Recording.Stores];
+
+    public static TheoryData<string> OldStores => [OldSqlite, OldPostgres];
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [MemberData(nameof(Stores))]
+    public async Task A_migrated_store_has_the_tables_of_a_new_one(string store)
+    {
+        using var copy = await StoreCopy.OfAsync(store, postgres);
+        using var empty = await StoreCopy.EmptyAsync(Recording.ProviderOf(store), postgres);
+
+        await copy.MigrateAsync();
+        await empty.MigrateAsync();
+
+        Assert.Equal(await TablesAsync(empty), await TablesAsync(copy));
+    }
+
+    [Theory]
+    [InlineData(OldSqlite, "3")]
+    [InlineData(OldPostgres, "5")]
+    [InlineData("0.2.0/sqlite.db.gz", "2")]
+    [InlineData("0.2.0/postgres.sql.gz", "4")]
+    public async Task The_previous_release_is_shut_out_only_of_stores_that_it_would_misread(string store, string version)
+    {
+        using var copy = await StoreCopy.OfAsync(store, postgres);
+
+        await copy.MigrateAsync();
+
+        Assert.Equal([version], await copy.QueryAsync(Version));
+    }
+
+    [Theory]
+    [MemberData(nameof(OldStores))]
+    public async Task A_migration_that_fails_halfway_can_be_repeated(string store)
+    {
+        using var copy = await StoreCopy.OfAsync(store, postgres);
+        var tables = await TablesAsync(copy);
+        var events = await copy.QueryAsync(Events);
+        await copy.QueryAsync("insert into meta values ('id', 'obstacle')");
+
+        await Assert.ThrowsAsync<ActorsSetupException>(copy.MigrateAsync);
+        Assert.Equal(tables, await TablesAsync(copy));
+
+        await copy.QueryAsync("delete from meta where key = 'id'");
+        await copy.MigrateAsync();
+        Assert.Equal(events, await copy.QueryAsync(Events));
+    }
+
+    [Fact]
+    public async Task A_migration_that_is_killed_can_be_repeated()
+    {
+        using var copy = await StoreCopy.OfAsync(OldPostgres, postgres);
+        var events = await copy.QueryAsync(Events);
+        await using (await BlockLastStatementAsync(copy))
+        {
+            await using var silo = copy.CreateSilo(Recording.Of(OldPostgres));
+            silo.Launch();
+            await Eventually.ReadAsync(() => copy.QueryAsync($"select pid {Waiting}"), waiting => waiting.Count == 1);
+            silo.Kill();
+        }
+
+        Assert.Equal(["3"], await copy.QueryAsync(Version));
+        await copy.MigrateAsync();
+
+        Assert.Equal(["5"], await copy.QueryAsync(Version));
+        Assert.Equal(events, await copy.QueryAsync(Events));
+    }
+
+    [Fact]
+    public async Task No_timeout_ends_a_long_migration_or_the_wait_for_it()
+    {
+        using var copy = await StoreCopy.OfAsync(OldPostgres, postgres);
+        var options = new PostgresStorageOptions
+        {
+            ConnectionString = $"{copy.Postgres};Options=-c statement_timeout=3000 -c lock_timeout=3000",
+            CommandTimeout = TimeSpan.FromSeconds(3),
+        };
+        await using var first = new PostgresDatabase(options);
+        await using var second = new PostgresDatabase(options);
+        Task both;
+        await using (await BlockLastStatementAsync(copy))
+        {
+            both = Task.WhenAll(first.MigrateAsync(SlotRange.All, Cancel), second.MigrateAsync(SlotRange.All, Cancel));
+            var overdue = $"select pid {Waiting} and now() - query_start > '4 s'";
+            await Eventually.ReadAsync(() => copy.QueryAsync(overdue), waiting => waiting.Count == 2 || both.IsCompleted);
+        }
+
+        await both.WaitAsync(Eventually.DefaultTimeout, Cancel);
+        Assert.Equal(first.Id, second.Id);
+    }
+
+    [Fact]
+    public async Task A_store_is_not_migrated_beneath_running_silos()
+    {
+        using var copy = await StoreCopy.OfAsync(OldPostgres, postgres);
+        await using var oldSilo = new NpgsqlConnection($"{copy.Postgres};Application Name=actors;Pooling=false");
+        await oldSilo.OpenAsync(Cancel);
+
+        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(copy.MigrateAsync);
+
+        Assert.Contains("earlier release use it from 127.0.0.1", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(["3"], await copy.QueryAsync(Version));
+    }
+
+    [Theory]
+    [InlineData(OldSqlite, "4")]
+    [InlineData(OldSqlite, "-1")]
+    [InlineData(OldPostgres, "6")]
+    [InlineData(OldPostgres, "4b")]
+    public async Task An_unknown_version_is_refused_before_any_database_is_written(string store, string version)
+    {
+        using var known = await StoreCopy.OfAsync(store, postgres);
+        using var unknown = await StoreCopy.OfAsync(store, postgres);
+        await known.QueryAsync("update meta set value = '0-511' where key = 'slots'");
+        await unknown.QueryAsync($"update meta set value = '{version}' where key = 'schema'");
+        var tables = await TablesAsync(known);
+
+        await using (var records = CreateStore(known, unknown))
+        {
+            var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => records.MigrateAsync(Cancel));
+            Assert.Contains($"schema version {version},", refusal.Message, StringComparison.Ordinal);
+        }
+
+        Assert.Equal(tables, await TablesAsync(known));
+        Assert.Equal(tables, await TablesAsync(unknown));
+    }
+
+    [Theory]
+    [InlineData(OldSqlite, "0.36", "36")]
+    [InlineData(OldPostgres, "845.36", "845.36")]
+    public async Task An_old_cursor_at_the_last_purged_event_gets_the_next_one(string store, string position, string floor)
+    {
+        using var copy = await StoreCopy.OfAsync(store, postgres);
+        await copy.QueryAsync("delete from event");
+        await copy.QueryAsync($"update meta set value = '{floor}' where key = 'feed_floor'");
+        await using var records = CreateStore(copy);
+        await records.MigrateAsync(Cancel);
+        var write = new RecordWrite { Key = RecordKey.Create("test", "a"), Action = WriteAction.Insert, ExpectedVersion = 0, State = "{}" };
+
+        await records.CommitAsync(write with { Events = [new NewEvent("next", "{}")] });
+
+        var read = await Eventually.ReadAsync(() => ReadAsync(records, position), page => page.Gone || page.Events.Count > 0);
+        Assert.Equal("next", Assert.Single(read.Events).Event.Type);
+    }
+
+    [Theory]
+    [InlineData("0.0")]
+    [InlineData("0.9")]
+    [InlineData("0.999")]
+    [InlineData("0.20;0.20")]
+    public async Task An_old_cursor_that_would_skip_events_is_refused(string positions)
+    {
+        using var copy = await StoreCopy.OfAsync(OldSqlite, postgres);
+        await copy.QueryAsync("delete from event where position <= 10");
+        await copy.QueryAsync("update meta set value = '10' where key = 'feed_floor'");
+        await using var records = CreateStore(copy);
+        await records.MigrateAsync(Cancel);
+
+        Assert.True((await ReadAsync(records, positions)).Gone);
+    }
+
+    [Fact]
+    public async Task An_old_cursor_continues_in_each_of_several_databases()
+    {
+        using var first = await StoreCopy.OfAsync(OldSqlite, postgres);
+        using var second = await StoreCopy.OfAsync(OldSqlite, postgres);
+        await first.QueryAsync("update meta set value = '0-511' where key = 'slots'");
+        await second.QueryAsync("update meta set value = '512-1023' where key = 'slots'");
+        await using var records = CreateStore(first, second);
+        await records.MigrateAsync(Cancel);
+
+        var read = await ReadAsync(records, "0.20;0.0");
+
+        Assert.Equal([21, 1], read.Events.Select(item => item.Event.Position.Row));
+    }
+
+    private static Task<List<string>> TablesAsync(StoreCopy copy) => copy.QueryAsync(copy.Postgres is null ? SqliteTables : PostgresTables);
+
+    private static RecordStore CreateStore(params StoreCopy[] copies)
+        => new([.. copies.Select(copy => copy.CreateDatabase())], new RecordStoreOptions(), TimeProvider.System);
+
+    private static Task<FeedRead> ReadAsync(RecordStore records, string positions)
+    {
+        var cursor = FeedCursor.TryParse(Base64Url.EncodeToString(Encoding.ASCII.GetBytes($"1;{positions}")));
+        return records.ReadFeedAsync(cursor!, new FeedFilter(), limit: 1, Cancel);
+    }
+
+    private static async Task<DbConnection> BlockLastStatementAsync(StoreCopy copy)
+    {
+        var connection = await copy.ConnectAsync();
+        await using var command = connection.CreateCommand();
+        command.CommandText = "begin; lock table record in share mode";
+        await command.ExecuteNonQueryAsync(Cancel);
+        return connection;
+    }
+}

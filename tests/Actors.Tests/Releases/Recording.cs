@@ -1,0 +1,55 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using Actors.Tests.Support;
+
+namespace Actors.Tests.Releases;
+
+/// <summary>What a release answered about a store that it had filled. tests/releases/README.md describes the file.</summary>
+internal sealed record Recording(string? Release, DateOnly MadeOn, Dictionary<string, string> Settings, Dictionary<string, Story> Stories)
+{
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+        WriteIndented = true,
+    };
+
+    internal static string Folder { get; } = Path.Combine(Repository.Root, "tests", "releases");
+
+    /// <summary>The recorded stores of all releases, such as "0.1.0/sqlite.db.gz".</summary>
+    internal static IEnumerable<string> Stores => Directory.EnumerateFiles(Folder, "*.gz", SearchOption.AllDirectories)
+        .Where(path => path.EndsWith(".db.gz", StringComparison.Ordinal) || path.EndsWith(".sql.gz", StringComparison.Ordinal))
+        .Select(path => Path.GetRelativePath(Folder, path).Replace('\\', '/'))
+        .Order(StringComparer.Ordinal);
+
+    public string? OwnerToken { get; init; }
+
+    public long LastTransaction { get; init; }
+
+    internal static string ProviderOf(string store) => Path.GetFileName(store).Split('.')[0];
+
+    internal static Recording Of(string store) => Read($"{Path.GetDirectoryName(store)}/{ProviderOf(store)}.expected.json");
+
+    internal static Recording Read(string file)
+        => JsonSerializer.Deserialize<Recording>(File.ReadAllText(Path.Combine(Folder, file)), Json)!;
+
+    internal void Write(string path) => File.WriteAllText(path, JsonSerializer.Serialize(this, Json) + "\n");
+}
+
+/// <summary>Requests that continue one part of a store. <see cref="Fill"/> has those that create it.</summary>
+internal sealed record Story(StoryStep[] Steps, DateOnly? Until = null, StoryStep[]? Fill = null, int? KeptDays = null);
+
+/// <summary>A request and its expected response.</summary>
+internal sealed record StoryStep(string Send, int Status)
+{
+    public Dictionary<string, string>? Headers { get; init; }
+
+    public JsonNode? Body { get; init; }
+
+    public JsonNode? Has { get; init; }
+
+    public int WithinSeconds { get; init; }
+
+    public int Events { get; init; }
+}

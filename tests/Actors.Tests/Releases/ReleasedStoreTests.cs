@@ -1,0 +1,63 @@
+using Actors.Tests.Storage;
+
+namespace Actors.Tests.Releases;
+
+/// <summary>The silo opens what each release has stored, and continues it.</summary>
+public sealed class ReleasedStoreTests(SharedPostgres postgres)
+{
+    public static TheoryData<string> Stores => [.. Recording.Stores];
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [MemberData(nameof(Stores))]
+    public async Task Every_recorded_story_holds(string store)
+    {
+        using var copy = await StoreCopy.OfAsync(store, postgres);
+
+        await PlayAsync(copy, Recording.Of(store));
+    }
+
+    [Theory]
+    [Trait("Category", "Record")]
+    [InlineData("sqlite.db.gz")]
+    [InlineData("postgres.sql.gz")]
+    public async Task A_store_that_this_build_records_holds_its_stories(string file)
+    {
+        var provider = Recording.ProviderOf(file);
+        var scenario = Recording.Read("scenario.json");
+        var fill = scenario.Stories.ToDictionary(story => story.Key, story => new Story(story.Value.Fill ?? []));
+        using var filled = await StoreCopy.EmptyAsync(provider, postgres);
+        await PlayAsync(filled, scenario with { Stories = fill });
+
+        var folder = Environment.GetEnvironmentVariable("ACTORS_RECORD_RELEASE") ?? Path.GetDirectoryName(filled.SqlitePath)!;
+        var recording = await DescribeAsync(filled, scenario with { Release = Path.GetFileName(folder) });
+        recording.Write(Path.Combine(folder, $"{provider}.expected.json"));
+        await filled.SaveAsync(Path.Combine(folder, file));
+
+        using var copy = await StoreCopy.EmptyAsync(provider, postgres);
+        await copy.LoadAsync(Path.Combine(folder, file), recording.LastTransaction);
+        await PlayAsync(copy, Recording.Of(Path.Combine(folder, file)));
+    }
+
+    /// <summary>Starts a silo, checks the stories, and kills the silo.</summary>
+    private static async Task PlayAsync(StoreCopy copy, Recording recording)
+    {
+        await using var silo = copy.CreateSilo(recording);
+        await silo.StartAsync(Cancel);
+        await new StoryPlayer(silo.Http, recording.OwnerToken).PlayAsync(recording.Stories);
+    }
+
+    private static async Task<Recording> DescribeAsync(StoreCopy filled, Recording scenario)
+    {
+        var today = DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().UtcDateTime);
+        var stories = scenario.Stories.ToDictionary(story => story.Key, story => Date(story.Value));
+        var recording = scenario with { MadeOn = today, Stories = stories };
+        if (filled.Postgres is null) return recording;
+
+        var transaction = await filled.QueryAsync("select pg_current_xact_id()::text");
+        return recording with { LastTransaction = long.Parse(transaction.Single(), provider: null) };
+
+        Story Date(Story story) => new(story.Steps, story.KeptDays is { } days ? today.AddDays(days) : null);
+    }
+}

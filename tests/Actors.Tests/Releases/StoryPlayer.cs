@@ -1,0 +1,75 @@
+using System.Net.ServerSentEvents;
+using System.Text;
+using System.Text.Json.Nodes;
+using Actors.Tests.Support;
+
+namespace Actors.Tests.Releases;
+
+/// <summary>Sends the requests of recorded stories to a node, and compares its responses.</summary>
+internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
+{
+    /// <summary>Plays the stories whose data has not expired. Fails with the first difference of each.</summary>
+    internal async Task PlayAsync(IReadOnlyDictionary<string, Story> stories)
+    {
+        var today = DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().UtcDateTime);
+        var current = stories.Where(story => story.Value.Until is null || story.Value.Until >= today).ToList();
+        Assert.NotEmpty(current);
+
+        var results = await Task.WhenAll(current.Select(story => FindDifferenceAsync(story.Key, story.Value)));
+        var failures = results.OfType<string>().ToList();
+        Assert.True(failures.Count == 0, $"{failures.Count} of {current.Count} stories fail:\n{string.Join('\n', failures)}");
+    }
+
+    private async Task<string?> FindDifferenceAsync(string name, Story story)
+    {
+        foreach (var step in story.Steps)
+        {
+            try
+            {
+                var difference = await Eventually.ReadAsync(
+                    () => CompareAsync(step), found => found is null || step.WithinSeconds == 0, "the response matches");
+                if (difference is not null) return $"{name}: {step.Send}: {difference}";
+            }
+            catch (TimeoutException exception)
+            {
+                return $"{name}: {step.Send}: {exception.Message}";
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<string?> CompareAsync(StoryStep step)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var request = CreateRequest(step);
+        using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
+        if ((int)response.StatusCode != step.Status)
+        {
+            return $"the status is {(int)response.StatusCode}, not {step.Status}: {await response.Content.ReadAsStringAsync(cancel)}";
+        }
+
+        if (step.Has is null) return null;
+        var body = await response.Content.ReadAsStreamAsync(cancel);
+        var actual = step.Events > 0
+            ? await ReadEventsAsync(body, step.Events, cancel)
+            : await JsonNode.ParseAsync(body, cancellationToken: cancel);
+        return JsonPattern.Differences(step.Has, actual).FirstOrDefault();
+    }
+
+    private HttpRequestMessage CreateRequest(StoryStep step)
+    {
+        var words = step.Send.Split(' ', 2);
+        var request = new HttpRequestMessage(new HttpMethod(words[0]), words[1]);
+        foreach (var (name, value) in step.Headers ?? []) request.Headers.TryAddWithoutValidation(name, value);
+        if (ownerToken is not null) request.Headers.Authorization ??= new("Bearer", ownerToken);
+        if (step.Body is not null) request.Content = new StringContent(step.Body.ToJsonString(), Encoding.UTF8, "application/json");
+        return request;
+    }
+
+    private static async Task<JsonNode> ReadEventsAsync(Stream body, int count, CancellationToken cancel)
+    {
+        var events = SseParser.Create(body).EnumerateAsync(cancel).Take(count).Select(item => JsonNode.Parse(item.Data));
+        return new JsonArray(await events.ToArrayAsync(cancel));
+    }
+}
