@@ -17,6 +17,9 @@ public static class StoreInstruments
     private static readonly Counter<long> Writes = Meter.CreateCounter<long>(
         "actors.store.writes", "{write}", "Writes by outcome. A conflict means that the writer was an activation that has been replaced.");
 
+    private static readonly Counter<long> Units = Meter.CreateCounter<long>(
+        "actors.store.units", "{unit}", "Deprecated. The same as actors.store.writes.");
+
     private static readonly Histogram<int> BatchSize = Meter.CreateHistogram<int>(
         "actors.store.batch.size", "{write}", "Writes in one commit.");
 
@@ -47,8 +50,8 @@ public static class StoreInstruments
     /// <summary>Starts the counters at 0, so that the first increment is visible.</summary>
     public static void Begin()
     {
-        foreach (var outcome in Outcomes) Writes.Add(0, outcome);
-        Writes.Add(0, Outcome("failed"));
+        foreach (var outcome in Outcomes) CountWrites(0, outcome);
+        CountWrites(0, Outcome("failed"));
         HeldRows.Add(0);
     }
 
@@ -75,15 +78,21 @@ public static class StoreInstruments
         for (var i = 0; i < results.Count; i++) counts[(int)results[i]]++;
         for (var i = 1; i < counts.Length; i++)
         {
-            if (counts[i] > 0) Writes.Add(counts[i], Outcomes[i]);
+            if (counts[i] > 0) CountWrites(counts[i], Outcomes[i]);
         }
 
         if (counts[(int)WriteResult.Busy] > 0) HeldRows.Add(counts[(int)WriteResult.Busy]);
     }
 
-    internal static void Failed(int writes) => Writes.Add(writes, Outcome("failed"));
+    internal static void Failed(int writes) => CountWrites(writes, Outcome("failed"));
 
-    internal static void Unknown(int writes) => Writes.Add(writes, Outcomes[(int)WriteResult.Unknown]);
+    internal static void Unknown(int writes) => CountWrites(writes, Outcomes[(int)WriteResult.Unknown]);
+
+    private static void CountWrites(int writes, KeyValuePair<string, object?> outcome)
+    {
+        Writes.Add(writes, outcome);
+        Units.Add(writes, outcome);
+    }
 
     private static KeyValuePair<string, object?> Outcome(string outcome) => new("outcome", outcome);
 }

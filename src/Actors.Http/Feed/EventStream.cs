@@ -24,9 +24,10 @@ internal sealed class EventStream<T>(IAsyncEnumerable<SseItem<T?>> events) : IRe
         response.Headers["X-Accel-Buffering"] = "no";
         await response.Body.FlushAsync(httpContext.RequestAborted).ConfigureAwait(false);
         if (HttpMethods.IsHead(httpContext.Request.Method)) return;
+        var json = JsonReplies.For(httpContext);
         await foreach (var item in events.WithCancellation(httpContext.RequestAborted).ConfigureAwait(false))
         {
-            if (item.Data is { } data) Write(response.BodyWriter, $"event: {item.EventType}\ndata: {JsonSerializer.Serialize(data, JsonReplies.Options)}\n");
+            if (item.Data is { } data) Write(response.BodyWriter, $"event: {item.EventType}\ndata: {JsonSerializer.Serialize(data, json)}\n");
             Write(response.BodyWriter, $"id: {item.EventId}\n\n");
             await response.BodyWriter.FlushAsync(httpContext.RequestAborted).ConfigureAwait(false);
         }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Unicode;
+using Actors.Compatibility;
 using Actors.Leases;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -16,6 +17,8 @@ internal static class JsonBody
     /// <summary>The largest body, in bytes.</summary>
     internal const int BytesMax = 1024 * 1024;
 
+    private static readonly JsonSerializerOptions Options = new(ActorsJson.Options) { Converters = { new LabelSetsConverter() } };
+
     /// <summary>Reads the body as a <typeparamref name="T"/>.</summary>
     /// <exception cref="RefusedException">It is not JSON, not a <typeparamref name="T"/>, or too large.</exception>
     internal static async Task<T> ReadAsync<T>(HttpRequest request)
@@ -24,7 +27,7 @@ internal static class JsonBody
         var text = await ReadTextAsync(request).ConfigureAwait(false);
         try
         {
-            return JsonSerializer.Deserialize<T>(text.Span, ActorsJson.Options) ?? throw Invalid($"The body is null. {Allowed<T>()}", request);
+            return JsonSerializer.Deserialize<T>(text.Span, Options) ?? throw Invalid($"The body is null. {Allowed<T>()}", request);
         }
         catch (JsonException exception)
         {

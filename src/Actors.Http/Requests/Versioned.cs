@@ -16,7 +16,8 @@ internal sealed class Versioned<T>(T body, long version, EntityTags? known = nul
         httpContext.Response.Headers.ETag = RequestHeaders.ETag(version);
         var unchanged = known?.Contains(version) == true;
         httpContext.Response.StatusCode = unchanged ? StatusCodes.Status304NotModified : status;
-        return unchanged ? Task.CompletedTask : httpContext.Response.WriteAsJsonAsync(body, JsonReplies.Options, httpContext.RequestAborted);
+        if (unchanged) return Task.CompletedTask;
+        return httpContext.Response.WriteAsJsonAsync(body, JsonReplies.For(httpContext), httpContext.RequestAborted);
     }
 
     public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder)

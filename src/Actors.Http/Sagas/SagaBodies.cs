@@ -43,8 +43,16 @@ internal static class SagaBodies
 
     private static SagaErrorBody? Of(SagaError? error) => error is null ? null : new SagaErrorBody(error.Step, error.Code, error.Detail);
 
-    private static SagaRetryBody Of(SagaRetry retry)
-        => new(retry.Attempts, retry.Delay.TotalSeconds, retry.DelayFactor, retry.DelayMax.TotalSeconds, [.. retry.RetriedCodes]);
+    private static SagaRetryBody Of(SagaRetry retry) => new(
+        retry.Attempts,
+        retry.Delay.TotalSeconds,
+        retry.DelayFactor,
+        retry.DelayMax.TotalSeconds,
+        retry.RetriedCodes,
+        FirstSeconds: retry.Delay.TotalSeconds,
+        Factor: retry.DelayFactor,
+        MaxSeconds: retry.DelayMax.TotalSeconds,
+        Codes: retry.RetriedCodes);
 
     internal static JsonElement Json(string text) => JsonSerializer.Deserialize<JsonElement>(text, ActorsJson.Options);
 
@@ -153,5 +161,24 @@ internal static class SagaBodies
         SagaRetryBody? Retry,
         SagaRetryBody? UndoRetry);
 
-    internal sealed record SagaRetryBody(int Attempts, double DelaySeconds, double DelayFactor, double DelayMaxSeconds, IReadOnlyList<string> RetriedCodes);
+    /// <summary>How a step or its undo is retried.</summary>
+    /// <param name="Attempts">The maximum number of attempts.</param>
+    /// <param name="DelaySeconds">The delay after the first attempt.</param>
+    /// <param name="DelayFactor">Each further delay is this many times as long.</param>
+    /// <param name="DelayMaxSeconds">The longest delay.</param>
+    /// <param name="RetriedCodes">The codes of refusals that are retried too.</param>
+    /// <param name="FirstSeconds">Deprecated. Use 'delaySeconds'.</param>
+    /// <param name="Factor">Deprecated. Use 'delayFactor'.</param>
+    /// <param name="MaxSeconds">Deprecated. Use 'delayMaxSeconds'.</param>
+    /// <param name="Codes">Deprecated. Use 'retriedCodes'.</param>
+    internal sealed record SagaRetryBody(
+        int Attempts,
+        double DelaySeconds,
+        double DelayFactor,
+        double DelayMaxSeconds,
+        IReadOnlyList<string> RetriedCodes,
+        double FirstSeconds,
+        double Factor,
+        double MaxSeconds,
+        IReadOnlyList<string> Codes);
 }

@@ -1,9 +1,11 @@
+using Actors.Compatibility;
 using Actors.Requests;
 using Actors.Security;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
+
 using static Actors.ActorsErrorCode;
 using static Actors.Sagas.SagaBodies;
 
@@ -162,13 +164,19 @@ internal static class SagaEndpoints
     }
 
     private static async Task<Ok<ListBody<SagaBody>>> ListAsync(
-        ActorsClient actors, SagaFilter filter, QueryWord<SagaOrder> order, View view, Page page, CancellationToken cancellationToken)
+        HttpContext http,
+        ActorsClient actors,
+        SagaFilter filter,
+        QueryWord<SagaOrder> order,
+        View view,
+        Page page,
+        CancellationToken cancellationToken)
     {
         var request = filter.Request with
         {
             Limit = page.Limit,
             Cursor = page.Cursor,
-            IsSummary = view.IsSummary ?? true,
+            IsSummary = view.IsSummary ?? !LegacyResponses.AreOn(http),
             Order = order.Value,
         };
         var found = await actors.Sagas.ListAsync(request, cancellationToken).ConfigureAwait(false);

@@ -20,7 +20,8 @@ internal static class SessionBodies
         session.Leases,
         session.Leases is null ? null : session.Locks,
         session.Metadata,
-        session.Version);
+        session.Version,
+        Holds: session.Leases);
 
     internal static SessionNoteBody Of(SessionNote note) => new(note.Sequence, note.Subject, note.LeaseId, note.Kind, note.Reason);
 
@@ -61,6 +62,7 @@ internal static class SessionBodies
     /// <param name="Locks">The locks that the leases are for, at most 1,000. Left out in lists.</param>
     /// <param name="Metadata">What the owner gave for information.</param>
     /// <param name="Version">Rises with every change.</param>
+    /// <param name="Holds">Deprecated. Use 'leases'.</param>
     internal sealed record SessionBody(
         string SessionId,
         SessionState State,
@@ -72,7 +74,8 @@ internal static class SessionBodies
         int? Leases,
         IReadOnlyList<string>? Locks,
         ImmutableSortedDictionary<string, string> Metadata,
-        long Version);
+        long Version,
+        int? Holds);
 
     internal enum SessionState
     {

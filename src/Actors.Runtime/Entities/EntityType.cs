@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Text.Json;
 using Actors.Commands;
+using Actors.Compatibility;
 using Actors.Records;
 
 namespace Actors.Entities;
@@ -22,7 +23,8 @@ internal sealed class EntityType(string name, Type state, EntityLifetime lifetim
     /// <summary>Reads a command. Returns null and a refusal if the command is unknown or invalid.</summary>
     internal EntityCommand? Read(string command, string body, out Refusal? refusal)
     {
-        if (_commands.TryGetValue(command, out var reader)) return reader.Read(body, out refusal);
+        var reader = _commands.GetValueOrDefault(command) ?? _commands.Values.FirstOrDefault(known => known.LegacyName == command);
+        if (reader is not null) return reader.Read(body, out refusal);
         refusal = new Refusal(ActorsErrorCode.UnknownCommand, $"The entity type '{Name}' has no command '{command}'. Use one of: {string.Join(", ", Commands)}.");
         return null;
     }
@@ -39,6 +41,9 @@ internal abstract class EntityCommandReader
     /// <summary>The command's name in kebab case.</summary>
     internal abstract string Name { get; }
 
+    /// <summary>The name that programs written against 0.1.0 send.</summary>
+    internal abstract string LegacyName { get; }
+
     internal abstract EntityCommandDescription Describe();
 
     internal abstract EntityCommand? Read(string body, out Refusal? refusal);
@@ -51,6 +56,8 @@ internal sealed class EntityCommandReader<TEntity, TState, TCommand, TReply> : E
     where TReply : notnull
 {
     internal override string Name { get; } = WireNames.Of(typeof(TCommand));
+
+    internal override string LegacyName { get; } = LegacyNames.Kebab(typeof(TCommand).Name);
 
     internal override EntityCommandDescription Describe() => new(Name, JsonSchemas.Of(typeof(TCommand)), JsonSchemas.Of(typeof(TReply)));
 
