@@ -1,0 +1,44 @@
+namespace Actors.Tests.Compatibility;
+
+public sealed class ReleasedCommandTests(CommandHelp help) : IClassFixture<CommandHelp>
+{
+    private const string CommandsFile = "commands.json";
+
+    // 0.1.0 had no command.
+    public static TheoryData<string> Releases => Recordings.Since("0.2.0");
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public void Every_released_command_line_is_accepted(string release)
+    {
+        var released = ActorsJson.Read<Dictionary<string, CommandSyntax>>(Recordings.Read(release, CommandsFile));
+        Assert.NotEmpty(released);
+        Recordings.AssertNoBreaks(release, CommandsFile, released.SelectMany(command => FindBreaks(command.Key, command.Value)));
+    }
+
+    [Fact]
+    [Trait("Category", "Record")]
+    public void The_recording_has_the_syntax_of_verbs()
+    {
+        Assert.Contains("-w", help.Commands["actors lock run"].Flags);
+        Assert.Contains("--reason", help.Commands["actors lock break"].Required);
+        Assert.Equal([3, 4], help.Commands["actors entity send"].Arguments);
+
+        var lines = help.Commands.Select(command => $" \"{command.Key}\": {ActorsJson.Write(command.Value)}");
+        Recordings.Write(CommandsFile, $"{{\n{string.Join(",\n", lines)}\n}}");
+    }
+
+    private IEnumerable<string> FindBreaks(string name, CommandSyntax released)
+    {
+        if (!help.Commands.TryGetValue(name, out var current))
+        {
+            yield return $"{name} is gone";
+            yield break;
+        }
+
+        foreach (var flag in released.Flags.Except(current.Flags)) yield return $"{name}: {flag} is gone";
+        foreach (var flag in current.Required.Except(released.Required)) yield return $"{name}: {flag} is now required";
+        if (current.Arguments[0] > released.Arguments[0]) yield return $"{name} needs more arguments";
+        if (current.Arguments[1] < released.Arguments[1]) yield return $"{name} takes fewer arguments";
+    }
+}

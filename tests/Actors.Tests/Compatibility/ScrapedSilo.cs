@@ -1,0 +1,68 @@
+using System.Diagnostics;
+using System.Text;
+using System.Text.RegularExpressions;
+using Actors.Tests.Support;
+
+namespace Actors.Tests.Compatibility;
+
+/// <summary>A silo that has used each feature once. It has its own process, because the hosts of one process share their meters.</summary>
+public sealed partial class ScrapedSilo : IAsyncLifetime
+{
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
+
+    private readonly NodeProcess _silo = NodeProcess.Silo(null);
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        await _silo.StartAsync(Cancellation);
+        await SendAsync("POST", "/v1/locks/report/leases", """{"owner":"a","ttlSeconds":300}""", 201);
+        await SendAsync("POST", "/v1/locks/report/leases", """{"owner":"b"}""", 409);
+        await SendAsync("POST", "/v1/sessions", """{"owner":"a","ttlSeconds":300}""", 201);
+        await SendAsync("PUT", "/v1/roles/scheduler/candidates/a", """{"ttlSeconds":300}""", 200);
+        await SendAsync("PUT", "/v1/groups/workers/members/a", """{"ttlSeconds":300,"partitions":2}""", 200);
+        await SendAsync("POST", "/v1/entities/stock/apple/commands/restock", """{"quantity":5}""", 200);
+        var order = """{"input":{"orderId":"o-1","sku":"apple","quantity":2,"total":9.5,"card":"4242424242424242"}}""";
+        await SendAsync("PUT", "/v1/sagas/place-order/o-1", order, 201);
+    }
+
+    public ValueTask DisposeAsync() => _silo.DisposeAsync();
+
+    /// <summary>Returns each series by itself and with each of its labels, once the awaited ones are there or the time is up.</summary>
+    internal async Task<HashSet<string>> ScrapeAsync(IReadOnlyList<string> awaited)
+    {
+        var waited = Stopwatch.StartNew();
+        while (true)
+        {
+            var series = Parse(await _silo.Http.GetStringAsync("/metrics", Cancellation)).ToHashSet();
+            if (series.IsSupersetOf(awaited) || waited.Elapsed > WaitMax) return series;
+            await Task.Delay(TimeSpan.FromMilliseconds(200), Cancellation);
+        }
+    }
+
+    private static IEnumerable<string> Parse(string metrics)
+    {
+        foreach (Match series in Series().Matches(metrics))
+        {
+            var name = series.Groups["name"].Value;
+            yield return name;
+            foreach (Capture label in series.Groups["label"].Captures)
+            {
+                if (!label.Value.StartsWith("otel_", StringComparison.Ordinal)) yield return $"{name} {label.Value}";
+            }
+        }
+    }
+
+    private async Task SendAsync(string method, string path, string json, int status)
+    {
+        using var request = new HttpRequestMessage(new HttpMethod(method), path);
+        request.Content = new StringContent(json, Encoding.UTF8, "application/json");
+        using var response = await _silo.Http.SendAsync(request, Cancellation);
+        var answer = await response.Content.ReadAsStringAsync(Cancellation);
+        Assert.True((int)response.StatusCode == status, $"{method} {path} returned {response.StatusCode}, not {status}: {answer}");
+    }
+
+    [GeneratedRegex(@"^(?<name>actors_\w+)(\{((?<label>\w+)=""[^""]*"",?)*\})? ", RegexOptions.Multiline)]
+    private static partial Regex Series();
+}

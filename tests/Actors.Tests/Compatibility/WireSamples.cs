@@ -1,0 +1,83 @@
+using System.Collections;
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Actors.Tests.Compatibility;
+
+/// <summary>Creates messages whose members all have a value other than their default, so that a member that is lost shows.</summary>
+internal sealed class WireSamples
+{
+    private int _count;
+
+    internal static object Create(Type message)
+        => new WireSamples().CreateValue(message.IsGenericTypeDefinition ? message.MakeGenericType(typeof(string)) : message);
+
+    /// <summary>Returns the members of a message that are sent, as JSON.</summary>
+    internal static JsonNode? Show(object? value)
+    {
+        if (value is null) return null;
+
+        var type = value.GetType();
+        if (type.IsEnum) return value.ToString();
+        if (IsMessage(type)) return ShowMessage(value);
+        if (value is string || value is not IEnumerable items) return JsonSerializer.SerializeToNode(value);
+
+        // An ImmutableArray that an earlier release did not send cannot be enumerated.
+        if (type.IsValueType && value.Equals(Activator.CreateInstance(type))) return null;
+        if (value is not IDictionary entries) return new JsonArray([.. items.Cast<object?>().Select(Show)]);
+        return new JsonObject(entries.Keys.Cast<object>().Select(key => KeyValuePair.Create($"{key}", Show(entries[key]))));
+    }
+
+    private static JsonObject ShowMessage(object message)
+    {
+        var shown = new JsonObject();
+        foreach (var member in WireContract.MembersOf(message.GetType()))
+        {
+            shown[member.Name] = Show(member is PropertyInfo property ? property.GetValue(message) : ((FieldInfo)member).GetValue(message));
+        }
+
+        return shown;
+    }
+
+    private static bool IsMessage(Type type) => type.IsDefined(typeof(GenerateSerializerAttribute), inherit: false);
+
+    private object CreateValue(Type declared)
+    {
+        var type = Nullable.GetUnderlyingType(declared) ?? declared;
+        var number = ++_count;
+        if (type == typeof(string)) return $"text-{number}";
+        if (type == typeof(Guid)) return new Guid(number, 0, 0, new byte[8]);
+        if (type == typeof(TimeSpan)) return TimeSpan.FromSeconds(number);
+        if (type == typeof(DateTimeOffset)) return DateTimeOffset.UnixEpoch.AddDays(number);
+        if (type.IsEnum) return Enum.GetValues(type).Cast<object>().Last();
+        if (type.IsPrimitive) return Convert.ChangeType(number, type, CultureInfo.InvariantCulture);
+        return IsMessage(type) ? CreateMessage(type) : CreateCollection(type);
+    }
+
+    private object CreateMessage(Type type)
+    {
+        if (type.IsAbstract) return CreateMessage(WireContract.Messages.First(message => message.IsSubclassOf(type)));
+
+        var message = RuntimeHelpers.GetUninitializedObject(type);
+        foreach (var member in WireContract.MembersOf(type))
+        {
+            var value = CreateValue(WireContract.TypeOf(member));
+            var field = member as FieldInfo ?? member.DeclaringType!.GetField($"<{member.Name}>k__BackingField", WireContract.OwnMembers);
+            if (field is null) ((PropertyInfo)member).SetValue(message, value);
+            else field.SetValue(message, value);
+        }
+
+        return message;
+    }
+
+    private object CreateCollection(Type type)
+    {
+        var empty = type.GetField(nameof(ImmutableArray<>.Empty))?.GetValue(null)
+            ?? throw new NotSupportedException($"There is no sample of {type}. Add one to {nameof(WireSamples)}.{nameof(CreateValue)}.");
+        return type.GetMethod("Add", type.GenericTypeArguments)!.Invoke(empty, [.. type.GenericTypeArguments.Select(CreateValue)])!;
+    }
+}
