@@ -43,7 +43,7 @@ public static class ActorsClientHostApplicationBuilderExtensions
         }
 
         builder.AddSettingsFiles();
-        builder.Services.AddActorsClient().AddOrleansLogLevels().AddClusteringOptions(builder.Configuration, ClusteringProvider.Redis, ClusteringProvider.Postgres);
+        builder.Services.AddActorsClient().AddOrleansLogLevels().BindClusteringOptions(builder.Configuration, ClusteringProvider.Redis, ClusteringProvider.Postgres);
         configure?.Invoke(new ActorsBuilder(builder.Services));
         builder.UseOrleansClient(client => client.UseActorsMembership());
         return builder;

@@ -21,9 +21,10 @@ internal static class ClientMembershipExtensions
     /// Sets the cluster's name, where its silos are listed, and how fast a lost silo is noticed. A client that starts before its silos waits
     /// for them. To change <see cref="GatewayOptions"/> or <see cref="ClientMessagingOptions"/>, configure them after this.
     /// </summary>
-    internal static IClientBuilder UseActorsMembership(this IClientBuilder client)
+    internal static IClientBuilder UseActorsMembership(this IClientBuilder client) => client.UseMembership(client.Services.GetClusteringOptions());
+
+    internal static IClientBuilder UseMembership(this IClientBuilder client, ClusteringOptions clustering)
     {
-        var clustering = client.Services.GetClusteringOptions();
         if (client.Configuration.IsTraced()) client.AddActivityPropagation();
         client.Services.TryAddSingleton(TimeProvider.System);
         client.Configure<ClusterOptions>(options =>

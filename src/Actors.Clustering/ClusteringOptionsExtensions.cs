@@ -12,7 +12,7 @@ internal static class ClusteringOptionsExtensions
     /// <param name="services">The process's services.</param>
     /// <param name="configuration">Its settings.</param>
     /// <param name="allowed">The providers that the process can use.</param>
-    internal static IServiceCollection AddClusteringOptions(
+    internal static IServiceCollection BindClusteringOptions(
         this IServiceCollection services, IConfiguration configuration, params ClusteringProvider[] allowed)
     {
         services.AddOptions<ClusteringOptions>().Configure(Bind).ValidateOnStart();

@@ -18,9 +18,10 @@ internal static class SiloMembershipExtensions
 {
     /// <summary>Sets the cluster's name, its membership table, the silo's endpoints and how fast a lost silo is noticed.</summary>
     internal static ISiloBuilder UseActorsMembership(this ISiloBuilder silo)
+        => silo.UseMembership(silo.Services.GetClusteringOptions(), silo.Configuration);
+
+    internal static ISiloBuilder UseMembership(this ISiloBuilder silo, ClusteringOptions clustering, IConfiguration configuration)
     {
-        var clustering = silo.Services.GetClusteringOptions();
-        var configuration = silo.Configuration;
         if (configuration.IsTraced()) silo.AddActivityPropagation();
         var endpoints = new SiloEndpointOptions();
         Bind(configuration, endpoints);

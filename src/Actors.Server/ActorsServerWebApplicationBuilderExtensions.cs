@@ -46,7 +46,7 @@ public static class ActorsServerWebApplicationBuilderExtensions
         builder.AddSettingsFiles();
         builder.UseActorsUrls();
         builder.AddActorsHttp();
-        services.AddOrleansLogLevels().AddClusteringOptions(configuration, ClusteringProvider.Embedded, ClusteringProvider.Redis, ClusteringProvider.Postgres);
+        services.AddOrleansLogLevels().BindClusteringOptions(configuration, ClusteringProvider.Embedded, ClusteringProvider.Redis, ClusteringProvider.Postgres);
         builder.UseOrleans(silo =>
         {
             silo.AddActors(configure);

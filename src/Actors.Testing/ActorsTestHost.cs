@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using Actors.Calls;
 using Actors.Storage;
 using Actors.Testing.Storage;
@@ -72,6 +74,15 @@ public sealed class ActorsTestHost : IAsyncDisposable
             await host.DisposeAsync().ConfigureAwait(false);
             throw;
         }
+    }
+
+    [OverloadResolutionPriority(-1)]
+    [Obsolete("Use StartAsync(actors, silo)."), EditorBrowsable(EditorBrowsableState.Never)]
+    public static Task<ActorsTestHost> StartAsync(Action<ActorsTestHostOptions>? configure)
+    {
+        var options = new ActorsTestHostOptions();
+        configure?.Invoke(options);
+        return StartAsync(options.Configure, options.ApplyTo);
     }
 
     /// <summary>Stops the node and starts it again with the same configuration and data.</summary>

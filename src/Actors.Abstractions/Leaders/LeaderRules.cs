@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Actors.Leases;
 
 namespace Actors.Leaders;
@@ -127,4 +128,10 @@ public static class LeaderRules
         : null;
 
     private static Refusal Invalid(string detail) => new(ActorsErrorCode.InvalidRequest, detail);
+
+    [Obsolete("Use LeaseRules.MetadataEntriesMax."), EditorBrowsable(EditorBrowsableState.Never)]
+    public const int MetadataEntriesMax = LeaseRules.MetadataEntriesMax;
+
+    [Obsolete("Use LeaseRules.MetadataLengthMax."), EditorBrowsable(EditorBrowsableState.Never)]
+    public const int MetadataLengthMax = LeaseRules.MetadataLengthMax;
 }

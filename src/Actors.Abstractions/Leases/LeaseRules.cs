@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Actors.Leases;
 
@@ -82,4 +83,7 @@ public static class LeaseRules
     }
 
     private static Refusal Invalid(string detail) => new(ActorsErrorCode.InvalidRequest, detail);
+
+    [Obsolete("Use MetadataEntriesMax."), EditorBrowsable(EditorBrowsableState.Never)]
+    public const int MetadataCountMax = MetadataEntriesMax;
 }

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
+using System.Text.Json.Serialization;
 using Actors.Leases;
 
 namespace Actors.Locks;
@@ -79,6 +81,11 @@ public sealed record AcquireLock
     /// </summary>
     [Id(12)]
     public TimeSpan? MaxHold { get; init; }
+
+    [field: NonSerialized]
+    [JsonIgnore]
+    [Obsolete("It has no effect. Remove it."), EditorBrowsable(EditorBrowsableState.Never)]
+    public bool EarlyHandOff { get; init; }
 }
 
 /// <summary>How a lock is held.</summary>

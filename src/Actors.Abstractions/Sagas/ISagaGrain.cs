@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Actors.Records;
 
 namespace Actors.Sagas;
@@ -47,6 +48,12 @@ public sealed record StartSaga
     /// <summary>Tags to find the saga by, at most 16 with 1 to 100 characters each. A repeated start does not change them.</summary>
     [Id(1)]
     public ImmutableArray<string> Tags { get; init; } = [];
+
+    [Obsolete("Use SagaRules.TagsMax."), EditorBrowsable(EditorBrowsableState.Never)]
+    public const int TagsMax = SagaRules.TagsMax;
+
+    [Obsolete("Use SagaRules.TagLengthMax."), EditorBrowsable(EditorBrowsableState.Never)]
+    public const int TagLengthMax = SagaRules.TagLengthMax;
 }
 
 /// <summary>A signal for the step of a saga that waits for it, or will.</summary>
@@ -84,6 +91,9 @@ public sealed record ActOnSaga
     /// <summary>With <see cref="SagaVerb.MarkDone"/>: the result of the step, which later steps can read, as JSON text. Null: it has none.</summary>
     [Id(5)]
     public string? Result { get; init; }
+
+    [Obsolete("Use SagaRules.ReasonLengthMax."), EditorBrowsable(EditorBrowsableState.Never)]
+    public const int ReasonLengthMax = SagaRules.ReasonLengthMax;
 }
 
 /// <summary>The actions that an operator can take.</summary>

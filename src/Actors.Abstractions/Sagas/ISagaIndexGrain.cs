@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
+using System.Text.Json.Serialization;
 
 namespace Actors.Sagas;
 
@@ -77,6 +79,14 @@ public sealed record ListSagas
     /// <summary>Only sagas that were started before this time, by the database's clock; null for no condition.</summary>
     [Id(12)]
     public DateTimeOffset? StartedBefore { get; init; }
+
+    [JsonIgnore]
+    [Obsolete("Use Statuses."), EditorBrowsable(EditorBrowsableState.Never)]
+    public SagaStatus? Status
+    {
+        get => Statuses is { IsDefault: false } and [var only] ? only : null;
+        init => Statuses = value is { } status ? [status] : [];
+    }
 }
 
 /// <summary>An order of sagas.</summary>

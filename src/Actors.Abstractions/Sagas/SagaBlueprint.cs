@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Text.Json;
 
 namespace Actors.Sagas;
@@ -20,6 +21,25 @@ public abstract class SagaBlueprint
 
     /// <summary>Creates the command of a step or of its undo. Throws what the definition's code throws.</summary>
     public abstract SagaCommand Command(int step, bool undo, SagaContext context);
+
+    [Obsolete("Use ReadInput."), EditorBrowsable(EditorBrowsableState.Never)]
+    public string NormalizeInput(string json) => Normalize("", json);
+
+    [Obsolete("Use ReadInput, which validates the keys, or Command."), EditorBrowsable(EditorBrowsableState.Never)]
+    public bool TryKey(int step, bool undo, SagaFrame frame, out string? key)
+    {
+        try
+        {
+            key = Key(step, undo, frame);
+            return true;
+        }
+        catch (InvalidOperationException)
+        {
+            // The key depends on a result that the frame does not have.
+            key = null;
+            return false;
+        }
+    }
 
     /// <summary>
     /// Reads a saga's input, and returns it in the form in which it is stored. Refuses an input that does not match its type or makes an

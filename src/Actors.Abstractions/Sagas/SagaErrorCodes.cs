@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Actors.Sagas;
 
 /// <summary>The codes of <see cref="SagaError"/> that do not come from a step's target.</summary>
@@ -44,4 +46,10 @@ public static class SagaErrorCodes
 
     /// <summary>The step's result does not fit into the saga's record.</summary>
     public const string TooLarge = "too-large";
+
+    [Obsolete("Use DefinitionFailed."), EditorBrowsable(EditorBrowsableState.Never)]
+    public const string HandlerFailed = DefinitionFailed;
+
+    [Obsolete("Use DefinitionMissing."), EditorBrowsable(EditorBrowsableState.Never)]
+    public const string HandlerMissing = DefinitionMissing;
 }

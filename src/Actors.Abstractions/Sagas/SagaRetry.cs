@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
+using System.Text.Json.Serialization;
 
 namespace Actors.Sagas;
 
@@ -39,4 +41,20 @@ public sealed record SagaRetry
     /// </summary>
     [Id(4)]
     public ImmutableArray<string> RetriedCodes { get; init; } = [];
+
+    [JsonIgnore]
+    [Obsolete("Use Delay."), EditorBrowsable(EditorBrowsableState.Never)]
+    public TimeSpan First { get => Delay; init => Delay = value; }
+
+    [JsonIgnore]
+    [Obsolete("Use DelayFactor."), EditorBrowsable(EditorBrowsableState.Never)]
+    public double Factor { get => DelayFactor; init => DelayFactor = value; }
+
+    [JsonIgnore]
+    [Obsolete("Use DelayMax."), EditorBrowsable(EditorBrowsableState.Never)]
+    public TimeSpan Max { get => DelayMax; init => DelayMax = value; }
+
+    [JsonIgnore]
+    [Obsolete("Use RetriedCodes."), EditorBrowsable(EditorBrowsableState.Never)]
+    public ImmutableArray<string> Codes { get => RetriedCodes; init => RetriedCodes = value; }
 }

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Actors.Commands;
 
@@ -132,6 +134,22 @@ public sealed class SagaStepBuilder<TInput>
         return this;
     }
 
+    [OverloadResolutionPriority(-1)]
+    [Obsolete("The command does not implement ICommand<TTarget, TReply> for this target."), EditorBrowsable(EditorBrowsableState.Never)]
+    public SagaStepBuilder<TInput> Do<TTarget>(Func<SagaContext<TInput>, string> key, Func<SagaContext<TInput>, object> command)
+    {
+        _do = StepCommand.Of<TTarget>(key, command);
+        return this;
+    }
+
+    [OverloadResolutionPriority(-1)]
+    [Obsolete("The command does not implement ICommand<TTarget, TReply> for this target."), EditorBrowsable(EditorBrowsableState.Never)]
+    public SagaStepBuilder<TInput> Undo<TTarget>(Func<SagaContext<TInput>, string> key, Func<SagaContext<TInput>, object> command)
+    {
+        _undo = StepCommand.Of<TTarget>(key, command);
+        return this;
+    }
+
     internal SagaPlanStep ToPlan() => _plan with { Do = _do?.Target, Undo = _undo?.Target };
 
     internal SagaCommand Command(bool undo, SagaContext<TInput> context) => Find(undo).Command(context);
@@ -154,7 +172,7 @@ public sealed class SagaStepBuilder<TInput>
 
     private sealed record StepCommand(string Target, Func<SagaContext<TInput>, string> Key, Func<SagaContext<TInput>, SagaCommand> Command)
     {
-        internal static StepCommand Of<TTarget>(Func<SagaContext<TInput>, string> key, Func<SagaContext<TInput>, ICommand<TTarget>> command)
+        internal static StepCommand Of<TTarget>(Func<SagaContext<TInput>, string> key, Func<SagaContext<TInput>, object> command)
         {
             ArgumentNullException.ThrowIfNull(key);
             ArgumentNullException.ThrowIfNull(command);

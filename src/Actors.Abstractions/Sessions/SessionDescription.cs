@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
+using System.Text.Json.Serialization;
 
 namespace Actors.Sessions;
 
@@ -51,4 +53,8 @@ public sealed record SessionDescription
     /// </summary>
     [Id(10)]
     public DateTimeOffset? At { get; init; }
+
+    [JsonIgnore]
+    [Obsolete("Use Leases."), EditorBrowsable(EditorBrowsableState.Never)]
+    public int Holds { get => Leases ?? 0; init => Leases = value; }
 }

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
+using System.Text.Json.Serialization;
 using Actors.Calls;
 using Actors.Leases;
 
@@ -53,6 +55,10 @@ public sealed record LockRequest
         Metadata = Metadata,
         Scope = scope?.Id,
     };
+
+    [JsonIgnore]
+    [Obsolete("It has no effect. Remove it."), EditorBrowsable(EditorBrowsableState.Never)]
+    public bool EarlyHandOff { get; init; }
 }
 
 /// <summary>What keeps a lock held.</summary>

@@ -67,7 +67,7 @@ public static class ActorsApplication
     }
 
     // The silo starts before the web server. If that fails, the silo must leave its cluster: the others would otherwise wait for it.
-    private static async Task StartAsync(WebApplication application)
+    internal static async Task StartAsync(WebApplication application)
     {
         try
         {
@@ -120,10 +120,10 @@ public static class ActorsApplication
         kestrel.Limits.MaxConcurrentConnections = http.RequestsMax + http.WaitsMax + SpareConnections;
     }
 
-    private static bool IsCancellation(Exception exception) => exception is OperationCanceledException
+    internal static bool IsCancellation(Exception exception) => exception is OperationCanceledException
         || (exception is AggregateException many && many.Flatten().InnerExceptions.All(inner => inner is OperationCanceledException));
 
-    private static List<string> Faults(Exception exception) => exception switch
+    internal static List<string> Faults(Exception exception) => exception switch
     {
         OptionsValidationException options => [.. options.Failures],
         AggregateException many => [.. many.InnerExceptions.SelectMany(Faults)],
@@ -132,7 +132,7 @@ public static class ActorsApplication
         _ => Chain(exception).OfType<ActorsSetupException>().Select(fault => fault.Message).Take(1).ToList(),
     };
 
-    private static IEnumerable<Exception> Chain(Exception exception)
+    internal static IEnumerable<Exception> Chain(Exception exception)
     {
         for (var inner = exception; inner is not null; inner = inner.InnerException) yield return inner;
     }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Actors.Security;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
@@ -23,7 +24,8 @@ public sealed class ActorsHttpOptions
     /// </summary>
     public bool AllowPlain { get; set; }
 
-    internal const double ClusterDrainSeconds = 5;
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public const double ClusterDrainSeconds = 5;
 
     /// <summary>
     /// How many seconds a stopping process still accepts requests. During this time /readyz returns 503 and every response closes its

@@ -34,7 +34,7 @@ public static class ActorsTelemetryWebApplicationBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         var configuration = builder.Configuration;
-        var traced = configuration.IsTraced();
+        var traced = ClusteringOptionsExtensions.IsTraced(configuration);
         var telemetry = builder.Services.AddOpenTelemetry()
             .ConfigureResource(resource => resource.AddService(builder.Environment.ApplicationName).AddEnvironmentVariableDetector())
             .WithMetrics(metrics =>

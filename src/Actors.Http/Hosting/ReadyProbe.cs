@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.Extensions.Configuration;
 
 namespace Actors.Hosting;
@@ -6,16 +7,17 @@ namespace Actors.Hosting;
 /// The command <c>ready</c> of a host: checks whether the process with the same settings is ready. For the health checks of containers,
 /// whose images have no curl.
 /// </summary>
-internal static class ReadyProbe
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class ReadyProbe
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
     private static readonly string[] Everywhere = ["*", "+", "0.0.0.0", "[::]"];
 
     /// <summary>Whether the command line has this command.</summary>
-    internal static bool IsAsked(string[] arguments) => arguments is ["ready"];
+    public static bool IsAsked(string[] arguments) => arguments is ["ready"];
 
     /// <summary>Returns 0 if the process is ready, else 1 after writing the reason to standard error.</summary>
-    internal static async Task<int> AskAsync(IConfiguration configuration)
+    public static async Task<int> AskAsync(IConfiguration configuration)
     {
         var url = (configuration["Actors:Http:Urls"] ?? configuration["urls"] ?? new ActorsHttpOptions().Urls).Split(';')[0];
         foreach (var host in Everywhere) url = url.Replace($"://{host}", "://127.0.0.1", StringComparison.Ordinal);

@@ -1,10 +1,12 @@
+using System.ComponentModel;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
 
 namespace Actors.Cluster;
 
 /// <summary>Metrics of the cluster, as a silo sees it. The meter is "Actors.Cluster".</summary>
-internal static class ClusterInstruments
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class ClusterInstruments
 {
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Actors.Cluster";

@@ -1,10 +1,12 @@
+using System.ComponentModel;
 using System.Diagnostics.Metrics;
 using Actors.Storage;
 
 namespace Actors.Entities;
 
 /// <summary>The metrics of entities, from the meter "Actors.Entities".</summary>
-internal static class EntityInstruments
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class EntityInstruments
 {
     public const string MeterName = "Actors.Entities";
 

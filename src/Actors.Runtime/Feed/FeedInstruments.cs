@@ -1,10 +1,12 @@
+using System.ComponentModel;
 using System.Diagnostics.Metrics;
 using Actors.Storage;
 
 namespace Actors.Feed;
 
 /// <summary>Metrics of the event feed. The meter is "Actors.Feed".</summary>
-internal static class FeedInstruments
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class FeedInstruments
 {
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Actors.Feed";

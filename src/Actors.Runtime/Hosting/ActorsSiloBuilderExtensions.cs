@@ -1,4 +1,5 @@
 using Actors.Cluster;
+using Actors.Compatibility;
 using Actors.Entities;
 using Actors.Hosting;
 using Actors.Leaders;
@@ -46,6 +47,7 @@ public static class ActorsSiloBuilderExtensions
         silo.Configure<SiloMessagingOptions>(options => options.MaxEnqueuedRequestsHardLimit = EnqueuedRequestsMax);
         silo.Services.AddRecordStore().AddNearPlacement().AddSweeping().AddHostedService<ClusterGauges>().AddHostedService<InstrumentsStartup>();
         silo.Services.AddSingleton(typeof(SiloCalls<>)).AddSingleton<OverviewReader>();
+        silo.Services.AddSingleton<ISiloStoppingHandler, LegacyStoppingHandlers>();
         silo.Services.AddSingleton<SiloEnding>().AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<SiloEnding>());
         ProcessTimeProvider.AddTo(silo.Services);
         silo.Services.AddEntities();

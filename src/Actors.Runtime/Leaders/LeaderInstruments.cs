@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Diagnostics.Metrics;
 
 namespace Actors.Leaders;
 
 /// <summary>Metrics of roles. The meter is "Actors.Leaders".</summary>
-internal static class LeaderInstruments
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class LeaderInstruments
 {
     public const string MeterName = "Actors.Leaders";
 

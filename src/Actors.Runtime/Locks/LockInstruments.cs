@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.Metrics;
 using Actors.Storage;
 using Actors.Telemetry;
@@ -5,7 +6,8 @@ using Actors.Telemetry;
 namespace Actors.Locks;
 
 /// <summary>The metrics of locks: meter "Actors.Locks".</summary>
-internal static class LockInstruments
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class LockInstruments
 {
     public const string MeterName = "Actors.Locks";
 

@@ -41,7 +41,7 @@ public static class SagaActorsBuilderExtensions
     }
 
     // A class without the attribute is registered too, so that the silo reports it.
-    private static bool IsDefinition(Type type)
+    internal static bool IsDefinition(Type type)
         => type is { IsAbstract: false, ContainsGenericParameters: false } && typeof(SagaDefinition).IsAssignableFrom(type);
 
     private static void Add(ActorsBuilder actors, Type type) => actors.Services.AddSingleton(new SagaDefinitionType(type));

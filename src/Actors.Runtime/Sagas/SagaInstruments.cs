@@ -1,11 +1,13 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Diagnostics.Metrics;
 using Actors.Storage;
 
 namespace Actors.Sagas;
 
 /// <summary>The metrics of sagas, from the meter "Actors.Sagas". They are tagged by definition.</summary>
-internal static class SagaInstruments
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class SagaInstruments
 {
     public const string MeterName = "Actors.Sagas";
 

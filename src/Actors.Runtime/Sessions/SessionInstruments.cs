@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Diagnostics.Metrics;
 
 namespace Actors.Sessions;
 
 /// <summary>The metrics of sessions: meter "Actors.Sessions".</summary>
-internal static class SessionInstruments
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class SessionInstruments
 {
     public const string MeterName = "Actors.Sessions";
 

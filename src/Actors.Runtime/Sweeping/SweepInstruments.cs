@@ -1,10 +1,12 @@
+using System.ComponentModel;
 using System.Diagnostics.Metrics;
 using Actors.Storage;
 
 namespace Actors.Sweeping;
 
 /// <summary>Metrics of the sweepers. The meter is "Actors.Sweeping".</summary>
-internal static class SweepInstruments
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class SweepInstruments
 {
     public const string MeterName = "Actors.Sweeping";
 
