@@ -1,5 +1,7 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
+using Actors.Records;
 
 namespace Actors.Sagas;
 
@@ -8,6 +10,9 @@ public static class SagaKeys
 {
     /// <summary>The prefix of the kinds of all sagas.</summary>
     public const string KindPrefix = "saga/";
+
+    [Obsolete("Use GrainTypes.SagaIndex."), EditorBrowsable(EditorBrowsableState.Never)]
+    public const string IndexKind = GrainTypes.SagaIndex;
 
     // A request id has at most 512 characters. A longer saga id would leave no room for the names around it, so it is hashed.
     private const int IdInRequestMax = 250;
@@ -19,14 +24,22 @@ public static class SagaKeys
     /// The request id of a step's command, the same on every attempt. <paramref name="start"/> is the first version of the saga's record:
     /// it tells the saga from an earlier one with the same id that was deleted.
     /// </summary>
-    public static string Do(string definition, string id, long start, string step)
-    {
-        ArgumentNullException.ThrowIfNull(id);
-        return id.Length <= IdInRequestMax
-            ? $"saga/{definition}/{id}/{start}/{step}"
-            : $"saga#/{definition}/{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)))}/{start}/{step}";
-    }
+    public static string Do(string definition, string id, long start, string step) => $"{Prefix(definition, id)}/{start}/{step}";
 
     /// <summary>The request id of a step's undo, the same on every attempt.</summary>
     public static string Undo(string definition, string id, long start, string step) => $"{Do(definition, id, start, step)}/undo";
+
+    [Obsolete("Only sagas that 0.1.0 started have this id. Pass the saga's start."), EditorBrowsable(EditorBrowsableState.Never)]
+    public static string Do(string definition, string id, string step) => $"{Prefix(definition, id)}/{step}";
+
+    [Obsolete("Only sagas that 0.1.0 started have this id. Pass the saga's start."), EditorBrowsable(EditorBrowsableState.Never)]
+    public static string Undo(string definition, string id, string step) => $"{Do(definition, id, step)}/undo";
+
+    private static string Prefix(string definition, string id)
+    {
+        ArgumentNullException.ThrowIfNull(id);
+        return id.Length <= IdInRequestMax
+            ? $"saga/{definition}/{id}"
+            : $"saga#/{definition}/{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)))}";
+    }
 }

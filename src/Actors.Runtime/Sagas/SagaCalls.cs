@@ -149,10 +149,10 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
 
     private string RequestIdOf(SagaState state, SagaPlanStep step, bool undo)
     {
-        var requestId = undo
+        if (LegacyStepIds.Of(state, id, step.Name, undo) is { } legacy) return legacy;
+        return undo
             ? SagaKeys.Undo(state.Definition, id, state.Start, step.Name)
             : SagaKeys.Do(state.Definition, id, state.Start, step.Name);
-        return LegacyStepIds.AsSent(state, requestId);
     }
 
     /// <summary>Whether the undo goes to the target of its step, which has the step's receipt.</summary>

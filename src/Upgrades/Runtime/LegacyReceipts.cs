@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using Actors.Commands;
+using Actors.Compatibility;
 using Actors.Entities;
 
 namespace Actors.Upgrades;
@@ -32,12 +33,14 @@ internal static partial class LegacyReceipts
         yield return (call.Command, call.Body);
         if (type?.Read(call.Command, call.Body, out _)?.Value is not { } command) yield break;
 
-        // A caller may serialize its request again. JSON libraries write a space after separators, or none.
-        yield return (call.Command, Respace(call.Body, ""));
-        yield return (call.Command, Respace(call.Body, " "));
+        var name = LegacyNames.Kebab(command.GetType().Name);
+        yield return (name, call.Body);
 
-        // The .NET client of 0.1.0 spelled commands and enum values differently, and did not mark secrets.
-        var name = InnerCapital().Replace(command.GetType().Name, "-$0").ToLowerInvariant();
+        // A caller may serialize its request again. JSON libraries write a space after separators, or none.
+        yield return (name, Respace(call.Body, ""));
+        yield return (name, Respace(call.Body, " "));
+
+        // The .NET client of 0.1.0 spelled enum values differently, and did not mark secrets.
         yield return (name, JsonSerializer.Serialize(command, command.GetType(), ClientJson));
     }
 
@@ -50,7 +53,4 @@ internal static partial class LegacyReceipts
 
     [GeneratedRegex(@"""(?>[^""\\]+|\\.)*""|[,:]|\s+")]
     private static partial Regex Token();
-
-    [GeneratedRegex("(?<!^)[A-Z]")]
-    private static partial Regex InnerCapital();
 }

@@ -15,13 +15,13 @@ internal static partial class LegacyStepIds
     /// <summary>The <see cref="SagaState.Start"/> of a saga whose request ids have none.</summary>
     internal const long NoStart = -1;
 
-    /// <summary>Returns the request id in the form that the saga has used so far.</summary>
-    internal static string AsSent(SagaState saga, string requestId)
+    /// <summary>Returns the request id of a step or its undo; null if the saga's ids have the current form.</summary>
+    internal static string? Of(SagaState saga, string id, string step, bool undo)
     {
-        if (saga.Start != NoStart) return requestId;
-
-        var parts = requestId.Split('/');
-        return string.Join('/', [.. parts[..3], .. parts[4..]]);
+        if (saga.Start != NoStart) return null;
+#pragma warning disable CS0618 // These overloads exist for such sagas.
+        return undo ? SagaKeys.Undo(saga.Definition, id, step) : SagaKeys.Do(saga.Definition, id, step);
+#pragma warning restore CS0618
     }
 
     internal static bool IsLegacy(CommandCall call) => call is { IgnoresBody: true, RequestId: { } id } && EitherForm().IsMatch(id);
