@@ -20,7 +20,8 @@ internal static class PostgresFaults
         PostgresErrorCodes.InvalidPassword => "The password is wrong or has expired (VALID UNTIL). Correct the connection string, or set a new password.",
         PostgresErrorCodes.InvalidAuthorizationSpecification => "Check that the user exists and that pg_hba.conf allows it to connect from this machine.",
         PostgresErrorCodes.InvalidCatalogName => "Create the database with ENCODING 'UTF8', or use another one.",
-        PostgresErrorCodes.InsufficientPrivilege => $"Allow the user to create the schema '{schema}', or start once as its owner.",
+        PostgresErrorCodes.InsufficientPrivilege
+            => $"Allow the user to create the schema '{schema}' if it is missing. Otherwise start once as the owner of its tables.",
         PostgresErrorCodes.DiskFull => "The server's disk is full. Free some space.",
         _ => $"Check that the server is running, that the database exists, and that the user can connect and create the schema '{schema}'.",
     };

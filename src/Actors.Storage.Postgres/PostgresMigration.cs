@@ -12,10 +12,15 @@ internal sealed partial class PostgresMigration(NpgsqlConnection connection, ILo
     private const string LiftLimits =
         "select set_config(name, '0', true) from pg_settings where name in ('statement_timeout', 'lock_timeout', 'transaction_timeout')";
 
+    // Otherwise the server finishes the statement of a killed silo, while the next one waits. Not every system supports this.
+    private const string WatchClient =
+        "select set_config(name, '1000', true) from pg_settings where name = 'client_connection_check_interval' and version() ~ 'linux'";
+
     /// <summary>Takes a lock until the commit: if several nodes start at once, one migrates and the others find it done.</summary>
     internal async Task BeginAsync(CancellationToken cancellationToken)
     {
         await RunAsync(LiftLimits, cancellationToken).ConfigureAwait(false);
+        await RunAsync(WatchClient, cancellationToken).ConfigureAwait(false);
         if (await RunAsync($"select pg_try_advisory_xact_lock({AdvisoryLock})", cancellationToken).ConfigureAwait(false) is true) return;
 
         LogWaiting(connection.Database);

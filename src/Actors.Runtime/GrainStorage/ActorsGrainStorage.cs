@@ -31,10 +31,10 @@ internal sealed class ActorsGrainStorage(
     {
         if (await records.ReadAsync(GrainRecordKeys.Of(grainId, stateName)).ConfigureAwait(false) is { } record)
         {
-            var exists = record.State != GrainStateText.Cleared;
-            grainState.State = exists ? Deserialize<T>(record.State) ?? New<T>() : New<T>();
-            grainState.ETag = $"{record.Version}";
-            grainState.RecordExists = exists;
+            var (state, suffix) = Deserialize<T>(record.State);
+            grainState.State = state ?? New<T>();
+            grainState.ETag = $"{record.Version}{suffix}";
+            grainState.RecordExists = record.State != GrainStateText.Cleared;
         }
         else if (previous is not null)
         {
@@ -52,7 +52,10 @@ internal sealed class ActorsGrainStorage(
     public async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
         var key = GrainRecordKeys.Of(grainId, stateName);
-        grainState.ETag = await PutAsync(key, grainState.ETag, Serialize(key, grainState.State)).ConfigureAwait(false);
+        var isJson = Json is not null || LegacyGrainStates.IsInFormat(grainState.ETag);
+        var text = isJson ? LegacyGrainStates.Write(grainState.State, Json) : Serialize(key, grainState.State);
+        var etag = await PutAsync(key, grainState.ETag, text).ConfigureAwait(false);
+        grainState.ETag = isJson ? etag + LegacyGrainStates.ETagSuffix : etag;
         grainState.RecordExists = true;
     }
 
@@ -66,11 +69,14 @@ internal sealed class ActorsGrainStorage(
         }
 
         var done = grainState.ETag is { } etag
-            ? await records.DeleteAsync(key, GrainRecords.VersionOf(etag)).ConfigureAwait(false)
+            ? await records.DeleteAsync(key, VersionOf(etag)).ConfigureAwait(false)
             : await records.ReadAsync(key).ConfigureAwait(false) is null;
         if (!done) throw Inconsistent(key, grainState.ETag);
         Clear(grainState, null);
     }
+
+    private static long VersionOf(string etag)
+        => GrainRecords.VersionOf(etag.Replace(LegacyGrainStates.ETagSuffix, "", StringComparison.Ordinal));
 
     private static InconsistentStateException Inconsistent(RecordKey key, string? etag)
         => new($"'{key}' was changed by another activation. Nothing was written.", "unknown", etag ?? "none");
@@ -80,7 +86,7 @@ internal sealed class ActorsGrainStorage(
     {
         var version = etag is null
             ? await records.InsertAsync(key, state).ConfigureAwait(false)
-            : await records.UpdateAsync(key, GrainRecords.VersionOf(etag), state).ConfigureAwait(false);
+            : await records.UpdateAsync(key, VersionOf(etag), state).ConfigureAwait(false);
         return version is null ? throw Inconsistent(key, etag) : $"{version}";
     }
 
@@ -90,7 +96,6 @@ internal sealed class ActorsGrainStorage(
     /// </summary>
     private string Serialize<T>(RecordKey key, T state)
     {
-        if (Json is not null) return LegacyGrainStates.Write(state, Json);
         var data = serializer.Serialize(state);
         if (_readable.ContainsKey(typeof(T))) return GrainStateText.Write(data);
         try
@@ -107,9 +112,12 @@ internal sealed class ActorsGrainStorage(
         return GrainStateText.Write(data);
     }
 
-    private T? Deserialize<T>(string text) => LegacyGrainStates.IsMarked(text)
-        ? LegacyGrainStates.Read<T>(text, Json, serializer)
-        : serializer.Deserialize<T>(GrainStateText.Read(text));
+    private (T? State, string ETagSuffix) Deserialize<T>(string text)
+    {
+        if (text == GrainStateText.Cleared) return (New<T>(), "");
+        if (LegacyGrainStates.IsMarked(text)) return LegacyGrainStates.Read<T>(text, Json, serializer);
+        return (serializer.Deserialize<T>(GrainStateText.Read(text)), "");
+    }
 
     private void Clear<T>(IGrainState<T> grainState, string? etag)
     {

@@ -1,5 +1,6 @@
 using Actors.Storage;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Hosting;
 
@@ -7,9 +8,15 @@ namespace Actors.Hosting;
 /// Creates or updates the schema of the databases before any hosted service starts, including the silo. So a silo without working storage
 /// never joins its cluster.
 /// </summary>
-internal sealed class StorageStartup(RecordStore store) : IHostedLifecycleService
+internal sealed partial class StorageStartup(RecordStore store, ILogger<StorageStartup> logger) : IHostedLifecycleService
 {
-    public Task StartingAsync(CancellationToken cancellationToken) => store.MigrateAsync(cancellationToken);
+    private static readonly TimeSpan LogPeriod = TimeSpan.FromSeconds(10);
+
+    public async Task StartingAsync(CancellationToken cancellationToken)
+    {
+        using var reminder = new Timer(_ => LogPreparing(), null, LogPeriod, LogPeriod);
+        await store.MigrateAsync(cancellationToken);
+    }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -20,4 +27,7 @@ internal sealed class StorageStartup(RecordStore store) : IHostedLifecycleServic
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Still preparing the store. After an upgrade, a large one can take minutes.")]
+    private partial void LogPreparing();
 }

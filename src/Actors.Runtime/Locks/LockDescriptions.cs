@@ -57,7 +57,7 @@ internal static class LockDescriptions
                 [var only] => only.Mode,
 
                 // An upgradeable holder and the holders next to it are all readers.
-                [var first, ..] => first.Mode == LockMode.Semaphore ? LockMode.Semaphore : LockMode.Shared,
+                [var first, ..] => first.Mode == LockMode.Upgradeable ? LockMode.Shared : first.Mode,
             },
             Holders = [.. holders.Select(lease => Describe(lease, expiresAt(lease)))],
             LastToken = state?.LastToken ?? version,

@@ -171,6 +171,9 @@ internal static class LockMachine
     /// <summary>Checks whether a fencing token belongs to a current lease.</summary>
     internal static LockReply Check(RecordImage<LockState> image, CheckLock query, Moment now)
     {
+        // Of several exclusive leases, the lock does not know which one is at work.
+        var isAmbiguous = image.State?.Holders is [{ Mode: LockMode.Exclusive }, _, ..];
+        if (isAmbiguous) return LockRefusals.Stale(query.FencingToken, image.State!.LastToken);
         if (image.State is { } state && state.Holders.Any(lease => lease.Token == query.FencingToken && !LockTimes.HasEnded(lease, now))) return LockReply.Done.Instance;
         return LockRefusals.Stale(query.FencingToken, image.State?.LastToken ?? image.Version);
     }

@@ -9,7 +9,7 @@ using Actors.Upgrades;
 namespace Actors.Sagas;
 
 /// <summary>Executes one attempt of a step or of its undo, and classifies the outcome.</summary>
-internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
+internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time, LegacyStepReceipts legacyReceipts = default)
 {
     /// <summary>How long targets keep the receipts of sagas.</summary>
     internal static readonly TimeSpan ReceiptRetention = TimeSpan.FromDays(90);
@@ -48,7 +48,7 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time)
             undoesDoubt = false;
         }
 
-        if (attempt.Undo && LegacySagas.UndoesByReceipt(state, step, now)) undoesDoubt |= SharesTarget(blueprint, state, attempt, command);
+        if (attempt.Undo && legacyReceipts.DecidesUndo(state, step, now)) undoesDoubt |= SharesTarget(blueprint, state, attempt, command);
         return await CallAsync(blueprint, state, attempt, command, undoesDoubt, stopping);
     }
 

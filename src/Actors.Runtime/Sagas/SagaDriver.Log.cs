@@ -8,6 +8,12 @@ internal sealed partial class SagaDriver
     [LoggerMessage(Level = LogLevel.Warning, Message = "Saga '{Key}' is stuck at step '{Step}' ({Code}): {Detail} An operator must retry, cancel or terminate it.")]
     private partial void LogStuck(RecordKey key, string step, string code, string detail);
 
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Saga '{Key}' continues at step '{Step}', whose receipt from before the upgrade may have expired. "
+            + "The step or its undo may take effect twice, or the undo not at all. Check the step's target.")]
+    private partial void LogReceiptExpired(RecordKey key, string step);
+
     [LoggerMessage(Level = LogLevel.Warning, Message = "Saga '{Key}' is waiting ({Code}): {Detail}")]
     private partial void LogWaiting(RecordKey key, string code, string detail);
 

@@ -3,6 +3,7 @@ using Actors.Commands;
 using Actors.Records;
 using Actors.Security;
 using Actors.Storage;
+using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Sagas;
@@ -18,10 +19,11 @@ internal sealed partial class SagaDriver(
     ISagaHost host,
     SagaOptions options,
     TimeProvider time,
-    ILogger logger)
+    ILogger logger,
+    LegacyStepReceipts legacyReceipts = default)
     : IDisposable
 {
-    private readonly SagaCalls _calls = new(key.Key, host, time);
+    private readonly SagaCalls _calls = new(key.Key, host, time, legacyReceipts);
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -206,7 +208,9 @@ internal sealed partial class SagaDriver(
 
     private async Task<FinishedCall> AttemptAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
     {
-        var span = SagaTrace.StartStep(key.Key, state, blueprint.Plan.Steps[attempt.Step].Name, attempt);
+        var step = blueprint.Plan.Steps[attempt.Step];
+        if (legacyReceipts.IsUnprotected(state, step, attempt, cell.Now.Utc)) LogReceiptExpired(key, step.Name);
+        var span = SagaTrace.StartStep(key.Key, state, step.Name, attempt);
         using var interrupted = span is null ? default : _stopping.Token.Register(span.Dispose);
         var started = time.GetTimestamp();
         var (reply, failure) = await _calls.AttemptAsync(blueprint, state, attempt, cell.Now.Utc, _stopping.Token);

@@ -40,7 +40,8 @@ internal sealed class SagaGrain(
     {
         await base.OnActivateAsync(cancellationToken);
         if (Cell.Image.State is { } state && registry.Of(state).Blueprint is null) await catalog.FindAsync(SagaVersion.Of(state), cancellationToken);
-        _driver = new SagaDriver(Key, Cell, registry, this, _options, transport.TimeOf(Key), logger);
+        var receipts = LegacyStepReceipts.From(ServiceProvider);
+        _driver = new SagaDriver(Key, Cell, registry, this, _options, transport.TimeOf(Key), logger, receipts);
     }
 
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)

@@ -7,9 +7,6 @@ namespace Actors.Upgrades;
 /// <summary>Continues the sagas that 0.1.0 has started. All other sagas have a <see cref="SagaState.Start"/> of 1 or more.</summary>
 internal static class LegacySagas
 {
-    // By default, 0.1.0 kept receipts for 24 hours.
-    private static readonly TimeSpan ReceiptsSurelyKept = TimeSpan.FromHours(23);
-
     internal static SagaState Upgrade(SagaState saga, StoredRecord row, DateTimeOffset now)
     {
         if (saga.Version == 0) saga = saga with { Version = row.Version };
@@ -26,15 +23,6 @@ internal static class LegacySagas
             InDoubt = saga.InDoubt || mayBeCalling,
             LastError = saga.LastError ?? StateJson.Read<RenamedMembers>(row.State).Trouble,
         };
-    }
-
-    /// <summary>Whether only the receipt of a step tells if it changed something.</summary>
-    internal static bool UndoesByReceipt(SagaState saga, SagaPlanStep step, DateTimeOffset now)
-    {
-        if (saga.Start > 0 || now - saga.StartedAt >= ReceiptsSurelyKept) return false;
-
-        // What an operator has done by hand has no receipt either.
-        return !saga.History.Any(entry => entry.Op == "mark-done" && entry.Step == step.Name);
     }
 
     /// <summary>Returns the saga's own hash if 0.1.0 started it with this input, or null. 0.1.0 hashed the input as it stored it.</summary>

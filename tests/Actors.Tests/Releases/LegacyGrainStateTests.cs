@@ -14,7 +14,7 @@ public sealed class LegacyGrainStateTests(SharedPostgres postgres)
     private const string Opened = "0.1.0/sqlite.opened-by-0.2.0.db.gz";
     private const string OfOrleans = """{"$id":"1","$type":"Actors.Tests.Releases.Wallet, Actors.Tests","Balance":42,"OwnerName":"a"}""";
     private const string OfWeb = """{"bal":42,"ownerName":"a"}""";
-    private const string InSnakeCase = """{"bal":42,"owner_name":"a"}""";
+    private const string InSnakeCase = """{"bal":42,"owner_name":"a","limit":5}""";
 
     private static readonly JsonSerializerOptions SnakeCase = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
 
@@ -38,7 +38,11 @@ public sealed class LegacyGrainStateTests(SharedPostgres postgres)
         text,
         silo => silo.AddActorsGrainStorage("wallets").Services.AddKeyedSingleton<IGrainStorageSerializer, SnakeCaseSerializer>("wallets"));
 
-    private async Task AssertKeptAsync(string store, string text, Action<ISiloBuilder> addProvider)
+    [Fact]
+    public Task A_value_that_the_serializer_of_Orleans_would_drop_is_kept()
+        => AssertKeptAsync(Opened, """{"bal":42,"ownerName":"a","limit":0}""", silo => silo.AddActorsGrainStorage("wallets"), limit: 0);
+
+    private async Task AssertKeptAsync(string store, string text, Action<ISiloBuilder> addProvider, int limit = 5)
     {
         using var copy = await StoreCopy.OfAsync(store, postgres);
         await copy.QueryAsync($"update record set kind = 'grain/wallet/state', state = '{text}' where key = 'greeting'");
@@ -53,10 +57,10 @@ public sealed class LegacyGrainStateTests(SharedPostgres postgres)
         var rewritten = new GrainState<Wallet>();
 
         await storage.ReadStateAsync("state", grain, old);
-        await storage.WriteStateAsync("state", grain, old);
+        for (var write = 0; write < 2; write++) await storage.WriteStateAsync("state", grain, old);
         await storage.ReadStateAsync("state", grain, rewritten);
 
-        Assert.Equal(new Wallet { Balance = 42, OwnerName = "a" }, rewritten.State);
+        Assert.Equal(new Wallet { Balance = 42, OwnerName = "a", Limit = limit }, rewritten.State);
     }
 
     private sealed class SnakeCaseSerializer : IGrainStorageSerializer
@@ -75,4 +79,7 @@ public sealed record Wallet
 
     [Id(1)]
     public string? OwnerName { get; init; }
+
+    [Id(2)]
+    public int Limit { get; init; } = 5;
 }

@@ -7,6 +7,7 @@ using Actors.Entities;
 using Actors.Storage;
 using Actors.Testing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Shop;
 
 namespace Actors.Tests.Releases;
@@ -19,7 +20,10 @@ public sealed class LegacyNode : IAsyncLifetime
     internal IRecordStore Store => Host.Services.GetRequiredService<IRecordStore>();
 
     public async ValueTask InitializeAsync() => Host = await ActorsTestHost.StartAsync(
-        actors => actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly).AddEntity<Parcel>());
+        actors => actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly).AddEntity<Parcel>(),
+        silo => silo
+            .Configure<EntityOptions>(options => options.RequestRetention = TimeSpan.FromHours(1))
+            .ConfigureLogging(logging => logging.AddFakeLogging()));
 
     public ValueTask DisposeAsync() => Host.DisposeAsync();
 

@@ -88,6 +88,18 @@ public sealed class LegacyRowTests(LegacyNode node) : IClassFixture<LegacyNode>
         Assert.Equal("lock-held", (string?)problem["code"]);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task No_token_passes_the_check_while_either_lease_may_be_at_work(int token)
+    {
+        await PutHandedOffAsync($"check-{token}");
+
+        var problem = await node.SendAsync(412, "GET", $"locks/check-{token}/check?token={token}");
+
+        Assert.Equal("stale-fencing-token", (string?)problem["code"]);
+    }
+
     [Fact]
     public void A_notified_loss_stays_notified()
     {

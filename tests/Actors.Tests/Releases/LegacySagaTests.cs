@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Actors.Sagas;
 using Actors.Storage;
 using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 using Shop;
 
 namespace Actors.Tests.Releases;
@@ -13,6 +14,8 @@ public sealed class LegacySagaTests(LegacyNode node) : IClassFixture<LegacyNode>
     private const string UndoingDoubt = """{"status":"compensating","direction":"backward","undo":["reserve-stock","cancel-order"]}""";
     private const string Reserved = """{"cursor":2,"results":[{"step":"reserve-stock","value":{}}]}""";
     private const string RewrittenBy020 = """{"start":0,"version":0,"callSince":"0001-01-01T00:00:00+00:00"}""";
+
+    private static string OlderThanReceipts => $$"""{"startedAt":"{{TimeProvider.System.GetUtcNow().AddHours(-2):O}}"}""";
 
     [Theory]
     [InlineData("old", "reserve-stock", "{}")]
@@ -68,9 +71,20 @@ public sealed class LegacySagaTests(LegacyNode node) : IClassFixture<LegacyNode>
     {
         await PutReservationAsync("expired");
 
-        await RunAsync("expired", UndoingDoubt, Reserved, """{"startedAt":"2020-01-01T00:00:00Z"}""");
+        await RunAsync("expired", UndoingDoubt, Reserved, OlderThanReceipts);
 
         Assert.Equal(0, await ReservedAsync("expired"));
+    }
+
+    [Fact]
+    public async Task A_repeat_whose_receipt_may_have_expired_is_logged()
+    {
+        await PutReservationAsync("late");
+
+        await RunAsync("late", Running, OlderThanReceipts);
+
+        var lines = node.Host.Services.GetFakeLogCollector().GetSnapshot().Select(line => line.Message);
+        Assert.Contains(lines, line => line.Contains("late' continues at step 'reserve-stock'", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -94,6 +94,10 @@ public sealed class MigrationTests(SharedPostgres postgres)
             silo.Launch();
             await Eventually.ReadAsync(() => copy.QueryAsync($"select pid {Waiting}"), waiting => waiting.Count == 1);
             silo.Kill();
+            if (OperatingSystem.IsLinux())
+            {
+                await Eventually.ReadAsync(() => copy.QueryAsync($"select pid {Waiting}"), waiting => waiting.Count == 0);
+            }
         }
 
         Assert.Equal(["3"], await copy.QueryAsync(Version));
