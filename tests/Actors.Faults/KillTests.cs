@@ -27,7 +27,7 @@ public sealed class KillTests
             // By what the node has accepted, not by the clock alone: a slow machine would be killed before it has done anything.
             var enough = load.Accepted + random.Next(OrdersPerKill / 10, OrdersPerKill);
             var placing = load.PlaceAsync(node.Http, $"k{kill}", OrdersPerKill);
-            while (load.Accepted < enough && !placing.IsCompleted) await Task.Delay(5, Cancel);
+            await Eventually.HoldsAsync(() => load.Accepted >= enough || placing.IsCompleted);
             await Task.Delay(random.Next(1000), Cancel);
             node.Kill();
             await placing;

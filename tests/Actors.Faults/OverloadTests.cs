@@ -78,7 +78,7 @@ public sealed class OverloadTests
         {
             for (var round = 0; !over.IsCancellationRequested; round++) await AddAsync(silo.Http, "hot", $"{caller}-{round}");
         }));
-        while (Interlocked.Read(ref _refused) < Callers) await Task.Delay(10, Cancel);
+        await Eventually.HoldsAsync(() => Interlocked.Read(ref _refused) >= Callers);
 
         // Not one of these is refused, however many of the hot key's are.
         var before = Interlocked.Read(ref _refused);

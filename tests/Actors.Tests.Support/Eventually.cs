@@ -23,6 +23,30 @@ public static class Eventually
         TimeSpan? timeout = null)
         => ReadAsync(condition, holds => holds, description, timeout);
 
+    /// <summary>Repeats a step, such as advancing a fake clock, until the condition holds.</summary>
+    public static Task StepAsync(
+        Func<bool> condition,
+        Func<Task> step,
+        [CallerArgumentExpression(nameof(condition))] string description = "")
+        => StepAsync(() => Task.FromResult(condition()), step, description);
+
+    /// <summary>Repeats a step, such as advancing a fake clock, until the condition holds.</summary>
+    public static Task StepAsync(
+        Func<Task<bool>> condition,
+        Func<Task> step,
+        [CallerArgumentExpression(nameof(condition))] string description = "")
+    {
+        return HoldsAsync(CheckOrStepAsync, description);
+
+        async Task<bool> CheckOrStepAsync()
+        {
+            if (await condition()) return true;
+
+            await step();
+            return false;
+        }
+    }
+
     /// <summary>Reads a value until it meets the condition, and returns it. A timeout reports the last value.</summary>
     public static async Task<T> ReadAsync<T>(
         Func<Task<T>> read,

@@ -1,4 +1,5 @@
 import { call } from './browser.js';
+import { eventually } from './eventually.js';
 
 // The life of a small shop: locks with queues, leaders, orders, and parcels of which some need attention.
 
@@ -46,7 +47,7 @@ const trip = {
 };
 
 async function waitForStuck(count) {
-  while ((await call('GET', '/v1/sagas/count?status=stuck')).body.count < count) await new Promise(resolve => setTimeout(resolve, 50));
+  await eventually(`${count} sagas are stuck`, async () => (await call('GET', '/v1/sagas/count?status=stuck')).body.count >= count);
 }
 
 export async function create() {
@@ -91,7 +92,7 @@ export async function create() {
   await call('DELETE', '/v1/roles/billing-close/candidates/billing-1');
   for (const id of ['ingest-1', 'ingest-2']) await call('PUT', `/v1/groups/ingest/members/${id}`, { ttlSeconds: 600, partitions: 12 });
   await waitForStuck(5);
-  while ((await call('GET', '/v1/subscriptions/page-on-call')).body.failed.length === 0) await new Promise(resolve => setTimeout(resolve, 50));
+  await eventually('an event has failed', async () => (await call('GET', '/v1/subscriptions/page-on-call')).body.failed.length > 0);
 }
 
 /** Ends the waiting requests. */

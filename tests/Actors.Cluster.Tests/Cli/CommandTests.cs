@@ -67,7 +67,8 @@ public sealed class CommandTests(CliServer server) : IDisposable
         Assert.Equal(10, JsonNode.Parse(await OutputAsync("entity", "send", "stock", "pear", "restock", """{"quantity":10}""", "-o", "json"))!["available"]!.GetValue<int>());
         Assert.Matches(@"pear +1 +\{""available"":10", await OutputAsync("entity", "list", "stock", "--prefix", "pear"));
         await OutputAsync("saga", "start", "place-order", "cli-1", """{"orderId":"cli-1","sku":"pear","quantity":2,"total":9.5,"card":"4000000000000002"}""");
-        await Eventually.HoldsAsync(async () => (await OutputAsync("saga", "list", "--status", "compensated")).Contains("card-declined", StringComparison.Ordinal));
+        await Eventually.HoldsAsync(
+            async () => (await OutputAsync("saga", "list", "--status", "compensated")).Contains("card-declined", StringComparison.Ordinal));
         Assert.Matches(@"charge +do +refused", await OutputAsync("saga", "history", "place-order", "cli-1"));
         await AssertFailsAsync(4, "Only a saga that is stuck", "saga", "retry", "place-order", "cli-1");
         Assert.Matches(@"saga/place-order +cli-1 +saga-compensated ", await OutputAsync("event", "list", "--prefix", "cli-1"));
@@ -87,7 +88,8 @@ public sealed class CommandTests(CliServer server) : IDisposable
         });
         await OutputAsync("entity", "send", "mail-server", "smtp", "set-locked", """{"isLocked":false}""");
         await OutputAsync(advice.Groups[1].Value.Split(' '));
-        await Eventually.HoldsAsync(async () => (await OutputAsync("saga", "get", "ship-parcel", "p-1")).Contains("completed", StringComparison.Ordinal));
+        await Eventually.HoldsAsync(
+            async () => (await OutputAsync("saga", "get", "ship-parcel", "p-1")).Contains("completed", StringComparison.Ordinal));
     }
 
     [Theory]

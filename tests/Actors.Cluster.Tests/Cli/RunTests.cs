@@ -91,7 +91,8 @@ public sealed class RunTests(CliServer server)
         using var first = ActorsProcess.Start(server.Url, command);
         await first.PrintsAsync("job 1");
         using var second = ActorsProcess.Start(server.Url, command);
-        await Eventually.HoldsAsync(() => Task.FromResult(second.Errors.Contains("leads the role 'job'. Waiting.", StringComparison.Ordinal)));
+        await Eventually.HoldsAsync(
+            () => Task.FromResult(second.Errors.Contains("leads the role 'job'. Waiting.", StringComparison.Ordinal)));
         first.Signal("TERM");
         Assert.Equal(143, await first.EndAsync());
         await second.PrintsAsync("job 2");

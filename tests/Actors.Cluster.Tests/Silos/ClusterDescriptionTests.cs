@@ -1,3 +1,5 @@
+using Actors.Tests.Support;
+
 namespace Actors.Cluster.Tests.Silos;
 
 /// <summary>What a silo knows about the others.</summary>
@@ -12,10 +14,9 @@ public sealed class ClusterDescriptionTests
         foreach (var silo in cluster.Silos)
         {
             var grain = cluster.GrainsOf(silo).GetGrain<IClusterGrain>("0");
-            while ((await grain.DescribeAsync(Cancel)).Silos.Count(one => one.Host == Environment.MachineName && one.StartedAt is not null) < 2)
-            {
-                await Task.Delay(50, Cancel);
-            }
+            await Eventually.ReadAsync(
+                () => grain.DescribeAsync(Cancel),
+                described => described.Silos.Count(silo => silo.Host == Environment.MachineName && silo.StartedAt is not null) >= 2);
         }
     }
 }

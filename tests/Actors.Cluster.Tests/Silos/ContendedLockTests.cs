@@ -1,5 +1,6 @@
 using Actors.Locks;
 using Actors.Records;
+using Actors.Tests.Support;
 
 namespace Actors.Cluster.Tests.Silos;
 
@@ -34,6 +35,6 @@ public sealed class ContendedLockTests
 
     private static async Task WaitAsync(ILockGrain grain)
     {
-        while ((await grain.DescribeAsync(new DescribeLock(), Cancel)).Waiting == 0) await Task.Delay(20, Cancel);
+        await Eventually.HoldsAsync(async () => (await grain.DescribeAsync(new DescribeLock(), Cancel)).Waiting > 0);
     }
 }

@@ -3,6 +3,7 @@ using Actors.Commands;
 using Actors.Entities;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Cluster.Tests.Silos;
@@ -44,7 +45,8 @@ public sealed class DeploymentTests
 
         for (var i = 0; i < Count; i++)
         {
-            while ((await cluster.Client.Sagas.Get("filling", $"f-{i}").DescribeAsync(Cancel)).Status == SagaStatus.Running) await Task.Delay(20, Cancel);
+            await Eventually.HoldsAsync(
+                async () => (await cluster.Client.Sagas.Get("filling", $"f-{i}").DescribeAsync(Cancel)).Status != SagaStatus.Running);
         }
 
         await cluster.StopAsync(old);

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Actors.Sagas;
+using Actors.Tests.Support;
 using Shop;
 
 namespace Actors.Cluster.Tests.Silos;
@@ -38,14 +39,10 @@ internal sealed class Orders(string sku, int count)
         return completed;
     }
 
-    private async Task<SagaDescription> EndAsync(ActorsClient actors, int i)
-    {
-        while (true)
-        {
-            var saga = await Retry.UntilKnownAsync(() => actors.Sagas.Get("place-order", Id(i)).WaitAsync(TimeSpan.FromSeconds(5), Cancel));
-            if (saga.IsFinal) return saga;
-        }
-    }
+    private Task<SagaDescription> EndAsync(ActorsClient actors, int i) => Eventually.ReadAsync(
+        () => Retry.UntilKnownAsync(() => actors.Sagas.Get("place-order", Id(i)).WaitAsync(TimeSpan.FromSeconds(5), Cancel)),
+        saga => saga.IsFinal,
+        timeout: TimeSpan.FromMinutes(3));
 
     private string Id(int i) => $"{sku}-order-{i}";
 }

@@ -32,14 +32,14 @@ public sealed class StreamLossTests
         {
             for (var i = 1; i <= Scans; i++) await parcels.Get<Parcel>(id).ExecuteAsync(new Scan(i), cancellationToken: Cancel);
         }));
-        while (ParcelReader.Read.Count < Parcels.Length) await Task.Delay(10, Cancel);
+        await Eventually.HoldsAsync(() => ParcelReader.Read.Count >= Parcels.Length);
         await cluster.KillSiloAsync(cluster.Silos[^1], Cancel);
         await scanning;
 
         // Events can arrive again, but never before those that come before them.
         foreach (var id in Parcels)
         {
-            while (!ParcelReader.Read[id].Contains(Scans)) await Task.Delay(50, Cancel);
+            await Eventually.HoldsAsync(() => ParcelReader.Read[id].Contains(Scans));
             Assert.Equal(Enumerable.Range(1, Scans), ParcelReader.Read[id].Distinct());
         }
     }

@@ -43,11 +43,10 @@ public sealed class SubscriptionLossTests
 
         async Task<IEnumerable<int>> UntilAsync(string id, int scan)
         {
-            while (true)
-            {
-                if (await entities.Get<Journey>(id).DescribeAsync(Cancel) is { } journey && journey.State.Scans.Contains(scan)) return journey.State.Scans;
-                await Task.Delay(50, Cancel);
-            }
+            var scanned = await Eventually.ReadAsync(
+                () => entities.Get<Journey>(id).DescribeAsync(Cancel),
+                journey => journey is not null && journey.State.Scans.Contains(scan));
+            return scanned!.State.Scans;
         }
     }
 }

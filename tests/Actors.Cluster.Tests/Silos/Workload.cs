@@ -1,6 +1,7 @@
 using System.Globalization;
 using Actors.Entities;
 using Actors.Locks;
+using Actors.Tests.Support;
 
 namespace Actors.Cluster.Tests.Silos;
 
@@ -79,10 +80,10 @@ internal sealed class Workload(ActorsClient actors)
     private async Task RoundsAsync(Task workers)
     {
         int[] from = [.. _rounds];
-        while (!workers.IsFaulted && Enumerable.Range(0, Workers).Any(i => Volatile.Read(ref _rounds[i]) < from[i] + RoundsEach))
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, TestContext.Current.CancellationToken);
-        }
+        await Eventually.HoldsAsync(
+            () => workers.IsFaulted || Enumerable.Range(0, Workers).All(i => Volatile.Read(ref _rounds[i]) >= from[i] + RoundsEach),
+            $"every worker has finished {RoundsEach} more rounds",
+            TimeSpan.FromMinutes(3));
 
         if (workers.IsFaulted) await workers;
     }

@@ -157,7 +157,7 @@ public sealed class PostgresStartupTests(StartupServers servers) : IClassFixture
     {
         await servers.Postgres!.ExecuteAsync($"alter system set {setting} = {value}", Cancel);
         await servers.Postgres.ExecuteAsync("select pg_reload_conf()", Cancel);
-        while (await servers.Postgres.ScalarAsync("postgres", $"show {setting}", Cancel) != value) await Task.Delay(20, Cancel);
+        await Eventually.HoldsAsync(async () => await servers.Postgres.ScalarAsync("postgres", $"show {setting}", Cancel) == value);
     }
 
     private Task<string> MetaAsync(Dictionary<string, string> settings, string key)

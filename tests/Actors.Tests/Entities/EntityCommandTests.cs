@@ -4,6 +4,7 @@ using Actors.Entities;
 using Actors.Entities.Counters;
 using Actors.Feed;
 using Actors.Testing.Storage;
+using Actors.Tests.Support;
 using Shop;
 
 namespace Actors.Tests.Entities;
@@ -218,13 +219,13 @@ public sealed class EntityCommandTests(EntityHost host) : IClassFixture<EntityHo
         Assert.Equal(1, await host.Client.Entities.CountAsync(list, Cancel));
         var feed = now.Next;
         var types = new List<string>();
-        while (!types.Contains("expired"))
+        await Eventually.StepAsync(() => types.Contains("expired"), async () =>
         {
             var batch = await host.Client.Events.ReadAsync(
                 new ReadFeed { After = feed, Kind = "entity/document", Prefix = "ttl-1", Wait = TimeSpan.FromSeconds(5) }, Cancel);
             types.AddRange(batch.Events.Select(read => read.Type));
             feed = batch.Next;
-        }
+        });
 
         Assert.Equal(["put", "expired"], types);
         Assert.Null(await host.Client.Entities.DescribeAsync("document", "ttl-1", Cancel));

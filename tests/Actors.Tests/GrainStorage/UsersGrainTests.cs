@@ -1,4 +1,5 @@
 using Actors.Testing;
+using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -21,12 +22,12 @@ public sealed class UsersGrainTests
             await RunAsync(data, async alarm =>
             {
                 await alarm.SetAsync(20);
-                await UntilAsync(alarm, count => count.Rung >= 1);
+                await Eventually.ReadAsync(alarm.CountAsync, count => count.Rung >= 1);
                 await alarm.SetAsync(2);
             });
             await RunAsync(data, async alarm =>
             {
-                await UntilAsync(alarm, count => count.Left == 0 && count.Rung >= 3);
+                await Eventually.ReadAsync(alarm.CountAsync, count => count.Left == 0 && count.Rung >= 3);
 
                 // The grain has removed its reminder.
                 await Task.Delay(TimeSpan.FromSeconds(2.5), TimeProvider.System, Cancel);
@@ -57,13 +58,6 @@ public sealed class UsersGrainTests
         Assert.IsType<MemoryGrainStorage>(services.GetRequiredService<IGrainStorage>());
         Assert.IsNotType<MemoryGrainStorage>(services.GetRequiredKeyedService<IGrainStorage>("actors"));
         Assert.Equal("InMemoryReminderTable", services.GetRequiredService<IReminderTable>().GetType().Name);
-    }
-
-    private static async Task UntilAsync(IAlarmGrain alarm, Func<(int Left, int Rung), bool> condition)
-    {
-        using var soon = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        soon.CancelAfter(TimeSpan.FromSeconds(30));
-        while (!condition(await alarm.CountAsync())) await Task.Delay(20, soon.Token);
     }
 
     private static async Task RunAsync(string data, Func<IAlarmGrain, Task> use)

@@ -61,7 +61,7 @@ public sealed class TcpProxyTests : IAsyncDisposable
             client.Dispose();
             var arrives = ReadAsync(server, 3);
             Assert.False(arrives.IsCompleted);
-            while (_wire.RequestsKept == 0) await Task.Delay(1, Cancel);
+            await Eventually.HoldsAsync(() => _wire.RequestsKept > 0);
             Assert.False(arrives.IsCompleted);
             _wire.Heal();
             Assert.Equal("ask", await arrives);

@@ -15,7 +15,9 @@ public sealed class OrleansDashboardTests
         Assert.Contains("Orleans Dashboard", await silo.Http.GetStringAsync("/orleans/", Cancel), StringComparison.Ordinal);
 
         // The page stays empty unless the silo collects its numbers.
-        while (!(await silo.Http.GetStringAsync("/orleans/DashboardCounters", Cancel)).Contains("\"siloAddress\"", StringComparison.Ordinal)) await Task.Delay(100, Cancel);
+        await Eventually.ReadAsync(
+            () => silo.Http.GetStringAsync("/orleans/DashboardCounters", Cancel),
+            counters => counters.Contains("\"siloAddress\"", StringComparison.Ordinal));
     }
 
     [Fact]

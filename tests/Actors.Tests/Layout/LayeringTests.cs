@@ -93,8 +93,10 @@ public sealed partial class LayeringTests
     [Fact]
     public void Machines_are_pure()
     {
+        string[] deciders = ["Machine.cs", "Draft.cs", "SagaPath.cs", "SagaWaits.cs", "SagaDecisions.cs", "PartitionBalance.cs"];
+        Assert.All(deciders, suffix => Assert.Contains(Sources(), path => path.EndsWith(suffix, StringComparison.Ordinal)));
         var guilty = from path in Sources()
-                     where path.EndsWith("Machine.cs", StringComparison.Ordinal)
+                     where deciders.Any(suffix => path.EndsWith(suffix, StringComparison.Ordinal))
                      from Match match in Impure().Matches(File.ReadAllText(path))
                      select $"{Repository.Relative(path)}: {match.Value}";
         Assert.Empty(guilty);

@@ -1,5 +1,6 @@
 using Actors.Leaders;
 using Actors.Records;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Leaders;
 
@@ -57,11 +58,11 @@ public sealed class LeaderHandleTests
 
         // The next one is sent 5 s after the first was, 1 s from now, and answered when 6 s are left.
         await _fakes.PassAsync(4);
-        while (handle.Remaining < TimeSpan.FromSeconds(8))
+        await Eventually.StepAsync(() => handle.Remaining >= TimeSpan.FromSeconds(8), async () =>
         {
             Assert.False(handle.Lost.IsCancellationRequested);
             await _fakes.PassAsync(0.5);
-        }
+        });
 
         Assert.InRange(handle.Remaining, TimeSpan.FromSeconds(10.5), TimeSpan.FromSeconds(11));
     }

@@ -1,5 +1,6 @@
 using Actors.Leaders;
 using Actors.Testing;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Leaders;
 
@@ -122,7 +123,7 @@ public sealed class LeaderNameTests
         await using var first = await node.Client.Leaders.CampaignAsync("job", "a", options, Cancellation);
         Assert.Null(await node.Client.Leaders.TryCampaignAsync("job", "a", options, Cancellation));
         var next = node.Client.Leaders.CampaignAsync("job", "a", options, Cancellation);
-        while ((await node.Client.Leaders.DescribeAsync("job", Cancellation)).Candidates.IsEmpty) await Task.Delay(10, Cancellation);
+        await Eventually.HoldsAsync(async () => !(await node.Client.Leaders.DescribeAsync("job", Cancellation)).Candidates.IsEmpty);
         Assert.False(next.IsCompleted);
 
         Assert.Equal(428, await SendAsync(node, HttpMethod.Post, "handovers", ifMatch: null));

@@ -1,4 +1,5 @@
 using Actors.Leaders;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -18,7 +19,7 @@ public sealed class LeaderServiceOutageTests
         using var host = new LeaderServiceHost<Work>(
             "work", new LeaderServiceOptions { Candidate = "a" }, fakes.Leaders, services.GetRequiredService<IServiceScopeFactory>(), fakes.Time, NullLogger<LeaderServiceHost<Work>>.Instance);
         await host.StartAsync(Cancellation);
-        while (work.Terms.Count == 0) await Task.Delay(5, Cancellation);
+        await Eventually.HoldsAsync(() => work.Terms.Count > 0);
         fakes.Grain.OnCampaign = (_, _) => Task.FromException<LeaderReply>(new TimeoutException());
         fakes.Grain.OnResign = _ => Task.FromException<LeaderReply>(new TimeoutException());
         for (var i = 0; i < 60; i++) await fakes.PassAsync(1);

@@ -72,10 +72,10 @@ public sealed class LeaderServiceTests
         await board.WaitAsync("a ends", Cancellation);
 
         // No time passes meanwhile: a term that ran out before it was given up would not be given up at all.
-        while (fakes.Grain.Resignations.Count == 0) await Task.Delay(5, Cancellation);
+        await Eventually.HoldsAsync(() => fakes.Grain.Resignations.Count > 0);
         Assert.Equal(1, fakes.Grain.Resignations[0].Term);
         fakes.Grain.OnCampaign = (_, _) => Task.FromResult<LeaderReply>(FakeLeaderGrain.Leading(2));
-        while (!board.Lines.Contains("a starts in 2")) await fakes.PassAsync(0.5);
+        await Eventually.StepAsync(() => board.Lines.Contains("a starts in 2"), () => fakes.PassAsync(0.5));
         await host.StopAsync(Cancellation);
     }
 
@@ -103,7 +103,7 @@ public sealed class LeaderServiceTests
             Assert.Contains("'work'", await ended.Task.WaitAsync(TimeSpan.FromSeconds(30), Cancellation), StringComparison.Ordinal);
         }
 
-        while (!logger.Written.Any(IsOverrun)) await Task.Delay(5, Cancellation);
+        await Eventually.HoldsAsync(() => logger.Written.Any(IsOverrun));
         board.MayEnd.SetResult();
         await board.WaitAsync("a ends", Cancellation);
         await host.StopAsync(Cancellation);
@@ -238,7 +238,7 @@ public sealed class LeaderServiceTests
         await using var services = new ServiceCollection().AddSingleton(board).BuildServiceProvider();
         using var host = HostOf(fakes, services, new LeaderServiceOptions());
         await host.StartAsync(Cancellation);
-        while (fakes.Grain.Campaigns.Count < 3) await fakes.PassAsync(1);
+        await Eventually.StepAsync(() => fakes.Grain.Campaigns.Count >= 3, () => fakes.PassAsync(1));
         await host.StopAsync(Cancellation);
         Assert.Empty(board.Lines);
         Assert.Null(Assert.Single(fakes.Grain.Resignations).Term);
@@ -306,13 +306,9 @@ public sealed class LeaderServiceTests
         return host;
     }
 
-    private static async Task WaitForCandidateAsync(ActorsTestHost node, string candidate)
-    {
-        while (!(await node.Client.Leaders.DescribeAsync("work", Cancellation)).Candidates.Any(waiting => waiting.Id == candidate))
-        {
-            await Task.Delay(10, Cancellation);
-        }
-    }
+    private static async Task WaitForCandidateAsync(ActorsTestHost node, string candidate) => await Eventually.ReadAsync(
+        () => node.Client.Leaders.DescribeAsync("work", Cancellation),
+        role => role.Candidates.Any(waiting => waiting.Id == candidate));
 
     /// <summary>What the workers did, in order.</summary>
     internal sealed class Board

@@ -53,7 +53,7 @@ public sealed class LeaseKeeperTests
         await _time.PassAsync(10.5);
 
         // The first exception of a process takes its time, and the clock does not wait for it.
-        while (_renewals.Count == 1 && !keeper.Lost.IsCancellationRequested) await _time.PassAsync(0.5);
+        await Eventually.StepAsync(() => _renewals.Count != 1 || keeper.Lost.IsCancellationRequested, () => _time.PassAsync(0.5));
         Assert.Equal(5.0, _renewals[0]);
         Assert.InRange(_renewals[1], 10.5, 14.5);
         await _time.PassAsync(5);

@@ -41,7 +41,7 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
     public async Task A_release_that_nothing_follows_is_written_by_itself()
     {
         await (await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancellation)).DisposeAsync();
-        while (!(await StoredAsync()).Holders.IsEmpty) await Task.Delay(20, Cancellation);
+        await Eventually.HoldsAsync(async () => (await StoredAsync()).Holders.IsEmpty);
         Assert.Equal(2, Commits);
     }
 
@@ -139,7 +139,7 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
     {
         await using var handle = await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancellation);
         var waiting = Other.Locks.AcquireAsync(_name, wait: TimeSpan.FromSeconds(60), cancellationToken: Cancellation);
-        while ((await Actors.Locks.DescribeAsync(_name, cancellationToken: Cancellation)).Waiting == 0) await Task.Delay(5, Cancellation);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_name, cancellationToken: Cancellation)).Waiting > 0);
 
         // The lock is released elsewhere, and this activation hears nothing of it.
         await node.OverwriteAsync(Key, await StoredAsync() with { Holders = [] });

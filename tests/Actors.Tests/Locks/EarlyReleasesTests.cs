@@ -1,4 +1,5 @@
 using Actors.Locks;
+using Actors.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Actors.Tests.Locks;
@@ -59,7 +60,7 @@ public sealed class EarlyReleasesTests
     private async Task PassAsync(double seconds, int writes = 0)
     {
         _time.Advance(TimeSpan.FromSeconds(seconds));
-        do await Task.Delay(5, TestContext.Current.CancellationToken);
-        while (_writes < writes);
+        await Task.Delay(5, TestContext.Current.CancellationToken);
+        await Eventually.HoldsAsync(() => _writes >= writes);
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Locks;
 
@@ -300,13 +301,11 @@ public sealed class LockEndpointsTests(LockNode node)
     private async Task<int> StatusAsync(HttpMethod method, string path, object? body, params (string Name, string Value)[] headers)
         => (int)(await node.SendAsync(method, path, body, Cancellation, headers)).Response.StatusCode;
 
-    private async Task WaitersAsync(string name, int count)
-    {
-        while (true)
+    private Task WaitersAsync(string name, int count) => Eventually.HoldsAsync(
+        async () =>
         {
             var (_, waiters) = await node.SendAsync(HttpMethod.Get, $"/v1/locks/{name}/waiters", null, Cancellation);
-            if (waiters!["items"]!.AsArray().Count == count) return;
-            await Task.Delay(10, Cancellation);
-        }
-    }
+            return waiters!["items"]!.AsArray().Count == count;
+        },
+        $"'{name}' has {count} waiters");
 }

@@ -31,7 +31,7 @@ public sealed class LockFaultTests : IAsyncLifetime
     {
         var handle = await _host.Client.Locks.AcquireAsync("a", cancellationToken: Cancel);
         var next = _host.Client.Locks.AcquireAsync("a", wait: TimeSpan.FromSeconds(60), cancellationToken: Cancel);
-        while ((await _host.Client.Locks.DescribeAsync("a", cancellationToken: Cancel)).Waiting == 0) await Task.Delay(5, Cancel);
+        await Eventually.HoldsAsync(async () => (await _host.Client.Locks.DescribeAsync("a", cancellationToken: Cancel)).Waiting > 0);
 
         // Someone's transaction holds the row. An operator's request has waited for it for so long that the release is refused in its first attempt.
         Fail(CommitFault.Busy);

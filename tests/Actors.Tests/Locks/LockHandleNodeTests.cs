@@ -47,9 +47,21 @@ public sealed class LockHandleNodeTests : IAsyncLifetime
         await using var asked = await Actors.Locks.AcquireAsync("b", cancellationToken: Cancellation);
         await Actors.Locks.RevokeAsync("b", asked.FencingToken, "tidy up", TimeSpan.FromMinutes(1), Cancellation);
         await Actors.Locks.BreakAsync("a", broken.FencingToken, "stuck", Cancellation);
-        while (!broken.Lost.IsCancellationRequested || !asked.RevokeRequested.IsCancellationRequested) await Task.Delay(5, Cancellation);
+        await Eventually.HoldsAsync(() => broken.Lost.IsCancellationRequested && asked.RevokeRequested.IsCancellationRequested);
         Assert.Equal(("stuck", "tidy up"), (broken.Reason, asked.Reason));
         Assert.False(asked.Lost.IsCancellationRequested);
+    }
+
+    [Theory]
+    [InlineData("a", "b")]
+    [InlineData("b", "a")]
+    public async Task The_set_is_lost_if_any_is(string broken, string kept)
+    {
+        await using var all = await Actors.Locks.AcquireAllAsync(["a", "b"], cancellationToken: Cancellation);
+        var holder = Assert.Single((await Actors.Locks.DescribeAsync(broken, cancellationToken: Cancellation)).Holders);
+        await Actors.Locks.BreakAsync(broken, holder.FencingToken, "stuck", Cancellation);
+        await Eventually.HoldsAsync(() => all.Lost.IsCancellationRequested, "the set reports its loss");
+        Assert.Single((await Actors.Locks.DescribeAsync(kept, cancellationToken: Cancellation)).Holders);
     }
 
     /// <summary>CURATOR-620, CURATOR-696: two holders after a session was lost and another opened.</summary>
@@ -95,10 +107,10 @@ public sealed class LockHandleNodeTests : IAsyncLifetime
         var token = one.FencingToken;
         using var giveUp = new CancellationTokenSource();
         var upgrading = one.UpgradeAsync(Timeout.InfiniteTimeSpan, giveUp.Token);
-        while ((await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Waiting != 1) await Task.Delay(5, Cancellation);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Waiting == 1);
         await giveUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => upgrading);
-        while ((await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Waiting != 0) await Task.Delay(5, Cancellation);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Waiting == 0);
         Assert.Equal((LockMode.Upgradeable, token), (one.Mode, one.FencingToken));
         await other.DisposeAsync();
         Assert.True(await one.TryUpgradeAsync(cancellationToken: Cancellation));
@@ -120,10 +132,10 @@ public sealed class LockHandleNodeTests : IAsyncLifetime
         await using var held = await Actors.Locks.AcquireAsync("a", cancellationToken: Cancellation);
         using var giveUp = new CancellationTokenSource();
         var waiting = Actors.Locks.AcquireAsync("a", wait: Timeout.InfiniteTimeSpan, cancellationToken: giveUp.Token);
-        while ((await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Waiting != 1) await Task.Delay(5, Cancellation);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Waiting == 1);
         await giveUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
-        while ((await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Waiting != 0) await Task.Delay(5, Cancellation);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Waiting == 0);
         await held.DisposeAsync();
         Assert.Empty((await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Holders);
     }

@@ -98,7 +98,7 @@ public sealed class LockHandleTests
         _lock.OnRenew = _ => Task.FromResult<LockReply>(new LockReply.Refused(new Refusal(ActorsErrorCode.LeaseExpired, "gone")));
         await using var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
         _time.Advance(TimeSpan.FromSeconds(5));
-        while (!handle.Lost.IsCancellationRequested) await Task.Delay(1, Cancellation);
+        await Eventually.HoldsAsync(() => handle.Lost.IsCancellationRequested);
     }
 
     [Fact]

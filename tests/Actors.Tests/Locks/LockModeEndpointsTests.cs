@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Locks;
 
@@ -185,7 +186,8 @@ public sealed class LockModeEndpointsTests(LockNode node)
     public async Task A_lost_lease_with_a_delay_keeps_others_out_and_says_until_when()
     {
         await TakeAsync(new { owner = "dead", ttlSeconds = 1, lockDelaySeconds = 60 });
-        while ((string)(await GetAsync(""))["state"]! == "held" || (await GetAsync(""))["delayedUntil"] is null) await Task.Delay(50, Cancellation);
+        await Eventually.HoldsAsync(
+            async () => (string)(await GetAsync(""))["state"]! != "held" && (await GetAsync(""))["delayedUntil"] is not null);
         await RefusedAsync(409, "lock-held", HttpMethod.Post, "leases", new { owner = "other" });
         await TakeAsync(new { owner = "dead" });
         Assert.Null((await GetAsync(""))["delayedUntil"]);
@@ -308,6 +310,6 @@ public sealed class LockModeEndpointsTests(LockNode node)
 
     private async Task WaitersAsync(int count)
     {
-        while ((await GetAsync("/waiters"))["items"]!.AsArray().Count != count) await Task.Delay(10, Cancellation);
+        await Eventually.HoldsAsync(async () => (await GetAsync("/waiters"))["items"]!.AsArray().Count == count);
     }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using Actors.Locks;
 using Actors.Testing;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Locks;
 
@@ -16,7 +17,7 @@ public sealed class LockQuotaTests
         var locks = host.Client.Locks;
         var held = await locks.AcquireLeaseAsync("hot", Call("holder"), TimeSpan.Zero, Cancellation);
         var line = Enumerable.Range(0, 5).Select(i => locks.AcquireLeaseAsync("hot", Call($"w{i}"), TimeSpan.FromSeconds(60), Cancellation)).ToList();
-        while ((await locks.DescribeAsync("hot", cancellationToken: Cancellation)).Waiting < 5) await Task.Delay(10, Cancellation);
+        await Eventually.HoldsAsync(async () => (await locks.DescribeAsync("hot", cancellationToken: Cancellation)).Waiting >= 5);
 
         using var request = new HttpRequestMessage(HttpMethod.Post, "/v1/locks/hot/leases") { Content = new StringContent("""{"owner":"late"}""", null, "application/json") };
         request.Headers.Add("Prefer", "wait=30");
@@ -55,16 +56,18 @@ public sealed class LockQuotaTests
 
         // The release leaves the session without waiting for it, so the room comes a moment later.
         await locks.ReleaseLeaseAsync("a", first.LeaseId, Cancellation);
-        while (true)
+        await Eventually.HoldsAsync(TryAcquireAsync, "the session has room for another lock");
+
+        async Task<bool> TryAcquireAsync()
         {
             try
             {
                 await locks.AcquireLeaseAsync("c", Call(Guid.NewGuid().ToString("N")) with { Session = session }, TimeSpan.Zero, Cancellation);
-                return;
+                return true;
             }
             catch (ActorsException full) when (full.Code == ActorsErrorCode.TooManyLocks)
             {
-                await Task.Delay(10, Cancellation);
+                return false;
             }
         }
     }

@@ -90,13 +90,13 @@ public sealed class LockRevocationNodeTests : IAsyncLifetime
     {
         var feed = "";
         var types = new List<string>();
-        while (!types.Contains(last))
+        await Eventually.StepAsync(() => types.Contains(last), async () =>
         {
             var batch = await Actors.Events.ReadAsync(
                 new ReadFeed { After = feed, Kind = GrainTypes.Lock, Prefix = "a", Wait = TimeSpan.FromSeconds(5) }, Cancellation);
             types.AddRange(batch.Events.Select(read => read.Type));
             feed = batch.Next;
-        }
+        });
 
         return types;
     }

@@ -155,12 +155,12 @@ public sealed class LockScopeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_set_is_lost_if_any_is()
+    public async Task The_set_is_lost_when_its_session_expires()
     {
         _session.OnRenew = () => new TaskCompletionSource<SessionReply>().Task;
         await using var all = await _actors.Locks.AcquireAllAsync(["a", "b"], cancellationToken: Cancellation);
         _time.Advance(TimeSpan.FromSeconds(15));
-        while (!all.Lost.IsCancellationRequested) await Task.Delay(1, Cancellation);
+        await Eventually.HoldsAsync(() => all.Lost.IsCancellationRequested);
     }
 
     [Theory]

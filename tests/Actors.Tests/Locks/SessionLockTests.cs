@@ -386,14 +386,10 @@ public sealed class SessionLockTests : IAsyncDisposable
         }
     }
 
-    private async Task UntilAsync(Func<bool> condition, double stepSeconds = 0)
-    {
-        using var limited = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        limited.CancelAfter(TimeSpan.FromSeconds(30));
-        while (!condition())
+    private Task UntilAsync(Func<bool> condition, double stepSeconds = 0)
+        => Eventually.StepAsync(condition, () =>
         {
             _time.Advance(TimeSpan.FromSeconds(stepSeconds));
-            await Task.Delay(5, limited.Token);
-        }
-    }
+            return Task.Delay(5, Cancellation);
+        });
 }

@@ -29,12 +29,9 @@ public sealed class OverviewTests
         await SendAsync(host, HttpMethod.Delete, "/v1/groups/idle/members/a");
         foreach (var id in (string[])["1", "2", "3"]) await SendAsync(host, HttpMethod.Put, $"/v1/sagas/sell-at-once/{id}", new { input = new { sku = "apple" } });
 
-        var seen = await ReadAsync(host);
-        while ((int)seen["sagas"]!["stuck"]! < 3 || (int)seen["locks"]!["waiting"]! < 1)
-        {
-            await Task.Delay(100, Cancel);
-            seen = await ReadAsync(host);
-        }
+        var seen = await Eventually.ReadAsync(
+            () => ReadAsync(host),
+            overview => (int)overview["sagas"]!["stuck"]! >= 3 && (int)overview["locks"]!["waiting"]! >= 1);
 
         Assert.Equal("""{"held":2,"contended":1,"waiting":1}""", seen["locks"]!.ToJsonString());
         Assert.Equal("""{"led":1,"vacant":1}""", seen["roles"]!.ToJsonString());
@@ -57,9 +54,9 @@ public sealed class OverviewTests
     {
         var before = TimeProvider.System.GetUtcNow();
         await using var host = SchemaHandler.Watch(await ActorsTestHost.StartAsync());
-        JsonNode silo;
-        do silo = Assert.Single(JsonNode.Parse(await host.Http.GetStringAsync("/v1/cluster", Cancel))!["silos"]!.AsArray())!;
-        while (silo["host"] is null);
+        var silo = await Eventually.ReadAsync(
+            async () => Assert.Single(JsonNode.Parse(await host.Http.GetStringAsync("/v1/cluster", Cancel))!["silos"]!.AsArray())!,
+            listed => listed["host"] is not null);
         Assert.Equal((Environment.MachineName, "active"), ((string)silo["host"]!, (string)silo["status"]!));
         Assert.NotEmpty((string)silo["version"]!);
         Assert.InRange((DateTimeOffset)silo["startedAt"]!, before, TimeProvider.System.GetUtcNow());
@@ -71,7 +68,7 @@ public sealed class OverviewTests
         await using var host = await ActorsTestHost.StartAsync();
         var seen = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => host.Client.GetOverviewAsync(Cancel)));
         Assert.Single(seen.Select(one => one.At).Distinct());
-        while ((await host.Client.GetOverviewAsync(Cancel)).At == seen[0].At) await Task.Delay(100, Cancel);
+        await Eventually.HoldsAsync(async () => (await host.Client.GetOverviewAsync(Cancel)).At != seen[0].At);
     }
 
     private static async Task<JsonNode> ReadAsync(ActorsTestHost host)

@@ -47,7 +47,7 @@ public sealed class FrozenActivationTests : IAsyncLifetime
         await _old.Client.Locks.AcquireLeaseAsync("a", new AcquireLock { RequestId = "first", Owner = "ann" }, TimeSpan.Zero, Cancel);
         var second = new AcquireLock { RequestId = "second", Owner = "bob" };
         _ = OldLock.AcquireAsync(second with { Wait = TimeSpan.FromSeconds(30) }, Cancel);
-        while ((await _old.Client.Locks.DescribeAsync("a", cancellationToken: Cancel)).Waiting == 0) await Task.Delay(5, Cancel);
+        await Eventually.HoldsAsync(async () => (await _old.Client.Locks.DescribeAsync("a", cancellationToken: Cancel)).Waiting > 0);
 
         // Ann releases it, and so it is Bob's: one write.
         var released = await _stuck.FreezeAsync(() => OldLock.ReleaseAsync(new ReleaseLock("first"), Cancel));

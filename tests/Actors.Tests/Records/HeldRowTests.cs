@@ -1,5 +1,6 @@
 using Actors.Records;
 using Actors.Testing.Storage;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Records;
 
@@ -76,6 +77,6 @@ public sealed class HeldRowTests
 
     private static async Task BlockedAsync(TallyCell cell)
     {
-        while (await cell.BlockedSinceAsync() is null) await Task.Delay(5, TestContext.Current.CancellationToken);
+        await Eventually.HoldsAsync(async () => await cell.BlockedSinceAsync() is not null);
     }
 }

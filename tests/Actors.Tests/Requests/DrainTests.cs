@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Actors.Testing;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Requests;
 
@@ -20,11 +21,10 @@ public sealed class DrainTests
         var poll = AcquireAsync(http, wait: 60);
         using var stream = await http.GetAsync("/v1/events", HttpCompletionOption.ResponseHeadersRead, Cancel);
         var events = stream.Content.ReadAsStringAsync(Cancel);
-        while (await WaitingAsync(http) == 0) await Task.Delay(10, Cancel);
+        await Eventually.HoldsAsync(async () => await WaitingAsync(http) > 0);
 
         var stopping = host.DisposeAsync().AsTask();
-        HttpResponseMessage ready;
-        while ((ready = await http.GetAsync("/readyz", Cancel)).StatusCode == HttpStatusCode.OK) await Task.Delay(10, Cancel);
+        var ready = await Eventually.ReadAsync(() => http.GetAsync("/readyz", Cancel), answer => answer.StatusCode != HttpStatusCode.OK);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, ready.StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await http.GetAsync("/livez", Cancel)).StatusCode);
         using (var served = await http.PostAsJsonAsync("/v1/entities/counter/c/commands/add", new { amount = 1 }, Cancel))

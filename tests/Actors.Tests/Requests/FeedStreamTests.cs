@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Requests;
 
@@ -16,7 +17,7 @@ public sealed class FeedStreamTests(HttpNode node) : IClassFixture<HttpNode>
 
         // What else happens moves the cursor on, so that a filter which stays quiet does not come back with one that is too old.
         await node.SendAsync(HttpMethod.Put, "/v1/entities/document/loud-1", "1");
-        while (await IdAsync(reader) == first) { }
+        await Eventually.ReadAsync(() => IdAsync(reader), id => id != first);
     }
 
     [Fact(Timeout = 60_000)]

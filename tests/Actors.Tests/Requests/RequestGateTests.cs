@@ -112,6 +112,6 @@ public sealed class RequestGateTests : IAsyncLifetime
     private async Task UnderWayAsync(int count)
     {
         // A request may still be on its way out when its answer is here.
-        while (_host.Services.GetRequiredService<RequestGate>().Count != count) await Task.Delay(10, Cancel);
+        await Eventually.HoldsAsync(() => _host.Services.GetRequiredService<RequestGate>().Count == count);
     }
 }

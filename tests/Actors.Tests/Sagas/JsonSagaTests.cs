@@ -131,7 +131,8 @@ public sealed class JsonSagaTests : IAsyncLifetime
         };
         await DefineAsync(Hold);
         var saga = await StartAsync();
-        await UntilAsync(async () => await saga.DescribeAsync(Cancel) is var found && found.NextAttemptAt - found.StartedAt >= TimeSpan.FromMinutes(29));
+        await Eventually.HoldsAsync(
+            async () => await saga.DescribeAsync(Cancel) is var found && found.NextAttemptAt - found.StartedAt >= TimeSpan.FromMinutes(29));
         Assert.Single(Paths);
     }
 
@@ -159,7 +160,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
         }
 
         Assert.Equal("""{"confirmed":{"sku":"fig","quantity":2}}""", (await EndAsync(saga)).Result);
-        await UntilAsync(async () => (int?)(await SendAsync(HttpMethod.Get, "subscriptions/s")).Body!["lag"]!["events"] == 0);
+        await Eventually.HoldsAsync(async () => (int?)(await SendAsync(HttpMethod.Get, "subscriptions/s")).Body!["lag"]!["events"] == 0);
         Assert.Empty((await SendAsync(HttpMethod.Get, "subscriptions/s")).Body!["failed"]!.AsArray());
     }
 
@@ -169,7 +170,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
     {
         await DefineAsync($"{Hold},{Wait}", more: "'deadlineSeconds':600,");
         var saga = await StartAsync();
-        await UntilAsync(async () => (await saga.DescribeAsync(Cancel)).Step == "go");
+        await Eventually.HoldsAsync(async () => (await saga.DescribeAsync(Cancel)).Step == "go");
         await _host.RestartAsync(crash: true);
         await _host.AdvanceAsync(TimeSpan.FromSeconds(610));
         Assert.Equal(SagaErrorCodes.Deadline, (await EndAsync(saga)).Error?.Code);
@@ -196,7 +197,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
         _service.Answer = (request, http) => Receiver.StatusAsync(http, request.Path != "/pay" ? 200 : Paths.Count() == 2 ? 500 : status);
         await DefineAsync(Hold + ",{'name':'pay','class':'pivot','do':{'url':'SERVICE/pay'},'timeoutSeconds':60}");
         var saga = await StartAsync();
-        await UntilAsync(async () => (await saga.DescribeAsync(Cancel)).Status == expected);
+        await Eventually.HoldsAsync(async () => (await saga.DescribeAsync(Cancel)).Status == expected);
         Assert.Equal(expected == SagaStatus.Stuck ? 202 : 409, (await SendAsync(HttpMethod.Post, "sagas/test/1/actions/compensate")).Status);
         await EndAsync(saga);
         Assert.Equal(["/hold", "/pay", "/pay", "/release"], Paths);
@@ -222,7 +223,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
         var url = how == "no-tls" ? $"https://{_service.Address.Authority}" : "SERVICE";
         await DefineAsync($"{{'name':'hold','do':{{'url':'{url}/hold'}},'undo':{{'url':'SERVICE/release'}},'timeoutSeconds':{(code == "timeout" ? 1 : 60)},{Quick}}}");
         var saga = await StartAsync();
-        await UntilAsync(async () => (await saga.DescribeAsync(Cancel)).Status == status);
+        await Eventually.HoldsAsync(async () => (await saga.DescribeAsync(Cancel)).Status == status);
         Assert.Equal(code, (await saga.DescribeAsync(Cancel)).Error?.Code);
         if (status == SagaStatus.Stuck) await saga.CancelAsync(cancellationToken: Cancel);
         await EndAsync(saga);
@@ -242,15 +243,6 @@ public sealed class JsonSagaTests : IAsyncLifetime
     }
 
     private static Task<SagaDescription> EndAsync(SagaHandle saga) => saga.WaitAsync(TimeSpan.FromMinutes(1), Cancel);
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        for (var tries = 0; !await condition(); tries++)
-        {
-            Assert.True(tries < 1200, "It has not happened within a minute.");
-            await Task.Delay(50, Cancel);
-        }
-    }
 
     private async Task<SagaHandle> StartAsync(string id = "1") => (await _host.Client.Sagas.StartAsync("test", id, """{"card":"4242424242424242"}""", null, Cancel)).Handle;
 

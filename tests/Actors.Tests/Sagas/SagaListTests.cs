@@ -22,7 +22,8 @@ public sealed class SagaListTests
             (await host.Http.PutAsJsonAsync($"/v1/sagas/{path}", new { input = new { sku = "apple" } }, Cancel)).EnsureSuccessStatusCode();
         }
 
-        while (await CountAsync(host, "retrying=true") < 1 || await CountAsync(host, "status=stuck") < 2) await Task.Delay(50, Cancel);
+        await Eventually.HoldsAsync(
+            async () => await CountAsync(host, "retrying=true") >= 1 && await CountAsync(host, "status=stuck") >= 2);
         var second = (string?)(await ReadAsync(host, "/v1/sagas/sell-once/1"))["startedAt"];
         Assert.Equal(HttpStatusCode.BadRequest, (await host.Http.GetAsync("/v1/sagas?startedFrom=today", Cancel)).StatusCode);
         var expected = new Dictionary<string, int>

@@ -125,15 +125,8 @@ public sealed class SagaUpgradeTests
     /// <summary>Waits until the first step is done; the second one then waits for stock.</summary>
     private static async Task CountedAsync(ActorsTestHost host) => await UntilAsync(host, saga => saga.Step == "seat");
 
-    private static async Task<SagaDescription> UntilAsync(ActorsTestHost host, Predicate<SagaDescription> seen)
-    {
-        while (true)
-        {
-            var saga = await host.Client.Sagas.Get("upgraded-trip", "t-1").DescribeAsync(Cancel);
-            if (seen(saga)) return saga;
-            await Task.Delay(20, Cancel);
-        }
-    }
+    private static Task<SagaDescription> UntilAsync(ActorsTestHost host, Func<SagaDescription, bool> seen)
+        => Eventually.ReadAsync(() => host.Client.Sagas.Get("upgraded-trip", "t-1").DescribeAsync(Cancel), seen, "the saga has changed");
 
     private static void Build<TInput>(SagaBuilder<TInput> saga, Func<TInput, string> id)
         where TInput : class => saga

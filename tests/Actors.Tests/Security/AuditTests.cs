@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Actors.Feed;
 using Actors.Security;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.Metrics.Testing;
 using Microsoft.Extensions.Logging;
@@ -31,7 +32,7 @@ public sealed class AuditTests(GuardedNode node) : IClassFixture<GuardedNode>
         var (alice, bob) = (await node.TokenAsync("alice", "roles:write:*"), await node.TokenAsync("bob", "roles:write:*"));
         await node.SendAsync(alice, HttpMethod.Put, "/v1/roles/boss/candidates/a", """{"ttlSeconds":1}""");
         await node.SendAsync(bob, HttpMethod.Put, "/v1/roles/boss/candidates/b", """{"ttlSeconds":60}""");
-        while ((await EventsAsync("role", "boss")).Count < 3) await Task.Delay(100, TestContext.Current.CancellationToken);
+        await Eventually.HoldsAsync(async () => (await EventsAsync("role", "boss")).Count >= 3);
         Assert.Equal([("leader-elected", "alice"), ("leader-expired", null), ("leader-elected", null)], await EventsAsync("role", "boss"));
     }
 

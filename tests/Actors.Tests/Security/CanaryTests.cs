@@ -106,7 +106,7 @@ public sealed class CanaryTests : IAsyncLifetime
         Assert.Equal(409, await SendAsync(HttpMethod.Put, "sagas/place-order/canary", new { input = new { orderId = "canary", sku = "apple", quantity = 1, total = 1, card = $"{Card}2" } }));
         Assert.Equal(401, await SendAsync(HttpMethod.Get, "locks", null, token: $"{Owner}x"));
         Assert.True((await _host!.Client.Sagas.Get("place-order", "canary").WaitAsync(TimeSpan.FromSeconds(20), Cancel)).IsFinal);
-        while (_receiver.Requests.IsEmpty) await Task.Delay(20, Cancel);
+        await Eventually.HoldsAsync(() => !_receiver.Requests.IsEmpty);
     }
 
     /// <summary>Sends all requests that only read, and returns the answers.</summary>

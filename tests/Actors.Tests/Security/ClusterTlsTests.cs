@@ -75,7 +75,8 @@ public sealed class ClusterTlsTests : IDisposable
         using var strict = Client(gateway, Write("strict", _other.Issue(Front), _other.Pem), log);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         var starting = strict.StartAsync(ended.Token);
-        while (!log.Collector.GetSnapshot().Any(record => record.Message.Contains("was refused", StringComparison.Ordinal))) await Task.Delay(20, Cancel);
+        await Eventually.HoldsAsync(
+            () => log.Collector.GetSnapshot().Any(record => record.Message.Contains("was refused", StringComparison.Ordinal)));
         Assert.False(starting.IsCompleted);
         await ended.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => starting);
@@ -96,7 +97,9 @@ public sealed class ClusterTlsTests : IDisposable
         Assert.True(await IsLetInAsync(gateway, _authority.Certificate(Front)));
         Assert.False(await IsLetInAsync(gateway, _other.Certificate(Front)));
         files.Write((certificate, key), _authority.Pem + _other.Pem);
-        while (!await IsLetInAsync(gateway, _other.Certificate(Front))) await host.AdvanceAsync(TimeSpan.FromSeconds(2));
+        await Eventually.StepAsync(
+            async () => await IsLetInAsync(gateway, _other.Certificate(Front)),
+            () => host.AdvanceAsync(TimeSpan.FromSeconds(2)));
         var second = ConnectAsync(gateway, _other.Certificate(Front));
         Assert.False(first.IsCompleted);
 

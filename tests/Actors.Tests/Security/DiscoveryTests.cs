@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Actors.Testing;
 using Actors.Tests.Requests;
+using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging;
@@ -58,7 +59,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
         Assert.Equal(200, await ListLocksAsync("roles", new[] { "Reader", "locks:see:*" }));
         Assert.Equal(403, await ListLocksAsync("groups", "locks:see:*"));
         _keys.Insert(0, NewKey("two"));
-        while (await ListLocksAsync("scope", "locks:see:*") != 200) await Task.Delay(50, TestContext.Current.CancellationToken);
+        await Eventually.HoldsAsync(async () => await ListLocksAsync("scope", "locks:see:*") == 200);
 
         async Task<int> ListLocksAsync(string claim, object value)
         {

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Security;
 
@@ -32,7 +33,9 @@ public sealed class OwnershipTests(GuardedNode node) : IClassFixture<GuardedNode
         const string wait = """{"owner":"a","ttlSeconds":60}""";
         await node.SendAsync(GuardedNode.Owner, HttpMethod.Post, leases, wait, ("Idempotency-Key", "first"));
         var waiting = node.SendAsync(alice, HttpMethod.Post, leases, wait, Id, ("Prefer", "wait=20"));
-        while (((JsonArray)(await node.SendAsync(GuardedNode.Owner, HttpMethod.Get, "/v1/locks/queue/waiters")).Body!["items"]!).Count == 0) await Task.Delay(20, Cancel);
+        await Eventually.ReadAsync(
+            () => node.SendAsync(GuardedNode.Owner, HttpMethod.Get, "/v1/locks/queue/waiters"),
+            waiters => waiters.Body!["items"]!.AsArray().Count > 0);
         await RefuseAsync(mallory, HttpMethod.Post, leases, wait, Id, ("Prefer", "wait=20"));
         await RefuseAsync(mallory, HttpMethod.Delete, $"{leases}/known");
         Assert.Equal(410, (await node.SendAsync(mallory, HttpMethod.Put, $"{leases}/known/mode", """{"mode":"shared","fencingToken":1}""")).Status);

@@ -38,13 +38,13 @@ public sealed class ClientSessionTests
         await using var session = await OpenAsync();
         Assert.Empty(_grain.Listens);
         var hold = session.Add("lock/a", "1");
-        await UntilAsync(() => _grain.Listens.Count == 1);
+        await Eventually.HoldsAsync(() => _grain.Listens.Count == 1);
         session.Remove(hold);
         _grain.Tell(ScriptedSession.Opened(new SessionNote(1, "lock/a", "1", SessionNoteKind.Lost, "late")));
         await PassAsync(seconds: 30);
         Assert.Single(_grain.Listens);
         session.Add("lock/a", "2");
-        await UntilAsync(() => _grain.Listens.Count == 2);
+        await Eventually.HoldsAsync(() => _grain.Listens.Count == 2);
     }
 
     [Fact]
@@ -63,11 +63,11 @@ public sealed class ClientSessionTests
         _grain.OnOpen = () => Task.FromResult<SessionReply>((SessionReply.Open)ScriptedSession.Opened() with { Ttl = TimeSpan.FromSeconds(3) });
         await using var session = await OpenAsync();
         var hold = session.Add("lock/a", "1");
-        await UntilAsync(() => _grain.Listens.Count == 1);
+        await Eventually.HoldsAsync(() => _grain.Listens.Count == 1);
         var older = new SessionNote(1, "lock/b", "0", SessionNoteKind.Lost, "late");
         var newer = new SessionNote(2, "lock/a", "1", SessionNoteKind.Revoked, "tidy up");
         _grain.Tell(ScriptedSession.Opened(older, newer));
-        await UntilAsync(() => _grain.Listens.Count == 2 && hold.Revoked.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => _grain.Listens.Count == 2 && hold.Revoked.IsCancellationRequested);
         Assert.Equal([0, 2], _grain.Listens);
         _grain.OnRenew = () => Task.FromResult(ScriptedSession.Opened(older));
         await PassAsync(seconds: 2.5);
@@ -75,9 +75,9 @@ public sealed class ClientSessionTests
         var last = new SessionNote(3, "lock/a", "1", SessionNoteKind.Lost, "broken");
         _grain.OnRenew = () => Task.FromResult(ScriptedSession.Opened(last));
         await PassAsync(seconds: 1);
-        await UntilAsync(() => hold.Lost.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => hold.Lost.IsCancellationRequested);
         _grain.Tell(ScriptedSession.Opened(last));
-        await UntilAsync(() => _grain.Listens.Count == 3);
+        await Eventually.HoldsAsync(() => _grain.Listens.Count == 3);
         Assert.Equal([0, 2, 3], _grain.Listens);
         Assert.Equal("broken", hold.Reason);
     }
@@ -88,7 +88,7 @@ public sealed class ClientSessionTests
         await using var session = await OpenAsync();
         session.Add("lock/a", "1");
         for (var i = 0; i < 100; i++) _grain.Tell(new SessionReply.Refused(new Refusal(ActorsErrorCode.Overloaded, "full")));
-        await UntilAsync(() => _grain.Listens.Count == 1);
+        await Eventually.HoldsAsync(() => _grain.Listens.Count == 1);
         await Task.Delay(50, Cancel);
         Assert.Single(_grain.Listens);
         await PassAsync(seconds: 5);
@@ -101,7 +101,7 @@ public sealed class ClientSessionTests
         await using var session = await OpenAsync();
         var hold = session.Add("lock/a", "1");
         for (var i = 0; i < 100; i++) _grain.Tell(ScriptedSession.Ended());
-        await UntilAsync(() => hold.Lost.IsCancellationRequested && session.HasEnded);
+        await Eventually.HoldsAsync(() => hold.Lost.IsCancellationRequested && session.HasEnded);
         await PassAsync(seconds: 20);
         Assert.Equal((1, 0), (_grain.Listens.Count, _grain.Renewals));
     }
@@ -113,7 +113,7 @@ public sealed class ClientSessionTests
         var hold = session.Add("lock/a", "1");
         _grain.OnRenew = () => Task.FromResult(ScriptedSession.Ended());
         await PassAsync(seconds: 5.5);
-        await UntilAsync(() => hold.Lost.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => hold.Lost.IsCancellationRequested);
         Assert.Equal(1, _grain.Renewals);
     }
 
@@ -131,7 +131,7 @@ public sealed class ClientSessionTests
         await PassAsync(seconds: 10.5);
         Assert.False(hold.Lost.IsCancellationRequested);
         await PassAsync(seconds: 0.5);
-        await UntilAsync(() => hold.Lost.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => hold.Lost.IsCancellationRequested);
     }
 
     [Fact]
@@ -152,7 +152,7 @@ public sealed class ClientSessionTests
         await PassAsync(seconds: 13);
         Assert.False(hold.Lost.IsCancellationRequested);
         await PassAsync(seconds: 1);
-        await UntilAsync(() => hold.Lost.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => hold.Lost.IsCancellationRequested);
     }
 
     [Fact]
@@ -199,7 +199,7 @@ public sealed class ClientSessionTests
             return SessionReply.Done.Instance;
         };
         var disposing = session.DisposeAsync().AsTask();
-        await UntilAsync(() => _grain.Ends == 1 && hold.Lost.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => _grain.Ends == 1 && hold.Lost.IsCancellationRequested);
         await PassAsync(seconds: 1.5);
         Assert.False(disposing.IsCompleted);
         await PassAsync(seconds: 0.5);
@@ -217,7 +217,7 @@ public sealed class ClientSessionTests
         var revoked = session.Add("lock/b", "2");
         revoked.Revoke("tidy up");
         session.End();
-        await UntilAsync(() => revoked.Lost.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => revoked.Lost.IsCancellationRequested);
         Assert.Equal((false, "tidy up"), (givenBack.Lost.IsCancellationRequested, revoked.Reason));
     }
 
@@ -228,7 +228,7 @@ public sealed class ClientSessionTests
         var held = session.Add("a", "1");
         _grain.Tell(ScriptedSession.Opened(
             new SessionNote(1, "a", "1", SessionNoteKind.Confirm, "read again"), new SessionNote(2, "a", "0", SessionNoteKind.Confirm, "read again")));
-        await UntilAsync(() => GivenBack.Length == 1);
+        await Eventually.HoldsAsync(() => GivenBack.Length == 1);
         Assert.Equal("0", GivenBack[0].LeaseId);
         Assert.Equal((false, false, null), (held.Lost.IsCancellationRequested, held.Revoked.IsCancellationRequested, held.Reason));
     }
@@ -282,12 +282,5 @@ public sealed class ClientSessionTests
             _time.Advance(TimeSpan.FromSeconds(0.5));
             await Task.Delay(5, Cancel);
         }
-    }
-
-    private static async Task UntilAsync(Func<bool> condition)
-    {
-        using var limited = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        limited.CancelAfter(TimeSpan.FromSeconds(30));
-        while (!condition()) await Task.Delay(5, limited.Token);
     }
 }

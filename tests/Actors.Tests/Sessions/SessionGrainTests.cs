@@ -17,7 +17,7 @@ public sealed class SessionGrainTests(SessionNode node)
     public async Task A_silent_session_ends_although_nobody_asks()
     {
         var id = await node.OpenAsync(ttlSeconds: 1);
-        while (await StatusAsync(node.Database, id) != "ended") await Task.Delay(20, Cancellation);
+        await Eventually.HoldsAsync(async () => await StatusAsync(node.Database, id) == "ended");
     }
 
     [Fact]
@@ -30,7 +30,7 @@ public sealed class SessionGrainTests(SessionNode node)
         }
 
         await using var second = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database));
-        while (await StatusAsync(database, "s") != "ended") await Task.Delay(20, Cancellation);
+        await Eventually.HoldsAsync(async () => await StatusAsync(database, "s") == "ended");
     }
 
     [Fact]
@@ -56,7 +56,8 @@ public sealed class SessionGrainTests(SessionNode node)
         var third = await node.Grain(id).JoinAsync(new JoinSession("c", "3"), Cancellation);
         Assert.Equal(ActorsErrorCode.TooManyLocks, Assert.IsType<SessionReply.Refused>(third).Refusal.Code);
         await node.Grain(id).LeaveAsync(new LeaveSession("a", "1"), Cancellation);
-        while (await node.Grain(id).JoinAsync(new JoinSession("c", "3"), Cancellation) is SessionReply.Refused) await Task.Delay(5, Cancellation);
+        await Eventually.HoldsAsync(
+            async () => await node.Grain(id).JoinAsync(new JoinSession("c", "3"), Cancellation) is not SessionReply.Refused);
         Assert.Equal(2, (await node.Host.Client.Sessions.DescribeAsync(id, Cancellation))!.Leases);
     }
 

@@ -52,7 +52,7 @@ public sealed class PlaceOrderTests(SagaHost host) : IClassFixture<SagaHost>
 
         clock.Advance(TimeSpan.FromDays(31));
         await using var later = await StartAsync(database);
-        while (await later.Client.Sagas.CountAsync(new ListSagas(), Cancel) > 0) await Task.Delay(20, Cancel);
+        await Eventually.HoldsAsync(async () => await later.Client.Sagas.CountAsync(new ListSagas(), Cancel) == 0);
         var again = await PlaceAsync("o-1", "o-1", "pear", later);
         Assert.Equal((SagaStatus.Compensated, "already-placed"), (again.Status, again.Error?.Code));
         Assert.Equal(new StockLevel(5, 0, 1), await RestockAsync("pear", 1, later));

@@ -28,11 +28,11 @@ public sealed class PostgresCrashTests
         for (var kill = 0; kill < Kills; kill++)
         {
             var before = acknowledged.ToArray();
-            while (!acknowledged.Zip(before).All(pair => pair.First > pair.Second + 5))
+            await Eventually.StepAsync(() => acknowledged.Zip(before).All(pair => pair.First > pair.Second + 5), async () =>
             {
                 Assert.False(writing.IsCompleted, $"The writers ended: {writing.Exception}");
                 await Task.Delay(5, Cancel);
-            }
+            });
 
             server.Kill();
             var told = acknowledged.ToArray();

@@ -1,5 +1,6 @@
 using Actors.Storage;
 using Actors.Storage.Postgres;
+using Actors.Tests.Support;
 using Npgsql;
 
 namespace Actors.Tests.Storage;
@@ -59,7 +60,9 @@ public sealed partial class PostgresDatabaseTests
         await CommitAsync(Insert(Key("a")) with { Events = [new NewEvent("made", "{}")] });
         var first = await database.ReadFeedAsync(default, new FeedFilter(), 10, Cancel);
         Assert.Empty(first.Events);
-        await UntilAsync(async () => (await database.ReadFeedAsync(default, new FeedFilter(), 10, Cancel)).Events.Count == 1).WaitAsync(TimeSpan.FromSeconds(10), Cancel);
+        await Eventually.HoldsAsync(
+            async () => (await database.ReadFeedAsync(default, new FeedFilter(), 10, Cancel)).Events.Count == 1,
+            timeout: TimeSpan.FromSeconds(10));
         await Assert.ThrowsAnyAsync<Exception>(async () => await half.DisposeAsync());
     }
 

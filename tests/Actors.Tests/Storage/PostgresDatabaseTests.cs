@@ -1,6 +1,7 @@
 using Actors.Hosting;
 using Actors.Storage;
 using Actors.Storage.Postgres;
+using Actors.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 using Npgsql;
 
@@ -124,7 +125,7 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
             }
 
             // Pooled connections that were killed while idle are found broken on their next use.
-            await UntilAsync(async () =>
+            await Eventually.HoldsAsync(async () =>
             {
                 try
                 {
@@ -163,7 +164,8 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
         await CommitAsync(Update(key, 6) with { Status = "closed", Tags = ["x"] });
         // The server's sessions hand their counts in when they end.
         await Store.DisposeAsync();
-        await UntilAsync(async () => await ScalarAsync("select n_tup_upd from pg_stat_user_tables where relname = 'record'") is 6L);
+        await Eventually.HoldsAsync(
+            async () => await ScalarAsync("select n_tup_upd from pg_stat_user_tables where relname = 'record'") is 6L);
         Assert.Equal(5L, await ScalarAsync("select n_tup_hot_upd from pg_stat_user_tables where relname = 'record'"));
         Assert.Equal(0L, await ScalarAsync("select seq_tup_read from pg_stat_user_tables where relname = 'record'"));
     }
@@ -182,7 +184,8 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
         await CommitAsync(Delete(key, 9));
         // The server's sessions hand their counts in when they end.
         await Store.DisposeAsync();
-        await UntilAsync(async () => await ScalarAsync("select n_tup_del from pg_stat_user_tables where relname = 'record'") is 1L);
+        await Eventually.HoldsAsync(
+            async () => await ScalarAsync("select n_tup_del from pg_stat_user_tables where relname = 'record'") is 1L);
         Assert.InRange((long)(await ScalarAsync("select idx_tup_read from pg_stat_user_indexes where indexrelname = 'record_pkey'"))!, 1, rows / 2);
 
         RecordWrite Write(int version) => Update(key, version) with { KeepsFacets = version % 2 == 0 };
@@ -193,7 +196,7 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
     {
         var keys = Enumerable.Range(0, 50).Select(number => Key($"k{number:00}")).ToArray();
         await CommitAsync([.. keys.Select(key => Insert(key) with { Receipts = [Receipt("r") with { Retention = TimeSpan.FromMilliseconds(1) }] })]);
-        await UntilAsync(async () => (await Store.ReadReceiptAsync(keys[^1], "r", Cancel)).Receipt is null);
+        await Eventually.HoldsAsync(async () => (await Store.ReadReceiptAsync(keys[^1], "r", Cancel)).Receipt is null);
         var results = await Database.CommitAsync([.. keys.Select((key, i) => Update(key, i == 3 ? 9 : 1) with { Receipts = [Receipt("r", "2")] })]);
         Assert.Equal(keys.Select((_, i) => i == 3 ? WriteResult.Conflict : WriteResult.Committed), results);
         await ScalarAsync("update actors.receipt set expires_at = now()");
@@ -239,7 +242,9 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
         await using var frozen = await ConnectAsync("actors-commits");
         var half = await SendHalfAsync(frozen, sent);
 
-        await UntilAsync(async () => (await database.CommitAsync([Update(Key("a"), 1)]))[0] == WriteResult.Committed).WaitAsync(TimeSpan.FromSeconds(10), Cancel);
+        await Eventually.HoldsAsync(
+            async () => (await database.CommitAsync([Update(Key("a"), 1)]))[0] == WriteResult.Committed,
+            timeout: TimeSpan.FromSeconds(10));
         Assert.Equal([WriteResult.Committed], await database.CommitAsync([Insert(Key("b"))]));
         await Assert.ThrowsAnyAsync<Exception>(async () => await half.DisposeAsync());
     }
@@ -295,7 +300,8 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
         Assert.Equal(9980L, await ScalarAsync("select count(*) from actors.receipt"));
         // The server's sessions hand their counts in when they end.
         await Store.DisposeAsync();
-        await UntilAsync(async () => await ScalarAsync("select n_tup_del from pg_stat_user_tables where relname = 'receipt'") is 20L);
+        await Eventually.HoldsAsync(
+            async () => await ScalarAsync("select n_tup_del from pg_stat_user_tables where relname = 'receipt'") is 20L);
         Assert.InRange((long)(await ScalarAsync("select idx_tup_fetch from pg_stat_user_tables where relname = 'receipt'"))!, 0, 1000);
     }
 

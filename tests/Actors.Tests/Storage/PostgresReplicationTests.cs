@@ -31,7 +31,7 @@ public sealed class PostgresReplicationTests : IAsyncLifetime
 
         // Here the standby answers; nothing else would have let the write through.
         await StandbyAsync("");
-        await UntilAsync(async () => (await database.ReadAsync([Key("a")], Cancel))[0].Record is not null);
+        await Eventually.HoldsAsync(async () => (await database.ReadAsync([Key("a")], Cancel))[0].Record is not null);
         Assert.Equal([WriteResult.Committed], await database.CommitAsync([Insert("b")]));
     }
 
@@ -50,7 +50,7 @@ public sealed class PostgresReplicationTests : IAsyncLifetime
 
         Assert.Equal("1", await WaitingAsync());
         await StandbyAsync("");
-        await UntilAsync(async () => await WaitingAsync() == "0");
+        await Eventually.HoldsAsync(async () => await WaitingAsync() == "0");
         Assert.Equal(WriteResult.Committed, await store.CommitAsync(Insert("b")));
     }
 
@@ -60,7 +60,7 @@ public sealed class PostgresReplicationTests : IAsyncLifetime
         await using var database = await OpenAsync(_server.ConnectionString, TimeSpan.FromMinutes(1));
         await StandbyAsync("the_other_zone");
         var commit = database.CommitAsync([Insert("a")]);
-        await UntilAsync(async () => await WaitingAsync() == "1");
+        await Eventually.HoldsAsync(async () => await WaitingAsync() == "1");
         await _server.ExecuteAsync("select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep'", Cancel);
         var unknown = await Assert.ThrowsAnyAsync<Exception>(() => commit);
         Assert.Contains("synchronous standby", unknown.Message, StringComparison.Ordinal);
@@ -95,7 +95,7 @@ public sealed class PostgresReplicationTests : IAsyncLifetime
         // A server that is told to stop waits for its clients.
         await _server.ExecuteAsync("select pg_terminate_backend(pid) from pg_stat_activity where application_name like 'actors%'", Cancel);
         await _server.BecomeReplicaAsync(Cancel);
-        await UntilAsync(async () =>
+        await Eventually.HoldsAsync(async () =>
         {
             // The connections of before the restart are found broken first.
             var fault = await Assert.ThrowsAnyAsync<Exception>(() => database.PingAsync(Cancel));
@@ -131,15 +131,10 @@ public sealed class PostgresReplicationTests : IAsyncLifetime
     {
         await _server.ExecuteAsync($"alter system set synchronous_standby_names = '{name}'", Cancel);
         await _server.ExecuteAsync("select pg_reload_conf()", Cancel);
-        await UntilAsync(async () => await _server.ScalarAsync("postgres", "show synchronous_standby_names", Cancel) == name);
+        await Eventually.HoldsAsync(async () => await _server.ScalarAsync("postgres", "show synchronous_standby_names", Cancel) == name);
     }
 
     private Task<string> WaitingAsync() => _server.ScalarAsync("postgres", "select count(*) from pg_stat_activity where wait_event = 'SyncRep'", Cancel);
-
-    private static async Task UntilAsync(Func<Task<bool>> holds)
-    {
-        while (!await holds()) await Task.Delay(20, Cancel);
-    }
 
     private static RecordKey Key(string key) => RecordKey.Create("entity/thing", key);
 

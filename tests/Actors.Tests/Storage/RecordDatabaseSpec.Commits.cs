@@ -147,7 +147,7 @@ public abstract partial class RecordDatabaseSpec
     {
         var key = Key("a");
         await CommitAsync(Insert(key) with { Receipts = [Receipt("r1") with { Retention = TimeSpan.FromMilliseconds(1) }] });
-        await UntilAsync(async () => (await Store.ReadReceiptAsync(key, "r1", Cancel)).Receipt is null);
+        await Eventually.HoldsAsync(async () => (await Store.ReadReceiptAsync(key, "r1", Cancel)).Receipt is null);
         await CommitAsync(Update(key, 1) with { Receipts = [Receipt("r1", "\"again\"")] }, Insert(Key("b")) with { Receipts = [Receipt("r1")] });
         Assert.Equal("\"again\"", (await Store.ReadReceiptAsync(key, "r1", Cancel)).Receipt!.Reply);
         await Store.PurgeAsync(TimeSpan.FromDays(1), Cancel);

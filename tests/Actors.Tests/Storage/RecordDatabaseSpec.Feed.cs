@@ -1,4 +1,5 @@
 using Actors.Storage;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Storage;
 
@@ -115,7 +116,7 @@ public abstract partial class RecordDatabaseSpec
         await Store.PurgeAsync(TimeSpan.FromHours(1), Cancel);
         Assert.Equal(2, (await AllEventsAsync()).Count);
         Assert.Equal(2, (await Store.ReadFeedAsync(first, Everything, 10, Cancel)).Events.Count);
-        await UntilAsync(async () =>
+        await Eventually.HoldsAsync(async () =>
         {
             await Store.PurgeAsync(TimeSpan.Zero, Cancel);
             return (await Store.ReadFeedAsync(afterOne, Everything, 10, Cancel)).Gone;
@@ -163,7 +164,7 @@ public abstract partial class RecordDatabaseSpec
         var end = await Store.FeedEndAsync(Cancel);
 
         // The first wait can end without events.
-        await UntilAsync(async () => !await Store.WaitForEventsAsync(end, TimeSpan.FromMilliseconds(300), Cancel));
+        await Eventually.HoldsAsync(async () => !await Store.WaitForEventsAsync(end, TimeSpan.FromMilliseconds(300), Cancel));
         var waiting = Store.WaitForEventsAsync(end, TimeSpan.FromSeconds(20), Cancel);
         await CommitAsync(Insert(Key("a")) with { Events = [new NewEvent("one", "1")] });
         Assert.True(await waiting);

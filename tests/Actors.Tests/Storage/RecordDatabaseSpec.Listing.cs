@@ -1,4 +1,5 @@
 using Actors.Storage;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Storage;
 
@@ -97,7 +98,7 @@ public abstract partial class RecordDatabaseSpec
             Insert(keys[4]) with { Due = DueChange.In(TimeSpan.Zero) }, Insert(keys[5]) with { Due = DueChange.In(TimeSpan.Zero) });
         await CommitAsync(Update(keys[0], 1), Update(keys[4], 1) with { Due = DueChange.Never }, Update(keys[5], 1) with { Due = DueChange.In(TimeSpan.FromHours(1)) });
 
-        await UntilAsync(async () => (await ScanDueAsync(SlotRange.All, 10)).Count == 2);
+        await Eventually.HoldsAsync(async () => (await ScanDueAsync(SlotRange.All, 10)).Count == 2);
 
         var due = await ScanDueAsync(SlotRange.All, 10);
         Assert.Equal(2, due.Count);

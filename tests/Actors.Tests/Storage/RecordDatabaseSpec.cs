@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Actors.Storage;
 
 namespace Actors.Tests.Storage;
@@ -68,14 +67,4 @@ public abstract partial class RecordDatabaseSpec : IAsyncLifetime
 
     protected async Task CommitAsync(params RecordWrite[] writes)
         => Assert.All(await Task.WhenAll(writes.Select(Store.CommitAsync)), result => Assert.Equal(WriteResult.Committed, result));
-
-    protected static async Task UntilAsync(Func<Task<bool>> holds)
-    {
-        var waited = Stopwatch.StartNew();
-        while (!await holds())
-        {
-            Assert.True(waited.Elapsed < TimeSpan.FromSeconds(20), "It did not happen within 20 s.");
-            await Task.Delay(10, Cancel);
-        }
-    }
 }

@@ -2,6 +2,7 @@ using Actors.Feed;
 using Actors.Subscriptions;
 using Actors.Testing;
 using Actors.Tests.Subscriptions;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Streams;
@@ -34,7 +35,7 @@ public sealed class StreamTests
         for (var i = 1; i <= 3; i++) await WriteAsync(host, "a", i);
         await WriteAsync(host, "b", 2);
         await UntilAsync("b", [2]);
-        var failed = await DeadLetterAsync(host);
+        var failed = await Copies.DeadLetterAsync(host, "streams-actors");
         Assert.Equal(("a", "noted", 2, 1L), (failed.Key, failed.Type, failed.Attempts, failed.Waiting));
         await UntilAsync("a", [1]);
 
@@ -49,7 +50,7 @@ public sealed class StreamTests
         await using var host = await StartAsync();
         await using var held = await host.Client.Locks.AcquireAsync("{a}", cancellationToken: Cancel);
         await host.Client.Locks.BreakAsync("{a}", held.FencingToken, "test", Cancel);
-        var failed = await DeadLetterAsync(host);
+        var failed = await Copies.DeadLetterAsync(host, "streams-actors");
         Assert.Equal(("lock", "{a}"), (failed.Kind, failed.Key));
         Assert.Contains("not a valid GUID", failed.Error, StringComparison.Ordinal);
 
@@ -86,21 +87,10 @@ public sealed class StreamTests
     private static Task<NoteState> WriteAsync(ActorsTestHost host, string key, int number)
         => host.Client.Entities.Get<Note>(key).ExecuteAsync(new Write(number), cancellationToken: Cancel);
 
-    private static async Task<FailedEvent> DeadLetterAsync(ActorsTestHost host)
-    {
-        for (var tries = 0; tries < 600; tries++)
-        {
-            if (await host.Client.Subscriptions.DescribeAsync("streams-actors", Cancel) is { Failed: [{ RetryAt: null } failed] }) return failed;
-            await Task.Delay(50, Cancel);
-        }
-
-        throw new TimeoutException("There is no dead letter.");
-    }
-
     private async Task UntilAsync(string key, IEnumerable<int> expected)
     {
         int[] numbers = [.. expected];
-        for (var tries = 0; tries < 600 && _readings.Of(key).Length < numbers.Length; tries++) await Task.Delay(50, Cancel);
+        await Eventually.HoldsAsync(() => _readings.Of(key).Length >= numbers.Length, $"'{key}' has read {numbers.Length} events");
         Assert.Equal(numbers, _readings.Of(key));
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Actors.Storage;
 using Actors.Subscriptions;
 using Actors.Testing;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Subscriptions;
@@ -56,6 +57,7 @@ public sealed class BatchSubscriberTests
         bundles.Faults.Clear();
         await host.Client.Subscriptions.ActAsync(Name, new ActOnSubscription { Verb = SubscriptionVerb.Retry }, Cancel);
         await Copies.UntilAsync(host, keys[2], Enumerable.Range(1, 10));
+        foreach (var key in keys) await Copies.AssertFinalAsync(host, key, Enumerable.Range(1, 10), batchSize: 50);
     }
 
     [Fact]
@@ -68,7 +70,7 @@ public sealed class BatchSubscriberTests
             if (i % 20 == 0) await host.RestartAsync(crash: i == 40);
         }
 
-        for (var key = 0; key < 3; key++) await Copies.UntilAsync(host, $"a{key}", Enumerable.Range(1, 50).Where(i => i % 3 == key));
+        for (var key = 0; key < 3; key++) await Copies.AssertFinalAsync(host, $"a{key}", Enumerable.Range(1, 50).Where(i => i % 3 == key));
     }
 
     private static Task<ActorsTestHost> StartAsync(Bundles bundles, int size, TimeSpan wait) => ActorsTestHost.StartAsync(
@@ -100,14 +102,8 @@ public sealed class Bundles
     public void Add(Bundle bundle) => _all.Enqueue(bundle);
 
     /// <summary>Waits until so many events have arrived.</summary>
-    public async Task UntilAsync(int events)
-    {
-        for (var tries = 0; All.Sum(bundle => bundle.Numbers.Count) < events; tries++)
-        {
-            Assert.True(tries < 600, $"Only {All.Sum(bundle => bundle.Numbers.Count)} of {events} events have arrived.");
-            await Task.Delay(50, TestContext.Current.CancellationToken);
-        }
-    }
+    public Task UntilAsync(int events)
+        => Eventually.HoldsAsync(() => All.Sum(bundle => bundle.Numbers.Count) >= events, $"{events} events have arrived");
 }
 
 /// <param name="Numbers">The numbers of the events.</param>

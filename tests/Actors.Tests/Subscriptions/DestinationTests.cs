@@ -9,7 +9,9 @@ using Actors.Sagas;
 using Actors.Subscriptions;
 using Actors.Testing;
 using Actors.Tests.Outbound;
+using Actors.Tests.Support;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Subscriptions;
 
@@ -33,7 +35,7 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
             await WriteAsync("signed-b", i);
         }
 
-        await UntilAsync(() => receiver.Requests.Count == 12);
+        await Eventually.HoldsAsync(() => receiver.Requests.Count == 12);
         var handled = receiver.Requests.GroupBy(one => one.Headers["webhook-id"]).Select(one => one.Last()).ToList();
         Assert.Equal([1, 2, 3], NumbersOf(handled, "signed-a"));
         Assert.Equal([1, 2, 3], NumbersOf(handled, "signed-b"));
@@ -66,10 +68,10 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
         };
         await PutAsync("busy", new { webhook = new { url = receiver.Address } }, prefix: "busy", attempts: 1);
         await WriteAsync("busy", 1);
-        await UntilAsync(() => times.Count == 3);
+        await Eventually.HoldsAsync(() => times.Count == 3);
         var all = times.ToArray();
         Assert.All(all.Zip(all.Skip(1)), pair => Assert.True(Stopwatch.GetElapsedTime(pair.First, pair.Second) > TimeSpan.FromSeconds(1.9)));
-        await UntilAsync(async () => (await DescribeAsync("busy")).Failed.IsEmpty);
+        await Eventually.HoldsAsync(async () => (await DescribeAsync("busy")).Failed.IsEmpty);
     }
 
     [Fact]
@@ -84,7 +86,7 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
         };
         await PutAsync("refused", new { webhook = new { url = receiver.Address } }, prefix: "refused-", attempts: 1);
         foreach (var key in new[] { "refused-a", "refused-a", "refused-b" }) await WriteAsync(key, 1);
-        await UntilAsync(async () => (await DescribeAsync("refused")) is { Failed: [{ RetryAt: null }], Lag.Events: 0 });
+        await Eventually.HoldsAsync(async () => (await DescribeAsync("refused")) is { Failed: [{ RetryAt: null }], Lag.Events: 0 });
         var failed = Assert.Single((await DescribeAsync("refused")).Failed);
         Assert.Equal(("refused-a", 1L, "The webhook answered 302."), (failed.Key, failed.Waiting, failed.Error));
         Assert.Empty(inner.Requests);
@@ -97,14 +99,14 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
         receiver.Answer = (_, http) => Receiver.StatusAsync(http, 410);
         await PutAsync("gone", new { webhook = new { url = receiver.Address } }, prefix: "gone");
         await WriteAsync("gone", 1);
-        await UntilAsync(async () => (await DescribeAsync("gone")).Status == SubscriptionStatus.Paused);
+        await Eventually.HoldsAsync(async () => (await DescribeAsync("gone")).Status == SubscriptionStatus.Paused);
         Assert.Contains("410", (await DescribeAsync("gone")).Reason, StringComparison.Ordinal);
         await WriteAsync("gone", 2);
 
         await using var next = await Receiver.StartAsync();
         await PutAsync("gone", new { webhook = new { url = next.Address } }, prefix: "gone", expected: HttpStatusCode.OK);
         await Host.Client.Subscriptions.ActAsync("gone", new ActOnSubscription { Verb = SubscriptionVerb.Resume }, Cancel);
-        await UntilAsync(() => next.Requests.Count == 2);
+        await Eventually.HoldsAsync(() => next.Requests.Count == 2);
         Assert.Equal([1, 2], NumbersOf(next.Requests, "gone"));
     }
 
@@ -113,14 +115,14 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
     {
         await PutAsync("copies", new { command = new { type = "copy", name = "append" } }, prefix: "copied");
         await WriteAsync("copied", 1);
-        await UntilAsync(async () => (await CopyAsync("copied")).Count == 1);
+        await Eventually.HoldsAsync(async () => (await CopyAsync("copied")).Count == 1);
         await Host.RestartAsync();
         await WriteAsync("copied", 2);
-        await UntilAsync(async () => (await CopyAsync("copied")).Count == 2);
+        await Eventually.HoldsAsync(async () => (await CopyAsync("copied")).Count == 2);
 
         await Host.Client.Subscriptions.ActAsync("copies", new ActOnSubscription { Verb = SubscriptionVerb.Seek, To = "" }, Cancel);
         await WriteAsync("copied", 3);
-        await UntilAsync(async () => (await DescribeAsync("copies")).Lag!.Events == 0);
+        await Eventually.HoldsAsync(async () => (await DescribeAsync("copies")).Lag!.Events == 0);
         Assert.Equal([1, 2, 3], await CopyAsync("copied"));
     }
 
@@ -131,7 +133,7 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
         receiver.Answer = (_, http) => Receiver.StatusAsync(http, receiver.Requests.Count == 1 ? 500 : 200);
         await PutAsync("batched", new { webhook = new { url = receiver.Address, batch = new { max = 3, withinSeconds = 3600 } } }, prefix: "batched");
         for (var i = 1; i <= 6; i++) await WriteAsync("batched", i);
-        await UntilAsync(() => Numbers().Contains("456"));
+        await Eventually.HoldsAsync(() => Numbers().Contains("456"));
         Assert.Equal(["123", "1", "2", "3", "456"], Numbers().Distinct());
         Assert.Equal(5, receiver.Requests.DistinctBy(one => one.Headers["Idempotency-Key"]).Count());
         Assert.StartsWith("application/cloudevents-batch+json", receiver.Requests.First().Headers["Content-Type"], StringComparison.Ordinal);
@@ -145,11 +147,11 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
     {
         await PutAsync("archive", new { saga = new { definition = "archive-note" } }, prefix: "archived");
         await WriteAsync("archived", 7);
-        await UntilAsync(async () => (await CopyAsync("archived")).Count == 1);
+        await Eventually.HoldsAsync(async () => (await CopyAsync("archived")).Count == 1);
         await Host.Client.Subscriptions.ActAsync("archive", new ActOnSubscription { Verb = SubscriptionVerb.Seek, To = "" }, Cancel);
         await WriteAsync("archived-too", 8);
-        await UntilAsync(async () => (await CopyAsync("archived-too")).Count == 1);
-        await UntilAsync(async () => (await DescribeAsync("archive")).Lag!.Events == 0);
+        await Eventually.HoldsAsync(async () => (await CopyAsync("archived-too")).Count == 1);
+        await Eventually.HoldsAsync(async () => (await DescribeAsync("archive")).Lag!.Events == 0);
         Assert.Equal([7], await CopyAsync("archived"));
         Assert.Empty((await DescribeAsync("archive")).Failed);
     }
@@ -161,38 +163,42 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
         foreach (var number in new[] { 1, 2 }) await WriteAsync("pulled-a", number);
         await WriteAsync("pulled-b", 7);
 
-        // Nobody asks for events. They are no failures.
-        await Task.Delay(TimeSpan.FromSeconds(8), Cancel);
+        // Nobody asks for events. Their offers expire and are repeated, but they are no failures.
+        foreach (var key in new[] { "pulled-a", "pulled-b" })
+        {
+            await Eventually.HoldsAsync(() => node.Calls.Started<OfferEvent>().Count(offer => offer.Event.Key == key) >= 2);
+        }
+
         var idle = await DescribeAsync("pulled");
         Assert.Equal((3L, 0), (idle.Lag!.Events, idle.Failed.Length));
 
         // An acknowledgement that is late on a busy machine does not count, and the event comes again.
         var seen = new HashSet<(string? Key, int Number)>();
         var failed = 0;
-        while (failed == 0 || seen.Count < 2)
+        await Eventually.StepAsync(() => failed > 0 && seen.Count >= 2, async () =>
         {
             foreach (var one in await PullAsync())
             {
                 seen.Add((one.GetProperty("key").GetString(), NumberOf(one)));
                 if (NumberOf(one) == 7) failed += await AcknowledgeAsync(new { failed = new[] { one.GetProperty("id") }, error = "no paper" });
             }
-        }
+        });
 
         Assert.Equal([("pulled-a", 1), ("pulled-b", 7)], seen.OrderBy(one => one.Key));
-        await UntilAsync(async () => (await DescribeAsync("pulled")).Failed.Any(one => one.Error == "no paper"));
+        await Eventually.HoldsAsync(async () => (await DescribeAsync("pulled")).Failed.Any(one => one.Error == "no paper"));
 
         // Both come again: one has failed, and the other was not acknowledged.
         var handled = new List<(string? Key, int Number)>();
-        while (handled.Count < 3)
+        await Eventually.StepAsync(() => handled.Count >= 3, async () =>
         {
             foreach (var one in await PullAsync())
             {
                 if (await AcknowledgeAsync(new { handled = new[] { one.GetProperty("id") } }) == 1) handled.Add((one.GetProperty("key").GetString(), NumberOf(one)));
             }
-        }
+        });
 
         Assert.Equal([("pulled-a", 1), ("pulled-a", 2), ("pulled-b", 7)], handled.OrderBy(one => one.Key));
-        await UntilAsync(async () => (await DescribeAsync("pulled")) is { Lag.Events: 0, Failed: [] });
+        await Eventually.HoldsAsync(async () => (await DescribeAsync("pulled")) is { Lag.Events: 0, Failed: [] });
 
         async Task<IEnumerable<JsonElement>> PullAsync()
             => (await PostAsync("pulled/pull", new { max = 10 }, HttpStatusCode.OK, wait: 5)).GetProperty("events").EnumerateArray();
@@ -237,7 +243,7 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
         await PutAsync("kept", to, prefix: "kept");
         Assert.Equal(1, (await PutAsync("kept", to, prefix: "kept", expected: HttpStatusCode.OK)).GetProperty("version").GetInt32());
         await WriteAsync("kept", 1);
-        await UntilAsync(async () => await Host.Client.Entities.DescribeAsync("counter", "kept", Cancel) is not null);
+        await Eventually.HoldsAsync(async () => await Host.Client.Entities.DescribeAsync("counter", "kept", Cancel) is not null);
         using var request = new HttpRequestMessage(HttpMethod.Put, "/v1/subscriptions/kept")
         {
             Content = JsonContent.Create(new { events = new { kind = "entity/note", prefix = "other" }, to }),
@@ -247,20 +253,16 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
         Assert.Equal(HttpStatusCode.PreconditionFailed, refused.StatusCode);
 
         await Host.Client.Subscriptions.DeleteAsync("kept", Cancel);
-        await Task.Delay(TimeSpan.FromSeconds(3), Cancel);
+        await Eventually.ReadAsync(
+            () => Host.Client.Leaders.Partitions.DescribeAsync(SubscriptionRules.GroupPrefix + "kept", Cancel),
+            group => group.Members.IsEmpty,
+            "no lane is left that could create the subscription again");
         Assert.Null(await Host.Client.Subscriptions.DescribeAsync("kept", Cancel));
     }
 
     private static IEnumerable<int> NumbersOf(IEnumerable<Received> requests, string key) => requests.Select(received => JsonElement.Parse(received.Body))
         .Where(received => received.GetProperty("subject").GetString() == key)
         .Select(received => received.GetProperty("data").GetProperty("number").GetInt32());
-
-    private static Task UntilAsync(Func<bool> holds) => UntilAsync(() => Task.FromResult(holds()));
-
-    private static async Task UntilAsync(Func<Task<bool>> holds)
-    {
-        while (!await holds()) await Task.Delay(50, Cancel);
-    }
 
     private async Task<JsonElement> PutAsync(string name, object to, string prefix, int attempts = 10, double timeoutSeconds = 60, HttpStatusCode expected = HttpStatusCode.Created)
     {
@@ -291,10 +293,13 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
     {
         internal ActorsTestHost Host { get; private set; } = null!;
 
+        internal GrainCallLog Calls { get; } = new();
+
         public async ValueTask InitializeAsync() => Host = await ActorsTestHost.StartAsync(
             actors => actors.AddEntity<Note>().AddEntity<Copy>().AddSaga<ArchiveNote>(),
             silo =>
             {
+                silo.Services.AddSingleton<IIncomingGrainCallFilter>(Calls);
                 silo.Configuration["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
                 silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
                 silo.Configuration["Actors:Outbound:SigningKeys:0"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));

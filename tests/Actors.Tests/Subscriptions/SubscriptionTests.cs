@@ -9,6 +9,7 @@ using Actors.Storage.Memory;
 using Actors.Subscriptions;
 using Actors.Testing;
 using Actors.Testing.Storage;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Subscriptions;
@@ -16,6 +17,8 @@ namespace Actors.Tests.Subscriptions;
 public sealed class SubscriptionTests
 {
     private const string Name = "copy-notes";
+
+    private readonly GrainCallLog _calls = new();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -31,7 +34,7 @@ public sealed class SubscriptionTests
 
         for (var key = 0; key < 7; key++)
         {
-            await Copies.UntilAsync(host, $"a{key}", Enumerable.Range(1, 60).Where(i => i % 7 == key));
+            await Copies.AssertFinalAsync(host, $"a{key}", Enumerable.Range(1, 60).Where(i => i % 7 == key));
         }
     }
 
@@ -48,10 +51,11 @@ public sealed class SubscriptionTests
             await host.Client.Subscriptions.SyncAsync(Name, new SyncLane { Lane = lane.Partition, Term = lane.Term + 12 }, Cancel);
         }
 
-        // Each lane reports at least every 5 s.
-        await Task.Delay(TimeSpan.FromSeconds(6), Cancel);
+        _calls.Clear();
+        var raisedTerms = group.Partitions.ToDictionary(lane => lane.Partition, lane => lane.Term + 12);
+        await AllLanesReportAsync((report, _) => report.Term >= raisedTerms[report.Lane], "with a new term");
         await WriteAsync(host, "a", 2);
-        await Copies.UntilAsync(host, "a", [1, 2]);
+        await Copies.AssertFinalAsync(host, "a", [1, 2]);
     }
 
     [Fact]
@@ -60,13 +64,15 @@ public sealed class SubscriptionTests
         // Longer than a second for each 32 events, after which progress is saved.
         var faults = new Faults { Delay = TimeSpan.FromMilliseconds(40) };
         await using var host = await StartAsync(faults);
+        await Eventually.HoldsAsync(async () => await host.Client.Subscriptions.DescribeAsync(Name, Cancel) is not null);
         await ActAsync(host, new ActOnSubscription { Verb = SubscriptionVerb.Pause });
-        await Task.Delay(TimeSpan.FromSeconds(5.5), Cancel);
+        await AllLanesArePausedAsync();
         for (var i = 1; i <= 64; i++) await WriteAsync(host, "a", i);
         await ActAsync(host, new ActOnSubscription { Verb = SubscriptionVerb.Resume });
-        while ((await host.Client.Entities.Get<Copy>("a").DescribeAsync(Cancel))?.State.Numbers.Length is not > 36) await Task.Delay(20, Cancel);
+        await Eventually.HoldsAsync(
+            async () => (await host.Client.Entities.Get<Copy>("a").DescribeAsync(Cancel))?.State.Numbers.Length > 36);
         await host.RestartAsync(crash: true);
-        await Copies.UntilAsync(host, "a", Enumerable.Range(1, 64));
+        await Copies.AssertFinalAsync(host, "a", Enumerable.Range(1, 64));
     }
 
     [Fact]
@@ -81,14 +87,14 @@ public sealed class SubscriptionTests
         var failed = await Copies.DeadLetterAsync(host, Name);
         Assert.Equal(("a", 2, 2L), (failed.Key, failed.Attempts, failed.Waiting));
         await WriteAsync(host, "a", 5);
-        for (var tries = 0; tries < 500 && (await DescribeAsync(host)).Failed is [{ Waiting: 2 }]; tries++) await Task.Delay(20, Cancel);
+        await Eventually.HoldsAsync(async () => (await DescribeAsync(host)).Failed is not [{ Waiting: 2 }]);
         Assert.Equal(3, Assert.Single((await DescribeAsync(host)).Failed).Waiting);
         await Copies.UntilAsync(host, "a", [1]);
 
         faults.Clear();
         await host.RestartAsync(crash: true);
         await ActAsync(host, new ActOnSubscription { Verb = SubscriptionVerb.Retry });
-        await Copies.UntilAsync(host, "a", [1, 2, 3, 4, 5]);
+        await Copies.AssertFinalAsync(host, "a", [1, 2, 3, 4, 5]);
         Assert.Empty((await DescribeAsync(host)).Failed);
     }
 
@@ -98,7 +104,7 @@ public sealed class SubscriptionTests
         await using var database = new EventsOfTomorrow();
         await using var host = await StartAsync(database: database);
         await WriteAsync(host, "a", 1);
-        await Copies.UntilAsync(host, "a", [1]);
+        await Copies.AssertFinalAsync(host, "a", [1]);
     }
 
     [Fact]
@@ -108,13 +114,13 @@ public sealed class SubscriptionTests
         await using var host = await StartAsync(faults);
         faults.Add("a", 1, new OutageException("The printer is off.", TimeSpan.FromMilliseconds(20)));
         for (var i = 1; i <= 2; i++) await WriteAsync(host, "a", i);
-        for (var tries = 0; faults.Count < 4 && tries < 500; tries++) await Task.Delay(20, Cancel);
+        await Eventually.HoldsAsync(() => faults.Count >= 4);
         var failed = Assert.Single((await DescribeAsync(host)).Failed);
         Assert.Equal(("The printer is off.", 0), (failed.Error, failed.Attempts));
         Assert.NotNull(failed.RetryAt);
 
         faults.Clear();
-        await Copies.UntilAsync(host, "a", [1, 2]);
+        await Copies.AssertFinalAsync(host, "a", [1, 2]);
     }
 
     [Fact]
@@ -129,7 +135,7 @@ public sealed class SubscriptionTests
         Assert.Equal(HttpStatusCode.Accepted, await SkipAsync("skip-1"));
         await Copies.UntilAsync(host, "a", [1, 3]);
         await WriteAsync(host, "a", 4);
-        await Copies.UntilAsync(host, "a", [1, 3, 4]);
+        await Copies.AssertFinalAsync(host, "a", [1, 3, 4]);
         var refused = await Assert.ThrowsAsync<ActorsException>(()
             => ActAsync(host, new ActOnSubscription { Verb = SubscriptionVerb.Skip, EventId = failed.Id }));
         Assert.Equal(ActorsErrorCode.NotFound, refused.Code);
@@ -155,9 +161,12 @@ public sealed class SubscriptionTests
         await WriteAsync(host, "a", 1);
         await Copies.UntilAsync(host, "a", [1]);
         await ActAsync(host, new ActOnSubscription { Verb = SubscriptionVerb.Pause, Reason = "maintenance" });
-        await Task.Delay(TimeSpan.FromSeconds(5.5), Cancel);
+        await AllLanesArePausedAsync();
         await WriteAsync(host, "a", 2);
-        await Task.Delay(TimeSpan.FromSeconds(1), Cancel);
+
+        // Between two reports, each lane has had a turn in which it could have read the event.
+        await AllLanesArePausedAsync();
+        await AllLanesArePausedAsync();
         var paused = await DescribeAsync(host);
         Assert.Equal((SubscriptionStatus.Paused, "maintenance", 1L), (paused.Status, paused.Reason, paused.Lag!.Events));
         await Copies.UntilAsync(host, "a", [1]);
@@ -166,17 +175,34 @@ public sealed class SubscriptionTests
         await ActAsync(host, new ActOnSubscription { Verb = SubscriptionVerb.Resume });
         await Copies.UntilAsync(host, "a", [1, 2]);
         await WriteAsync(host, "a", 3);
-        await Copies.UntilAsync(host, "a", [1, 2, 3]);
+        await Copies.AssertFinalAsync(host, "a", [1, 2, 3]);
     }
 
-    private static Task<ActorsTestHost> StartAsync(Faults? faults = null, IRecordDatabase? database = null) => ActorsTestHost.StartAsync(
+    private Task<ActorsTestHost> StartAsync(Faults? faults = null, IRecordDatabase? database = null) => ActorsTestHost.StartAsync(
         actors => actors.AddEntity<Note>().AddEntity<Copy>(),
         silo =>
         {
             if (database is not null) silo.Services.AddSingleton(database);
+            silo.Services.AddSingleton<IIncomingGrainCallFilter>(_calls);
             silo.Services.AddSingleton(faults ?? new Faults());
             silo.Services.AddSubscriber<Copier>(Name, options => options.On<Note, Noted>().FromOldest().Attempts = 2);
         });
+
+    private Task AllLanesArePausedAsync()
+    {
+        _calls.Clear();
+        return AllLanesReportAsync((_, progress) => !progress.IsActive, "while paused");
+    }
+
+    private Task AllLanesReportAsync(Func<SyncLane, LaneProgress, bool> matches, string description)
+    {
+        return Eventually.HoldsAsync(() => CountLanes() == SubscriptionRules.Lanes, $"every lane has reported {description}");
+
+        int CountLanes() => _calls.Answered<SyncLane, SubscriptionReply.Synced>()
+            .Where(call => matches(call.Request, call.Reply.Lane))
+            .DistinctBy(call => call.Request.Lane)
+            .Count();
+    }
 
     private static Task<NoteState> WriteAsync(ActorsTestHost host, string key, int number)
         => host.Client.Entities.Get<Note>(key).ExecuteAsync(new Write(number), cancellationToken: Cancel);
@@ -192,37 +218,6 @@ public sealed class SubscriptionTests
         {
             var page = await base.ReadFeedAsync(after, filter, limit, cancellationToken);
             return page with { Events = [.. page.Events.Select(one => one with { At = one.At.AddDays(1) })] };
-        }
-    }
-}
-
-/// <summary>What has become of the notes.</summary>
-internal static class Copies
-{
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
-    internal static async Task<FailedEvent> DeadLetterAsync(ActorsTestHost host, string name)
-    {
-        while (true)
-        {
-            if (await host.Client.Subscriptions.DescribeAsync(name, Cancel) is { Failed: [{ RetryAt: null } failed] }) return failed;
-            await Task.Delay(50, Cancel);
-        }
-    }
-
-    internal static async Task UntilAsync(ActorsTestHost host, string key, IEnumerable<int> expected)
-    {
-        var numbers = expected.ToArray();
-        for (var tries = 0; ; tries++)
-        {
-            var copy = await host.Client.Entities.Get<Copy>(key).DescribeAsync(Cancel);
-            if (tries == 400 || copy?.State.Numbers.Length >= numbers.Length)
-            {
-                Assert.Equal(numbers, copy?.State.Numbers ?? []);
-                return;
-            }
-
-            await Task.Delay(50, Cancel);
         }
     }
 }

@@ -23,7 +23,7 @@ internal sealed class HeldDatabase() : DatabaseDecorator(new MemoryDatabase(Time
 
     internal async Task WaitForAskedAsync(int count)
     {
-        while (Asked < count) await Task.Delay(5, TestContext.Current.CancellationToken);
+        await Eventually.HoldsAsync(() => Asked >= count);
     }
 
     public override async Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)

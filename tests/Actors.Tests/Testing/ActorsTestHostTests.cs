@@ -1,6 +1,7 @@
 using Actors.Entities;
 using Actors.Feed;
 using Actors.Testing;
+using Actors.Tests.Support;
 using Bank;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -68,7 +69,7 @@ public sealed class ActorsTestHostTests
     {
         await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Account>().AddSaga<Reward>());
         var reward = await host.Client.Sagas.StartAsync<Reward>("r-1", new RewardInput("alice"), cancellationToken: Cancel);
-        while ((await reward.HistoryAsync(Cancel)).Length < 2) await Task.Delay(10, Cancel);
+        await Eventually.HoldsAsync(async () => (await reward.HistoryAsync(Cancel)).Length >= 2);
         await OpenAsync(host, "alice", 10);
         await host.AdvanceAsync(TimeSpan.FromHours(1));
         await reward.ResultAsync(Cancel);

@@ -1,4 +1,5 @@
 using Actors.Testing;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Testing;
 
@@ -39,7 +40,7 @@ public sealed class TestClockTests
         for (var expected = 1; expected <= 3; expected++)
         {
             _clock.Advance(5 * Hour);
-            while (Volatile.Read(ref ticks) < expected) await Task.Delay(1, Cancel);
+            await Eventually.HoldsAsync(() => Volatile.Read(ref ticks) >= expected);
             await Task.Delay(20, Cancel);
             Assert.Equal(expected, ticks);
         }

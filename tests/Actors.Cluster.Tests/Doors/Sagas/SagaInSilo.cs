@@ -1,5 +1,6 @@
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Tests.Support;
 
 namespace Actors.Cluster.Tests.Doors.Sagas;
 
@@ -15,11 +16,10 @@ internal sealed class SagaInSilo(IGrainFactory grains) : ISagaDoor
 
     public async Task<SagaSeen> ResultAsync(string definition, string id)
     {
-        while (true)
-        {
-            var reply = (SagaReply.Done)await Grain(definition, id).AwaitAsync(TimeSpan.FromSeconds(5), Cancel);
-            if (reply.Saga.IsFinal) return Of(reply.Saga);
-        }
+        var ended = await Eventually.ReadAsync(
+            async () => (SagaReply.Done)await Grain(definition, id).AwaitAsync(TimeSpan.FromSeconds(5), Cancel),
+            reply => reply.Saga.IsFinal);
+        return Of(ended.Saga);
     }
 
     public async Task<Answer<SagaSeen>> CancelAsync(string definition, string id, string reason)

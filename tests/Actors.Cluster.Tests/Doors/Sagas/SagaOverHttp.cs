@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Actors.Tests.Support;
 
 namespace Actors.Cluster.Tests.Doors.Sagas;
 
@@ -13,16 +14,16 @@ internal sealed class SagaOverHttp(HttpDoor http) : ISagaDoor
 
     public async Task<SagaSeen> ResultAsync(string definition, string id)
     {
-        while (true)
-        {
-            var answer = await http.SendAsync(
+        var ended = await Eventually.ReadAsync(
+            () => http.SendAsync(
                 HttpMethod.Get,
                 $"{Path(definition, id)}/result",
                 null,
                 (response, body) => response.StatusCode == HttpStatusCode.OK ? Of(response, body) : null,
-                ("Prefer", "wait=5"));
-            if (answer.Require() is { } ended) return ended;
-        }
+                ("Prefer", "wait=5")),
+            answer => answer.Require() is not null,
+            "the saga has ended");
+        return ended.Require()!;
     }
 
     public Task<Answer<SagaSeen>> CancelAsync(string definition, string id, string reason) => http.SendAsync(

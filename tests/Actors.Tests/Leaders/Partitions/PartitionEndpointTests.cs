@@ -16,10 +16,12 @@ public sealed class PartitionEndpointTests(PartitionEndpointTests.Node node) : I
     public async Task Members_share_what_is_revoked_acknowledged_and_assigned_again()
     {
         await PutAsync("tour", "a", """{"partitions": 4, "ttlSeconds": 60, "metadata": {"zone": "x"}}""");
-        var alone = await EventuallyAsync(() => PutAsync("tour", "a", "{}"), joined => joined.GetProperty("assigned").GetArrayLength() == 4);
+        var alone = await Eventually.ReadAsync(
+            () => PutAsync("tour", "a", "{}"), joined => joined.GetProperty("assigned").GetArrayLength() == 4);
         Assert.Equal(0, alone.GetProperty("revoking").GetArrayLength());
         await PutAsync("tour", "b", """{"partitions": 4, "ttlSeconds": 60}""");
-        var told = await EventuallyAsync(() => PutAsync("tour", "a", "{}"), joined => joined.GetProperty("revoking").GetArrayLength() == 2);
+        var told = await Eventually.ReadAsync(
+            () => PutAsync("tour", "a", "{}"), joined => joined.GetProperty("revoking").GetArrayLength() == 2);
         Assert.Equal(0, (await PutAsync("tour", "b", "{}")).GetProperty("assigned").GetArrayLength());
         await PutAsync("tour", "a", $$"""{"released": {{told.GetProperty("revoking").GetRawText()}}}""");
         var taken = await PutAsync("tour", "b", "{}");
@@ -38,7 +40,7 @@ public sealed class PartitionEndpointTests(PartitionEndpointTests.Node node) : I
         for (var i = 0; i < 2; i++) Assert.Equal(HttpStatusCode.NoContent, (await node.Http.DeleteAsync("/v1/groups/tour/members/b", Cancellation)).StatusCode);
         using var changed = await watching;
         Assert.Equal(HttpStatusCode.OK, changed.StatusCode);
-        await EventuallyAsync(() => PutAsync("tour", "a", "{}"), joined => joined.GetProperty("assigned").GetArrayLength() == 4);
+        await Eventually.ReadAsync(() => PutAsync("tour", "a", "{}"), joined => joined.GetProperty("assigned").GetArrayLength() == 4);
     }
 
     [Fact]
@@ -129,13 +131,13 @@ public sealed class PartitionEndpointTests(PartitionEndpointTests.Node node) : I
         var partitions = node.Host.Client.Leaders.Partitions;
         var options = new JoinOptions { Partitions = 6 };
         await using var first = await partitions.JoinAsync("run", "a", options, WorkAsync, Cancellation);
-        await UntilAsync(() => first.Owned.Length == 6);
+        await Eventually.HoldsAsync(() => first.Owned.Length == 6);
         await using (var second = await partitions.JoinAsync("run", "b", options, WorkAsync, Cancellation))
         {
-            await UntilAsync(() => first.Owned.Length == 3 && second.Owned.Length == 3);
+            await Eventually.HoldsAsync(() => first.Owned.Length == 3 && second.Owned.Length == 3);
         }
 
-        await UntilAsync(() => first.Owned.Length == 6 && running.All(count => count == 1));
+        await Eventually.HoldsAsync(() => first.Owned.Length == 6 && running.All(count => count == 1));
         Assert.Equal(0, overlaps);
         await first.LeaveAsync();
         Assert.All(running, count => Assert.Equal(0, count));
@@ -150,26 +152,6 @@ public sealed class PartitionEndpointTests(PartitionEndpointTests.Node node) : I
         var thrown = await Assert.ThrowsAsync<InvalidOperationException>(() => membership.Completion.WaitAsync(TimeSpan.FromSeconds(60), Cancellation));
         Assert.Equal("mine", thrown.Message);
         Assert.Empty((await node.Host.Client.Leaders.Partitions.DescribeAsync("throws", Cancellation)).Members);
-    }
-
-    private static async Task UntilAsync(Func<bool> holds)
-    {
-        for (var i = 0; !holds(); i++)
-        {
-            Assert.True(i < 1200, "It did not become so within a minute.");
-            await Task.Delay(50, Cancellation);
-        }
-    }
-
-    private static async Task<JsonElement> EventuallyAsync(Func<Task<JsonElement>> ask, Func<JsonElement, bool> holds)
-    {
-        for (var i = 0; ; i++)
-        {
-            var answer = await ask();
-            if (holds(answer)) return answer;
-            Assert.True(i < 600, $"It did not become so within a minute: {answer}");
-            await Task.Delay(100, Cancellation);
-        }
     }
 
     private async Task<JsonElement> PutAsync(string group, string member, string body)

@@ -37,8 +37,10 @@ public sealed class PartitionGrainTests
         await groups.HeartbeatAsync("g", For("kept"), Cancellation);
 
         // It has to be seen with its partitions, so it is silent only from then on.
-        while (await CountAsync("silent") != 2) await groups.HeartbeatAsync("g", For("silent") with { Ttl = TimeSpan.FromSeconds(1) }, Cancellation);
-        while (await CountAsync("kept") != 4) await Task.Delay(5, Cancellation);
+        await Eventually.StepAsync(
+            async () => await CountAsync("silent") == 2,
+            () => groups.HeartbeatAsync("g", For("silent") with { Ttl = TimeSpan.FromSeconds(1) }, Cancellation));
+        await Eventually.HoldsAsync(async () => await CountAsync("kept") == 4);
 
         async Task<int> CountAsync(string member)
             => (await groups.DescribeAsync("g", Cancellation)).Partitions.Count(one => one.Owner == member);
@@ -53,7 +55,7 @@ public sealed class PartitionGrainTests
         Assert.Equal(1, Assert.IsType<PartitionReply.Joined>(await groups.HeartbeatAsync("g", For("a"), Cancellation)).Membership);
 
         var key = RecordKey.Create("partition-group", "g");
-        while (!await OvertakeAsync()) { }
+        await Eventually.HoldsAsync(OvertakeAsync);
 
         var reply = await groups.HeartbeatAsync("g", For("a") with { Membership = 2 }, Cancellation);
         Assert.Equal(2, Assert.IsType<PartitionReply.Joined>(reply).Membership);

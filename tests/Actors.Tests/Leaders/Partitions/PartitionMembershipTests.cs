@@ -38,11 +38,11 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
         _group.OnHeartbeat = null;
         if (_membership is null) return;
         var leaving = _membership.DisposeAsync().AsTask();
-        while (!leaving.IsCompleted)
+        await Eventually.StepAsync(() => leaving.IsCompleted, async () =>
         {
             foreach (var (_, end) in _works.Values) end.TrySetResult();
             await _time.PassAsync(1);
-        }
+        });
     }
 
     /// <summary>Kafka's rebalance of old, and leases by time alone: the next owner begins while the last one still works.</summary>
@@ -52,15 +52,15 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
         _group.Give([Zero, One], []);
         await JoinAsync(Zero, One);
         _group.Give([One], [Zero]);
-        await UntilAsync(() => Work(Zero).Stopping.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => Work(Zero).Stopping.IsCancellationRequested);
         await _time.PassAsync(6);
         Assert.All(_group.Heartbeats, heartbeat => Assert.Empty(heartbeat.Released));
         Assert.Equal([One], _membership!.Owned);
         End(Zero);
-        await UntilAsync(() => _group.Heartbeats.Any(heartbeat => heartbeat.Released.Contains(Zero)));
+        await Eventually.HoldsAsync(() => _group.Heartbeats.Any(heartbeat => heartbeat.Released.Contains(Zero)));
 
         // The group knows, so it may be another's from now on.
-        await UntilAsync(() => Work(Zero).Lost.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => Work(Zero).Lost.IsCancellationRequested);
         Assert.False(Work(One).Stopping.IsCancellationRequested);
     }
 
@@ -71,12 +71,12 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
         _group.Give([Zero, One], []);
         await JoinAsync(Zero, One);
         _group.Give([One], []);
-        await UntilAsync(() => Work(Zero).Lost.IsCancellationRequested && Work(Zero).Stopping.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => Work(Zero).Lost.IsCancellationRequested && Work(Zero).Stopping.IsCancellationRequested);
         _group.Give([again, One], []);
         await _time.PassAsync(6);
         Assert.False(_works.ContainsKey(again));
         End(Zero);
-        await UntilAsync(() => _works.ContainsKey(again));
+        await Eventually.HoldsAsync(() => _works.ContainsKey(again));
         Assert.False(Work(One).Lost.IsCancellationRequested || Work(One).Stopping.IsCancellationRequested);
     }
 
@@ -88,7 +88,7 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
             ? new PartitionReply.Refused(new Refusal(ActorsErrorCode.NotMember, "in use"))
             : _group.Give([Zero], []));
         var joining = JoinAsync(Zero);
-        while (!joining.IsCompleted) await _time.PassAsync(1);
+        await Eventually.StepAsync(() => joining.IsCompleted, () => _time.PassAsync(1));
         await joining;
         Assert.Equal([Zero], _membership!.Owned);
     }
@@ -98,7 +98,7 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
     {
         _group.OnHeartbeat = (_, _) => Task.FromResult<PartitionReply>(new PartitionReply.Refused(new Refusal(ActorsErrorCode.NotMember, "in use")));
         var joining = JoinAsync(Zero);
-        while (!joining.IsCompleted) await _time.PassAsync(1);
+        await Eventually.StepAsync(() => joining.IsCompleted, () => _time.PassAsync(1));
         Assert.Equal(ActorsErrorCode.NotMember, (await Assert.ThrowsAsync<ActorsException>(() => joining)).Code);
     }
 
@@ -107,7 +107,7 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
     {
         _group.Give([One], [Zero]);
         await JoinAsync(One);
-        await UntilAsync(() => _group.Heartbeats.Any(heartbeat => heartbeat.Released.SequenceEqual([Zero])));
+        await Eventually.HoldsAsync(() => _group.Heartbeats.Any(heartbeat => heartbeat.Released.SequenceEqual([Zero])));
         Assert.False(_works.ContainsKey(Zero));
     }
 
@@ -126,15 +126,15 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
 
         // Sent at 5 s and answered at 9 s: told to stop at 17 s, and lost at 20 s.
         await _time.PassAsync(5);
-        await UntilAsync(() => answered > 0);
+        await Eventually.HoldsAsync(() => answered > 0);
         await _time.PassAsync(7.5);
         Assert.False(Work(Zero).Stopping.IsCancellationRequested);
         await _time.PassAsync(0.5);
-        await UntilAsync(() => Work(Zero).Stopping.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => Work(Zero).Stopping.IsCancellationRequested);
         await _time.PassAsync(2.5);
         Assert.False(Work(Zero).Lost.IsCancellationRequested);
         await _time.PassAsync(0.5);
-        await UntilAsync(() => Work(Zero).Lost.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => Work(Zero).Lost.IsCancellationRequested);
         Assert.Empty(_group.Leaves);
     }
 
@@ -168,7 +168,7 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
                 ? Task.FromException<PartitionReply>(new RecordFaultException(ActorsErrorCode.Fenced, "Fenced."))
                 : Task.FromResult<PartitionReply>(FakePartitionGrain.Joined(9, [again], []) with { Membership = 9 });
         await _time.PassAsync(5);
-        await UntilAsync(() => Work(Zero).Lost.IsCancellationRequested && Work(Zero).Stopping.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => Work(Zero).Lost.IsCancellationRequested && Work(Zero).Stopping.IsCancellationRequested);
         Assert.Equal(0, refused);
         End(Zero);
         for (var i = 0; !_works.ContainsKey(again); i++)
@@ -200,7 +200,7 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
 
         // The clock stands still: the news tell it, not the next renewal.
         _group.Give([], []);
-        await UntilAsync(() => Work(Zero).Lost.IsCancellationRequested && Work(Zero).Stopping.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => Work(Zero).Lost.IsCancellationRequested && Work(Zero).Stopping.IsCancellationRequested);
         Assert.Equal(1, told);
         _group.OnHeartbeat = (_, _) => Task.FromResult<PartitionReply>(FakePartitionGrain.Joined(9, [], []) with { Membership = 9 });
     }
@@ -211,7 +211,7 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
         _group.Give([Zero], []);
         await JoinAsync(Zero);
         var leaving = _membership!.LeaveAsync();
-        await UntilAsync(() => Work(Zero).Stopping.IsCancellationRequested);
+        await Eventually.HoldsAsync(() => Work(Zero).Stopping.IsCancellationRequested);
         _group.Give([Zero, One], []);
         var before = _group.Heartbeats.Count;
         await _time.PassAsync(20);
@@ -228,7 +228,7 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
     {
         var options = new JoinOptions { Partitions = 2, Ttl = TimeSpan.FromSeconds(15) };
         _membership = await _groups.JoinAsync("g", "a", options, WorkAsync, Cancellation);
-        await UntilAsync(() => works.All(_works.ContainsKey));
+        await Eventually.HoldsAsync(() => works.All(_works.ContainsKey));
     }
 
     private async Task WorkAsync(PartitionContext context, CancellationToken stopping)
@@ -241,13 +241,4 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
     private PartitionContext Work(PartitionTerm owned) => _works[owned].Context;
 
     private void End(PartitionTerm owned) => _works[owned].End.SetResult();
-
-    private static async Task UntilAsync(Func<bool> holds)
-    {
-        for (var i = 0; !holds(); i++)
-        {
-            Assert.True(i < 2000, "It did not become so within seconds.");
-            await Task.Delay(2, Cancellation);
-        }
-    }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using Actors.Testing;
 using Actors.Tests.Subscriptions;
+using Actors.Tests.Support;
 using Confluent.Kafka;
 using Microsoft.Extensions.DependencyInjection;
 using Shop;
@@ -76,16 +77,8 @@ public sealed class KafkaTests : IDisposable
 
     private static async Task UntilAsync(ActorsTestHost host, int available)
     {
-        for (var tries = 0; ; tries++)
-        {
-            var stock = await host.Client.Entities.Get<Stock>("apple").DescribeAsync(Cancel);
-            if (tries == 600 || stock?.State.Available >= available)
-            {
-                Assert.Equal(available, stock?.State.Available);
-                return;
-            }
-
-            await Task.Delay(50, Cancel);
-        }
+        var apples = host.Client.Entities.Get<Stock>("apple");
+        var restocked = await Eventually.ReadAsync(() => apples.DescribeAsync(Cancel), stock => stock?.State.Available >= available);
+        Assert.Equal(available, restocked?.State.Available);
     }
 }

@@ -1,6 +1,7 @@
 using Actors.Subscriptions;
 using Actors.Testing;
 using Actors.Tests.Storage;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 using Shop;
@@ -44,17 +45,8 @@ public sealed class SalesTableTests(SharedPostgres postgres)
         async Task UntilAsync(int rows)
         {
             await using var count = database.CreateCommand("select count(*) from sale");
-            for (var tries = 0; ; tries++)
-            {
-                var found = (long)(await count.ExecuteScalarAsync(Cancel))!;
-                if (tries == 600 || found >= rows)
-                {
-                    Assert.Equal(rows, found);
-                    return;
-                }
-
-                await Task.Delay(50, Cancel);
-            }
+            var stored = await Eventually.ReadAsync(async () => (long)(await count.ExecuteScalarAsync(Cancel))!, found => found >= rows);
+            Assert.Equal(rows, stored);
         }
     }
 }
