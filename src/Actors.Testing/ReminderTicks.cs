@@ -14,8 +14,8 @@ internal sealed class ReminderTicks : IObserver<ReminderEvents.ReminderEvent>, I
 
     internal ReminderTicks() => _subscription = ReminderEvents.AllEvents.Subscribe(this);
 
-    /// <summary>Whether this silo is handling a reminder.</summary>
-    internal bool AreRunning(SiloAddress silo) => _running.Keys.Any(tick => silo.Equals(tick.Silo));
+    /// <summary>Whether this silo is handling a reminder, or has yet to set the first timer of one.</summary>
+    internal bool AreRunning(SiloAddress silo) => _running.Any(tick => tick.Value && silo.Equals(tick.Key.Silo));
 
     public void Dispose() => _subscription.Dispose();
 
@@ -23,7 +23,9 @@ internal sealed class ReminderTicks : IObserver<ReminderEvents.ReminderEvent>, I
     {
         var tick = (value.SiloAddress, value.GrainId, value.ReminderName);
         if (value is ReminderEvents.TickFiring) _running[tick] = true;
-        else if (value is ReminderEvents.LocalReminderTickWaitArmed or ReminderEvents.LocalReminderStopped) _running.TryRemove(tick, out _);
+        else if (value is ReminderEvents.LocalReminderStarted) _running.TryAdd(tick, true);
+        else if (value is ReminderEvents.LocalReminderTickWaitArmed) _running[tick] = false;
+        else if (value is ReminderEvents.LocalReminderStopped) _running.TryRemove(tick, out _);
     }
 
     public void OnCompleted()

@@ -84,9 +84,7 @@ public sealed class ActorsTestHostTests
         foreach (var (hours, sent) in new[] { (1, 1), (24, 2), (24, 3) })
         {
             await host.AdvanceAsync(TimeSpan.FromHours(hours));
-            using var soon = new CancellationTokenSource(TimeSpan.FromSeconds(15));
-            while (await letters.SentAsync() < sent) await Task.Delay(10, soon.Token);
-            Assert.Equal(sent, await letters.SentAsync());
+            Assert.Equal(sent, await Eventually.ReadAsync(letters.SentAsync, count => count >= sent));
         }
     }
 
