@@ -1,36 +1,45 @@
-using Xunit.Sdk;
-using Xunit.v3;
-
-[assembly: TestPipelineStartup(typeof(Actors.OneSuiteAtATime))]
+using Actors.Tests.Support;
 
 namespace Actors;
 
 /// <summary>
-/// Runs the test projects of a checkout one after another. <c>dotnet test</c> starts them side by side, and suites that start, freeze and kill
-/// servers on the same cores run into one another's time limits.
+/// Runs the test projects of a checkout one after another. <c>dotnet test</c> starts them side by side, and suites that start, freeze
+/// and kill servers on the same cores run into one another's time limits.
 /// </summary>
-internal sealed class OneSuiteAtATime : ITestPipelineStartup
+internal static class OneSuiteAtATime
 {
+    // The hang monitor runs the tests in a child process, which shares the turn of its parent.
+    private const string HasTurnVariable = "ACTORS_TEST_SUITE_HAS_TURN";
+
     // A suite runs from artifacts/bin/{project}/{configuration}, so all of them find this file.
     private static readonly string LockFile = Path.Combine(AppContext.BaseDirectory, "..", "..", "suite.lock");
 
     // Held until the process ends: the system then releases it, however the process ended.
     private static FileStream? _lock;
 
-    public async ValueTask StartAsync(IMessageSink diagnosticMessageSink)
+    /// <summary>Call this before the test platform starts, so that the wait does not count as a hang.</summary>
+    internal static async Task WaitForTurnAsync(string[] arguments)
     {
-        while (_lock is null)
-        {
-            try
-            {
-                _lock = new FileStream(LockFile, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-            }
-            catch (IOException)
-            {
-                await Task.Delay(TimeSpan.FromMilliseconds(200));
-            }
-        }
+        if (Environment.GetEnvironmentVariable(HasTurnVariable) is not null) return;
+
+        // An IDE keeps its test servers running, so one of them would keep the turn.
+        var isIdeServer = arguments.Contains("--server") && !arguments.Contains("dotnettestcli");
+        if (isIdeServer) return;
+
+        await Eventually.HoldsAsync(TryLock, $"the other suite has released '{LockFile}'", TimeSpan.FromHours(2));
+        Environment.SetEnvironmentVariable(HasTurnVariable, "true");
     }
 
-    public ValueTask StopAsync() => ValueTask.CompletedTask;
+    private static bool TryLock()
+    {
+        try
+        {
+            _lock ??= new FileStream(LockFile, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            return true;
+        }
+        catch (IOException) when (File.Exists(LockFile))
+        {
+            return false;
+        }
+    }
 }

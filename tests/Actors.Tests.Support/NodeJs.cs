@@ -7,8 +7,8 @@ public sealed class NodeJs(string folder)
 {
     private readonly string _folder = Path.Combine(Repository.Root, "tests", folder);
 
-    /// <summary>Why tests have to be skipped, or null. In CI nothing is skipped.</summary>
-    public string? Missing => Directory.Exists(Path.Combine(_folder, "node_modules")) || Environment.GetEnvironmentVariable("CI") is not null
+    /// <summary>Why tests have to be skipped, or null.</summary>
+    public string? Missing => Directory.Exists(Path.Combine(_folder, "node_modules")) && ServerBinaries.IsOnPath("node")
         ? null
         : $"Needs Node.js 20 and 'npm ci' in {Repository.Relative(_folder)}.";
 

@@ -1,6 +1,6 @@
 namespace Actors.Tests.Support;
 
-/// <summary>Finds the machine's own server programs. A missing one skips tests on a developer's machine and fails them in CI.</summary>
+/// <summary>Finds the machine's own server programs. A test skips if one is missing, which <c>.ci/run</c> does not allow.</summary>
 public static class ServerBinaries
 {
     private static readonly string[] Path = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(System.IO.Path.PathSeparator);
@@ -25,34 +25,37 @@ public static class ServerBinaries
             ? Directory.GetDirectories(versioned).OrderByDescending(folder => int.TryParse(System.IO.Path.GetFileName(folder), out var version) ? version : 0)
                 .Select(folder => System.IO.Path.Combine(folder, "bin"))
             : [];
-        return Found(folders.Concat(Path).FirstOrDefault(folder => Has(folder, "initdb") && Has(folder, "postgres")), PostgresMissing);
+        return folders.Concat(Path).FirstOrDefault(folder => Has(folder, "initdb") && Has(folder, "postgres"));
     }
 
     /// <summary>The path of <c>redis-server</c>; null when missing.</summary>
-    public static string? FindRedis() => Find("redis-server", RedisMissing);
+    public static string? FindRedis() => Find("redis-server");
 
     /// <summary>The path of <c>etcd</c>; null when missing.</summary>
-    public static string? FindEtcd() => Find("etcd", EtcdMissing);
+    public static string? FindEtcd() => Find("etcd");
 
     /// <summary>The path of <c>nginx</c>, which Debian keeps where only root looks; null when missing.</summary>
-    public static string? FindNginx() => Find("nginx", NginxMissing);
+    public static string? FindNginx() => Find("nginx");
 
     /// <summary>The path of <c>chromium</c>; null when missing.</summary>
-    public static string? FindChromium() => Find("chromium", ChromiumMissing);
+    public static string? FindChromium() => Find("chromium");
 
     /// <summary>The path of the library that gives a process another clock, for <c>LD_PRELOAD</c>; null when missing.</summary>
     public static string? FindFaketime()
     {
         const string libraries = "/usr/lib";
         var folders = Directory.Exists(libraries) ? Directory.GetDirectories(libraries).Select(folder => System.IO.Path.Combine(folder, "faketime")) : [];
-        return Found(folders.Select(folder => System.IO.Path.Combine(folder, "libfaketimeMT.so.1")).FirstOrDefault(File.Exists), FaketimeMissing);
+        return folders.Select(folder => System.IO.Path.Combine(folder, "libfaketimeMT.so.1")).FirstOrDefault(File.Exists);
     }
 
-    private static string? Find(string program, string missing)
-        => Found(Path.Append("/usr/sbin").FirstOrDefault(folder => Has(folder, program)), missing) is { } folder ? System.IO.Path.Combine(folder, program) : null;
+    /// <summary>Whether a program can be started by its name.</summary>
+    public static bool IsOnPath(string program) => Path.Any(folder => Has(folder, program) || Has(folder, $"{program}.exe"));
+
+    private static string? Find(string program)
+    {
+        var found = Path.Append("/usr/sbin").FirstOrDefault(folder => Has(folder, program));
+        return found is null ? null : System.IO.Path.Combine(found, program);
+    }
 
     private static bool Has(string folder, string program) => folder.Length > 0 && File.Exists(System.IO.Path.Combine(folder, program));
-
-    private static string? Found(string? folder, string missing)
-        => folder is null && Environment.GetEnvironmentVariable("CI") == "true" ? throw new InvalidOperationException(missing + " In CI nothing is skipped.") : folder;
 }

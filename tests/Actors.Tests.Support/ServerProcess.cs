@@ -90,11 +90,7 @@ public abstract class ServerProcess : IAsyncDisposable
         if (_process is null) throw new InvalidOperationException("The server is not running.");
         _ending = true;
         await SignalAsync("TERM", cancellationToken);
-        await _process.WaitForExitAsync(cancellationToken);
-        var code = _process.ExitCode;
-        _process.Dispose();
-        _process = null;
-        return code;
+        return await EndAsync(cancellationToken);
     }
 
     /// <summary>SIGSTOP: the process does nothing more until <see cref="ThawAsync"/>, and does not notice.</summary>
@@ -152,7 +148,8 @@ public abstract class ServerProcess : IAsyncDisposable
 
     private async Task SignalAsync(string signal, CancellationToken cancellationToken)
     {
-        using var kill = Process.Start("kill", [$"-{signal}", $"{ProcessId}"]);
+        // The shell has kill built in. Minimal systems lack the program.
+        using var kill = Process.Start("sh", ["-c", $"kill -s {signal} {ProcessId}"]);
         await kill.WaitForExitAsync(cancellationToken);
     }
 

@@ -78,7 +78,8 @@ internal sealed class ActorsProcess : IDisposable
 
     internal static void SignalTo(int process, string signal)
     {
-        using var kill = Process.Start("kill", [$"-{signal}", $"{process}"]);
+        // The shell has kill built in. Minimal systems lack the program.
+        using var kill = Process.Start("sh", ["-c", $"kill -s {signal} {process}"]);
         kill.WaitForExit();
     }
 

@@ -123,6 +123,7 @@ public sealed class CommandTests(CliServer server) : IDisposable
     [Fact]
     public async Task The_printed_request_does_the_same_in_a_shell_whatever_the_name_is()
     {
+        Requires.Posix("curl");
         await OutputAsync("entity", "send", "counter", Odd, "add", """{"amount":1}""");
         var request = await OutputAsync("entity", "send", "counter", Odd, "add", """{"amount":2}""", "--curl");
         Assert.StartsWith("curl ", request, StringComparison.Ordinal);
@@ -135,6 +136,8 @@ public sealed class CommandTests(CliServer server) : IDisposable
     [Fact]
     public async Task A_shell_completes_names_and_never_executes_them()
     {
+        // The bash of macOS is too old for the script.
+        Requires.Linux();
         await OutputAsync("entity", "send", "counter", "$(touch pwned)", "add", """{"amount":1}""");
         const string Complete = """
             source <(actors completion bash)
@@ -148,6 +151,7 @@ public sealed class CommandTests(CliServer server) : IDisposable
     [Fact]
     public async Task Watch_shows_each_change_and_ends_with_its_reader()
     {
+        Requires.Posix("bash");
         using var locks = ActorsProcess.Start(server.Url, "lock", "watch", "--prefix", "watched");
         using var events = ActorsProcess.Start("bash", ["-c", $"dotnet {ActorsProcess.Program} event watch --prefix watched -o json | head -1"], server.Url);
         await server.AcquireAsync("watched");
@@ -184,6 +188,7 @@ public sealed class CommandTests(CliServer server) : IDisposable
     [Fact]
     public async Task A_node_for_development_keeps_its_data()
     {
+        Requires.Posix();
         var port = LoopbackPorts.Next();
         var url = new Uri($"http://127.0.0.1:{port}");
         for (var run = 1; run <= 2; run++)
@@ -213,6 +218,7 @@ public sealed class CommandTests(CliServer server) : IDisposable
 
     private async Task<string> ShellAsync(string script)
     {
+        Requires.Posix("bash");
         var start = new ProcessStartInfo("bash", ["-euc", $"actors() {{ dotnet '{ActorsProcess.Program}' \"$@\"; }}\n{script}"]) { WorkingDirectory = _folder, RedirectStandardOutput = true };
         start.Environment["ACTORS_URL"] = server.Url.AbsoluteUri;
         start.Environment["XDG_CONFIG_HOME"] = Path.Combine(_folder, "settings");

@@ -4,7 +4,7 @@ namespace Actors.Cluster.Tests.Cli;
 
 /// <summary><c>actors lock run</c> and <c>actors role run</c> to scripts: streams, signals and exit codes.</summary>
 [Collection(nameof(CliServer))]
-public sealed class RunTests(CliServer server)
+public sealed class RunTests(CliServer server) : RunTestBase("bash")
 {
     [Fact]
     public async Task The_command_has_its_own_streams_variables_and_exit_code()

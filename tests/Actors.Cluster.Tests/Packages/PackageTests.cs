@@ -34,6 +34,7 @@ public sealed partial class PackageTests(UserMachine machine) : IClassFixture<Us
     [Fact]
     public void Every_library_is_a_complete_package()
     {
+        Requires.Posix("bash");
         var packages = Directory.GetFiles(machine.Packages, "*.nupkg");
         Assert.Equal(Directory.GetDirectories(Path.Combine(Repository.Root, "src")).Length - 1, packages.Length);
         Assert.All(packages, path =>
@@ -68,6 +69,7 @@ public sealed partial class PackageTests(UserMachine machine) : IClassFixture<Us
     [Fact]
     public async Task The_guide_leads_to_a_cluster_of_your_own()
     {
+        Requires.Linux("curl", "openssl");
         if (ServerBinaries.FindPostgres() is null) Assert.Skip(ServerBinaries.PostgresMissing);
         if (ServerBinaries.FindRedis() is null) Assert.Skip(ServerBinaries.RedisMissing);
         var guide = await File.ReadAllTextAsync(Path.Combine(Repository.Root, Guide), Cancel);

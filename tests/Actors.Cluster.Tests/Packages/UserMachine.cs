@@ -38,10 +38,15 @@ public sealed class UserMachine : IAsyncLifetime
     /// <summary>The packages, in a version that no cache has. It is a stable one, so packing fails if one depends on a prerelease.</summary>
     public string Packages => Path.Combine(Folder, "packages");
 
+    private static bool HasShell => !OperatingSystem.IsWindows() && ServerBinaries.IsOnPath("bash");
+
     private string Folder { get; } = Directory.CreateTempSubdirectory("actors-user-").FullName;
 
     public async ValueTask InitializeAsync()
     {
+        // A fixture cannot skip. Its tests do.
+        if (!HasShell) return;
+
         var configuration = new DirectoryInfo(AppContext.BaseDirectory).Name;
         Directory.CreateDirectory(Path.Combine(Folder, "home", ".nuget", "NuGet"));
         var settings = Path.Combine(Home, Settings);
@@ -61,13 +66,16 @@ public sealed class UserMachine : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        await RunAsync($"bash '{Repository.Root}/deploy/local/down'", CancellationToken.None);
+        var hasCluster = Directory.Exists(_variables["ACTORS_LOCAL"]);
+        if (hasCluster) await RunAsync($"bash '{Repository.Root}/deploy/local/down'", CancellationToken.None);
         Directory.Delete(Folder, recursive: true);
     }
 
     /// <summary>Runs a script in bash. Returns what it printed.</summary>
     public async Task<string> RunAsync(string script, CancellationToken cancellationToken)
     {
+        Requires.Posix("bash");
+
         // Not through a pipe: servers of the SDK, which go on running, would keep it open.
         var log = Path.Combine(Folder, $"{Guid.NewGuid():N}.log");
         var start = new ProcessStartInfo("bash", ["-euo", "pipefail", "-c", $"exec >'{log}' 2>&1 </dev/null\nset -x\n{script}"]) { WorkingDirectory = Folder };

@@ -10,6 +10,8 @@ public sealed partial class SagaGuideTests
 {
     private static readonly string Guide = Path.Combine(Repository.Root, "src", "Actors.Runtime", "Sagas", "Definitions");
 
+    public SagaGuideTests() => Requires.Posix("bash", "curl", "node");
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -44,7 +46,6 @@ public sealed partial class SagaGuideTests
     /// <param name="disturb">What happens before the approval.</param>
     private static async Task FollowAsync(NodeProcess[] nodes, Func<Task> disturb)
     {
-        if (new NodeJs("console").Missing is { } missing) Assert.Skip(missing);
         await using var services = new Services();
         await services.StartAsync(Cancel);
         var blocks = Blocks().Matches(await File.ReadAllTextAsync(Path.Combine(Guide, "README.md"), Cancel)).Skip(1).Select(block => block.Groups[1].Value).ToList();

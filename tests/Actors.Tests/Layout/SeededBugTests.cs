@@ -18,6 +18,7 @@ public sealed class SeededBugTests
     [Fact]
     public async Task All_of_them_apply_together()
     {
+        Requires.Programs("git");
         if (!Path.Exists(Path.Combine(Repository.Root, ".git"))) Assert.Skip("This is no git work tree.");
         var start = new ProcessStartInfo("git", ["apply", "--check", "-"])
         {

@@ -20,13 +20,13 @@ public sealed class IssuerNode : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        // As Kubernetes mounts it.
-        File.CreateSymbolicLink($"{_file}.link", _file);
+        // As Kubernetes mounts it. Windows lets only privileged users create links.
+        var keysFile = OperatingSystem.IsWindows() ? _file : File.CreateSymbolicLink($"{_file}.link", _file).FullName;
         Publish(Key, ShortKey);
         _host = await ActorsTestHost.StartAsync(_ => { }, silo =>
         {
             silo.Configuration["Actors:Security:Issuers:0:Issuer"] = Issuer;
-            silo.Configuration["Actors:Security:Issuers:0:KeysFile"] = $"{_file}.link";
+            silo.Configuration["Actors:Security:Issuers:0:KeysFile"] = keysFile;
             silo.Configuration["Actors:Security:Issuers:0:Grants:0:To"] = "reports";
             silo.Configuration["Actors:Security:Issuers:0:Grants:0:Can:0"] = "locks:see:*";
         });
