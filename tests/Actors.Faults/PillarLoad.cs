@@ -10,10 +10,10 @@ namespace Actors.Faults;
 /// Callers of every pillar who never repeat a request. Whatever is not the answer that they hoped for is a failure, and kept with
 /// its status and body.
 /// </summary>
-internal sealed class PillarLoad(HttpClient http) : IDisposable
+internal sealed class PillarLoad(HttpClient http, TimeSpan? pause = null) : IDisposable
 {
     private const int Counters = 12;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan DefaultPause = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrentQueue<string> _failures = [];
     private readonly ConcurrentDictionary<string, long> _lastSeen = [];
@@ -81,6 +81,9 @@ internal sealed class PillarLoad(HttpClient http) : IDisposable
 
     public void Dispose()
     {
+        // After a failure the callers still run, and would slow down the next test.
+        _over.Cancel();
+        _readersOver.Cancel();
         _over.Dispose();
         _readersOver.Dispose();
     }
@@ -211,7 +214,7 @@ internal sealed class PillarLoad(HttpClient http) : IDisposable
         for (var round = 0; !_over.IsCancellationRequested; round++)
         {
             await once(round);
-            await Task.Delay(Pause, Cancel);
+            await Task.Delay(pause ?? DefaultPause, Cancel);
         }
     }
 

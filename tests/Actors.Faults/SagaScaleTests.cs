@@ -6,15 +6,23 @@ using static Actors.Faults.Api;
 
 namespace Actors.Faults;
 
-/// <summary>Very many sagas on one silo and PostgreSQL. It runs only with <c>--explicit only</c>. ACTORS_SAGAS sets their number.</summary>
+/// <summary>Many sagas on one silo and PostgreSQL. ACTORS_SAGAS sets their number.</summary>
 public sealed class SagaScaleTests
 {
     private const int Steps = 7;
-    private static readonly int Count = int.TryParse(Environment.GetEnvironmentVariable("ACTORS_SAGAS"), out var count) ? count : 100_000;
+    private static readonly int Count = int.TryParse(Environment.GetEnvironmentVariable("ACTORS_SAGAS"), out var count) ? count : 500;
+
+    // Several pages, however small the run is.
+    private static readonly int PageSize = Math.Clamp(Count / 5, 1, 1000);
+
+    // Often enough to kill a small run halfway, and seldom enough not to slow down a large one.
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(Math.Clamp(Count / 10, 20, 2000));
 
     private readonly Stopwatch _phase = Stopwatch.StartNew();
 
-    [Fact(Explicit = true)]
+    [Fact]
+    [AlwaysRun]
+    [Seconds(45)]
     [SagaScenario(10, 44, 45, 72, 74, 76, 77)]
     public async Task Sagas_that_are_all_due_at_once_survive_a_kill_get_stuck_and_are_all_retried()
     {
@@ -44,15 +52,16 @@ public sealed class SagaScaleTests
         await http.OkAsync(HttpMethod.Put, "/v1/entities/document/missing", new { });
         for (var cursor = ""; cursor is not null;)
         {
-            var page = await RepeatAsync(http, HttpMethod.Post, $"/v1/sagas/actions/retry?limit=1000{cursor}");
+            var page = await RepeatAsync(http, HttpMethod.Post, $"/v1/sagas/actions/retry?limit={PageSize}{cursor}");
             cursor = page.TryGetProperty("nextCursor", out var next) ? $"&cursor={Uri.EscapeDataString(next.GetString()!)}" : null;
         }
 
         await UntilAsync(http, "completed", Count);
         Report("all retried and completed");
         Assert.Equal(Count, Value(await http.OkAsync(HttpMethod.Get, "/v1/entities/counter/hot")));
-        Assert.Equal(Count, (await http.AllAsync("/v1/entities/counter?prefix=own-&view=full&limit=1000")).Count(counter => Value(counter) == Steps));
-        Assert.Equal(Count, (await http.AllAsync("/v1/sagas?status=completed&limit=1000")).Count);
+        var counters = await http.AllAsync($"/v1/entities/counter?prefix=own-&view=full&limit={PageSize}");
+        Assert.Equal(Count, counters.Count(counter => Value(counter) == Steps));
+        Assert.Equal(Count, (await http.AllAsync($"/v1/sagas?status=completed&limit={PageSize}")).Count);
         Report("all counters and sagas listed");
 
         static long Value(JsonElement counter) => counter.GetProperty("state").Number("value");
@@ -78,7 +87,7 @@ public sealed class SagaScaleTests
         var (reached, since) = (0L, Stopwatch.StartNew());
         while (reached < count)
         {
-            await Task.Delay(TimeSpan.FromSeconds(2), Cancel);
+            await Task.Delay(PollInterval, Cancel);
             var counts = (await RepeatAsync(http, HttpMethod.Get, "/v1/sagas/count")).GetProperty("byStatus");
             if (counts.Number(status) > reached) since.Restart();
             reached = counts.Number(status);

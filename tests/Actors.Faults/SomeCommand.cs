@@ -3,7 +3,7 @@ using System.Reflection;
 
 namespace Actors.Faults;
 
-/// <summary>Runs a random choice of the fault tests that takes about a given time.</summary>
+/// <summary>Runs the fault tests marked [AlwaysRun], and a random choice of the others that takes about a given time.</summary>
 internal static class SomeCommand
 {
     internal const string Name = "some";
@@ -13,7 +13,7 @@ internal static class SomeCommand
     internal static async Task<int> RunAsync(string[] args, Func<string[], Task<int>> runTests)
     {
         var seed = new Option<int?>("--seed") { Description = "Repeats the choice of an earlier run. Default: drawn, and printed." };
-        var minutes = new Option<double>("--minutes") { Description = "About how long the tests take together.", DefaultValueFactory = _ => 3 };
+        var minutes = new Option<double>("--minutes") { Description = "About how long the random choice takes.", DefaultValueFactory = _ => 3 };
         var command = new RootCommand("Runs a random choice of the fault tests.") { Options = { seed, minutes } };
         command.SetAction(async parsed =>
         {
@@ -29,7 +29,7 @@ internal static class SomeCommand
     /// <summary>The first test is always taken, so that a seed can reach every test however short the time is.</summary>
     private static List<MethodInfo> Choose(int seed, TimeSpan time)
     {
-        var tests = All();
+        var tests = All().Where(test => !IsAlwaysRun(test)).ToArray();
         new Random(seed).Shuffle(tests);
         var chosen = new List<MethodInfo>();
         foreach (var test in tests)
@@ -40,8 +40,10 @@ internal static class SomeCommand
             time -= cost;
         }
 
-        return chosen;
+        return [.. All().Where(IsAlwaysRun), .. chosen];
     }
+
+    private static bool IsAlwaysRun(MethodInfo test) => test.IsDefined(typeof(AlwaysRunAttribute));
 
     private static MethodInfo[] All() =>
     [
