@@ -26,7 +26,9 @@ internal static class PostgresUpgrade
         create index receipt_expiry on actors.receipt (expires_at);
         insert into actors.meta values ('id', left(md5(gen_random_uuid()::text), 8));
         update actors.meta set value = value || '.0' where key = 'feed_floor' and value not like '%.%.%';
-        update actors.record {LegacyGrainRows.SetMarks};
+        update actors.record {LegacyGrainRows.SetMarks} and state not like '$%' and state not like 'base64:%';
+        update actors.receipt set expires_at = clock_timestamp() + interval '1 hour'
+        where expires_at < clock_timestamp() + interval '1 hour';
         """,
         OnlyIf: IsNeeded);
 }

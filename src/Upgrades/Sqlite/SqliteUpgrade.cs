@@ -5,8 +5,8 @@ namespace Actors.Upgrades;
 /// <summary>Upgrades the tables of a file that 0.1.0 has created.</summary>
 internal static class SqliteUpgrade
 {
-    // The events are copied, because an update of all rows would keep its undo log in memory. The sequence moves with them: it is
-    // above their positions if the newest ones were purged.
+    // An update keeps an undo log of its own in memory, unless it says "or rollback" and calls no function. That is also why the events
+    // are copied. The sequence moves with them: it is above their positions if the newest ones were purged.
     internal static SchemaStep Step { get; } = new(
         $"""
         alter table event rename to old_event;
@@ -17,7 +17,11 @@ internal static class SqliteUpgrade
         drop table old_event;
         insert into meta values ('id', lower(hex(randomblob(4))));
         update meta set value = '0.' || value || '.0' where key = 'feed_floor' and value not like '%.%';
-        update record {LegacyGrainRows.SetMarks};
+        update or rollback record {LegacyGrainRows.SetMarks}
+            and state not between '$' and '%' and state not between 'base64:' and 'base64;';
+        create temp table grace as select unixepoch('now', '+1 hour') * 1000000 as until;
+        update or rollback receipt set expires_at = (select until from grace) where expires_at < (select until from grace);
+        drop table grace;
         """,
         OnlyIf: "select 1 where not exists (select 1 from pragma_table_info('event') where name = 'id')");
 }

@@ -6,10 +6,13 @@ internal static class LegacyGrainRows
     /// <summary>The prefix of such a state. No other state begins with "$", except an encrypted one.</summary>
     internal const string Mark = "$json:";
 
-    /// <summary>The rest of an update of the table of records. It leaves out the states that only 0.2.0 can have written.</summary>
+    /// <summary>
+    /// The rest of an update of the table of records. The caller adds a condition that leaves out the states that begin with "$" or
+    /// "base64:", which only 0.2.0 can have written.
+    /// </summary>
     internal const string SetMarks =
         $"""
         set state = '{Mark}' || state
-        where kind >= 'grain/' and kind < 'grain0' and state <> 'cleared' and state not like '$%' and state not like 'base64:%'
+        where kind >= 'grain/' and kind < 'grain0' and state <> 'cleared'
         """;
 }

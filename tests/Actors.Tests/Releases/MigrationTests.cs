@@ -83,12 +83,43 @@ public sealed class MigrationTests(SharedPostgres postgres)
         Assert.Equal(events, await copy.QueryAsync(Events));
     }
 
+    [Theory]
+    [InlineData(OldSqlite, "0")]
+    [InlineData(OldPostgres, "'2020-01-01'")]
+    public async Task A_receipt_that_expired_during_the_stop_is_kept_for_its_saga(string store, string past)
+    {
+        using var copy = await StoreCopy.OfAsync(store, postgres);
+        await copy.QueryAsync($"update receipt set expires_at = {past}");
+        await using var records = CreateStore(copy);
+
+        await records.MigrateAsync(Cancel);
+
+        var stock = RecordKey.Create("entity/stock", "running");
+        Assert.NotNull((await records.ReadReceiptAsync(stock, "saga/place-order/running/reserve-stock", Cancel)).Receipt);
+    }
+
+    [Theory]
+    [MemberData(nameof(OldStores))]
+    public async Task Grain_states_that_are_not_JSON_stay_as_they_are(string store)
+    {
+        using var copy = await StoreCopy.OfAsync(store, postgres);
+        string[] states = ["cleared", "base64:AA==", "$actors-secret:AA=="];
+        foreach (var (index, state) in states.Index())
+        {
+            await copy.QueryAsync($"update record set kind = 'grain/a/b', state = '{state}' where key = 'page-{index}'");
+        }
+
+        await copy.MigrateAsync();
+
+        Assert.Equal(states, await copy.QueryAsync("select state from record where kind = 'grain/a/b' order by key"));
+    }
+
     [Fact]
     public async Task A_migration_that_is_killed_can_be_repeated()
     {
         using var copy = await StoreCopy.OfAsync(OldPostgres, postgres);
         var events = await copy.QueryAsync(Events);
-        await using (await BlockLastStatementAsync(copy))
+        await using (await BlockHalfwayAsync(copy))
         {
             await using var silo = copy.CreateSilo(Recording.Of(OldPostgres));
             silo.Launch();
@@ -119,7 +150,7 @@ public sealed class MigrationTests(SharedPostgres postgres)
         await using var first = new PostgresDatabase(options);
         await using var second = new PostgresDatabase(options);
         Task both;
-        await using (await BlockLastStatementAsync(copy))
+        await using (await BlockHalfwayAsync(copy))
         {
             both = Task.WhenAll(first.MigrateAsync(SlotRange.All, Cancel), second.MigrateAsync(SlotRange.All, Cancel));
             var overdue = $"select pid {Waiting} and now() - query_start > '4 s'";
@@ -226,7 +257,7 @@ public sealed class MigrationTests(SharedPostgres postgres)
         return records.ReadFeedAsync(cursor!, new FeedFilter(), limit: 1, Cancel);
     }
 
-    private static async Task<DbConnection> BlockLastStatementAsync(StoreCopy copy)
+    private static async Task<DbConnection> BlockHalfwayAsync(StoreCopy copy)
     {
         var connection = await copy.ConnectAsync();
         await using var command = connection.CreateCommand();
