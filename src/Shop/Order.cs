@@ -93,9 +93,16 @@ public sealed record Open(string Saga, string Sku, int Quantity, decimal Total) 
 
 /// <summary>Confirms the order: it will be delivered. Only an order that was never opened needs the content of <see cref="Open"/>.</summary>
 public sealed record Confirm(
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string? Sku = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Quantity = 0,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] decimal Total = 0) : ICommand<Order, OrderView>;
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string? Sku,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Quantity,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] decimal Total) : ICommand<Order, OrderView>
+{
+    /// <summary>Confirms an open order.</summary>
+    public Confirm()
+        : this(null, 0, 0)
+    {
+    }
+}
 
 /// <summary>Cancels an order that was never opened. Any other order stays as it is.</summary>
 /// <param name="Reason">Why it is cancelled.</param>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 using Actors.Leases;
 
@@ -83,7 +84,7 @@ public sealed record AcquireLock
     public TimeSpan? MaxHold { get; init; }
 
     [field: NonSerialized]
-    [JsonIgnore]
+    [JsonIgnore, IgnoreDataMember]
     [Obsolete("It has no effect. Remove it."), EditorBrowsable(EditorBrowsableState.Never)]
     public bool EarlyHandOff { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 
 namespace Actors.Sagas;
@@ -80,12 +81,17 @@ public sealed record ListSagas
     [Id(12)]
     public DateTimeOffset? StartedBefore { get; init; }
 
-    [JsonIgnore]
+    [JsonIgnore, IgnoreDataMember]
     [Obsolete("Use Statuses."), EditorBrowsable(EditorBrowsableState.Never)]
     public SagaStatus? Status
     {
         get => Statuses is { IsDefault: false } and [var only] ? only : null;
-        init => Statuses = value is { } status ? [status] : [];
+        init
+        {
+            // A mapper that copies every property must not erase several statuses.
+            if (value == Status) return;
+            Statuses = value is { } status ? [status] : [];
+        }
     }
 }
 

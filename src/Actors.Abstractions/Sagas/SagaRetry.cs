@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 
 namespace Actors.Sagas;
@@ -42,19 +43,19 @@ public sealed record SagaRetry
     [Id(4)]
     public ImmutableArray<string> RetriedCodes { get; init; } = [];
 
-    [JsonIgnore]
+    [JsonIgnore, IgnoreDataMember]
     [Obsolete("Use Delay."), EditorBrowsable(EditorBrowsableState.Never)]
     public TimeSpan First { get => Delay; init => Delay = value; }
 
-    [JsonIgnore]
+    [JsonIgnore, IgnoreDataMember]
     [Obsolete("Use DelayFactor."), EditorBrowsable(EditorBrowsableState.Never)]
     public double Factor { get => DelayFactor; init => DelayFactor = value; }
 
-    [JsonIgnore]
+    [JsonIgnore, IgnoreDataMember]
     [Obsolete("Use DelayMax."), EditorBrowsable(EditorBrowsableState.Never)]
     public TimeSpan Max { get => DelayMax; init => DelayMax = value; }
 
-    [JsonIgnore]
+    [JsonIgnore, IgnoreDataMember]
     [Obsolete("Use RetriedCodes."), EditorBrowsable(EditorBrowsableState.Never)]
     public ImmutableArray<string> Codes { get => RetriedCodes; init => RetriedCodes = value; }
 }

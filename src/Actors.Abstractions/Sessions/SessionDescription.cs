@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 
 namespace Actors.Sessions;
@@ -54,7 +55,7 @@ public sealed record SessionDescription
     [Id(10)]
     public DateTimeOffset? At { get; init; }
 
-    [JsonIgnore]
+    [JsonIgnore, IgnoreDataMember]
     [Obsolete("Use Leases."), EditorBrowsable(EditorBrowsableState.Never)]
     public int Holds { get => Leases ?? 0; init => Leases = value; }
 }

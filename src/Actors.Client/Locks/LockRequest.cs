@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 using Actors.Calls;
 using Actors.Leases;
@@ -56,7 +57,7 @@ public sealed record LockRequest
         Scope = scope?.Id,
     };
 
-    [JsonIgnore]
+    [JsonIgnore, IgnoreDataMember]
     [Obsolete("It has no effect. Remove it."), EditorBrowsable(EditorBrowsableState.Never)]
     public bool EarlyHandOff { get; init; }
 }

@@ -27,7 +27,7 @@ function List({ filter }) {
   const matching = useData(isFiltered ? `/v1/sagas/count${query(others)}` : null, 5).data?.byStatus;
   const counts = isFiltered ? matching : all;
   const { definitions } = useCatalog();
-  const list = useList('/v1/sagas', { ...others, status: status === 'all' ? '' : status }, 2);
+  const list = useList('/v1/sagas', { ...others, status: status === 'all' ? '' : status, view: 'summary' }, 2);
   const options = statuses.map(value => ({ value, text: value[0].toUpperCase() + value.slice(1), count: counts && (counts[value] ?? 0) }));
   return html`
     <${ListHeader} title="Sagas">
