@@ -47,8 +47,11 @@ internal sealed class FeedTail(IRecordDatabase database, TimeProvider time)
             {
                 var count = Math.Min(limit, _recent.Count - first);
                 var page = _recent.GetRange(first, count);
+
+                // The database can be a poll period ahead of the last event in memory.
+                var mayHaveMore = first + count < _recent.Count || !filter.MayLag;
                 return Task.FromResult(new FeedPage(
-                    page.FindAll(item => filter.Matches(item.Key, item.Type)), page[^1].Position, Gone: false, More: first + count < _recent.Count));
+                    page.FindAll(item => filter.Matches(item.Key, item.Type)), page[^1].Position, Gone: false, More: mayHaveMore));
             }
         }
 
