@@ -1,5 +1,6 @@
 using System.Net;
 using Actors.Outbound;
+using Actors.Tests.Support;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Time.Testing;
 
@@ -110,10 +111,14 @@ public sealed class OutboundCallerTests
     {
         await using var receiver = await Receiver.StartAsync();
         receiver.Answer = (_, http) => Task.Delay(Timeout.Infinite, http.RequestAborted).ContinueWith(_ => { }, TaskScheduler.Default);
-        using var caller = Create("127.0.0.1");
+        var time = new FakeTimeProvider();
+        using var caller = Create(time, "127.0.0.1");
         for (var i = 0; i < 5; i++)
         {
-            var reply = await SendAsync(caller, receiver.Address, TimeSpan.FromSeconds(0.2));
+            var sending = SendAsync(caller, receiver.Address, TimeSpan.FromSeconds(0.2));
+            await Eventually.HoldsAsync(() => receiver.Requests.Count > i, "the request has arrived");
+            time.Advance(TimeSpan.FromSeconds(0.2));
+            var reply = await sending.WaitAsync(Eventually.DefaultTimeout, Cancel);
             Assert.Equal((0, false), (reply.Status, reply.IsOutage));
             Assert.Contains("did not answer within 0.2 s", reply.Text, StringComparison.Ordinal);
         }
