@@ -44,6 +44,12 @@ internal sealed class ActorsProcess : IDisposable
     /// <summary>Starts another program that knows the server too.</summary>
     internal static ActorsProcess Start(string program, string[] arguments, Uri server)
     {
+        if (InheritsIgnoredSignals())
+        {
+            arguments = ["--default-signal=HUP,INT,QUIT", program, .. arguments];
+            program = "env";
+        }
+
         var start = new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["ACTORS_URL"] = server.AbsoluteUri;
         return new ActorsProcess(Process.Start(start)!);
@@ -87,6 +93,18 @@ internal sealed class ActorsProcess : IDisposable
     {
         _process.Kill(entireProcessTree: true);
         _process.Dispose();
+    }
+
+    /// <summary>Under nohup or in the background of a script, the tests and their children ignore signals that the tests send.</summary>
+    private static bool InheritsIgnoredSignals()
+    {
+        const string Field = "SigIgn:";
+        const ulong HangupInterruptQuit = 0b111;
+        if (!OperatingSystem.IsLinux()) return false;
+
+        var status = File.ReadLines("/proc/self/status").Single(line => line.StartsWith(Field, StringComparison.Ordinal));
+        var ignored = Convert.ToUInt64(status[Field.Length..].Trim(), 16);
+        return (ignored & HangupInterruptQuit) != 0;
     }
 
     private static void Keep(StringBuilder text, string? line)
