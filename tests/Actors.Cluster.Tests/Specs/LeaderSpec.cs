@@ -1,4 +1,3 @@
-using Actors.Cluster.Tests.Doors;
 using Actors.Cluster.Tests.Doors.Leaders;
 using Actors.Tests.Support;
 

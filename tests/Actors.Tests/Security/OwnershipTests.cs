@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Actors.Tests.Support;
 
 namespace Actors.Tests.Security;
