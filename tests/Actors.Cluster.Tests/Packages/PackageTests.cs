@@ -36,7 +36,9 @@ public sealed partial class PackageTests(UserMachine machine) : IClassFixture<Us
     {
         Requires.Posix("bash");
         var packages = Directory.GetFiles(machine.Packages, "*.nupkg");
-        Assert.Equal(Directory.GetDirectories(Path.Combine(Repository.Root, "src")).Length - 1, packages.Length);
+        var projects = Directory.GetDirectories(Path.Combine(Repository.Root, "src"))
+            .SelectMany(folder => Directory.GetFiles(folder, "*.csproj"));
+        Assert.Equal(projects.Count(project => Path.GetFileName(project) != "Shop.csproj"), packages.Length);
         Assert.All(packages, path =>
         {
             using var package = ZipFile.OpenRead(path);
