@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Actors.Sagas;
 using Actors.Storage;
 using Actors.Tests.Support;
-using Microsoft.Extensions.DependencyInjection;
 using Shop;
 
 namespace Actors.Tests.Releases;
