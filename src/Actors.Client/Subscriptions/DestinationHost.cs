@@ -58,8 +58,11 @@ internal sealed class DestinationHost : IDisposable
     /// <summary>Whether the subscription still has the events and the destination of this host.</summary>
     internal bool IsFor(SubscriptionDescription now)
     {
+        if ((_subscription.CreatedAt, _subscription.Events, _to) != (now.CreatedAt, now.Events, now.To)) return false;
+
+        // With the version of another destination, a late 410 of this one would pause the subscription.
         Volatile.Write(ref _version, now.Version);
-        return (_subscription.CreatedAt, _subscription.Events, _to) == (now.CreatedAt, now.Events, now.To);
+        return true;
     }
 
     private async Task HandleAsync(IReadOnlyList<FeedEvent> events, long term, CancellationToken cancellationToken)

@@ -111,6 +111,27 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
     }
 
     [Fact]
+    public async Task A_replaced_webhook_cannot_pause_the_subscription()
+    {
+        await using var replaced = await Receiver.StartAsync();
+        await using var next = await Receiver.StartAsync();
+        var status = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        replaced.Answer = async (_, http) => http.Response.StatusCode = await status.Task.WaitAsync(Eventually.DefaultTimeout, Cancel);
+        await PutAsync("replaced", new { webhook = new { url = replaced.Address } }, prefix: "replaced");
+        await WriteAsync("replaced", 1);
+        await Eventually.HoldsAsync(() => !replaced.Requests.IsEmpty);
+        await PutAsync("replaced", new { webhook = new { url = next.Address } }, prefix: "replaced", expected: HttpStatusCode.OK);
+        node.Calls.Clear();
+        await Eventually.HoldsAsync(() => node.Calls.Started<ListSubscriptions>().Count() >= 2, "the silo has seen the change");
+
+        status.SetResult(410);
+
+        var subscription = await Eventually.ReadAsync(
+            () => DescribeAsync("replaced"), found => found.Status == SubscriptionStatus.Paused || !next.Requests.IsEmpty);
+        Assert.Equal(SubscriptionStatus.Active, subscription.Status);
+    }
+
+    [Fact]
     public async Task An_event_becomes_a_command_whose_effect_is_there_once()
     {
         await PutAsync("copies", new { command = new { type = "copy", name = "append" } }, prefix: "copied");
@@ -300,6 +321,9 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
             silo =>
             {
                 silo.Services.AddSingleton<IIncomingGrainCallFilter>(Calls);
+
+                // A call that is sent again is answered as a repeat: 200 in place of 201.
+                silo.Configuration["Actors:Client:AttemptTimeout"] = "00:00:10";
                 silo.Configuration["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
                 silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
                 silo.Configuration["Actors:Outbound:SigningKeys:0"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
