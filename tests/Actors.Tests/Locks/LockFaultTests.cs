@@ -46,6 +46,8 @@ public sealed class LockFaultTests : IAsyncLifetime
     [Fact]
     public async Task A_grant_that_a_caller_without_a_key_was_not_told_of_is_given_up()
     {
+        // Opens the client's session, whose commit would otherwise wait behind the delayed one.
+        await using var other = await _host.Client.Locks.AcquireAsync("b", cancellationToken: Cancel);
         _database.Delay = TimeSpan.FromSeconds(5);
         Fail(CommitFault.Delay);
         using var answer = await _host.Http.PostAsJsonAsync("/v1/locks/a/leases", new { owner = "ann", ttlSeconds = 3600 }, Cancel);

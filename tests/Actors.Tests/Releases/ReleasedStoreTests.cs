@@ -3,6 +3,8 @@ using Actors.Tests.Storage;
 namespace Actors.Tests.Releases;
 
 /// <summary>The silo opens what each release has stored, and continues it.</summary>
+/// <remarks>These tests run alone: their silos take the cores that the time limits of other tests count on.</remarks>
+[CollectionDefinition(nameof(ReleasedStoreTests), DisableParallelization = true), Collection(nameof(ReleasedStoreTests))]
 public sealed class ReleasedStoreTests(SharedPostgres postgres)
 {
     public static TheoryData<string> Stores => [.. Recording.Stores];
