@@ -49,19 +49,24 @@ public sealed class ClusterTlsTests : IDisposable
         await front.Services.GetRequiredService<IClusterClient>().GetGrain<IManagementGrain>(0).GetHosts(true, Cancel);
 
         // The first is the silo port, the second the gateway.
-        Assert.Equal((true, true), await TryAsync(_authority.Certificate(Silo)));
-        Assert.Equal((false, true), await TryAsync(_authority.Certificate(Front)));
-        Assert.Equal((false, false), await TryAsync(null));
-        Assert.Equal((false, false), await TryAsync(_other.Certificate(Silo)));
-        Assert.Equal((false, false), await TryAsync(_authority.Certificate(Silo, validFrom: -3, validTo: -1)));
-        Assert.Equal((false, false), await TryAsync(_authority.Certificate(Silo, validFrom: 1, validTo: 3)));
-        Assert.Equal((false, false), await TryAsync(_authority.Certificate(Silo, ServerOnly)));
-        Assert.Equal((false, false), await TryAsync(_authority.Certificate("spiffe://prod/silo")));
-        Assert.Equal((false, false), await TryAsync(_authority.Certificate("spiffe://dev/orders")));
-        Assert.Equal((false, false), (await IsLetInAsync(ports[0], null, isPlain: true), await IsLetInAsync(ports[1], null, isPlain: true)));
+        Assert.True(await IsLetInAsync(ports[0], _authority.Certificate(Silo)));
+        Assert.True(await IsLetInAsync(ports[1], _authority.Certificate(Silo)));
+        Assert.True(await IsRefusedAsync(ports[0], _authority.Certificate(Front)));
+        Assert.True(await IsLetInAsync(ports[1], _authority.Certificate(Front)));
+        await AssertRefusedAsync(null);
+        await AssertRefusedAsync(_other.Certificate(Silo));
+        await AssertRefusedAsync(_authority.Certificate(Silo, validFrom: -3, validTo: -1));
+        await AssertRefusedAsync(_authority.Certificate(Silo, validFrom: 1, validTo: 3));
+        await AssertRefusedAsync(_authority.Certificate(Silo, ServerOnly));
+        await AssertRefusedAsync(_authority.Certificate("spiffe://prod/silo"));
+        await AssertRefusedAsync(_authority.Certificate("spiffe://dev/orders"));
+        await AssertRefusedAsync(null, isPlain: true);
 
-        async Task<(bool, bool)> TryAsync(SslStreamCertificateContext? certificate)
-            => (await IsLetInAsync(ports[0], certificate), await IsLetInAsync(ports[1], certificate));
+        async Task AssertRefusedAsync(SslStreamCertificateContext? certificate, bool isPlain = false)
+        {
+            Assert.True(await IsRefusedAsync(ports[0], certificate, isPlain));
+            Assert.True(await IsRefusedAsync(ports[1], certificate, isPlain));
+        }
     }
 
     [Fact]
@@ -95,7 +100,7 @@ public sealed class ClusterTlsTests : IDisposable
         files.Write((certificate, ""), _authority.Pem + _other.Pem);
         await host.AdvanceAsync(TimeSpan.FromSeconds(2));
         Assert.True(await IsLetInAsync(gateway, _authority.Certificate(Front)));
-        Assert.False(await IsLetInAsync(gateway, _other.Certificate(Front)));
+        Assert.True(await IsRefusedAsync(gateway, _other.Certificate(Front)));
         files.Write((certificate, key), _authority.Pem + _other.Pem);
         await Eventually.StepAsync(
             async () => await IsLetInAsync(gateway, _other.Certificate(Front)),
@@ -108,7 +113,7 @@ public sealed class ClusterTlsTests : IDisposable
         await host.AdvanceAsync(TimeSpan.FromSeconds(2));
         Assert.False(await first);
         Assert.False(second.IsCompleted);
-        Assert.False(await IsLetInAsync(gateway, _authority.Certificate(Front)));
+        Assert.True(await IsRefusedAsync(gateway, _authority.Certificate(Front)));
     }
 
     [Fact]
@@ -210,6 +215,10 @@ public sealed class ClusterTlsTests : IDisposable
     }
 
     private TlsFiles Write(string name, (string Certificate, string Key) pair, string authorities) => new TlsFiles(_folder.FullName, name).Write(pair, authorities);
+
+    /// <summary>Waits for the disconnect: on a busy machine, a short silence says nothing.</summary>
+    private async Task<bool> IsRefusedAsync(int port, SslStreamCertificateContext? certificate, bool isPlain = false)
+        => !await ConnectAsync(port, certificate, isPlain).WaitAsync(TimeSpan.FromSeconds(10), Cancel);
 
     private async Task<bool> IsLetInAsync(int port, SslStreamCertificateContext? certificate, bool isPlain = false)
     {
