@@ -50,6 +50,22 @@ public static class SecretJson
         }
     }
 
+    /// <summary>Marks the secrets of a caller's JSON text. It stays as it is if it has none, or does not match the type.</summary>
+    internal static string MarkAs(Type? type, string json)
+    {
+        if (type is null) return json;
+        try
+        {
+            var marked = JsonSerializer.Serialize(Read(json, type, ActorsJson.Stored), type, ActorsJson.Stored);
+            return marked.Contains(Member, StringComparison.Ordinal) ? marked : json;
+        }
+        catch (Exception exception) when (exception is JsonException or NotSupportedException)
+        {
+            // The code that uses the value reports the mismatch.
+            return json;
+        }
+    }
+
     /// <summary>A modifier of the serializer's metadata.</summary>
     internal static void Mark(JsonTypeInfo type)
     {

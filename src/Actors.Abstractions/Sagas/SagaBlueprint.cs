@@ -97,6 +97,9 @@ public abstract class SagaBlueprint
             : $"Sagas of '{Plan.Definition}' do not wait for the signal '{signal}'. Use one of: {string.Join(", ", waits)}.");
     }
 
+    /// <summary>Marks what the definition declares as secret in the result of a step.</summary>
+    internal virtual string MarkResult(int step, string json) => json;
+
     private protected abstract string Normalize(string id, string json);
 
     private protected abstract string NormalizeSignal(string signal, string json);

@@ -8,4 +8,10 @@ internal interface ICommandTargets
     /// <param name="command">The command's name.</param>
     /// <param name="body">The command as JSON text; null if it is not known yet.</param>
     Refusal? Check(string type, string command, string? body);
+
+    /// <summary>Returns the body of a command with its secrets marked. One that has none, or cannot be read, stays as it is.</summary>
+    string MarkSecrets(string type, string command, string body);
+
+    /// <summary>The type of a command's reply; null if the command is unknown.</summary>
+    Type? ReplyTypeOf(string type, string command);
 }

@@ -39,6 +39,11 @@ internal sealed class EntityRegistry : ICommandTargets
         return body is null && refusal?.Code != ActorsErrorCode.UnknownCommand ? null : refusal;
     }
 
+    public string MarkSecrets(string type, string command, string body)
+        => SecretJson.MarkAs(Find(type)?.FindCommand(command)?.CommandType, body);
+
+    public Type? ReplyTypeOf(string type, string command) => Find(type)?.FindCommand(command)?.ReplyType;
+
     internal EntityType? Find(string name) => _types.GetValueOrDefault(name);
 
     internal Refusal RefuseUnknown(string name) => new(

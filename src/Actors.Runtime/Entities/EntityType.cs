@@ -20,11 +20,13 @@ internal sealed class EntityType(string name, Type state, EntityLifetime lifetim
 
     internal EntityTypeDescription Describe() => new(Name, JsonSchemas.Of(state), [.. Commands.Select(command => _commands[command].Describe())]);
 
+    internal EntityCommandReader? FindCommand(string command)
+        => _commands.GetValueOrDefault(command) ?? _commands.Values.FirstOrDefault(known => known.LegacyName == command);
+
     /// <summary>Reads a command. Returns null and a refusal if the command is unknown or invalid.</summary>
     internal EntityCommand? Read(string command, string body, out Refusal? refusal)
     {
-        var reader = _commands.GetValueOrDefault(command) ?? _commands.Values.FirstOrDefault(known => known.LegacyName == command);
-        if (reader is not null) return reader.Read(body, out refusal);
+        if (FindCommand(command) is { } reader) return reader.Read(body, out refusal);
         refusal = new Refusal(ActorsErrorCode.UnknownCommand, $"The entity type '{Name}' has no command '{command}'. Use one of: {string.Join(", ", Commands)}.");
         return null;
     }
@@ -44,6 +46,10 @@ internal abstract class EntityCommandReader
     /// <summary>The name that programs written against 0.1.0 send.</summary>
     internal abstract string LegacyName { get; }
 
+    internal abstract Type CommandType { get; }
+
+    internal abstract Type ReplyType { get; }
+
     internal abstract EntityCommandDescription Describe();
 
     internal abstract EntityCommand? Read(string body, out Refusal? refusal);
@@ -58,6 +64,10 @@ internal sealed class EntityCommandReader<TEntity, TState, TCommand, TReply> : E
     internal override string Name { get; } = WireNames.Of(typeof(TCommand));
 
     internal override string LegacyName { get; } = LegacyNames.Kebab(typeof(TCommand).Name);
+
+    internal override Type CommandType => typeof(TCommand);
+
+    internal override Type ReplyType => typeof(TReply);
 
     internal override EntityCommandDescription Describe() => new(Name, JsonSchemas.Of(typeof(TCommand)), JsonSchemas.Of(typeof(TReply)));
 

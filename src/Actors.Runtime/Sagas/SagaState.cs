@@ -26,6 +26,10 @@ internal sealed record SagaState
     /// <summary>The first version of the record. It tells the saga from earlier and later ones with the same id.</summary>
     public required long Start { get; init; }
 
+    /// <summary>How often the remaining calls got new request ids. The saga's direction does not change after that.</summary>
+    [JsonIgnore]
+    public int Renewals { get; init; }
+
     public required JsonText Input { get; init; }
 
     public required string InputHash { get; init; }
@@ -107,6 +111,9 @@ internal sealed record SagaState
 
     public ImmutableArray<SagaHistoryEntry> History { get; init; } = [];
 
+    /// <summary>The number in the request ids of the saga's steps, or of its undos.</summary>
+    internal long NonceOf(bool undo) => undo || Direction == SagaDirection.Forward ? Start - Renewals : Start;
+
     /// <summary>The result of a step as JSON text; null if it was not done.</summary>
     internal string? ResultOf(string step) => Results.FirstOrDefault(result => result.Step == step)?.Value.Text;
 
@@ -120,7 +127,7 @@ internal sealed record SagaState
     internal bool WasUnchanged(string step) => Results.Any(result => result.Step == step && result.Unchanged);
 
     /// <summary>Whether the last attempt of the current step or undo has failed, as far as attempts are stored, and another one follows.</summary>
-    internal bool IsRetrying() => Attempts > 0 && Status is SagaStatus.Running or SagaStatus.Compensating;
+    internal bool IsRetrying() => (Attempts > 0 || LastError is not null) && Status is SagaStatus.Running or SagaStatus.Compensating;
 
     internal bool IsFinal() => Status is SagaStatus.Completed or SagaStatus.Compensated or SagaStatus.Terminated;
 
