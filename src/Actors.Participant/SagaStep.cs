@@ -1,10 +1,8 @@
 using System.Data;
 using System.Data.Common;
-using System.Text.Json;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Participant;
 
@@ -27,15 +25,13 @@ namespace Actors.Participant;
 /// });
 /// </code>
 /// </example>
-public static class SagaStep
+public static partial class SagaStep
 {
     private const string BeforeWork = "actors_before_work";
 
-    /// <summary>Sagas can undo a step whose outcome they do not know for 89 days.</summary>
-    private static readonly TimeSpan Retention = TimeSpan.FromDays(100);
-
     /// <summary>
     /// Creates the table <c>actors_receipts</c> if it does not exist, and deletes receipts older than 100 days. Call it when the service starts.
+    /// After that, requests delete such receipts.
     /// </summary>
     /// <param name="connection">A connection to the database that the steps change.</param>
     /// <param name="cancellationToken">Cancels it.</param>
@@ -43,8 +39,9 @@ public static class SagaStep
     {
         ArgumentNullException.ThrowIfNull(connection);
         await OpenAsync(connection, cancellationToken).ConfigureAwait(false);
-        await ExecuteAsync(connection, null, "CREATE TABLE IF NOT EXISTS actors_receipts (id text PRIMARY KEY, status integer, response text, created_at bigint NOT NULL)", cancellationToken).ConfigureAwait(false);
-        await ExecuteAsync(connection, null, "DELETE FROM actors_receipts WHERE created_at < @at", cancellationToken, ("at", Now() - (long)Retention.TotalSeconds)).ConfigureAwait(false);
+        var receipts = new ReceiptTable(connection, transaction: null, cancellationToken);
+        await receipts.CreateAsync().ConfigureAwait(false);
+        await receipts.DeleteExpiredAsync().ConfigureAwait(false);
     }
 
     /// <summary>Executes the request of a saga's step or undo, or returns the response of the first time.</summary>
@@ -54,6 +51,7 @@ public static class SagaStep
     /// Makes the changes in the transaction and returns the response, such as <c>Results.Ok(value)</c>. The transaction is committed if the status is 200 to
     /// 299, except 202. Otherwise it is rolled back, and the step counts as refused (4xx), or is tried again (202, 5xx). Refuse with 409 or 422:
     /// for a pivot, such a response is kept, so that a late attempt is not executed after the saga has compensated.
+    /// The result is executed into memory before the commit, and sent after it.
     /// </param>
     /// <returns>The response. 400 if the request has no Idempotency-Key, and 409 if the step was undone before it arrived.</returns>
     public static async Task<IResult> HandleAsync(HttpContext http, DbConnection connection, Func<DbTransaction, Task<IResult>> work)
@@ -65,67 +63,52 @@ public static class SagaStep
         if (headers["Idempotency-Key"].ToString() is not { Length: > 0 } id) return Results.Problem("The request has no header 'Idempotency-Key'.", statusCode: StatusCodes.Status400BadRequest);
         var cancellationToken = http.RequestAborted;
         await OpenAsync(connection, cancellationToken).ConfigureAwait(false);
+        await SweepAsync(http, connection, id).ConfigureAwait(false);
         await using var transaction = await connection.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken).ConfigureAwait(false);
+        var receipts = new ReceiptTable(connection, transaction, cancellationToken);
 
         // If the same request is in progress elsewhere, this waits until that transaction has ended.
-        if (!await AddAsync(transaction, id, cancellationToken).ConfigureAwait(false)) return await RepeatAsync(transaction, id, cancellationToken).ConfigureAwait(false);
+        if (!await receipts.TryAddAsync(id).ConfigureAwait(false)) return await RepeatAsync(http, receipts, id).ConfigureAwait(false);
 
         // The saga does not know whether the step was executed. If it was not, the receipt that this adds refuses it later.
         var isUnneeded = headers["Actors-In-Doubt"] == "true" && headers["Actors-Undoes"].ToString() is { Length: > 0 } undone
-            && await AddAsync(transaction, undone, cancellationToken).ConfigureAwait(false);
+            && await receipts.TryAddAsync(undone).ConfigureAwait(false);
         var isPivot = headers["Actors-Pivot"] == "true";
         if (isPivot) await transaction.SaveAsync(BeforeWork, cancellationToken).ConfigureAwait(false);
         var result = isUnneeded ? Results.Ok() : await work(transaction).ConfigureAwait(false);
-        if (result is INestedHttpResult either) result = either.Result;
-        var status = (result as IStatusCodeHttpResult)?.StatusCode ?? StatusCodes.Status200OK;
+        var response = await RecordedResponse.RecordAsync(http, result).ConfigureAwait(false);
+        var status = response.StatusCode;
         if (isPivot && status is 409 or 422) await transaction.RollbackAsync(BeforeWork, cancellationToken).ConfigureAwait(false);
-        else if (status is < 200 or > 299 or 202) return result;
-        var value = (result as IValueHttpResult)?.Value;
-        var options = http.RequestServices.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions;
-        var response = value is null ? "null" : JsonSerializer.Serialize(value, value.GetType(), options);
-        await ExecuteAsync(
-            connection, transaction, "UPDATE actors_receipts SET status = @status, response = @response WHERE id = @id", cancellationToken,
-            ("status", status < 300 ? StatusCodes.Status200OK : status), ("response", response), ("id", id)).ConfigureAwait(false);
+        else if (status is < 200 or > 299 or 202) return response;
+        await receipts.StoreAsync(id, response).ConfigureAwait(false);
         await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
-        return result;
+        return response;
     }
 
-    /// <summary>Adds a receipt without a response. Returns false if there is one.</summary>
-    private static async Task<bool> AddAsync(DbTransaction transaction, string id, CancellationToken cancellationToken) => await ExecuteAsync(
-        transaction.Connection!, transaction, "INSERT INTO actors_receipts (id, created_at) VALUES (@id, @at) ON CONFLICT DO NOTHING", cancellationToken, ("id", id), ("at", Now())).ConfigureAwait(false) > 0;
-
-    private static async Task<IResult> RepeatAsync(DbTransaction transaction, string id, CancellationToken cancellationToken)
+    private static async Task<IResult> RepeatAsync(HttpContext http, ReceiptTable receipts, string id)
     {
-        await using var command = Create(transaction.Connection!, transaction, "SELECT response, status FROM actors_receipts WHERE id = @id AND response IS NOT NULL", ("id", id));
-        await using var receipt = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-        return await receipt.ReadAsync(cancellationToken).ConfigureAwait(false)
-            ? Results.Content(receipt.GetString(0), "application/json", statusCode: receipt.GetInt32(1))
-            : Results.Problem("The saga has undone this step before it arrived.", statusCode: StatusCodes.Status409Conflict);
+        if (await receipts.FindAsync(id).ConfigureAwait(false) is { } first) return first;
+        var undone = Results.Problem("The saga has undone this step before it arrived.", statusCode: StatusCodes.Status409Conflict);
+        return await RecordedResponse.RecordAsync(http, undone).ConfigureAwait(false);
+    }
+
+    /// <summary>The keys of sagas are random hexadecimal digits, so one request in 16 cleans a random part of the table.</summary>
+    private static async Task SweepAsync(HttpContext http, DbConnection connection, string id)
+    {
+        if (!id.EndsWith('0')) return;
+        try
+        {
+            await new ReceiptTable(connection, transaction: null, http.RequestAborted).DeleteExpiredAfterAsync(id).ConfigureAwait(false);
+        }
+        catch (DbException exception)
+        {
+            LogSweepFailed(http.RequestServices.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(SagaStep)), exception);
+        }
     }
 
     private static Task OpenAsync(DbConnection connection, CancellationToken cancellationToken)
         => connection.State == ConnectionState.Open ? Task.CompletedTask : connection.OpenAsync(cancellationToken);
 
-    private static async Task<int> ExecuteAsync(
-        DbConnection connection, DbTransaction? transaction, string sql, CancellationToken cancellationToken, params (string Name, object Value)[] parameters)
-    {
-        await using var command = Create(connection, transaction, sql, parameters);
-        return await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    private static DbCommand Create(DbConnection connection, DbTransaction? transaction, string sql, params (string Name, object Value)[] parameters)
-    {
-        var command = connection.CreateCommand();
-        (command.CommandText, command.Transaction) = (sql, transaction);
-        foreach (var (name, value) in parameters)
-        {
-            var parameter = command.CreateParameter();
-            (parameter.ParameterName, parameter.Value) = (name, value);
-            command.Parameters.Add(parameter);
-        }
-
-        return command;
-    }
-
-    private static long Now() => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Expired rows of actors_receipts were not deleted. The request continues.")]
+    private static partial void LogSweepFailed(ILogger logger, Exception exception);
 }

@@ -11,7 +11,8 @@ namespace Actors.Tests.Sagas;
 /// <summary>A service's side of a saga, on its own database: whatever arrives twice, late or in the wrong order, each effect happens once.</summary>
 public abstract class SagaStepTests : IAsyncLifetime
 {
-    private static readonly IServiceProvider Services = new ServiceCollection().ConfigureHttpJsonOptions(_ => { }).AddLogging().BuildServiceProvider();
+    private static readonly IServiceProvider Services = new ServiceCollection()
+        .ConfigureHttpJsonOptions(_ => { }).AddLogging().AddAuthentication().AddBearerToken().Services.BuildServiceProvider();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -93,6 +94,49 @@ public abstract class SagaStepTests : IAsyncLifetime
         Assert.Equal(["paid"], await EffectsAsync());
     }
 
+    [Fact]
+    public async Task A_refusal_that_shows_its_status_only_when_it_is_executed_commits_nothing()
+    {
+        Assert.Equal(403, (await RespondAsync(Results.Forbid())).Status);
+        Assert.Equal(403, (await RespondAsync(Results.Forbid())).Status);
+        Assert.Equal(302, (await RespondAsync(Results.Redirect("/login"))).Status);
+        Assert.Empty(await EffectsAsync());
+    }
+
+    [Fact]
+    public async Task A_repeat_gets_the_status_headers_and_bytes_of_the_first_response()
+    {
+        IResult[] results =
+        [
+            Results.Content("""{"seat":"7ä"}""", "application/json"),
+            Results.Created("/bookings/7", new { seat = 7 }),
+            Results.Ok(new { seat = 7 }),
+            Results.Text("ä", "text/plain", System.Text.Encoding.Latin1),
+            Results.Bytes(new byte[] { 0, 1 }),
+            Results.NoContent(),
+        ];
+        foreach (var (i, result) in results.Index())
+        {
+            var expected = await ExecuteAsync(_ => Task.FromResult(result));
+            Assert.Equal(expected, await RespondAsync(result, $"key-{i}"));
+            Assert.Equal(expected, await RespondAsync(Results.Conflict(), $"key-{i}"));
+        }
+    }
+
+    [Fact]
+    public async Task Expired_receipts_are_deleted_while_the_service_runs()
+    {
+        await SendAsync("b1", "old");
+        await SendAsync("c1", "recent");
+        await using var connection = Connect();
+        await connection.OpenAsync(Cancel);
+        await RunAsync(connection, null, "UPDATE actors_receipts SET created_at = 0 WHERE id = 'b1'");
+        await SendAsync("a0", "sweeps");
+        await SendAsync("b1", "old");
+        await SendAsync("c1", "recent");
+        Assert.Equal(["old", "recent", "sweeps", "old"], await EffectsAsync());
+    }
+
     protected abstract Task PrepareAsync();
 
     protected abstract DbConnection Connect();
@@ -113,7 +157,29 @@ public abstract class SagaStepTests : IAsyncLifetime
             return status == 0 ? throw new InvalidOperationException() : Results.Json(new { value }, statusCode: status);
         });
         await result.ExecuteAsync(http);
+        Assert.Equal(http.Response.StatusCode == 409, http.Response.Headers["Actors-Refused"] == "true");
         return (http.Response.StatusCode, System.Text.Encoding.UTF8.GetString(body.ToArray()));
+    }
+
+    private Task<(int Status, string Content)> RespondAsync(IResult result, string id = "do") => ExecuteAsync(async http =>
+    {
+        http.Request.Headers["Idempotency-Key"] = id;
+        await using var connection = Connect();
+        return await SagaStep.HandleAsync(http, connection, async transaction =>
+        {
+            await RunAsync(connection, transaction, "INSERT INTO effects VALUES ('booked')");
+            return result;
+        });
+    });
+
+    private static async Task<(int Status, string Content)> ExecuteAsync(Func<HttpContext, Task<IResult>> endpoint)
+    {
+        using var body = new MemoryStream();
+        await using var scope = Services.CreateAsyncScope();
+        var http = new DefaultHttpContext { RequestServices = scope.ServiceProvider, Response = { Body = body } };
+        await (await endpoint(http)).ExecuteAsync(http);
+        var response = http.Response;
+        return (response.StatusCode, $"{response.ContentType} {response.Headers.Location} {Convert.ToHexString(body.ToArray())}");
     }
 
     private async Task<List<string>> EffectsAsync()

@@ -1,0 +1,115 @@
+using System.Data.Common;
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+using Microsoft.Net.Http.Headers;
+
+namespace Actors.Participant;
+
+/// <summary>
+/// The table <c>actors_receipts</c>. A receipt has the status and the text of a response. A response with more than plain JSON has a second
+/// row, so the table needs no migration, and instances with an earlier package still read the first.
+/// </summary>
+internal sealed class ReceiptTable(DbConnection connection, DbTransaction? transaction, CancellationToken cancellationToken)
+{
+    private const string Json = "application/json; charset=utf-8";
+
+    /// <summary>Sagas can undo a step whose outcome they do not know for 89 days.</summary>
+    private static readonly TimeSpan Retention = TimeSpan.FromDays(100);
+
+    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+
+    private static long Oldest => Now - (long)Retention.TotalSeconds;
+
+    internal Task CreateAsync() => ExecuteAsync(
+        "CREATE TABLE IF NOT EXISTS actors_receipts (id text PRIMARY KEY, status integer, response text, created_at bigint NOT NULL)");
+
+    internal Task DeleteExpiredAsync() => ExecuteAsync("DELETE FROM actors_receipts WHERE created_at < @at", ("at", Oldest));
+
+    /// <summary>Looks at the 256 rows after an id only. That needs no index of times, and is quick in a table of any size.</summary>
+    internal Task DeleteExpiredAfterAsync(string id) => ExecuteAsync(
+        """
+        DELETE FROM actors_receipts WHERE created_at < @at AND id > @id
+        AND id <= (SELECT max(id) FROM (SELECT id FROM actors_receipts WHERE id > @id ORDER BY id LIMIT 256) AS nearby)
+        """,
+        ("at", Oldest),
+        ("id", id));
+
+    /// <summary>Adds a receipt without a response. Returns false if there is one.</summary>
+    internal async Task<bool> TryAddAsync(string id)
+    {
+        const string Insert = "INSERT INTO actors_receipts (id, created_at) VALUES (@id, @at) ON CONFLICT DO NOTHING";
+        return await ExecuteAsync(Insert, ("id", id), ("at", Now)).ConfigureAwait(false) > 0;
+    }
+
+    internal async Task StoreAsync(string id, RecordedResponse response)
+    {
+        var isText = Utf8.IsValid(response.Body) && !response.Body.Contains((byte)0);
+        var text = isText ? Encoding.UTF8.GetString(response.Body) : "null";
+        await WriteAsync(id, response.StatusCode, text).ConfigureAwait(false);
+
+        var headers = new Dictionary<string, string?[]>(response.Headers, StringComparer.OrdinalIgnoreCase);
+        headers.Remove(HeaderNames.ContentLength);
+        headers.Remove(HeaderNames.SetCookie);
+        var details = JsonSerializer.Serialize(new Details(headers, isText ? null : response.Body));
+        if (details == JsonSerializer.Serialize(DefaultDetails(text))) return;
+        await WriteAsync(DetailsId(id), response.StatusCode, details).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the stored response; null if the receipt has none, because an undo has added it.</summary>
+    internal async Task<RecordedResponse?> FindAsync(string id)
+    {
+        if (await ReadAsync(id).ConfigureAwait(false) is not { } receipt) return null;
+        var second = await ReadAsync(DetailsId(id)).ConfigureAwait(false);
+        var details = second is null ? DefaultDetails(receipt.Text) : JsonSerializer.Deserialize<Details>(second.Text)!;
+        return new RecordedResponse(receipt.Status, details.Headers, details.Bytes ?? Encoding.UTF8.GetBytes(receipt.Text));
+    }
+
+    // No header contains a line break, so this is not the key of another request.
+    private static string DetailsId(string id) => $"{id}\n";
+
+    private static Details DefaultDetails(string text)
+        => new(text.Length == 0 ? [] : new() { [HeaderNames.ContentType] = [Json] }, Bytes: null);
+
+    private Task<int> WriteAsync(string id, int status, string text) => ExecuteAsync(
+        """
+        INSERT INTO actors_receipts (id, status, response, created_at) VALUES (@id, @status, @response, @at)
+        ON CONFLICT (id) DO UPDATE SET status = @status, response = @response, created_at = @at
+        """,
+        ("id", id),
+        ("status", status),
+        ("response", text),
+        ("at", Now));
+
+    private async Task<Row?> ReadAsync(string id)
+    {
+        const string Select = "SELECT status, response FROM actors_receipts WHERE id = @id AND response IS NOT NULL";
+        await using var command = Create(Select, ("id", id));
+        await using var rows = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+        return await rows.ReadAsync(cancellationToken).ConfigureAwait(false) ? new Row(rows.GetInt32(0), rows.GetString(1)) : null;
+    }
+
+    private async Task<int> ExecuteAsync(string sql, params (string Name, object Value)[] parameters)
+    {
+        await using var command = Create(sql, parameters);
+        return await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private DbCommand Create(string sql, params (string Name, object Value)[] parameters)
+    {
+        var command = connection.CreateCommand();
+        (command.CommandText, command.Transaction) = (sql, transaction);
+        foreach (var (name, value) in parameters)
+        {
+            var parameter = command.CreateParameter();
+            (parameter.ParameterName, parameter.Value) = (name, value);
+            command.Parameters.Add(parameter);
+        }
+
+        return command;
+    }
+
+    private sealed record Row(int Status, string Text);
+
+    private sealed record Details(Dictionary<string, string?[]> Headers, byte[]? Bytes);
+}
