@@ -106,7 +106,10 @@ public static class SecretJson
             foreach (var member in value.EnumerateObject())
             {
                 writer.WritePropertyName(member.Name);
-                Write(writer, member.Value, hides);
+
+                // Earlier releases merged patches into the mark, so stored documents can have other members beside it.
+                if (hides && member.NameEquals(Member)) writer.WriteStringValue(Hidden);
+                else Write(writer, member.Value, hides);
             }
 
             writer.WriteEndObject();

@@ -15,7 +15,8 @@ public sealed class Document : Entity<DocumentState>,
     {
         ArgumentNullException.ThrowIfNull(command);
         if ((DocumentRules.ValidateValue(command.Value) ?? DocumentRules.ValidateTtlAndTags(command)) is { } refusal) return refusal;
-        var result = Update(new DocumentState { Value = command.Value }, Change()).Emit("put", Change());
+        if (DocumentSecrets.Protect(State.Value, command.Value) is not { } value) return DocumentSecrets.WrittenBack;
+        var result = Update(new DocumentState { Value = value }, Change()).Emit("put", Change());
         if (command.TtlSeconds is { } seconds) result = result.ExpiringIn(TimeSpan.FromSeconds(seconds));
         return command.Tags is { } tags ? result.Tagged([.. tags.Distinct(StringComparer.Ordinal)]) : result;
     }
@@ -27,7 +28,8 @@ public sealed class Document : Entity<DocumentState>,
         if (!Exists) return Refuse("not-found", $"The document '{Id}' does not exist. Create it with 'put' first.");
         if (DocumentRules.ValidateValue(command.Value) is { } refusal) return refusal;
         var merged = MergePatch.Apply(State.Value, command.Value);
-        return Update(new DocumentState { Value = merged }, Change()).Emit("patched", Change());
+        if (DocumentSecrets.Protect(State.Value, merged) is not { } value) return DocumentSecrets.WrittenBack;
+        return Update(new DocumentState { Value = value }, Change()).Emit("patched", Change());
     }
 
     /// <summary>Deletes the document. Deleting a document that does not exist succeeds too.</summary>

@@ -23,7 +23,7 @@ internal static class DocumentRules
         return wrong is null ? null : Invalid(wrong.Detail);
     }
 
-    private static HandlerRefusal Invalid(string detail) => new("invalid-document", detail);
+    internal static HandlerRefusal Invalid(string detail) => new("invalid-document", detail);
 
     private static bool IsWellFormed(JsonElement value)
     {
@@ -41,27 +41,27 @@ internal static class DocumentRules
     }
 }
 
-/// <summary>Applies a JSON merge patch (RFC 7396).</summary>
+/// <summary>Applies a JSON merge patch (RFC 7396). A secret is one value, like a string, although its mark is an object.</summary>
 internal static class MergePatch
 {
     internal static JsonElement Apply(JsonElement target, JsonElement patch)
-        => patch.ValueKind == JsonValueKind.Object
+        => IsMerged(patch)
             ? JsonSerializer.SerializeToElement(Merge(Node(target), patch), ActorsJson.Options)
             : patch;
 
     private static JsonObject Merge(JsonNode? target, JsonElement patch)
     {
-        var merged = target as JsonObject ?? [];
+        var merged = IsMerged(target) ? target!.AsObject() : [];
         foreach (var member in patch.EnumerateObject())
         {
             if (member.Value.ValueKind == JsonValueKind.Null)
             {
                 merged.Remove(member.Name);
             }
-            else if (member.Value.ValueKind == JsonValueKind.Object)
+            else if (IsMerged(member.Value))
             {
                 // The existing object is changed in place, which keeps the order of its members.
-                if (merged[member.Name] is JsonObject inner) Merge(inner, member.Value);
+                if (IsMerged(merged[member.Name])) Merge(merged[member.Name], member.Value);
                 else merged[member.Name] = Merge(null, member.Value);
             }
             else
@@ -72,6 +72,11 @@ internal static class MergePatch
 
         return merged;
     }
+
+    private static bool IsMerged(JsonElement patch) => patch.ValueKind == JsonValueKind.Object && !DocumentSecrets.IsSecret(patch);
+
+    private static bool IsMerged(JsonNode? target)
+        => target is JsonObject members && !(members.Count == 1 && members.ContainsKey(SecretJson.Member));
 
     private static JsonNode? Node(JsonElement value) => value.ValueKind switch
     {

@@ -1,0 +1,86 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+
+namespace Actors.Entities.Documents;
+
+/// <summary>A document has no type that says what is secret, so its stored value says it for the next one.</summary>
+internal static class DocumentSecrets
+{
+    internal static HandlerRefusal WrittenBack { get; } = DocumentRules.Invalid(
+        $"'{SecretJson.Hidden}' stands for a secret that is not shown. Send the secret itself, or patch only the other members.");
+
+    internal static bool IsSecret(JsonElement value)
+        => value.ValueKind == JsonValueKind.Object && value.GetPropertyCount() == 1 && value.TryGetProperty(SecretJson.Member, out _);
+
+    /// <summary>Marks each string or number that replaces a secret. Returns null if the caller has written back a hidden secret.</summary>
+    internal static JsonElement? Protect(JsonElement stored, JsonElement next)
+    {
+        if (stored.ValueKind == JsonValueKind.Undefined) return next;
+        if (JsonMarshal.GetRawUtf8Value(stored).IndexOf("$actors-secret"u8) < 0) return next;
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(buffer))
+        {
+            if (!TryWrite(writer, stored, next)) return null;
+        }
+
+        return JsonElement.Parse(buffer.WrittenSpan);
+    }
+
+    private static bool TryWrite(Utf8JsonWriter writer, JsonElement stored, JsonElement next)
+    {
+        if (next.ValueKind == JsonValueKind.Object) return TryWriteObject(writer, stored, next);
+        if (next.ValueKind == JsonValueKind.Array) return TryWriteArray(writer, stored, next);
+
+        // Not only in the place of a secret: the caller may have moved it.
+        if (IsHidden(next) && !IsHidden(stored)) return false;
+        if (IsSecret(stored) && next.ValueKind is JsonValueKind.String or JsonValueKind.Number)
+        {
+            writer.WriteStartObject();
+            writer.WritePropertyName(SecretJson.Member);
+            next.WriteTo(writer);
+            writer.WriteEndObject();
+        }
+        else
+        {
+            next.WriteTo(writer);
+        }
+
+        return true;
+    }
+
+    private static bool TryWriteObject(Utf8JsonWriter writer, JsonElement stored, JsonElement next)
+    {
+        // A look-up in a JsonElement reads all its members.
+        Dictionary<string, JsonElement> before = [];
+        if (stored.ValueKind == JsonValueKind.Object)
+        {
+            foreach (var member in stored.EnumerateObject()) before[member.Name] = member.Value;
+        }
+
+        writer.WriteStartObject();
+        foreach (var member in next.EnumerateObject())
+        {
+            writer.WritePropertyName(member.Name);
+            if (!TryWrite(writer, before.GetValueOrDefault(member.Name), member.Value)) return false;
+        }
+
+        writer.WriteEndObject();
+        return true;
+    }
+
+    private static bool TryWriteArray(Utf8JsonWriter writer, JsonElement stored, JsonElement next)
+    {
+        JsonElement[] before = stored.ValueKind == JsonValueKind.Array ? [.. stored.EnumerateArray()] : [];
+        writer.WriteStartArray();
+        foreach (var (i, item) in next.EnumerateArray().Index())
+        {
+            if (!TryWrite(writer, before.ElementAtOrDefault(i), item)) return false;
+        }
+
+        writer.WriteEndArray();
+        return true;
+    }
+
+    private static bool IsHidden(JsonElement value) => value.ValueKind == JsonValueKind.String && value.ValueEquals(SecretJson.Hidden);
+}
