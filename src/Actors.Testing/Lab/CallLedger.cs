@@ -1,4 +1,5 @@
 using Actors.Commands;
+using Actors.Records;
 using Actors.Sagas;
 
 namespace Actors.Testing.Lab;
@@ -32,7 +33,7 @@ internal sealed class CallLedger
     internal void Sent(HeldCall call)
     {
         HasRetries |= !_sent.TryAdd(call.Name, call);
-        if (_sent[call.Name].Text == call.Text) return;
+        if (_sent[call.Name].Target == call.Target && AreEqual(_sent[call.Name].Command.Body, call.Command.Body)) return;
         throw new InvalidOperationException(
             $"The attempts of {call.Name} differ: first {_sent[call.Name].Text}, then {call.Text}. Make the command only from the saga's id, input and results.");
     }
@@ -63,6 +64,8 @@ internal sealed class CallLedger
         }
     }
 
+    private static bool AreEqual(string json, string other) => CanonicalJson.Write(json).SequenceEqual(CanonicalJson.Write(other));
+
     private static string Describe(CommandReply reply) => reply is CommandReply.Refused { Refusal: var refusal }
         ? $"refused ({refusal.Reason ?? WireNames.Of(refusal.Code)})"
         : $"done {((CommandReply.Done)reply).Body}";
@@ -83,7 +86,9 @@ internal sealed class CallLedger
         if (call.IsToEntity) return isEffect ? $"The entity executed {call.Name} twice." : null;
 
         // Services and methods do not say whether they have recognized a repeat, but another reply shows that they have not.
-        var differs = reply is CommandReply.Done done ? done.Body != first.Body : reply is CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
+        var differs = reply is CommandReply.Done done
+            ? !AreEqual(done.Body, first.Body)
+            : reply is CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
         return differs && !isUndone
             ? $"The step '{call.Step}' is not idempotent: first {Describe(first)}, then {Describe(reply)}. A repeat must change nothing and get the first reply."
             : null;

@@ -21,7 +21,9 @@ internal sealed class HeldCall(SagaCommand command, CommandCall call, Func<Cance
     internal string Name => $"the {(IsUndo ? "undo" : "call")} of '{Step}'";
 
     /// <summary>What must be the same in all attempts. Headers need not be: a token can be renewed.</summary>
-    internal string Text => $"{command.Name} {(IsToEntity ? $"{command.Kind}/" : "")}{command.Key} {command.Body}";
+    internal string Text => $"{Target} {command.Body}";
+
+    internal string Target => $"{command.Name} {(IsToEntity ? $"{command.Kind}/" : "")}{command.Key}";
 
     /// <summary>What the saga awaits. Continuations are not deferred, so they are in the grain's queue before the lab's next request.</summary>
     internal TaskCompletionSource<CommandReply> Reply { get; } = new();

@@ -39,6 +39,13 @@ public sealed class SagaLabMistakeTests
         => FailsAsync<IssuesNumbers>("the silo is killed after the call of 'issue'", "The step 'issue' is not idempotent: first done 1, then done 2.");
 
     [Fact]
+    public async Task A_reply_with_the_same_value_in_another_spelling_is_no_mistake()
+    {
+        await using var lab = await StartAsync<QuotesOnePrice>();
+        await lab.VerifyAsync(run => run.ExecuteAsync<QuotesOnePrice>(Apple), SagaFaults.RepeatedCalls);
+    }
+
+    [Fact]
     public Task A_command_that_differs_between_attempts_is_found()
         => FailsAsync<InventsAnId>("the silo is killed after the call of 'charge'", "The attempts of the call of 'charge' differ");
 
@@ -115,6 +122,13 @@ public sealed class SagaLabMistakeTests
     {
         protected override void Build(SagaBuilder<Target> saga) => saga
             .Pivot("issue", step => step.Do<List<string>, int>((tickets, x, _) => IssueAsync(tickets, x.Id)));
+    }
+
+    [Saga("quotes-one-price")]
+    internal sealed class QuotesOnePrice : SagaDefinition<Target>
+    {
+        protected override void Build(SagaBuilder<Target> saga) => saga.Pivot("quote", step => step
+            .Do<List<string>, decimal>(async (calls, x, _) => await IssueAsync(calls, x.Id) % 2 == 0 ? 9.5m : 9.50m));
     }
 
     [Saga("invents-an-id")]
