@@ -14,7 +14,8 @@ public static class AuditEvents
         "event-retried", "event-skipped",
         "leader-broken", "leader-handover-requested", "leader-policy-set",
         "lock-broken", "lock-permits-set", "lock-revoke-requested",
-        "saga-cancelled", "saga-compensation-forced", "saga-defined", "saga-paused", "saga-resumed", "saga-retried", "saga-step-marked-done", "saga-terminated",
+        "saga-cancelled", "saga-compensation-forced", "saga-defined", "saga-paused", "saga-resumed", "saga-retried",
+        "saga-signalled", "saga-step-marked-done", "saga-terminated",
         "subscription-created", "subscription-changed", "subscription-deleted", "subscription-moved", "subscription-paused", "subscription-resumed",
         "token-created", "token-revoked",
     ];

@@ -71,7 +71,8 @@ public sealed record ActOnSaga
     public required SagaVerb Verb { get; init; }
 
     /// <summary>
-    /// Identifies the request over all its attempts, 1 to 200 characters. A repeat of the saga's last action changes nothing.
+    /// Identifies the request over all its attempts, 1 to 200 characters. For 90 days, a repeat of an accepted action changes
+    /// nothing, and another action with its id is refused.
     /// </summary>
     [Id(1)]
     public required string RequestId { get; init; }

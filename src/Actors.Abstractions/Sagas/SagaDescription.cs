@@ -176,4 +176,8 @@ public sealed record SagaHistoryEntry
     /// <summary>The error's message, or an operator's reason.</summary>
     [Id(6)]
     public string? Detail { get; init; }
+
+    /// <summary>The caller who started the saga, sent the signal or took the action; null if there is none, or it has no name.</summary>
+    [Id(7)]
+    public string? By { get; init; }
 }

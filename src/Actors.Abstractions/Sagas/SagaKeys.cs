@@ -21,8 +21,8 @@ public static class SagaKeys
     public static string Kind(string definition) => KindPrefix + definition;
 
     /// <summary>
-    /// The request id of a step's command, the same on every attempt. <paramref name="start"/> is the first version of the saga's record:
-    /// it tells the saga from an earlier one with the same id that was deleted.
+    /// The request id of a step's command, the same on every attempt. <paramref name="start"/> is a number in the saga's record
+    /// that no API shows: it tells the saga from all others with the same id, also in other clusters.
     /// </summary>
     public static string Do(string definition, string id, long start, string step) => $"{Prefix(definition, id)}/{start}/{step}";
 

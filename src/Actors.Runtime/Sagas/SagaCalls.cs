@@ -151,8 +151,8 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time, Le
     {
         if (LegacyStepIds.Of(state, id, step.Name, undo) is { } legacy) return legacy;
         return undo
-            ? SagaKeys.Undo(state.Definition, id, state.Start, step.Name)
-            : SagaKeys.Do(state.Definition, id, state.Start, step.Name);
+            ? SagaKeys.Undo(state.Definition, id, state.NonceOf(undo), step.Name)
+            : SagaKeys.Do(state.Definition, id, state.NonceOf(undo), step.Name);
     }
 
     /// <summary>Whether the undo goes to the target of its step, which has the step's receipt.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas.Definitions;
+using Actors.Security;
 using Actors.Storage;
 using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
@@ -18,6 +19,7 @@ internal sealed class SagaGrain(
     RecordType<SagaState> type,
     SagaRegistry registry,
     SagaCatalog catalog,
+    ICommandTargets targets,
     IOptions<SagaOptions> options,
     SagaTransport transport,
     IClusterMembershipService membership,
@@ -67,9 +69,9 @@ internal sealed class SagaGrain(
         // A new saga needs a valid input. For an existing one, only the hash of the input is compared with that of the first start.
         var (input, refusal) = newest.ReadInput(Key.Key, request.Input);
         var hash = LegacySagas.MatchInput(Cell.Image.State, registry, Key.Key, request.Input) ?? SagaState.HashOf(request.Input);
-        var trace = SagaTrace.Current;
+        var origin = new SagaOrigin(SagaNonces.New(), SagaTrace.Current, CalledBy.Current.Name);
         var outcome = await Cell.ExecuteAsync((image, now) => refusal is null || image.Exists
-            ? SagaMachine.Start(image, newest.Plan, request with { Input = input }, hash, _options, Process, now, trace)
+            ? SagaMachine.Start(image, newest.Plan, request with { Input = input }, hash, _options, Process, now, origin)
             : SagaDecisions.Refuse(image, refusal));
         if (outcome.Created)
         {
@@ -96,24 +98,22 @@ internal sealed class SagaGrain(
     {
         if (SagaRules.Validate(request) is { } refusal) return new SagaReply.Refused(refusal);
         var blueprint = Cell.Image.State is { } state ? registry.Of(state).Blueprint : null;
-        var plan = blueprint?.Plan;
-        if (request.Input is { } edited && blueprint is not null)
-        {
-            var (input, wrong) = blueprint.ReadInput(Key.Key, edited);
-            if (wrong is not null) return new SagaReply.Refused(wrong);
-            request = request with { Input = input };
-        }
-
+        var reader = new SagaActionReader(Key.Key, blueprint, targets);
+        var by = CalledBy.Current.Name;
         var writes = false;
-        var outcome = await Cell.ExecuteAsync((image, now) =>
+        var outcome = await SagaActionReceipts.ExecuteOnceAsync(Cell, request, (image, now) =>
         {
-            var decision = SagaOperatorMachine.Act(image, plan, request, _options, Process, now);
+            var (action, wrong) = reader.Read(request, image.State);
+            var decision = wrong is null
+                ? SagaOperatorMachine.Act(image, blueprint?.Plan, action, _options, Process, now, by)
+                : SagaDecisions.Refuse(image, wrong);
             writes = decision.Writes;
             return decision;
         });
+        if (outcome is null) return await DescribeAsync(cancellationToken);
 
         // Only an activation that has written may execute the saga.
-        if (writes) Driver.Drive();
+        if (writes && outcome.Refusal is null) Driver.Drive();
         else await Cell.ConfirmAsync();
         return ReplyOf(outcome);
     }
@@ -128,8 +128,9 @@ internal sealed class SagaGrain(
             request = request with { Payload = payload };
         }
 
+        var by = CalledBy.Current.Name;
         var hadEnded = Cell.Image.State?.IsFinal();
-        var outcome = await Cell.ExecuteAsync((image, now) => SagaWaits.Signal(image, blueprint?.Plan, request, _options, Process, now));
+        var outcome = await Cell.ExecuteAsync((image, now) => SagaWaits.Signal(image, blueprint?.Plan, request, _options, Process, now, by));
         if (outcome.Action is not SagaAction.None || outcome.Image.State?.IsFinal() != hadEnded) Driver.Drive();
         else await Cell.ConfirmAsync();
         return ReplyOf(outcome);

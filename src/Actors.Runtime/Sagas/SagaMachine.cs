@@ -14,7 +14,7 @@ internal static class SagaMachine
     /// <param name="options">The options.</param>
     /// <param name="process">The current process.</param>
     /// <param name="now">The current time.</param>
-    /// <param name="trace">The trace context of the request, or null.</param>
+    /// <param name="origin">What a new saga keeps of this call.</param>
     public static Decision<SagaState, SagaOutcome> Start(
         RecordImage<SagaState> image,
         SagaPlan plan,
@@ -23,7 +23,7 @@ internal static class SagaMachine
         SagaOptions options,
         string process,
         Moment now,
-        string? trace = null)
+        SagaOrigin origin)
     {
         if (image.State is { } existing)
         {
@@ -38,7 +38,7 @@ internal static class SagaMachine
             Definition = plan.Definition,
             DefinitionVersion = plan.Version,
             PlanHash = plan.Hash,
-            Start = image.VersionAfter(),
+            Start = origin.Nonce,
             Input = new JsonText(request.Input),
             InputHash = inputHash,
             Status = SagaStatus.Running,
@@ -50,11 +50,11 @@ internal static class SagaMachine
             StartedAt = now.Utc,
             UpdatedAt = now.Utc,
             Version = image.VersionAfter(),
-            Trace = trace,
+            Trace = origin.Trace,
             Tags = request.Tags,
         };
         if (state.CheckSize() is { } full) return SagaDecisions.Refuse(image, full);
-        state = SagaPath.Advance(state, plan).AddHistory(now, "start", "accepted");
+        state = SagaPath.Advance(state, plan).AddHistory(now, "start", "accepted", by: origin.By);
         return SagaWaits.Arrive(image, state, plan, DueChange.In(options.Lease), now, "saga-started", created: true);
     }
 
@@ -136,6 +136,12 @@ internal static class SagaMachine
 
     private static bool IsMoving(SagaState state) => state.Status is SagaStatus.Running or SagaStatus.Compensating;
 }
+
+/// <summary>What a start takes from its surroundings.</summary>
+/// <param name="Nonce">The random number for the saga's request ids.</param>
+/// <param name="Trace">The trace context of the request, or null.</param>
+/// <param name="By">The caller's name, or null.</param>
+internal sealed record SagaOrigin(long Nonce, string? Trace = null, string? By = null);
 
 /// <summary>The result of a decision: the saga after it, and what the driver does next.</summary>
 internal sealed record SagaOutcome(RecordImage<SagaState> Image, SagaAction Action)

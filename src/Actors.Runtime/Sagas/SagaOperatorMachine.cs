@@ -14,8 +14,9 @@ internal static class SagaOperatorMachine
     /// <param name="options">The options.</param>
     /// <param name="process">The current process.</param>
     /// <param name="now">The current time.</param>
+    /// <param name="by">The operator's name, or null.</param>
     public static Decision<SagaState, SagaOutcome> Act(
-        RecordImage<SagaState> image, SagaPlan? plan, ActOnSaga request, SagaOptions options, string process, Moment now)
+        RecordImage<SagaState> image, SagaPlan? plan, ActOnSaga request, SagaOptions options, string process, Moment now, string? by = null)
     {
         if (image.State is not { } state) return SagaDecisions.Refuse(image, SagaDecisions.NotFound());
         if (state.LastAction == request.RequestId) return SagaDecisions.Keep(image, SagaAction.None.Instance);
@@ -26,16 +27,22 @@ internal static class SagaOperatorMachine
                 $"The saga has version {state.Version}, but the request expects version {version}. Read it and decide again.").With("version", $"{state.Version}"));
         }
 
-        var acted = state with { Driver = process, LastAction = request.RequestId, UpdatedAt = now.Utc, Version = image.VersionAfter() };
+        var acted = state.AddHistory(now, WireNames.Of(request.Verb), "accepted", state.Step, detail: request.Reason, by: by) with
+        {
+            Driver = process,
+            LastAction = request.RequestId,
+            UpdatedAt = now.Utc,
+            Version = image.VersionAfter(),
+        };
         return request.Verb switch
         {
             SagaVerb.Cancel => Report("saga-cancelled", Cancel(image, acted, plan, request, options, now), request.Reason),
             SagaVerb.Compensate => Report("saga-compensation-forced", Compensate(image, acted, plan, request, options, now), request.Reason),
             SagaVerb.Retry => Report("saga-retried", Continue(image, acted, plan, request, options, now), request.Reason),
             SagaVerb.Resume => Report("saga-resumed", Continue(image, acted, plan, request, options, now), request.Reason),
-            SagaVerb.Pause => Report("saga-paused", Pause(image, acted, request.Reason, now), request.Reason),
+            SagaVerb.Pause => Report("saga-paused", Pause(image, acted), request.Reason),
             SagaVerb.MarkDone => Report("saga-step-marked-done", MarkDone(image, acted, plan, request, options, now), request.Reason),
-            SagaVerb.Terminate => Report("saga-terminated", Terminate(image, acted, plan, request.Reason, now), request.Reason),
+            SagaVerb.Terminate => Report("saga-terminated", Terminate(image, acted, plan, request.Reason), request.Reason),
             _ => SagaDecisions.Refuse(image, new Refusal(ActorsErrorCode.InvalidRequest, "Unknown action. Use 'cancel', 'compensate', 'retry', 'terminate', 'pause', 'resume' or 'mark-done'.")),
         };
     }
@@ -83,8 +90,7 @@ internal static class SagaOperatorMachine
         RecordImage<SagaState> image, SagaState state, SagaPlan plan, ActOnSaga request, SagaOptions options, Moment now)
     {
         var cause = new SagaError(state.Step, SagaErrorCodes.Cancelled, request.Reason ?? "The saga was cancelled.");
-        var next = state.AddHistory(now, WireNames.Of(request.Verb), "accepted", state.Step, detail: request.Reason);
-        return SagaDecisions.Compensate(image, next, plan, cause, SagaPath.Open(state, plan), DueChange.In(options.Lease), now);
+        return SagaDecisions.Compensate(image, state, plan, cause, SagaPath.Open(state, plan), DueChange.In(options.Lease), now);
     }
 
     /// <summary>Continues a saga that is stuck or paused, or ends the delay before its next attempt.</summary>
@@ -107,8 +113,9 @@ internal static class SagaOperatorMachine
             return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, $"The step '{state.Step}' may have been executed with the current input. Retry it without another one."));
         }
 
-        var next = state.AddHistory(now, WireNames.Of(request.Verb), "accepted", state.Step, detail: request.Reason) with
+        var next = state with
         {
+            Renewals = SagaNonces.NeedsRenewal(state, plan) ? state.Renewals + 1 : state.Renewals,
             Input = request.Input is { } input ? new JsonText(input) : state.Input,
             Status = SagaPath.StatusOf(state.Direction),
             Attempts = 0,
@@ -135,7 +142,7 @@ internal static class SagaOperatorMachine
     }
 
     private static Decision<SagaState, SagaOutcome> Terminate(
-        RecordImage<SagaState> image, SagaState state, SagaPlan? plan, string? reason, Moment now)
+        RecordImage<SagaState> image, SagaState state, SagaPlan? plan, string? reason)
     {
         if (state.IsFinal()) return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, "It has already ended."));
         var next = state with
@@ -144,18 +151,18 @@ internal static class SagaOperatorMachine
             RetryAt = null,
             LastError = new SagaError(state.Step, SagaErrorCodes.Terminated, reason ?? "The saga was terminated by an operator."),
         };
-        return SagaDecisions.End(image, next.AddHistory(now, "terminate", "accepted", state.Step, detail: reason), SagaStatus.Terminated, plan);
+        return SagaDecisions.End(image, next, SagaStatus.Terminated, plan);
     }
 
     /// <summary>The saga stops. A call in progress may still be executed, so it is in doubt.</summary>
-    private static Decision<SagaState, SagaOutcome> Pause(RecordImage<SagaState> image, SagaState state, string? reason, Moment now)
+    private static Decision<SagaState, SagaOutcome> Pause(RecordImage<SagaState> image, SagaState state)
     {
         if (state.Status is not (SagaStatus.Running or SagaStatus.Compensating or SagaStatus.Waiting))
         {
             return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, "Only a saga that continues by itself can be paused."));
         }
 
-        var paused = state.AddHistory(now, "pause", "accepted", state.Step, detail: reason) with
+        var paused = state with
         {
             Status = SagaStatus.Paused,
             Driver = null,
@@ -175,7 +182,7 @@ internal static class SagaOperatorMachine
             return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, "Only the step of a stuck or paused saga can be marked as done. Pause it first."));
         }
 
-        var moving = state.AddHistory(now, "mark-done", "accepted", state.Step, detail: request.Reason) with
+        var moving = state with
         {
             Status = SagaPath.StatusOf(state.Direction),
             Attempts = 0,

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Actors.Records;
+using Actors.Upgrades;
 
 namespace Actors.Sagas;
 
@@ -21,9 +22,10 @@ internal sealed record SagaState
     public required int DefinitionVersion { get; init; }
 
     /// <summary>The hash of that version's steps.</summary>
-    public required string PlanHash { get; init; }
+    [JsonIgnore]
+    public string PlanHash { get; init; } = "";
 
-    /// <summary>The first version of the record. It tells the saga from earlier and later ones with the same id.</summary>
+    /// <summary>Tells the saga from all others with the same id; see <see cref="SagaNonces"/>. Callers must never see it.</summary>
     public required long Start { get; init; }
 
     /// <summary>How often the remaining calls got new request ids. The saga's direction does not change after that.</summary>
@@ -89,7 +91,7 @@ internal sealed record SagaState
     /// <summary>When the saga compensates; null if it has no deadline, has reached its pivot, or already compensates.</summary>
     public DateTimeOffset? DeadlineAt { get; init; }
 
-    /// <summary>The request id of the last operator action.</summary>
+    /// <summary>The request id of the last operator action. Silos of 0.2.0 use it instead of receipts.</summary>
     public string? LastAction { get; init; }
 
     public required DateTimeOffset StartedAt { get; init; }
@@ -110,6 +112,13 @@ internal sealed record SagaState
     public ImmutableArray<string> Tags { get; init; } = [];
 
     public ImmutableArray<SagaHistoryEntry> History { get; init; } = [];
+
+    [JsonInclude, JsonPropertyName("planHash")]
+    internal string StoredPlanHash
+    {
+        get => LegacyPlanHashes.Write(this);
+        init => (PlanHash, Renewals) = LegacyPlanHashes.Read(value);
+    }
 
     /// <summary>The number in the request ids of the saga's steps, or of its undos.</summary>
     internal long NonceOf(bool undo) => undo || Direction == SagaDirection.Forward ? Start - Renewals : Start;
@@ -137,7 +146,14 @@ internal sealed record SagaState
 
     /// <summary>Returns the state with one more entry in the history. The oldest entry is dropped if there are too many.</summary>
     internal SagaState AddHistory(
-        Moment now, string op, string outcome, string? step = null, int attempt = 0, string? code = null, string? detail = null)
+        Moment now,
+        string op,
+        string outcome,
+        string? step = null,
+        int attempt = 0,
+        string? code = null,
+        string? detail = null,
+        string? by = null)
     {
         var entry = new SagaHistoryEntry
         {
@@ -148,6 +164,7 @@ internal sealed record SagaState
             Attempt = attempt,
             Code = code,
             Detail = detail,
+            By = by,
         };
         var history = History.Add(entry);
         while (history.Length > HistoryMax || history.Sum(one => one.Detail?.Length) > HistoryDetailsMax) history = history.RemoveAt(0);

@@ -36,13 +36,19 @@ internal static class SagaWaits
 
     /// <summary>A signal has arrived. If the saga waits for it, it continues; otherwise the signal is kept.</summary>
     internal static Decision<SagaState, SagaOutcome> Signal(
-        RecordImage<SagaState> image, SagaPlan? plan, SignalSaga request, SagaOptions options, string process, Moment now)
+        RecordImage<SagaState> image,
+        SagaPlan? plan,
+        SignalSaga request,
+        SagaOptions options,
+        string process,
+        Moment now,
+        string? by = null)
     {
         if (image.State is not { } state) return SagaDecisions.Refuse(image, SagaDecisions.NotFound());
         if (plan is null) return SagaDecisions.Refuse(image, SagaDecisions.PlanMissing(state));
         if ((Find(state.Signals, request.Name) ?? Find(state.Results, request.Name)) is { } earlier)
         {
-            return earlier.Value.Text == request.Payload
+            return SagaState.HashOf(earlier.Value.Text) == SagaState.HashOf(request.Payload)
                 ? SagaDecisions.Keep(image, SagaAction.None.Instance)
                 : SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, $"It has already received the signal '{request.Name}' with another payload."));
         }
@@ -54,16 +60,24 @@ internal static class SagaWaits
         }
 
         if (state.CheckSize(request.Payload) is { } full) return SagaDecisions.Refuse(image, full);
-        var signalled = state.AddHistory(now, "signal", "accepted", request.Name) with { Signals = state.Signals.Add(new SagaResult(request.Name, new JsonText(request.Payload))) };
+        var signalled = state.AddHistory(now, "signal", "accepted", request.Name, by: by) with
+        {
+            Signals = state.Signals.Add(new SagaResult(request.Name, new JsonText(request.Payload))),
+        };
+        var audit = new RecordEvent("saga-signalled", new SagaSignalled(WireNames.Of(state.Status), state.Step, request.Name));
         if (state.Status != SagaStatus.Running || plan.Steps[state.Cursor].Name != request.Name)
         {
             // Who executes the saga continues to do so.
-            return SagaDecisions.Write(image, signalled, SagaAction.None.Instance, DueChange.Keep);
+            return SagaDecisions.Write(image, signalled, SagaAction.None.Instance, DueChange.Keep) with { Events = [audit] };
         }
 
         var moving = SagaStepMachine.Progress(signalled, image, now) with { Driver = process };
-        return Arrive(image, moving, plan, DueChange.In(options.Lease), now);
+        var arrived = Arrive(image, moving, plan, DueChange.In(options.Lease), now);
+        return arrived with { Events = [audit, .. arrived.Events] };
     }
 
     internal static SagaResult? Find(ImmutableArray<SagaResult> results, string step) => results.FirstOrDefault(result => result.Step == step);
+
+    /// <summary>The data of a signal's event, with where the saga was when it arrived.</summary>
+    private sealed record SagaSignalled(string Status, string? Step, string Signal) : SagaDecisions.SagaChanged(Status, Step, Error: null);
 }

@@ -34,10 +34,10 @@ public sealed class SagaMachineTests
     public void The_same_input_finds_the_saga_and_other_input_is_refused()
     {
         Start();
-        var same = SagaMachine.Start(_image, TripSaga.Plan, new StartSaga { Input = "{}", Tags = [] }, "h", Options, Process, _now);
+        var same = SagaMachine.Start(_image, TripSaga.Plan, new StartSaga { Input = "{}", Tags = [] }, "h", Options, Process, _now, new(Nonce: 1));
         Assert.False(same.Writes);
         Assert.Null(same.Reply.Refusal);
-        var other = SagaMachine.Start(_image, TripSaga.Plan, new StartSaga { Input = "{}", Tags = [] }, "other", Options, Process, _now);
+        var other = SagaMachine.Start(_image, TripSaga.Plan, new StartSaga { Input = "{}", Tags = [] }, "other", Options, Process, _now, new(Nonce: 1));
         Assert.Equal(ActorsErrorCode.SagaInputDiffers, other.Reply.Refusal?.Code);
     }
 
@@ -360,7 +360,7 @@ public sealed class SagaMachineTests
 
     private static SagaAttempt Attempt(Decision<SagaState, SagaOutcome> decision) => Assert.IsType<SagaAction.Call>(decision.Reply.Action).Attempt;
 
-    private Decision<SagaState, SagaOutcome> Start() => Apply(SagaMachine.Start(_image, TripSaga.Plan, new StartSaga { Input = "{\"id\":1}", Tags = ["vip"] }, "h", Options, Process, _now));
+    private Decision<SagaState, SagaOutcome> Start() => Apply(SagaMachine.Start(_image, TripSaga.Plan, new StartSaga { Input = "{\"id\":1}", Tags = ["vip"] }, "h", Options, Process, _now, new(Nonce: 1)));
 
     private Decision<SagaState, SagaOutcome> TakeOver(bool ended = true) => Apply(SagaMachine.TakeOver(_image, TripSaga.Plan, Options, Process, ended, _now));
 

@@ -36,9 +36,9 @@ internal sealed class SagaNode : ISagaHost, IDisposable
             if (!_cell.Image.Exists)
             {
                 var input = ActorsJson.Write(SagaWorld.Input);
-                var trace = SagaTrace.Current;
+                var origin = new SagaOrigin(SagaNonces.New(), SagaTrace.Current);
                 var turn = await _cell.ExecuteAsync((image, now) => SagaMachine.Start(
-                    image, _world.Plan, new StartSaga { Input = input }, SagaState.HashOf(input), SagaWorld.Options, Process, now, trace));
+                    image, _world.Plan, new StartSaga { Input = input }, SagaState.HashOf(input), SagaWorld.Options, Process, now, origin));
                 if (turn.Created) _driver.Drive();
             }
             else

@@ -243,7 +243,7 @@ public sealed class SagaShapeTests
     private void Start(Action<SagaBuilder<Order>>? build = null)
     {
         if (build is not null) _plan = new Custom(build).ToBlueprint().Plan;
-        Apply(SagaMachine.Start(new RecordImage<SagaState>(null, 0), _plan, new StartSaga { Input = "{}" }, "h", Options, "one", _now));
+        Apply(SagaMachine.Start(new RecordImage<SagaState>(null, 0), _plan, new StartSaga { Input = "{}" }, "h", Options, "one", _now, new(Nonce: 1)));
     }
 
     private void Decide(bool expensive)

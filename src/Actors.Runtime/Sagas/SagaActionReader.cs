@@ -1,0 +1,47 @@
+using Actors.Commands;
+using Actors.Records;
+
+namespace Actors.Sagas;
+
+/// <summary>Reads the input or result of an operator's action as if it had come the usual way, so that its secrets are marked.</summary>
+internal sealed class SagaActionReader(string id, SagaBlueprint? blueprint, ICommandTargets targets)
+{
+    private const string EntityPrefix = $"{GrainTypes.Entity}/";
+
+    /// <summary>Returns the action with its values in the form in which they are stored, and a refusal if they are not valid.</summary>
+    internal (ActOnSaga Action, Refusal? Refusal) Read(ActOnSaga action, SagaState? saga)
+    {
+        if (blueprint is null) return (action, null);
+        if (action.Input is { } edited)
+        {
+            var (input, refusal) = blueprint.ReadInput(id, edited);
+            return (action with { Input = input }, refusal);
+        }
+
+        if (action.Result is not { } result || saga is not { Direction: SagaDirection.Forward, Step: { } name }) return (action, null);
+        var step = SagaPath.IndexOf(blueprint.Plan, name);
+        var target = blueprint.Plan.Steps[step].Do!;
+        if (target == SagaCommand.SignalKind)
+        {
+            var (payload, refusal) = blueprint.ReadSignal(name, result);
+            return (action with { Result = payload }, refusal);
+        }
+
+        if (target.StartsWith(EntityPrefix, StringComparison.Ordinal)) result = SecretJson.MarkAs(ReplyTypeOf(step, saga), result);
+        return (action with { Result = blueprint.MarkResult(step, result) }, null);
+    }
+
+    private Type? ReplyTypeOf(int step, SagaState saga)
+    {
+        try
+        {
+            var command = blueprint!.Command(step, undo: false, saga.ToContext(id));
+            return targets.ReplyTypeOf(command.Kind[EntityPrefix.Length..], command.Name);
+        }
+        catch (Exception)
+        {
+            // The saga reports this as 'definition-failed', and an operator must be able to get past it.
+            return null;
+        }
+    }
+}

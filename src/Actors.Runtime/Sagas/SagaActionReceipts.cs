@@ -1,0 +1,44 @@
+using Actors.Records;
+
+namespace Actors.Sagas;
+
+/// <summary>Makes the actions of operators idempotent, with a receipt in the transaction of each accepted one.</summary>
+internal static class SagaActionReceipts
+{
+    /// <summary>Executes an action. Returns null if it was accepted before.</summary>
+    internal static async Task<SagaOutcome?> ExecuteOnceAsync(
+        RecordCell<SagaState> cell, ActOnSaga action, Func<RecordImage<SagaState>, Moment, Decision<SagaState, SagaOutcome>> decide)
+    {
+        // The action is refused, so it needs no receipt.
+        if (cell.Image.State is not { } saga) return await cell.ExecuteAsync(decide);
+        var replayed = new SagaOutcome(cell.Image, SagaAction.None.Instance);
+
+        // Receipts can outlive their saga, so the id has its start time. It is hashed, because .NET callers can send any text.
+        var id = RequestIdentity.HashOf($"{saga.StartedAt.UtcTicks}/{action.RequestId}", body: null);
+
+        // The expected version is not compared: it differs when an action on many sagas is repeated.
+        var identity = new RequestIdentity<SagaOutcome>(
+            id.ToString("N"),
+            RequestIdentity.HashOf(WireNames.Of(action.Verb), action.Input ?? action.Result, omitsNulls: true),
+            SagaCalls.ReceiptRetention,
+            Write: _ => "{}",
+            Read: _ => replayed);
+        try
+        {
+            // The commit checks this too, but until then the driver would see the state after a repeated action.
+            if (await cell.FindReceiptAsync(identity.Id) is { } receipt) return identity.Fits(receipt) ? null : RefuseReuse(cell, action);
+            var outcome = await cell.ExecuteAsync(decide, identity);
+            return ReferenceEquals(outcome, replayed) ? null : outcome;
+        }
+        catch (RequestIdReusedException)
+        {
+            return RefuseReuse(cell, action);
+        }
+    }
+
+    private static SagaOutcome RefuseReuse(RecordCell<SagaState> cell, ActOnSaga action)
+    {
+        var detail = $"The request id '{action.RequestId}' was already used for another action on this saga. Use a new id.";
+        return SagaDecisions.Refuse(cell.Image, new Refusal(ActorsErrorCode.RequestIdReused, detail)).Reply;
+    }
+}

@@ -1,0 +1,25 @@
+using System.Security.Cryptography;
+
+namespace Actors.Sagas;
+
+/// <summary>The random number in the request ids of a saga, and when it may change. The README has the safety argument.</summary>
+internal static class SagaNonces
+{
+    // Above every version of a record, which earlier releases used instead.
+    private const long Min = 1L << 62;
+
+    internal static long New() => Min | (BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) & long.MaxValue);
+
+    /// <summary>Whether an operator's retry needs a new request id, because a service may have stored its refusal of the old one.</summary>
+    internal static bool NeedsRenewal(SagaState saga, SagaPlan plan)
+    {
+        if (saga is not { Start: >= Min, Status: SagaStatus.Stuck, InDoubt: false, LastError.Code: { } code }) return false;
+
+        // A service that was not reached has stored nothing, and one that redirects may have executed the request.
+        if (code == WireNames.Of(ActorsErrorCode.Unavailable) || code.StartsWith("http-3", StringComparison.Ordinal)) return false;
+        if (saga.Direction == SagaDirection.Backward) return SagaPath.StepOf(plan, saga.Step!).Undo == SagaCommand.HttpKind;
+
+        // Up to the pivot, an undo may still have to name the request id of its step.
+        return saga.Cursor > plan.Pivot && SagaPath.Open(saga, plan).Any(step => plan.Steps[step].Do == SagaCommand.HttpKind);
+    }
+}
