@@ -52,7 +52,7 @@ internal static class Catalog
                 new(Query, "before", "Only sagas that were started before this time.", "startedBefore"),
                 Tag) { Items = "items" },
             new("get", "Shows a saga.", "GET /sagas/{DEFINITION}/{ID}"),
-            new("history", "Lists what has happened to a saga.", "GET /sagas/{DEFINITION}/{ID}/history") { Items = "items", Columns = "at step op outcome attempt code detail" },
+            new("history", "Lists what has happened to a saga.", "GET /sagas/{DEFINITION}/{ID}/history") { Items = "items", Columns = "at step op outcome attempt by code detail" },
             new("plan", "Lists the steps of a saga, and how far it is with each.", "GET /sagas/{DEFINITION}/{ID}/plan") { Items = "steps", Columns = "name class status group when unless" },
             new("start", "Starts a saga. Can be repeated with the same input.", "PUT /sagas/{DEFINITION}/{ID}") { Json = "input" },
             new("signal", "Sends a signal to the step that waits for it.", "POST /sagas/{DEFINITION}/{ID}/signals/{SIGNAL}") { Json = "payload" },

@@ -48,7 +48,8 @@ internal static class JsonReplies
 
     private static JsonSerializerOptions Create()
     {
-        var options = new JsonSerializerOptions(JsonSerializerDefaults.Web);
+        // A reply wraps users' values, which can have the full depth themselves.
+        var options = new JsonSerializerOptions(JsonSerializerDefaults.Web) { MaxDepth = 2 * ActorsJson.DepthMax };
         Configure(options);
         options.Converters.Add(new ShownJson());
         options.MakeReadOnly(populateMissingResolver: true);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Actors.Requests;
 
 namespace Actors.Sagas;
 
@@ -24,7 +25,7 @@ internal static class SagaBodies
         saga.Result is { } result ? Json(result) : null);
 
     internal static SagaHistoryEntryBody Of(SagaHistoryEntry entry)
-        => new(entry.At, entry.Step, entry.Op, entry.Outcome, entry.Attempt, entry.Code, entry.Detail);
+        => new(entry.At, entry.Step, entry.Op, entry.Outcome, entry.Attempt, entry.Code, entry.Detail, entry.By);
 
     internal static SagaPlanBody Of(SagaPlan plan) => new(plan.Definition, plan.Version, plan.Hash, plan.Deadline?.TotalSeconds, [.. plan.Steps.Select(Of)]);
 
@@ -54,7 +55,7 @@ internal static class SagaBodies
         MaxSeconds: retry.DelayMax.TotalSeconds,
         Codes: retry.RetriedCodes);
 
-    internal static JsonElement Json(string text) => JsonSerializer.Deserialize<JsonElement>(text, ActorsJson.Options);
+    internal static JsonElement Json(string text) => JsonSerializer.Deserialize<JsonElement>(text, JsonReplies.Options);
 
     /// <summary>A new saga.</summary>
     /// <param name="Input">The input that the definition takes.</param>
@@ -119,7 +120,7 @@ internal static class SagaBodies
     internal sealed record SagaErrorBody(string? Step, string Code, string Detail);
 
     internal sealed record SagaHistoryEntryBody(
-        DateTimeOffset At, string? Step, string Op, string Outcome, int Attempt, string? Code, string? Detail);
+        DateTimeOffset At, string? Step, string Op, string Outcome, int Attempt, string? Code, string? Detail, string? By);
 
     /// <summary>The steps of a saga.</summary>
     /// <param name="Definition">The definition.</param>

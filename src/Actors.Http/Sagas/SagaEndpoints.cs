@@ -31,7 +31,8 @@ internal static class SagaEndpoints
             .Produces<SagaBody>(StatusCodes.Status202Accepted).ProducesProblems(ActorsErrorCode.NotFound);
         sagas.MapPost("/{definition}/{id}/actions/{verb}", ActAsync).WithName("ActOnSaga")
             .WithSummary("Executes an operator's action on a saga. The verb is 'cancel', 'compensate', 'retry', 'pause', 'resume', 'mark-done' or 'terminate'.")
-            .Produces<SagaBody>(StatusCodes.Status202Accepted).ProducesProblems(ActorsErrorCode.NotFound, SagaNotCancellable, SagaActionConflict, PreconditionFailed);
+            .Produces<SagaBody>(StatusCodes.Status202Accepted)
+            .ProducesProblems(ActorsErrorCode.NotFound, SagaNotCancellable, SagaActionConflict, PreconditionFailed, RequestIdReused);
         sagas.MapPost("/{definition}/{id}/signals/{name}", SignalAsync).WithName("SignalSaga")
             .WithSummary("Sends a signal to the step of a saga that waits for it, or will. It can be repeated with the same payload.")
             .Produces<SagaBody>(StatusCodes.Status202Accepted).ProducesProblems(ActorsErrorCode.NotFound, SagaActionConflict, TooLarge);
@@ -40,11 +41,11 @@ internal static class SagaEndpoints
         sagas.MapGet("/count", CountAsync).WithName("CountSagas").WithSummary("Counts sagas by status, with the same filters as the list.");
         sagas.MapPost("/actions/{verb}", ActOnManyAsync).WithName("ActOnSagas")
             .WithSummary("Executes an operator's action on the sagas of one page, with the same filters as the list. Repeat it with the cursor until there is none. Without a status, 'retry' finds stuck sagas, and 'resume' paused ones.")
-            .ProducesProblems(InvalidCursor);
+            .ProducesProblems(InvalidCursor, RequestIdReused);
         v1.MapSagaDefinitions();
     }
 
-    /// <summary>An operator can see and repair sagas without reading their inputs and results.</summary>
+    /// <summary>An operator can see and repair sagas without reading their inputs and results, which errors can quote.</summary>
     private static async ValueTask<object?> HideContents(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
         var reply = await next(context).ConfigureAwait(false);
@@ -56,7 +57,20 @@ internal static class SagaEndpoints
             _ => reply,
         };
 
-        static SagaBody Hide(SagaBody saga) => saga with { Input = null, Result = null };
+        static SagaBody Hide(SagaBody saga)
+            => saga with { Input = null, Result = null, Error = HideText(saga.Error), Cause = HideText(saga.Cause) };
+
+        static SagaErrorBody? HideText(SagaErrorBody? error)
+            => error is null ? null : error with { Detail = "The message needs the right to read sagas." };
+    }
+
+    /// <summary>A skipped step can be an approval. A saga never turns forward again, so the check still holds at the action.</summary>
+    private static void RequireRightToSkip(HttpContext http, SagaDescription saga)
+    {
+        var need = new Need(Need.Sagas, Verb.Write, $"{saga.Definition}/{saga.Id}", IsPrefix: false);
+        if (saga.Direction == SagaDirection.Backward || Caller.Of(http).Can(need)) return;
+        throw new RefusedException(new Refusal(
+            NotAllowed, $"Marking a step as done makes the saga go on without it, so it also needs the right '{need.ToRight()}'."));
     }
 
     private static async Task<Versioned<SagaBody>> StartAsync(HttpContext http, ActorsClient actors, string definition, string id, Body<StartSagaBody> body)
@@ -104,6 +118,7 @@ internal static class SagaEndpoints
         }
 
         var handle = actors.Sagas.Get(definition, id);
+        if (Read(verb) == SagaVerb.MarkDone) RequireRightToSkip(http, await handle.DescribeAsync(cancellationToken).ConfigureAwait(false));
         var saga = await handle.ActAsync(
             new ActOnSaga
             {
@@ -128,7 +143,14 @@ internal static class SagaEndpoints
         ?? throw new RefusedException(new Refusal(ActorsErrorCode.NotFound, $"Unknown saga action '{verb}'. Use {WireWords.Of(typeof(SagaVerb))}."));
 
     private static async Task<Ok<ChangedSagasBody>> ActOnManyAsync(
-        ActorsClient actors, string verb, SagaFilter filter, Page page, IdempotencyKey key, OptionalBody<SagasActionBody> body, CancellationToken cancellationToken)
+        HttpContext http,
+        ActorsClient actors,
+        string verb,
+        SagaFilter filter,
+        Page page,
+        IdempotencyKey key,
+        OptionalBody<SagasActionBody> body,
+        CancellationToken cancellationToken)
     {
         var known = Read(verb);
         var request = filter.Request with { Limit = page.Limit, Cursor = page.Cursor, IsSummary = true };
@@ -143,6 +165,11 @@ internal static class SagaEndpoints
         }
 
         var found = await actors.Sagas.ListAsync(request, cancellationToken).ConfigureAwait(false);
+        if (known == SagaVerb.MarkDone)
+        {
+            foreach (var saga in found.Items) RequireRightToSkip(http, saga);
+        }
+
         var requestId = key.Value ?? Guid.NewGuid().ToString("N");
         var changed = 0;
         await Parallel.ForEachAsync(found.Items, new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = cancellationToken }, ActAsync).ConfigureAwait(false);

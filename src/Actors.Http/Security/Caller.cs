@@ -23,7 +23,7 @@ internal sealed record Caller(string Name, IReadOnlyList<Right> Rights, DateTime
     /// <summary>Whether the caller may also do this with what the request is about.</summary>
     internal static bool Can(HttpContext context, Verb verb)
         => Of(context) is var caller && (caller == Anyone
-            || (Need.Of(OperationName.Of(context), context.Request) is { } need && caller.Can(need with { Verb = verb })));
+            || (Need.Of(OperationName.Of(context), context.Request) is { } need && caller.Can(need.ToWhole() with { Verb = verb })));
 
     /// <summary>Makes this the caller of the request, and of everything that it causes.</summary>
     /// <param name="context">The request.</param>

@@ -19,6 +19,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
     internal const string Sagas = "sagas";
     internal const string Services = "services";
     internal const string Sessions = "sessions";
+    internal const string Signals = "signals";
     internal const string Subscriptions = "subscriptions";
 
     /// <summary>The one table from operation to need. An operation that it lacks is refused to everyone.</summary>
@@ -75,14 +76,14 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["CountEntities"] = Many(Entities, Verb.See, "type"),
         ["ListEntityTypes"] = One(Cluster, Verb.See),
 
-        ["StartSaga"] = One(Sagas, Verb.Write, "definition", "id"),
+        ["StartSaga"] = One(Sagas, Verb.Start, "definition", "id"),
         ["DescribeSaga"] = One(Sagas, Verb.See, "definition", "id"),
         ["GetSagaPlan"] = One(Sagas, Verb.See, "definition", "id"),
         ["GetSagaResult"] = One(Sagas, Verb.Read, "definition", "id"),
         ["ListSagaHistory"] = One(Sagas, Verb.Read, "definition", "id"),
         ["ListSagas"] = SomeSagas(Verb.See),
         ["CountSagas"] = SomeSagas(Verb.See),
-        ["SignalSaga"] = One(Sagas, Verb.Write, "definition", "id"),
+        ["SignalSaga"] = One(Signals, Verb.Write, "definition", "name", "id"),
         ["ActOnSaga"] = One(Sagas, Verb.Operate, "definition", "id"),
         ["ActOnSagas"] = SomeSagas(Verb.Operate),
         ["ListSagaDefinitions"] = One(Cluster, Verb.See),
@@ -117,6 +118,19 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
 
     /// <summary>Returns what a request needs, or null if nobody may send it.</summary>
     internal static Need? Of(string operation, HttpRequest request) => Table.TryGetValue(operation, out var need) ? need(request) : null;
+
+    /// <summary>The need for the whole of what it is a part of: for a signal, that is its saga.</summary>
+    internal Need ToWhole()
+    {
+        if (Area != Signals) return this;
+        var sagas = Names.Split('/', 3) switch
+        {
+            [var definition, _, var id] => $"{definition}/{id}",
+            [var definition, _] => $"{definition}/",
+            _ => Names,
+        };
+        return this with { Area = Sagas, Names = sagas };
+    }
 
     /// <summary>The smallest right that covers it.</summary>
     internal Right ToRight() => new(Area, Verb, IsPrefix ? $"{Names}*" : Names);

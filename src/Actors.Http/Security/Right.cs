@@ -11,7 +11,8 @@ internal sealed record Right(string Area, Verb Verb, string Pattern)
     /// <summary>The areas, which are called like the addresses of the API.</summary>
     private static readonly FrozenSet<string> Areas = new[]
     {
-        All, Need.Cluster, Need.Entities, Need.Groups, Need.Locks, Need.Roles, Need.Sagas, Need.Services, Need.Sessions, Need.Subscriptions,
+        All, Need.Cluster, Need.Entities, Need.Groups, Need.Locks, Need.Roles, Need.Sagas, Need.Services, Need.Sessions, Need.Signals,
+        Need.Subscriptions,
     }.ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>Everything.</summary>
@@ -33,6 +34,10 @@ internal sealed record Right(string Area, Verb Verb, string Pattern)
             { Length: < 3 } => "Write it as 'area:verb:names', such as 'locks:write:orders.*'.",
             [var area, ..] when !Areas.Contains(area) => $"The area '{area}' does not exist. Use {string.Join(", ", Areas.Order(StringComparer.Ordinal))}.",
             _ when verb == Verb.Unknown => $"The verb '{parts[1]}' does not exist. Use {WireWords.Of(typeof(Verb))}.",
+            [not Need.Sagas, ..] when verb == Verb.Start => "The verb 'start' is only for the area 'sagas'.",
+            [Need.Signals, ..] when verb != Verb.Write => "The area 'signals' has only the verb 'write'.",
+            [Need.Signals, _, var names] when !names.EndsWith('*') && names.Split('/').Length != 3
+                => "Name the definition, the signal and the id, such as 'purchase/approval/*'.",
             _ => FaultOf(parts[2]),
         };
         fault = allowed is null ? null : $"The right '{text}' is not valid. {allowed}";
@@ -51,9 +56,14 @@ internal sealed record Right(string Area, Verb Verb, string Pattern)
     }
 
     /// <summary>Whether it allows what a request needs.</summary>
-    internal bool Covers(Need need) => (Area == All || Area == need.Area) && Includes(Verb, need.Verb) && (Pattern[^1] == '*'
-        ? need.Names.StartsWith(Pattern[..^1], StringComparison.Ordinal)
-        : !need.IsPrefix && need.Names == Pattern);
+    internal bool Covers(Need need)
+    {
+        if (Area != need.Area) need = need.ToWhole();
+        if (Area != All && Area != need.Area) return false;
+        if (!Includes(Verb, need.Verb)) return false;
+        if (Pattern[^1] == '*') return need.Names.StartsWith(Pattern[..^1], StringComparison.Ordinal);
+        return !need.IsPrefix && need.Names == Pattern;
+    }
 
     /// <summary>Whether it allows everything that another right does.</summary>
     internal bool Covers(Right other) => (Area == All || other.Area != All)
@@ -61,10 +71,10 @@ internal sealed record Right(string Area, Verb Verb, string Pattern)
 
     public override string ToString() => $"{Area}:{WireNames.Of(Verb)}:{Pattern}";
 
-    /// <summary>'write' includes 'read', and both include 'see'. 'operate' includes 'see' only, so operators do not read contents.</summary>
+    /// <summary>All verbs include 'see'. Only 'write' includes more, so operators do not read contents.</summary>
     private static bool Includes(Verb granted, Verb needed) => granted == needed
         || needed == Verb.See
-        || (granted == Verb.Write && needed == Verb.Read);
+        || (granted == Verb.Write && needed is Verb.Read or Verb.Start);
 }
 
 /// <summary>What is done with something.</summary>
@@ -84,4 +94,7 @@ internal enum Verb
 
     /// <summary>Act on what others use: break a lock, cancel a saga.</summary>
     Operate = 4,
+
+    /// <summary>Start a saga, without sending its signals or reading it.</summary>
+    Start = 5,
 }

@@ -29,8 +29,8 @@ public sealed class RightTests
 
     [Theory]
     [InlineData("locks:write", "Write it as 'area:verb:names'")]
-    [InlineData("lock:write:*", "Use *, cluster, entities, groups, locks, roles, sagas, services, sessions, subscriptions.")]
-    [InlineData("locks:wirte:*", "Use 'see', 'read', 'write' or 'operate'.")]
+    [InlineData("lock:write:*", "Use *, cluster, entities, groups, locks, roles, sagas, services, sessions, signals, subscriptions.")]
+    [InlineData("locks:wirte:*", "Use 'see', 'read', 'write', 'operate' or 'start'.")]
     [InlineData("locks:write:", "End it with a name")]
     [InlineData("locks:write:*.orders", "End it with a name")]
     [InlineData("locks:write:orders*", "or 'orders.*' for all that begin with 'orders.'.")]

@@ -64,7 +64,7 @@ const History = ({ items }) => html`<details class="block"><summary><h2>History<
   <div class="scroll"><table>
     <thead><tr><th>Time</th><th>Step</th><th>Outcome</th><th class="number">Attempt</th><th class="w1">Error</th></tr></thead>
     <tbody>${items.map((entry, i) => html`<tr key=${i}>
-      <td class="soft"><${Time} at=${entry.at} /></td><td>${entry.step}</td><td>${entry.op} ${entry.outcome}</td><td class="number">${entry.attempt || ''}</td>
+      <td class="soft"><${Time} at=${entry.at} /></td><td>${entry.step}</td><td>${entry.op} ${entry.outcome}${entry.by && ` by ${entry.by}`}</td><td class="number">${entry.attempt || ''}</td>
       <td class="w1 soft">${[entry.code, entry.detail].filter(Boolean).join(': ')}</td></tr>`)}</tbody>
   </table></div>
 </details>`;
@@ -139,13 +139,17 @@ function Actions({ path, saga, plan }) {
     done: 'The saga was terminated.',
   });
   const needs = `sagas:operate:${saga.definition}/${saga.id}`;
+  const write = `sagas:write:${saga.definition}/${saga.id}`;
+  const mayWrite = !useRefusal(write);
+  const signalNeeds = mayWrite ? write : `signals:write:${saga.definition}/${saga.step}/${saga.id}`;
+  const markNeeds = mayWrite || saga.direction === 'backward' ? needs : write;
   return html`
-    ${isSignal && saga.status === 'running' && html`<${ActionButton} needs=${`sagas:write:${saga.definition}/${saga.id}`} class="primary" onClick=${signal}>Signal…<//>`}
+    ${isSignal && saga.status === 'running' && html`<${ActionButton} needs=${signalNeeds} class="primary" onClick=${signal}>Signal…<//>`}
     ${saga.status === 'stuck' && html`<${ActionButton} needs=${needs} class="primary" onClick=${retry}>Retry…<//>`}
     ${isDelayed && html`<${ActionButton} needs=${needs} onClick=${retry}>Retry now…<//>`}
     ${isStuckAtPivot && html`<${ActionButton} needs=${needs} onClick=${compensate}>Compensate…<//>`}
     ${saga.status === 'paused' && html`<${ActionButton} needs=${needs} class="primary" onClick=${resume}>Resume…<//>`}
-    ${canContinue ? html`<${ActionButton} needs=${needs} onClick=${markDone}>Mark as done…<//>` : html`<${ActionButton} needs=${needs} onClick=${pause}>Pause…<//>`}
+    ${canContinue ? html`<${ActionButton} needs=${markNeeds} onClick=${markDone}>Mark as done…<//>` : html`<${ActionButton} needs=${needs} onClick=${pause}>Pause…<//>`}
     <${ActionButton} needs=${needs} disabled=${isPastPivot || saga.direction === 'backward'}
       title=${isPastPivot ? 'The saga has reached the point of no return.' : undefined} onClick=${cancel}>Cancel…<//>
     <${ActionButton} needs=${needs} class="danger" onClick=${terminate}>Terminate…<//>`;
