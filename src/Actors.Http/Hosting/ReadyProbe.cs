@@ -24,7 +24,11 @@ public static class ReadyProbe
         try
         {
             // The certificate is for the names that others use, and the probe calls its own machine.
-            using var handler = new HttpClientHandler { ServerCertificateCustomValidationCallback = HttpClientHandler.DangerousAcceptAnyServerCertificateValidator };
+            using var handler = new HttpClientHandler
+            {
+                ServerCertificateCustomValidationCallback = HttpClientHandler.DangerousAcceptAnyServerCertificateValidator,
+                UseProxy = false,
+            };
             using var http = new HttpClient(handler) { Timeout = Timeout };
             using var answer = await http.GetAsync(new Uri(new Uri(url), "/readyz")).ConfigureAwait(false);
             if (answer.IsSuccessStatusCode) return 0;
