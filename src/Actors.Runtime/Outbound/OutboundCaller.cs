@@ -1,32 +1,28 @@
-using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Outbound;
 
 /// <summary>
-/// Calls addresses that users choose. Only public ones, and those that the settings allow: otherwise users could reach what only the silo can reach,
-/// such as the metadata of a cloud. The address is checked where the connection is made, so a name cannot change its address after the check.
+/// Calls addresses that users choose, and says what became of each call. Only public addresses, and those that the settings allow:
+/// otherwise users could reach what only the silo can reach. One call never affects another; callers hold their own circuit breakers.
 /// </summary>
 internal sealed class OutboundCaller : IDisposable
 {
-    private const int BytesMax = 1024 * 1024;
-
-    private readonly ConcurrentDictionary<string, CircuitBreaker> _breakers = [];
-    private readonly HashSet<string> _allowed;
+    private readonly OutboundConnector _connector;
     private readonly HttpClient _http;
     private readonly TimeProvider _time;
 
     public OutboundCaller(IOptions<OutboundOptions> options, TimeProvider time)
     {
-        _allowed = new HashSet<string>(options.Value.Allow, StringComparer.OrdinalIgnoreCase);
+        _connector = new OutboundConnector(options.Value);
         _time = time;
         _http = new HttpClient(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
-            ConnectCallback = ConnectAsync,
+            AutomaticDecompression = DecompressionMethods.All,
+            ConnectCallback = _connector.ConnectAsync,
             ConnectTimeout = TimeSpan.FromSeconds(10),
 
             // Names can move to other addresses.
@@ -40,7 +36,11 @@ internal sealed class OutboundCaller : IDisposable
         _http.DefaultRequestHeaders.UserAgent.ParseAdd("Actors");
     }
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _http.Dispose();
+        _connector.Dispose();
+    }
 
     /// <summary>
     /// Returns why an address cannot be called, or null. It says this early, when a user enters the address; <see cref="SendAsync"/> checks again.
@@ -50,7 +50,7 @@ internal sealed class OutboundCaller : IDisposable
         if (CheckEncryption(address) is { } refusal) return refusal;
         try
         {
-            await ResolveAsync(address.IdnHost, cancellationToken).ConfigureAwait(false);
+            await _connector.ResolveAsync(address.IdnHost, cancellationToken).ConfigureAwait(false);
             return null;
         }
         catch (AddressRefusedException exception)
@@ -66,108 +66,72 @@ internal sealed class OutboundCaller : IDisposable
 
     /// <summary>Returns why requests to an address would be sent in clear text, or null.</summary>
     internal Refusal? CheckEncryption(Uri address)
-        => address.Scheme == Uri.UriSchemeHttps || (address.Scheme == Uri.UriSchemeHttp && _allowed.Contains(address.IdnHost))
-            ? null
-            : new Refusal(ActorsErrorCode.AddressNotAllowed, $"'{address}' is not encrypted. Use https. {Remedy(address.IdnHost)}");
+    {
+        if (address.Scheme == Uri.UriSchemeHttps) return null;
+        if (address.Scheme == Uri.UriSchemeHttp && _connector.IsAllowed(address.IdnHost)) return null;
 
-    /// <summary>Sends a request, unless its destination is unavailable.</summary>
+        return new Refusal(
+            ActorsErrorCode.AddressNotAllowed,
+            $"'{address.Scheme}://{address.Authority}' is not encrypted. Use https. {OutboundConnector.Remedy(address.IdnHost)}");
+    }
+
+    /// <summary>Sends a request, at most once. A failure of the network or of the destination is a reply, and no exception.</summary>
     /// <param name="request">The request, with an absolute address.</param>
     /// <param name="timeout">How long the whole answer may take.</param>
     /// <param name="cancellationToken">Gives the call up.</param>
     internal async Task<OutboundReply> SendAsync(HttpRequestMessage request, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var destination = request.RequestUri!.Authority;
-        var breaker = _breakers.GetOrAdd(destination, _ => new CircuitBreaker(_time));
-        if (breaker.Enter(out var entered) is { } pause)
-        {
-            return new OutboundReply(0, $"{destination} is unavailable. It is called again in {Math.Ceiling(pause.TotalSeconds)} s.")
-            {
-                IsOutage = true,
-                IsUnsent = true,
-                RetryAfter = pause,
-            };
-        }
+        var content = new TrackedContent(request.Content);
+        request.Content = content;
 
+        // With "Expect: 100-continue", the headers would leave before the body is requested.
+        request.Headers.Remove("Expect");
         using var limit = new CancellationTokenSource(timeout, _time);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        OutboundReply? head = null;
         try
         {
             using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, over.Token).ConfigureAwait(false);
-            var isOutage = response.StatusCode
-                is HttpStatusCode.TooManyRequests or HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout;
-            var retryAfter = RetryAfter(response);
-            if (isOutage) breaker.Fail(entered, retryAfter);
-            else breaker.Succeed(entered);
-            var text = await ReadAsync(response.Content, over.Token).ConfigureAwait(false);
-            return new OutboundReply((int)response.StatusCode, text) { IsOutage = isOutage, RetryAfter = retryAfter };
+            head = ReadHead(response);
+            return await ReplyBody.ReadAsync(head, response.Content, over.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (Exception exception) when (exception is HttpRequestException or IOException or OperationCanceledException)
         {
-            // The cause may be the request, so this is no outage. If other requests fail too, the breaker opens.
-            breaker.Fail(entered, retryAfter: null);
-            return new OutboundReply(0, $"{destination} did not answer within {timeout.TotalSeconds} s.");
-        }
-        catch (Exception exception) when (exception is HttpRequestException or IOException)
-        {
-            breaker.Fail(entered, retryAfter: null);
-            return new OutboundReply(0, $"{destination} cannot be reached: {(exception.InnerException ?? exception).Message}")
+            cancellationToken.ThrowIfCancellationRequested();
+            var destination = request.RequestUri!.Authority;
+            if (head is null && !content.WasRequested) return Unsent(destination, exception);
+
+            // The cause of a timeout may be the request, so it is no outage.
+            var isTimeout = limit.IsCancellationRequested;
+            return (head ?? new OutboundReply(0, "") { IsOutage = !isTimeout }) with
             {
-                IsOutage = true,
-                IsUnsent = exception is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError },
+                Fault = isTimeout ? OutboundFault.TimedOut : OutboundFault.Disconnected,
+                Text = isTimeout
+                    ? $"{destination} did not answer within {timeout.TotalSeconds} s."
+                    : $"The connection to {destination} was lost: {CauseOf(exception)}",
             };
         }
     }
 
-    private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    private static OutboundReply Unsent(string destination, Exception exception)
     {
-        var addresses = await ResolveAsync(context.DnsEndPoint.Host, cancellationToken).ConfigureAwait(false);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(addresses, context.DnsEndPoint.Port, cancellationToken).ConfigureAwait(false);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
+        var cause = exception is OperationCanceledException ? "No connection was made in time." : CauseOf(exception);
+        return new OutboundReply(0, $"{destination} cannot be reached: {cause}") { IsOutage = true, IsUnsent = true };
     }
 
-    /// <summary>Returns the addresses of a host that may be called. At least one.</summary>
-    private async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)
-    {
-        IPAddress[] all = IPAddress.TryParse(host, out var literal) ? [literal] : await Dns.GetHostAddressesAsync(host, cancellationToken).ConfigureAwait(false);
-        if (_allowed.Contains(host)) return all;
-        var known = Array.FindAll(all, PublicAddresses.Contains);
-        return known is [] ? throw new AddressRefusedException($"'{host}' has no public address. {Remedy(host)}") : known;
-    }
+    private static string CauseOf(Exception exception) => (exception.InnerException ?? exception).Message;
 
-    private static string Remedy(string host)
-        => $"If silos may call it in your own network, add '{host}' to the setting Actors:Outbound:Allow. The environment variable is Actors__Outbound__Allow__0.";
-
-    private TimeSpan? RetryAfter(HttpResponseMessage response) => response.Headers.RetryAfter switch
+    private OutboundReply ReadHead(HttpResponseMessage response)
     {
-        { Delta: { } delta } => delta,
-        { Date: { } date } when date > _time.GetUtcNow() => date - _time.GetUtcNow(),
-        _ => null,
-    };
-
-    private static async Task<string> ReadAsync(HttpContent content, CancellationToken cancellationToken)
-    {
-        var stream = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-        using var buffer = new MemoryStream();
-        var chunk = new byte[4096];
-        while (buffer.Length < BytesMax)
+        var status = (int)response.StatusCode;
+        var retryAfter = response.Headers.RetryAfter;
+        var delay = retryAfter?.Delta ?? (retryAfter?.Date - _time.GetUtcNow());
+        return new OutboundReply(status, "")
         {
-            var read = await stream.ReadAsync(chunk, cancellationToken).ConfigureAwait(false);
-            if (read == 0) break;
-            buffer.Write(chunk, 0, read);
-        }
-
-        return Encoding.UTF8.GetString(buffer.GetBuffer(), 0, (int)buffer.Length);
+            IsOutage = status is 429 or 502 or 503 or 504,
+            RetryAfter = delay > TimeSpan.Zero ? delay : null,
+            Headers = response.Headers,
+            IsJson = response.Content.Headers.ContentType?.MediaType?.EndsWith("json", StringComparison.OrdinalIgnoreCase) == true,
+        };
     }
-
-    /// <summary>The host has only addresses that must not be called.</summary>
-    private sealed class AddressRefusedException(string message) : Exception(message);
 }

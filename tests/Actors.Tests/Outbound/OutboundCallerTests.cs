@@ -76,44 +76,30 @@ public sealed class OutboundCallerTests
     }
 
     [Fact]
-    public async Task A_destination_is_left_alone_as_long_as_it_asks_and_then_called_once()
+    public void A_breaker_pauses_as_long_as_the_destination_asks_and_then_admits_one_call()
     {
         var time = new FakeTimeProvider();
-        await using var receiver = await Receiver.StartAsync();
-        var (release, holds) = (new TaskCompletionSource(), false);
-        receiver.Answer = async (_, http) =>
-        {
-            if (holds) await release.Task;
-            http.Response.StatusCode = holds ? 200 : 429;
-            http.Response.Headers.RetryAfter = receiver.Requests.Count == 1 ? "90" : "5";
-        };
-        using var caller = Create(time, "127.0.0.1");
-        var busy = await SendAsync(caller, receiver.Address);
-        Assert.Equal((429, true, TimeSpan.FromSeconds(90)), (busy.Status, busy.IsOutage, busy.RetryAfter));
+        var breaker = new CircuitBreaker(time);
+        Assert.Null(breaker.Enter(out var first));
+        breaker.Fail(first, TimeSpan.FromSeconds(90));
         time.Advance(TimeSpan.FromSeconds(80));
-        Assert.Equal(TimeSpan.FromSeconds(10), (await SendAsync(caller, receiver.Address)).RetryAfter);
-        Assert.Single(receiver.Requests);
+        Assert.Equal(TimeSpan.FromSeconds(10), breaker.Enter(out _));
 
         time.Advance(TimeSpan.FromSeconds(10));
-        Assert.Equal(TimeSpan.FromSeconds(5), (await SendAsync(caller, receiver.Address)).RetryAfter);
-        time.Advance(TimeSpan.FromSeconds(5));
-        holds = true;
-        var probe = SendAsync(caller, receiver.Address);
-        Assert.True((await SendAsync(caller, receiver.Address)).IsOutage);
-        release.SetResult();
-        Assert.True((await probe).IsSuccess);
-        Assert.True((await SendAsync(caller, receiver.Address)).IsSuccess);
-        Assert.Equal(4, receiver.Requests.Count);
+        Assert.Null(breaker.Enter(out var probe));
+        Assert.NotNull(breaker.Enter(out _));
+        breaker.Succeed(probe);
+        Assert.Null(breaker.Enter(out _));
     }
 
     [Fact]
-    public async Task A_destination_that_does_not_answer_is_left_alone_after_some_failures()
+    public async Task A_timeout_is_no_outage_and_holds_back_no_other_call()
     {
         await using var receiver = await Receiver.StartAsync();
         receiver.Answer = (_, http) => Task.Delay(Timeout.Infinite, http.RequestAborted).ContinueWith(_ => { }, TaskScheduler.Default);
         var time = new FakeTimeProvider();
         using var caller = Create(time, "127.0.0.1");
-        for (var i = 0; i < 5; i++)
+        for (var i = 0; i < 7; i++)
         {
             var sending = SendAsync(caller, receiver.Address, TimeSpan.FromSeconds(0.2));
             await Eventually.HoldsAsync(() => receiver.Requests.Count > i, "the request has arrived");
@@ -122,9 +108,6 @@ public sealed class OutboundCallerTests
             Assert.Equal((0, false), (reply.Status, reply.IsOutage));
             Assert.Contains("did not answer within 0.2 s", reply.Text, StringComparison.Ordinal);
         }
-
-        Assert.True((await SendAsync(caller, receiver.Address)).IsOutage);
-        Assert.Equal(5, receiver.Requests.Count);
     }
 
     private static OutboundCaller Create(params string[] allowed) => Create(TimeProvider.System, allowed);

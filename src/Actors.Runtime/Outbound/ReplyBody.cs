@@ -1,0 +1,79 @@
+using System.Buffers;
+using System.Text;
+
+namespace Actors.Outbound;
+
+/// <summary>Reads the body of a response as text: by its byte order mark, else by its charset, else as UTF-8.</summary>
+internal static class ReplyBody
+{
+    private const int BytesMax = 1024 * 1024;
+
+    // The mark of UTF-32 begins with that of UTF-16.
+    private static readonly Encoding[] Marked = [Encoding.UTF8, Encoding.UTF32, Encoding.Unicode, Encoding.BigEndianUnicode];
+
+    /// <summary>Returns the reply with the body's text.</summary>
+    internal static async Task<OutboundReply> ReadAsync(OutboundReply head, HttpContent content, CancellationToken cancellationToken)
+    {
+        // The handler removes the content codings that it decodes.
+        var isEncoded = content.Headers.ContentEncoding.Any(coding => !coding.Equals("identity", StringComparison.OrdinalIgnoreCase));
+        var bytes = new ArrayBufferWriter<byte>();
+        try
+        {
+            var stream = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
+            while (bytes.WrittenCount <= BytesMax)
+            {
+                var read = await stream.ReadAsync(bytes.GetMemory(), cancellationToken).ConfigureAwait(false);
+                if (read == 0) break;
+                bytes.Advance(read);
+            }
+        }
+        catch (Exception exception) when (exception is InvalidDataException or InvalidOperationException)
+        {
+            // The body is not compressed as it says.
+            return head with { Fault = OutboundFault.Undecodable };
+        }
+
+        var reply = Decode(head, bytes.WrittenSpan[..Math.Min(bytes.WrittenCount, BytesMax)], content.Headers.ContentType?.CharSet);
+
+        // Some servers name a charset as the coding. Only binary data shows that an unknown coding was applied.
+        var isBinary = isEncoded && reply.Text.AsSpan().ContainsAnyInRange('\0', '\b');
+        return isBinary || bytes.WrittenCount > BytesMax ? reply with { Fault = OutboundFault.Undecodable } : reply;
+    }
+
+    private static OutboundReply Decode(OutboundReply head, ReadOnlySpan<byte> bytes, string? charset)
+    {
+        foreach (var marked in Marked)
+        {
+            if (bytes.StartsWith(marked.Preamble)) return Decode(head, bytes[marked.Preamble.Length..], marked);
+        }
+
+        return Decode(head, bytes, charset is null ? Encoding.UTF8 : Find(charset.Trim('"')));
+    }
+
+    private static OutboundReply Decode(OutboundReply head, ReadOnlySpan<byte> bytes, Encoding encoding)
+    {
+        var strict = (Encoding)encoding.Clone();
+        strict.DecoderFallback = DecoderFallback.ExceptionFallback;
+        try
+        {
+            return head with { Text = strict.GetString(bytes) };
+        }
+        catch (DecoderFallbackException)
+        {
+            return head with { Text = encoding.GetString(bytes), Fault = OutboundFault.Undecodable };
+        }
+    }
+
+    private static Encoding Find(string charset)
+    {
+        try
+        {
+            return CodePagesEncodingProvider.Instance.GetEncoding(charset) ?? Encoding.GetEncoding(charset);
+        }
+        catch (Exception exception) when (exception is ArgumentException or NotSupportedException)
+        {
+            // Usually a spelling such as "utf8". If it is not, strict decoding finds that out.
+            return Encoding.UTF8;
+        }
+    }
+}
