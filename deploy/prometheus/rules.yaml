@@ -113,6 +113,14 @@ groups:
           description: >-
             The version of the definition was removed too early, its steps were changed without a new version, or the type of an input, a
             result or a command has changed incompatibly. The error of each saga has the reason.
+      - alert: ActorsSagasOverdue
+        expr: sum by (definition) (increase(actors_saga_overdue_total[65m])) > 0
+        labels: {severity: warn}
+        annotations:
+          summary: Sagas of '{{ $labels.definition }}' have been at one step for more than an hour.
+          description: >-
+            GET /v1/sagas?definition={{ $labels.definition }}&retrying returns the reasons. If a service returns 202 for "done", add it to
+            the step's doneStatuses.
       - alert: ActorsSagasTakenOver
         expr: sum by (definition) (increase(actors_saga_takeovers_total[15m])) > 100
         labels: {severity: warn}

@@ -20,7 +20,7 @@ public sealed record OutboundReply(int Status, string Text)
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>Why <see cref="Text"/> is not the answer's body, although the request was sent.</summary>
-    internal OutboundFault Fault { get; init; }
+    internal OutboundFault Fault { get; init; } = OutboundFault.None;
 
     /// <summary>Whether the answer says that its body is JSON.</summary>
     internal bool IsJson { get; init; }
@@ -37,10 +37,11 @@ public sealed record OutboundReply(int Status, string Text)
 /// <summary>Why the answer to a request, or its body, is unknown.</summary>
 internal enum OutboundFault
 {
-    None = 0,
-    TimedOut = 1,
-    Disconnected = 2,
+    Unknown = 0,
+    None = 1,
+    TimedOut = 2,
+    Disconnected = 3,
 
     /// <summary>The body is too long, or is not encoded as it says. The text has what could be read.</summary>
-    Undecodable = 3,
+    Undecodable = 4,
 }

@@ -6,6 +6,7 @@ namespace Actors.Sagas;
 /// The command of a step whose target is a service outside of the cluster: an HTTP request. The silo sends it again, with the same header
 /// <c>Idempotency-Key</c>, until the response says what has happened: 2xx that the step was done, 409 and 422 that it was refused and changed nothing. After 202 and
 /// 425 the service still works on it. After 408, 429, 5xx and no response it is unknown.
+/// After an attempt in doubt, a 409 is a refusal only if it names its reason; see <see cref="RefusedCodes"/>.
 /// </summary>
 /// <param name="Method">The HTTP method.</param>
 /// <param name="Address">The absolute address. It needs https and a public host, unless the setting <c>Actors:Outbound:Allow</c> contains the host.</param>
@@ -21,6 +22,32 @@ public sealed record HttpCommand(string Method, string Address, object? Body = n
 {
     /// <summary>More headers, such as Authorization. They are not stored. Default: none.</summary>
     public ImmutableDictionary<string, string> Headers { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>Whether the body, an object, is sent as <c>application/x-www-form-urlencoded</c>. Default: false.</summary>
+    public bool IsForm { get; init; }
+
+    /// <summary>More statuses that mean done, such as 202 for "queued", or 404 in an undo. Default: none.</summary>
+    public IReadOnlyList<int> DoneStatuses { get; init; } = [];
+
+    /// <summary>Statuses that mean that no attempt was or will be executed, such as 402. Default: none.</summary>
+    public IReadOnlyList<int> RefusedStatuses { get; init; } = [];
+
+    /// <summary>
+    /// Values of the member <c>code</c> that make a refusal final after an attempt in doubt. A 409 with another code then stays in doubt.
+    /// Default: none, and a 409 is final if its code is in kebab case and does not suggest that the request is in progress.
+    /// </summary>
+    public IReadOnlyList<string> RefusedCodes { get; init; } = [];
+
+    /// <summary>How long the service may say that it still works on the request. 1 s to 89 days. Default: null, no limit.</summary>
+    public TimeSpan? InProgressMax { get; init; }
+
+    /// <summary>
+    /// How many requests of this step a silo sends to a host at once. 1 to 10,000. Default: null, <c>Actors:Sagas:ConcurrencyMax</c>.
+    /// </summary>
+    public int? ConcurrencyMax { get; init; }
+
+    /// <summary>The parts of the response that are secret, as paths such as "token" or "cards.*.number". Default: none.</summary>
+    public IReadOnlyList<string> SecretResults { get; init; } = [];
 
     /// <summary>A GET request, for queries.</summary>
     public static HttpCommand Get(string address) => new("GET", address);

@@ -30,6 +30,12 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
     /// <summary>Calls the method. Returns its result as JSON text.</summary>
     public Func<IServiceProvider, CancellationToken, Task<string>>? Method { get; init; }
 
+    /// <summary>The options of the HTTP request.</summary>
+    internal HttpCommand? Http { get; init; }
+
+    /// <summary>The attempt in which the HTTP request is sent.</summary>
+    internal HttpAttempt? Attempt { get; init; }
+
     internal static SagaCommand Decided(bool isTrue) => new(ConditionKind, "", "", ActorsJson.Write(isTrue));
 
     /// <summary>Returns what is wrong with the key, or null.</summary>

@@ -23,6 +23,15 @@ public static class SagaErrorCodes
     /// <summary>The service outside of the cluster still works on the step's request. The same request is sent again later.</summary>
     public const string UnderWay = "under-way";
 
+    /// <summary>The service has worked on the step's request for longer than the step allows.</summary>
+    public const string InProgressExpired = "in-progress-expired";
+
+    /// <summary>The request was not sent, because of the step's circuit breaker or concurrency limit. It uses no attempt.</summary>
+    public const string HeldBack = "held-back";
+
+    /// <summary>The service has done the step, but a later step needs its response, which cannot be read.</summary>
+    public const string UnreadableReply = "unreadable-reply";
+
     /// <summary>The signal that a step waits for did not arrive in time.</summary>
     public const string NoSignal = "no-signal";
 

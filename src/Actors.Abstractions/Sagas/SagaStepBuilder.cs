@@ -17,6 +17,9 @@ public sealed class SagaStepBuilder<TInput>
 
     internal SagaStepBuilder(SagaPlanStep plan) => _plan = plan;
 
+    /// <summary>The type that the step's method returns; null if its command is no method.</summary>
+    internal Type? ResultType { get; private set; }
+
     /// <summary>Makes the step wait: for a signal with this payload, or else for the time.</summary>
     internal void Wait(Type? signal)
     {
@@ -64,6 +67,7 @@ public sealed class SagaStepBuilder<TInput>
         where TService : notnull
     {
         _do = StepCommand.Of(method);
+        ResultType = typeof(TResult);
         return this;
     }
 
@@ -190,7 +194,12 @@ public sealed class SagaStepBuilder<TInput>
             return new StepCommand(SagaCommand.HttpKind, context => command(context).Address, context =>
             {
                 var made = command(context);
-                return new SagaCommand(SagaCommand.HttpKind, made.Address, made.Method, made.Body is null ? "" : Write(made.Body)) { Headers = made.Headers };
+                if (HttpCommandRules.Validate(made).FirstOrDefault() is { } fault) throw new InvalidOperationException(fault);
+
+                var body = made.Body is null ? "" : Write(made.Body);
+                if (made.IsForm && !body.StartsWith('{')) throw new InvalidOperationException("The body of a form must be an object.");
+
+                return new SagaCommand(SagaCommand.HttpKind, made.Address, made.Method, body) { Headers = made.Headers, Http = made };
             });
         }
 

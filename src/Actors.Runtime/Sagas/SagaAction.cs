@@ -42,8 +42,11 @@ internal readonly record struct SagaFailure(string Code, string Detail, bool May
     /// <summary>The target asks not to be called again before this time. Zero: at any time.</summary>
     public TimeSpan RetryAfter { get; init; }
 
-    /// <summary>Whether the target still works on the command. This is no failed attempt.</summary>
-    public bool IsUnderWay => Code == SagaErrorCodes.UnderWay;
+    /// <summary>Whether the saga may neither continue nor compensate.</summary>
+    public bool NeedsOperator { get; init; }
+
+    /// <summary>Whether the target still works on the command, or the silo has held it back. This uses no attempt.</summary>
+    public bool IsPending => Code is SagaErrorCodes.UnderWay or SagaErrorCodes.HeldBack;
 }
 
 /// <summary>An attempt that has failed.</summary>

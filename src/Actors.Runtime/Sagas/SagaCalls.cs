@@ -9,7 +9,8 @@ using Actors.Upgrades;
 namespace Actors.Sagas;
 
 /// <summary>Executes one attempt of a step or of its undo, and classifies the outcome.</summary>
-internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time, LegacyStepReceipts legacyReceipts = default)
+internal sealed class SagaCalls(
+    string id, ISagaHost host, TimeProvider time, LegacyStepReceipts legacyReceipts = default, SagaLimits? limits = null)
 {
     /// <summary>How long targets keep the receipts of sagas.</summary>
     internal static readonly TimeSpan ReceiptRetention = TimeSpan.FromDays(90);
@@ -28,6 +29,12 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time, Le
     private const int DetailLengthMax = 500;
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromHours(1);
 
+    /// <summary>An HTTP call ends by its own timeout, because only it knows whether the request has left.</summary>
+    private static readonly TimeSpan HttpTimeoutMargin = TimeSpan.FromSeconds(1);
+
+    /// <summary>Ends the waits of requests for a slot, because the saga has changed. Requests that were sent continue.</summary>
+    internal CancellationToken Interrupted { get; set; }
+
     /// <summary>Whether a debugger is attached to this process. An unanswered call then has no time limit.</summary>
     internal Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
 
@@ -42,33 +49,40 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time, Le
         if (hasEffect && (attempt.InDoubt || undoesDoubt) && now - state.CallSince > DoubtMax) return (null, Expired(step, attempt, undoesDoubt));
         if (MakeCommand(blueprint, state, attempt, out var command) is { } failure) return (null, failure);
         if (step.Class == SagaStepClass.Condition) return (new CommandReply.Done(command.Body, Version: 0, Replayed: false), default);
-        if (undoesDoubt && await ResolveAsync(blueprint, state, attempt, command, stopping) is { } resolved)
+        if (undoesDoubt && await ResolveAsync(blueprint, state, attempt, command, now, stopping) is { } resolved)
         {
             if (resolved.Reply is not { Unchanged: false }) return resolved;
             undoesDoubt = false;
         }
 
         if (attempt.Undo && legacyReceipts.DecidesUndo(state, step, now)) undoesDoubt |= SharesTarget(blueprint, state, attempt, command);
-        return await CallAsync(blueprint, state, attempt, command, undoesDoubt, stopping);
+        return await CallAsync(blueprint, state, attempt, command, undoesDoubt, now, stopping);
     }
 
     /// <summary>
     /// Finds out what a step in doubt has changed by repeating it, if its undo goes to another target, which has no receipt of it. Otherwise returns null.
     /// </summary>
     private async Task<(CommandReply.Done? Reply, SagaFailure Failure)?> ResolveAsync(
-        SagaBlueprint blueprint, SagaState state, SagaAttempt attempt, SagaCommand undo, CancellationToken stopping)
+        SagaBlueprint blueprint, SagaState state, SagaAttempt attempt, SagaCommand undo, DateTimeOffset now, CancellationToken stopping)
     {
-        if (blueprint.Plan.Steps[attempt.Step].Do is SagaCommand.HttpKind or SagaCommand.MethodKind) return null;
+        var kind = blueprint.Plan.Steps[attempt.Step].Do;
+        if (kind == SagaCommand.MethodKind || (kind == SagaCommand.HttpKind && undo.Kind != kind)) return null;
         var repeat = attempt with { Undo = false, InDoubt = true };
         if (MakeCommand(blueprint, state with { Cause = null }, repeat, out var command) is { } wrong) return wrong.AwaitsBuild ? (null, wrong) : null;
-        if ((command.Kind, command.Key) == (undo.Kind, undo.Key)) return null;
-        var (reply, failure) = await CallAsync(blueprint, state, repeat, command, undoesDoubt: false, stopping);
+        if ((command.Kind, TargetOf(command)) == (undo.Kind, TargetOf(undo))) return null;
+        var (reply, failure) = await CallAsync(blueprint, state, repeat, command, undoesDoubt: false, now, stopping);
         var isRefused = reply is null && !failure.MayHaveRun && !failure.Retryable;
         return isRefused ? (new CommandReply.Done("null", Version: 0, Replayed: false, Unchanged: true), default) : (reply, failure);
     }
 
     private async Task<(CommandReply.Done? Reply, SagaFailure Failure)> CallAsync(
-        SagaBlueprint blueprint, SagaState state, SagaAttempt attempt, SagaCommand command, bool undoesDoubt, CancellationToken stopping)
+        SagaBlueprint blueprint,
+        SagaState state,
+        SagaAttempt attempt,
+        SagaCommand command,
+        bool undoesDoubt,
+        DateTimeOffset now,
+        CancellationToken stopping)
     {
         var step = blueprint.Plan.Steps[attempt.Step];
 
@@ -81,15 +95,41 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time, Le
             {
                 var undone = attempt.Undo ? RequestIdOf(state, step, undo: false) : null;
                 command = SagaParticipants.Describe(command, $"{state.Definition}/{id}", step, undone, inDoubt: call.Undoes is not null);
+                command = command with { Attempt = DescribeAttempt(blueprint, state, attempt, command, now) };
+
+                // No undo follows this repeat to its service, so the service must keep a refusal, as it does for a pivot.
+                var isRepeat = state.Direction == SagaDirection.Backward && !attempt.Undo;
+                if (isRepeat) command = command with { Headers = command.Headers!.SetItem("Actors-Pivot", "true") };
             }
 
-            var reply = await SendAsync(command, call, step.Timeout, stopping);
+            var reply = await SendWithinLimitAsync(command, call, step.Timeout, stopping);
             return Classify(reply, blueprint, attempt.Undo ? step.UndoRetry : step.Retry, attempt.InDoubt);
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
             return (null, Classify(exception, step));
         }
+    }
+
+    private static string TargetOf(SagaCommand command)
+        => command.Kind == SagaCommand.HttpKind ? new Uri(command.Key).Authority : command.Key;
+
+    private HttpAttempt DescribeAttempt(
+        SagaBlueprint blueprint, SagaState state, SagaAttempt attempt, SagaCommand command, DateTimeOffset now)
+    {
+        var step = blueprint.Plan.Steps[attempt.Step];
+        var use = blueprint is JsonBlueprint json ? json.UseOf(step.Name) : ResultUse.Stored;
+        var latest = state.History.LastOrDefault(entry => entry.Op is "do" or "undo" or "retry");
+        return new HttpAttempt
+        {
+            Destination = $"{state.Definition}/{step.Name}/{(attempt.Undo ? "undo" : "do")}/{TargetOf(command)}",
+            Timeout = IsDebugged() ? Timeout.InfiniteTimeSpan : step.Timeout,
+            InDoubt = attempt.InDoubt && step.Class != SagaStepClass.Query,
+            IsForced = attempt.Number == 1 && latest?.Op == "retry",
+            Age = now - state.UpdatedAt,
+            ResultUse = state.Direction == SagaDirection.Forward ? use : ResultUse.Discarded,
+            Values = state.Results.Select(result => result.Value.Text).Append(state.Input.Text),
+        };
     }
 
     /// <summary>The time is over. While the saga was paused, or waited for another build, the signal may have arrived.</summary>
@@ -110,7 +150,7 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time, Le
         try
         {
             // Which steps of its group are done differs from one attempt to the next, and the command must not.
-            var context = state.ToContext(id);
+            var context = ContextOf(blueprint, state);
             if (!attempt.Undo && blueprint.Plan.Steps[attempt.Step].Group is { } group)
             {
                 context = context with { Results = context.Results.RemoveRange(blueprint.Plan.Steps.Where(step => step.Group == group).Select(step => step.Name)) };
@@ -130,6 +170,18 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time, Le
             var detail = blueprint is JsonBlueprint ? exception.Message : $"{exception.GetType().Name}: {exception.Message}";
             return Failure(SagaErrorCodes.DefinitionFailed, detail, attempt.InDoubt, retryable: false);
         }
+    }
+
+    /// <summary>Any part of a response can be marked as a secret. The types of a saga class would read such an object as empty.</summary>
+    private SagaContext ContextOf(SagaBlueprint blueprint, SagaState state)
+    {
+        var context = state.ToContext(id);
+        if (blueprint is JsonBlueprint) return context;
+
+        var responses = context.Results
+            .Where(result => SagaPath.StepOf(blueprint.Plan, result.Key).Do == SagaCommand.HttpKind)
+            .Select(result => KeyValuePair.Create(result.Key, SecretJson.Reveal(result.Value)));
+        return context with { Results = context.Results.SetItems(responses) };
     }
 
     private CommandCall MakeCall(SagaState state, SagaPlanStep step, bool undo, bool undoesDoubt, SagaCommand command) => new()
@@ -164,6 +216,19 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time, Le
         return failure is null && command.Key == undo.Key;
     }
 
+    private async Task<CommandReply> SendWithinLimitAsync(
+        SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
+    {
+        if (command.Attempt is not { } attempt || limits is null) return await SendAsync(command, call, timeout, stopping);
+
+        using var slot = await limits.TakeSlotAsync(attempt.Destination, command.Http!.ConcurrencyMax, Interrupted);
+        if (slot is not null) return await SendAsync(command, call, timeout + HttpTimeoutMargin, stopping);
+
+        var detail = $"Too many requests of this step to {TargetOf(command)} are in progress. "
+            + "If the service can take more, raise the step's limit or Actors:Sagas:ConcurrencyMax.";
+        return new CommandReply.Refused(new Refusal(ActorsErrorCode.Unavailable, detail) { Reason = SagaErrorCodes.HeldBack });
+    }
+
     private async Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
     {
         using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(stopping);
@@ -191,13 +256,18 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time, Le
 
         // The saga acts on these codes, so a target that happens to use one must not be taken at its word.
         if (code is SagaErrorCodes.UnderWay or SagaErrorCodes.DoubtExpired && refusal.Code != ActorsErrorCode.OutcomeUnknown) code = $"refused-{code}";
+        if (code == SagaErrorCodes.HeldBack && refusal.Code != ActorsErrorCode.Unavailable) code = $"refused-{code}";
+        if (refusal.Code == ActorsErrorCode.OutcomeUnknown && refusal.Facts.ContainsKey(ServiceReply.NeedsOperatorFact))
+        {
+            return (null, Failure(code, refusal.Detail, mayHaveRun: true, retryable: false) with { NeedsOperator = true });
+        }
 
         // No compiler has checked a command in JSON. If it is invalid, the cause is its content, and another build would not help.
         var isWrong = refusal.Code == ActorsErrorCode.InvalidCommand && blueprint is JsonBlueprint;
         if (OtherBuild.Contains(refusal.Code) && !isWrong) return (null, AwaitBuild(code, refusal.Detail));
         var (mayHaveRun, retryable) = refusal.Code switch
         {
-            ActorsErrorCode.OutcomeUnknown => (true, true),
+            ActorsErrorCode.OutcomeUnknown => (true, !refusal.Facts.ContainsKey(ServiceReply.FinalFact)),
             ActorsErrorCode.Fenced or ActorsErrorCode.RowHeld or ActorsErrorCode.Overloaded or ActorsErrorCode.Unavailable => (false, true),
 
             // The definition's code returned different commands for one step. The first one was executed and must be undone.
@@ -211,8 +281,8 @@ internal sealed class SagaCalls(string id, ISagaHost host, TimeProvider time, Le
     }
 
     private static TimeSpan RetryAfter(Refusal refusal)
-        => refusal.Facts.TryGetValue("retryAfterSeconds", out var text) && double.TryParse(text, CultureInfo.InvariantCulture, out var seconds) && seconds <= RetryAfterMax.TotalSeconds
-            ? TimeSpan.FromSeconds(seconds)
+        => refusal.Facts.TryGetValue("retryAfterSeconds", out var text) && double.TryParse(text, CultureInfo.InvariantCulture, out var seconds) && seconds > 0
+            ? TimeSpan.FromSeconds(Math.Min(seconds, RetryAfterMax.TotalSeconds))
             : TimeSpan.Zero;
 
     private static SagaFailure Expired(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt)

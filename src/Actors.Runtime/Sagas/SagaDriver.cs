@@ -20,17 +20,19 @@ internal sealed partial class SagaDriver(
     SagaOptions options,
     TimeProvider time,
     ILogger logger,
-    LegacyStepReceipts legacyReceipts = default)
+    LegacyStepReceipts legacyReceipts = default,
+    SagaLimits? limits = null)
     : IDisposable
 {
-    private readonly SagaCalls _calls = new(key.Key, host, time, legacyReceipts);
+    private readonly SagaCalls _calls = new(key.Key, host, time, legacyReceipts, limits);
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private Task _run = Task.CompletedTask;
-    private CancellationTokenSource? _delay;
+    private CancellationTokenSource? _wait;
     private bool _hasChanged;
     private bool _isWaking;
+    private bool _isBackground;
 
     /// <summary>Completes when this activation sees that the saga has ended.</summary>
     internal Task Ended => _ended.Task;
@@ -38,10 +40,12 @@ internal sealed partial class SagaDriver(
     internal Task Running => _run;
 
     /// <summary>Begins to execute the saga, or reacts to a change if it already does. Call it after the write of the change.</summary>
-    internal void Drive()
+    /// <param name="isBackground">Whether the saga was woken, so that no caller waits for it.</param>
+    internal void Drive(bool isBackground = false)
     {
+        _isBackground = isBackground;
         _hasChanged = true;
-        _delay?.Cancel();
+        _wait?.Cancel();
         CompleteIfEnded(cell.Image.State);
         if (_run.IsCompleted && !_stopping.IsCancellationRequested) _run = RunAsync();
     }
@@ -101,7 +105,7 @@ internal sealed partial class SagaDriver(
         var outcome = await cell.ExecuteAsync((image, now) => SagaMachine.TakeOver(image, blueprint.Plan, options, host.Process, driverEnded, now));
         if (driverEnded) SagaInstruments.TakenOver(before.Definition);
         if (outcome.Image.State is { Status: SagaStatus.Stuck } stuck) OnStopped(stuck);
-        else if (outcome.Action is not SagaAction.None || outcome.Image.State!.IsFinal()) Drive();
+        else if (outcome.Action is not SagaAction.None || outcome.Image.State!.IsFinal()) Drive(isBackground: true);
     }
 
     private async Task<SagaOutcome> WaitAsync(SagaFailure why)
@@ -158,6 +162,7 @@ internal sealed partial class SagaDriver(
             _stopping.Token.ThrowIfCancellationRequested();
             outcome = outcome.Action switch
             {
+                SagaAction.Call call when _isBackground && limits is not null => await CallInTurnAsync(blueprint, call.Attempt),
                 SagaAction.Call call => await CallAsync(blueprint, outcome.Image.State!, call.Attempt),
                 SagaAction.Delay delay => await DelayAsync(plan, delay),
                 _ => throw new InvalidOperationException($"Unknown action {outcome.Action}."),
@@ -167,11 +172,36 @@ internal sealed partial class SagaDriver(
         if (outcome.Image.State is { } state) OnStopped(state);
     }
 
+    private async Task<SagaOutcome> CallInTurnAsync(SagaBlueprint blueprint, SagaAttempt attempt)
+    {
+        using var turn = await limits!.Budget.EnterAsync(_stopping.Token);
+
+        // An operator may have acted while the saga waited for its turn.
+        var outcome = await cell.ExecuteAsync(
+            (image, _) => SagaDecisions.Keep(image, SagaPath.Resume(image.State, blueprint.Plan, attempt)));
+        return outcome.Action is SagaAction.Call call ? await CallAsync(blueprint, outcome.Image.State!, call.Attempt) : outcome;
+    }
+
+    private async Task<FinishedCall[]> AttemptAllAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
+    {
+        var steps = attempt.Undo ? [attempt.Step] : SagaPath.Open(state, blueprint.Plan);
+        using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
+        _wait = interrupted;
+        _calls.Interrupted = interrupted.Token;
+        try
+        {
+            return await Task.WhenAll(steps.Select(step => AttemptAsync(blueprint, state, attempt with { Step = step })));
+        }
+        finally
+        {
+            _wait = null;
+        }
+    }
+
     private async Task<SagaOutcome> CallAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
     {
         var plan = blueprint.Plan;
-        var steps = attempt.Undo ? [attempt.Step] : SagaPath.Open(state, plan);
-        var calls = await Task.WhenAll(steps.Select(step => AttemptAsync(blueprint, state, attempt with { Step = step })));
+        var calls = await AttemptAllAsync(blueprint, state, attempt);
         try
         {
             return await StoreAsync(plan, calls);
@@ -217,6 +247,7 @@ internal sealed partial class SagaDriver(
         _stopping.Token.ThrowIfCancellationRequested();
         SagaTrace.End(span, reply is null ? failure : null);
         SagaInstruments.Called(state.Definition, reply is null ? failure : null, time.GetElapsedTime(started));
+        if (failure.Retryable) SagaInstruments.Postponed(state.Definition, cell.Now.Utc - state.UpdatedAt);
         return new FinishedCall(attempt, reply, failure, span);
     }
 
@@ -237,10 +268,10 @@ internal sealed partial class SagaDriver(
     {
         using (var ending = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token))
         {
-            _delay = ending;
+            _wait = ending;
             await Task.Delay(delay.For, time, ending.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            _delay = null;
+            _wait = null;
         }
 
         _stopping.Token.ThrowIfCancellationRequested();

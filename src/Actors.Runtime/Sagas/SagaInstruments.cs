@@ -11,6 +11,7 @@ public static class SagaInstruments
 {
     public const string MeterName = "Actors.Sagas";
 
+    private static readonly TimeSpan OverdueAge = TimeSpan.FromHours(1);
     private static readonly Meter Meter = new(MeterName);
     private static readonly ConcurrentDictionary<(string Definition, SagaStatus Status), long> Counts = [];
     private static readonly Counter<long> Starts = Meter.CreateCounter<long>("actors.saga.starts", "{saga}", "Sagas started.");
@@ -18,6 +19,9 @@ public static class SagaInstruments
     private static readonly Counter<long> Stuck = Meter.CreateCounter<long>("actors.saga.stuck", "{saga}", "Sagas that became stuck.");
     private static readonly Counter<long> TakeOvers = Meter.CreateCounter<long>("actors.saga.takeovers", "{saga}", "Sagas that were taken over from a process that ended.");
     private static readonly Counter<long> Calls = Meter.CreateCounter<long>("actors.saga.calls", "{call}", "Attempts of steps and undos, by outcome.");
+    private static readonly Counter<long> Overdue = Meter.CreateCounter<long>(
+        "actors.saga.overdue", "{call}", "Calls without a result, of steps that their saga reached more than an hour ago.");
+
     private static readonly Histogram<double> Durations = Meter.CreateDurationHistogram(
         "actors.saga.call.duration", "The duration of attempts of steps and undos, without the commit of their result.");
 
@@ -28,7 +32,7 @@ public static class SagaInstruments
     /// <summary>Starts the series of a definition at 0, so that a rate includes the first event.</summary>
     internal static void Begin(string definition)
     {
-        foreach (var counter in new[] { Starts, Stuck, TakeOvers }) counter.Add(0, Tag(definition));
+        foreach (var counter in new[] { Starts, Stuck, TakeOvers, Overdue }) counter.Add(0, Tag(definition));
         foreach (var status in new[] { SagaStatus.Completed, SagaStatus.Compensated, SagaStatus.Terminated }) Ends.Add(0, Tag(definition), Tag(status));
     }
 
@@ -51,6 +55,9 @@ public static class SagaInstruments
         Calls.Add(1, Tag(definition), new KeyValuePair<string, object?>("outcome", outcome));
         Durations.Record(elapsed.TotalSeconds, Tag(definition));
     }
+
+    /// <summary>A step has no result yet. It is called at least once an hour, so old steps are found without reading all sagas.</summary>
+    internal static void Postponed(string definition, TimeSpan age) => Overdue.Add(age > OverdueAge ? 1 : 0, Tag(definition));
 
     internal static void Stopped(string definition, SagaStatus status)
     {

@@ -1,4 +1,5 @@
 using Actors.Hosting;
+using Actors.Outbound;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Sagas;
@@ -26,6 +27,14 @@ public sealed class SagaOptions
     /// replaced while sagas run. Default: none.
     /// </summary>
     public IDictionary<string, string> Secrets { get; set; } = new Dictionary<string, string>();
+
+    /// <summary>
+    /// How many HTTP requests of one step a silo sends to a host at once, unless the step sets a limit. 1 to 10,000. Default: 64.
+    /// </summary>
+    public int ConcurrencyMax { get; set; } = 64;
+
+    /// <summary>Hosts whose 409 always is a refusal, and never means that an earlier attempt is in progress. Default: none.</summary>
+    public IReadOnlyList<string> FinalConflictHosts { get; set; } = [];
 }
 
 /// <summary>Validates the options and the registered definitions together, so that all errors are reported at once.</summary>
@@ -36,7 +45,9 @@ internal sealed class SagaOptionsValidator(SagaRegistry registry) : IValidateOpt
         var check = new SettingsCheck("Actors:Sagas")
             .Range(nameof(options.Lease), options.Lease, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5))
             .Range(nameof(options.TakeOversMax), options.TakeOversMax, 2, 1000)
+            .Range(nameof(options.ConcurrencyMax), options.ConcurrencyMax, 1, HttpCommandRules.ConcurrencyMax)
             .Range(nameof(options.WaitPeriod), options.WaitPeriod, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
+        OutboundOptionsValidator.RequireHosts(check, nameof(options.FinalConflictHosts), options.FinalConflictHosts);
         List<string> wrong = [.. check.Result().Failures ?? [], .. registry.Faults];
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
     }

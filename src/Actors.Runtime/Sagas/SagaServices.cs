@@ -13,6 +13,7 @@ internal static class SagaServices
         services.AddActorsOptions<SagaOptions, SagaOptionsValidator>("Actors:Sagas");
         services.TryAddSingleton<SagaRegistry>();
         services.TryAddSingleton<SagaCatalog>();
+        services.TryAddSingleton<SagaLimits>();
         services.TryAddSingleton<SagaParticipants>();
         services.TryAddSingleton<SagaTransport>();
         services.AddHostedService<SagaStatusMonitor>();

@@ -31,6 +31,7 @@ internal sealed partial class SagaStatusMonitor(
         {
             foreach (var definition in await catalog.NamesAsync(stopping).ConfigureAwait(false))
             {
+                SagaInstruments.Begin(definition);
                 foreach (var status in Unfinished)
                 {
                     var query = new RecordQuery { Kind = SagaKeys.Kind(definition), Status = WireNames.Of(status) };

@@ -35,17 +35,18 @@ internal static class SagaStepMachine
     {
         var failed = attempts.Where(one => SagaPath.IsAt(image.State, plan, one.Attempt)).ToList();
         if (failed.Count == 0) return Ignore(image, plan);
-        if (failed.Find(one => !IsRetried(plan, one)) is not { } last) return Retry(image, plan, failed, jitter, now);
+        var last = failed.Find(call => call.Failure.NeedsOperator) ?? failed.Find(call => !IsRetried(plan, call));
+        if (last is null) return Retry(image, plan, failed, jitter, now);
         var state = failed.Aggregate(image.State!, (before, one) => AddHistory(before, plan, one, one.Failure.MayHaveRun ? "in-doubt" : "refused", now));
         var inDoubt = InDoubt(state, plan, failed);
         state = state with { Attempts = last.Attempt.Number, InDoubt = inDoubt.Count > 0 };
-        return Compensates(plan, last.Attempt, last.Failure)
+        return !last.Failure.NeedsOperator && Compensates(plan, last.Attempt, last.Failure)
             ? SagaDecisions.Compensate(image, state, plan, ErrorOf(plan, last), inDoubt, DueChange.Keep, now)
             : SagaDecisions.Stuck(image, state, ErrorOf(plan, last), now);
     }
 
     private static bool IsRetried(SagaPlan plan, FailedAttempt one)
-        => one.Failure.IsUnderWay || (one.Failure.Retryable && one.Attempt.Number < RetryOf(plan, one.Attempt).Attempts);
+        => one.Failure.IsPending || (one.Failure.Retryable && one.Attempt.Number < RetryOf(plan, one.Attempt).Attempts);
 
     /// <summary>
     /// Whether the saga compensates after a failed call. If the pivot fails, the saga compensates only if the pivot was certainly not
@@ -114,12 +115,13 @@ internal static class SagaStepMachine
     private static Decision<SagaState, SagaOutcome> Retry(RecordImage<SagaState> image, SagaPlan plan, List<FailedAttempt> failed, double jitter, Moment now)
     {
         var state = image.State!;
-        var shown = failed.Find(one => !one.Failure.IsUnderWay) ?? failed[0];
-        var attempt = shown.Attempt with { Number = shown.Attempt.Number - (shown.Failure.IsUnderWay ? 1 : 0), InDoubt = InDoubt(state, plan, failed).Count > 0 };
+        var shown = failed.Find(one => !one.Failure.IsPending) ?? failed[0];
+        var attempt = shown.Attempt with { Number = shown.Attempt.Number - (shown.Failure.IsPending ? 1 : 0), InDoubt = InDoubt(state, plan, failed).Count > 0 };
         var delay = failed.Max(one => DelayOf(RetryOf(plan, one.Attempt), one, now.Utc - state.CallSince, jitter));
         var stored = delay >= StoredDelayMin;
         SagaAction action = stored ? SagaAction.None.Instance : new SagaAction.Delay(delay, attempt with { Number = attempt.Number + 1 });
-        if (!stored && attempt.Number % StoredAttempts != 0) return SagaDecisions.Keep(image, action);
+        var isNews = shown.Failure.IsPending ? state.LastError?.Code != shown.Failure.Code : attempt.Number % StoredAttempts == 0;
+        if (!stored && !isNews) return SagaDecisions.Keep(image, action);
         var next = AddHistory(state, plan, shown with { Attempt = attempt }, shown.MayHaveRun ? "in-doubt" : "failed", now) with
         {
             Step = plan.Steps[attempt.Step].Name,
@@ -137,7 +139,7 @@ internal static class SagaStepMachine
         var (first, longest) = (retry.Delay.TotalMilliseconds, retry.DelayMax.TotalMilliseconds);
 
         // The longer a target works on the command, the less often it is asked. This needs no count of the attempts.
-        var delay = one.Failure.IsUnderWay
+        var delay = one.Failure.IsPending
             ? Math.Clamp(waited.TotalMilliseconds, first, longest)
             : Math.Min(longest, first * Math.Pow(retry.DelayFactor, one.Attempt.Number - 1)) * (1 - (jitter / 2));
         return TimeSpan.FromMilliseconds(Math.Max(delay, one.Failure.RetryAfter.TotalMilliseconds));

@@ -189,7 +189,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(409, SagaStatus.Compensated)]
+    [InlineData(422, SagaStatus.Compensated)]
     [InlineData(401, SagaStatus.Stuck)]
     [SagaScenario(51)]
     public async Task Only_a_refusal_by_the_service_itself_resolves_a_pivot_in_doubt(int status, SagaStatus expected)

@@ -74,7 +74,7 @@ public sealed class SagaParticipantTests : IAsyncLifetime
         Service.Answer = (request, http) =>
         {
             http.Response.StatusCode = request.Path.StartsWith("/hotels", StringComparison.Ordinal) ? status : 200;
-            http.Response.Headers.Location = "http://169.254.169.254/";
+            http.Response.Headers.Location = $"{Service.Address}flights";
             return http.Response.WriteAsync(request.Path == "/flights" ? """{"number":"LH1"}""" : body);
         };
         var saga = await RunAsync($"r-{status}");
@@ -171,7 +171,7 @@ public sealed class SagaParticipantTests : IAsyncLifetime
     [SagaScenario(81)]
     public async Task Silos_call_no_address_that_is_not_allowed()
     {
-        var saga = await RunAsync("a-1", "http://localhost:1");
+        var saga = await RunAsync("a-1", $"http://localhost:{Service.Address.Port}");
         Assert.Equal((SagaStatus.Compensated, "address-not-allowed"), (saga.Status, saga.Error?.Code));
         await Assert.ThrowsAsync<ActorsException>(() => RunAsync("a-2", "nowhere"));
     }

@@ -66,7 +66,7 @@ internal sealed class DefinitionReader
 
             var step = ReadStep(part, name, place.Group is null ? after : before);
             Add(part, step with { Plan = step.Plan with { Group = place.Group, When = place.When, IsOtherwise = place.IsOtherwise } });
-            if (step.Plan.Do is not null) after = after.With(name, step.Signal);
+            if (step.Plan.Do is not null) after = after.With(name, step.Do, step.Signal);
             if (step.Plan.Class != SagaStepClass.Condition) continue;
             ReadSteps(part.Require("then"), after, new Place(Group: null, name, IsOtherwise: false));
             if (part["otherwise"] is { } otherwise) ReadSteps(otherwise, after, new Place(Group: null, name, IsOtherwise: true));
@@ -111,7 +111,7 @@ internal sealed class DefinitionReader
         if (word is null && part["undo"] is null) throw part.Fault("The step has no 'undo'. Add one, or add the 'class' pivot, retriable or query.");
         var plan = SagaPlanStep.Create(name, word is null ? SagaStepClass.Compensatable : Enum.Parse<SagaStepClass>(word, ignoreCase: true));
         var command = part["do"] is { } forward ? JsonCall.Read(forward, scope) : null;
-        var undo = part["undo"] is { } backward ? JsonCall.Read(backward, command is null ? scope : scope.With(name)) : null;
+        var undo = part["undo"] is { } backward ? JsonCall.Read(backward, command is null ? scope : scope.With(name, command)) : null;
         plan = plan with
         {
             Do = command?.Kind,

@@ -32,10 +32,26 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
         return call.Make(values);
     }
 
+    /// <summary>What later steps and conditions read of a step's result.</summary>
+    internal ResultUse UseOf(string step) => steps.SelectMany(later => later.Do?.Templates.Placeholders ?? [])
+        .Select(placeholder => placeholder.UseOf(step))
+        .Append(ResultUse.Stored)
+        .Max();
+
+    internal override string MarkResult(int step, string json)
+        => steps[step].Do is HttpCall call ? ReplySecrets.Mark(json, call.SecretResults) : json;
+
     /// <inheritdoc cref="JsonCall.CheckAsync"/>
     internal Task CheckAsync(ICommandTargets targets, OutboundCaller caller, CancellationToken cancellationToken)
     {
         var calls = steps.SelectMany(step => step.Calls).ToList();
+
+        // Not checked when the document is read, because stored definitions must stay readable.
+        if (calls.SelectMany(call => call.Templates.Marks).FirstOrDefault() is { } mark)
+        {
+            throw mark.Fault($"The name '{SecretJson.Member}' is reserved. Declare a secret in 'input' or in 'secretResults'.");
+        }
+
         Require(calls, placeholder => placeholder.IsSetting, AtStart("", "{}"));
         return Task.WhenAll(calls.Select(call => call.CheckAsync(targets, caller, cancellationToken)));
     }

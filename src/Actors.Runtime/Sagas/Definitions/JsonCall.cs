@@ -37,14 +37,16 @@ internal sealed class HttpCall : JsonCall
 
     private readonly DefinitionPart _url;
     private readonly Uri _origin;
-    private readonly string _method;
+    private readonly HttpCommand _options;
     private readonly Func<SagaValues, string> _body;
     private readonly Dictionary<string, Func<SagaValues, string>> _headers = [];
 
     internal HttpCall(DefinitionPart part, PlaceholderScope scope)
         : base(scope)
     {
-        part.Allow("url", "method", "headers", "body");
+        part.Allow(
+            "url", "method", "headers", "body", "form",
+            "doneStatuses", "refusedStatuses", "refusedCodes", "inProgressMaxSeconds", "concurrencyMax", "secretResults");
         _url = part.Require("url");
 
         // Otherwise who starts a saga would choose where its secrets are sent.
@@ -56,8 +58,8 @@ internal sealed class HttpCall : JsonCall
 
         _origin = new Uri(origin);
         Key = Templates.Text(_url, PlaceholderUse.Address);
-        _method = part["method"]?.OneOf("GET", "POST", "PUT", "PATCH", "DELETE") ?? "POST";
-        _body = part["body"] is { } body ? Templates.Json(body) : _ => "";
+        _options = ReadOptions(part);
+        _body = (part["body"] ?? part["form"]) is { } body ? Templates.Json(body) : _ => "";
         foreach (var (name, value) in part["headers"]?.Members ?? [])
         {
             if (_headers.Count == HeadersMax) throw value.Fault($"There are too many headers. Use at most {HeadersMax}.");
@@ -73,16 +75,43 @@ internal sealed class HttpCall : JsonCall
 
     internal override string Kind => SagaCommand.HttpKind;
 
+    internal IReadOnlyList<string> SecretResults => _options.SecretResults;
+
     internal static bool IsHeaderValue(string text) => !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
-    internal override SagaCommand Make(SagaValues values) => new(Kind, Key(values), _method, _body(values))
+    internal override SagaCommand Make(SagaValues values) => new(Kind, Key(values), _options.Method, _body(values))
     {
         Headers = _headers.ToImmutableDictionary(header => header.Key, header => header.Value(values)),
+        Http = _options,
     };
 
     internal override async Task CheckAsync(ICommandTargets targets, OutboundCaller caller, CancellationToken cancellationToken)
     {
         if (await caller.CheckAsync(_origin, cancellationToken) is { } refusal) throw _url.Fault(refusal.Detail);
+    }
+
+    private static HttpCommand ReadOptions(DefinitionPart part)
+    {
+        var form = part["form"];
+        if (form is not null && part["body"] is not null) throw form.Fault("A request has one body. Use either 'body' or 'form'.");
+        if (form is { Value.ValueKind: not JsonValueKind.Object }) throw form.Fault("The value must be an object.");
+
+        var options = new HttpCommand(part["method"]?.OneOf("GET", "POST", "PUT", "PATCH", "DELETE") ?? "POST", part.Require("url").Text)
+        {
+            IsForm = form is not null,
+            DoneStatuses = Statuses("doneStatuses"),
+            RefusedStatuses = Statuses("refusedStatuses"),
+            RefusedCodes = Texts("refusedCodes"),
+            InProgressMax = part["inProgressMaxSeconds"]?.Seconds(SagaRules.WaitMin, HttpCommandRules.InProgressMax),
+            ConcurrencyMax = part["concurrencyMax"]?.Integer(1, HttpCommandRules.ConcurrencyMax),
+            SecretResults = Texts("secretResults"),
+        };
+        return HttpCommandRules.Validate(options).FirstOrDefault() is { } fault ? throw part.Fault(fault) : options;
+
+        string[] Texts(string name) => [.. part[name]?.Items.Select(item => item.Text) ?? []];
+
+        int[] Statuses(string name)
+            => [.. part[name]?.Items.Select(item => item.Integer(HttpCommandRules.StatusMin, HttpCommandRules.StatusMax)) ?? []];
     }
 }
 
@@ -148,7 +177,7 @@ internal sealed class ConditionCall : JsonCall
 
     private static bool AreEqual(string left, string right) => CanonicalJson.Write(left).SequenceEqual(CanonicalJson.Write(right));
 
-    private decimal Number(string json) => JsonElement.Parse(json) is { ValueKind: JsonValueKind.Number } value && value.TryGetDecimal(out var number)
+    private decimal Number(string json) => JsonElement.Parse(SecretJson.Reveal(json)) is { ValueKind: JsonValueKind.Number } value && value.TryGetDecimal(out var number)
         ? number
         : throw _part.Fault($"'{_comparison}' compares numbers, but one of the values is none.");
 }

@@ -11,11 +11,13 @@ internal sealed class Placeholder
     private readonly DefinitionPart _part;
     private readonly string[] _path;
     private readonly PlaceholderUse _use;
+    private readonly bool _isResponse;
 
     /// <exception cref="DefinitionException">The value can never exist, or must not be used here.</exception>
     internal Placeholder(DefinitionPart part, string path, PlaceholderUse use, PlaceholderScope scope)
     {
         (_part, _path, _use) = (part, path.Trim().Split('.'), use);
+        _isResponse = _path is ["results", var source, ..] && scope.Responses.Contains(source);
         var wrong = _path switch
         {
             _ when _path.Contains("") || _path.Contains(SecretJson.Member) => "is no path. Use names that are separated by '.'.",
@@ -35,11 +37,21 @@ internal sealed class Placeholder
 
     internal bool IsSetting => _path[0] == "secrets";
 
+    internal ResultUse UseOf(string step)
+    {
+        if (_path is not ["results", var source, .. var members] || source != step) return ResultUse.Stored;
+
+        return members is [] ? ResultUse.Whole : ResultUse.Members;
+    }
+
+    /// <summary>Whether the value is a secret of a service's response, or a part of one.</summary>
+    internal bool IsSecret(SagaValues values) => Locate(values).IsSecret;
+
     /// <summary>Returns the value. Errors never contain it.</summary>
     /// <exception cref="DefinitionException">It is missing, or cannot be used here.</exception>
     internal JsonElement Read(SagaValues values)
     {
-        var value = _path.Aggregate(values.Root, Find);
+        var value = Locate(values).Value;
         if (value.ValueKind == JsonValueKind.Undefined)
         {
             return _use == PlaceholderUse.Condition ? JsonElement.Parse("null")
@@ -58,6 +70,23 @@ internal sealed class Placeholder
     }
 
     internal string ReadText(SagaValues values) => _use == PlaceholderUse.Address ? Uri.EscapeDataString(TextOf(Read(values))) : TextOf(Read(values));
+
+    /// <summary>Any part of a response can turn out to be a secret, so paths lead through its marks.</summary>
+    private (JsonElement Value, bool IsSecret) Locate(SagaValues values)
+    {
+        var value = values.Root;
+        var isSecret = false;
+        foreach (var name in _path)
+        {
+            value = Find(value, name);
+            if (!_isResponse || Find(value, SecretJson.Member) is not { ValueKind: not JsonValueKind.Undefined } secret) continue;
+
+            value = secret;
+            isSecret = true;
+        }
+
+        return (value, isSecret);
+    }
 
     private static string TextOf(JsonElement value) => value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText();
 
@@ -101,7 +130,14 @@ internal enum PlaceholderUse
 /// <param name="Results">The steps that are always done before, with the members of their results if these are declared.</param>
 internal sealed record PlaceholderScope(DeclaredMembers Input, ImmutableDictionary<string, DeclaredMembers?> Results)
 {
-    internal PlaceholderScope With(string step, DeclaredMembers? members = null) => this with { Results = Results.SetItem(step, members) };
+    /// <summary>The steps whose results are responses of services.</summary>
+    internal ImmutableHashSet<string> Responses { get; private init; } = [];
+
+    internal PlaceholderScope With(string step, JsonCall? call, DeclaredMembers? members = null) => this with
+    {
+        Results = Results.SetItem(step, members),
+        Responses = call is HttpCall ? Responses.Add(step) : Responses,
+    };
 }
 
 /// <summary>The values of a saga as one object, in which placeholders are paths.</summary>

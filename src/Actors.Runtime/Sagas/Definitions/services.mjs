@@ -38,6 +38,9 @@ function serve(port, book) {
 
   createServer(async (request, response) => {
     const [status, reply] = await handle(request).catch(error => [500, { detail: error.message }]);
+
+    // This service never returns 409 because a request is still in progress.
+    if (status === 409) response.setHeader('Actors-Refused', 'true');
     response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(reply));
   }).listen(port, '127.0.0.1', () => console.log(`Listening on http://127.0.0.1:${port}`));
 }

@@ -1,0 +1,36 @@
+namespace Actors.Sagas;
+
+/// <summary>What a saga knows about one attempt of an HTTP request. The meaning of the response depends on it.</summary>
+internal sealed record HttpAttempt
+{
+    /// <summary>Names the step or undo, and its host. Its calls share a circuit breaker and a concurrency limit.</summary>
+    public required string Destination { get; init; }
+
+    public required TimeSpan Timeout { get; init; }
+
+    /// <summary>Whether an earlier attempt may have been executed, or may still be in progress.</summary>
+    public required bool InDoubt { get; init; }
+
+    /// <summary>Whether the request is sent although the circuit breaker is open.</summary>
+    public required bool IsForced { get; init; }
+
+    /// <summary>The time since the saga reached the step, or since an operator continued it.</summary>
+    public required TimeSpan Age { get; init; }
+
+    public required ResultUse ResultUse { get; init; }
+
+    /// <summary>The saga's input and results as JSON texts. A service can quote a secret that an earlier step has sent.</summary>
+    public required IEnumerable<string> Values { get; init; }
+}
+
+/// <summary>What later steps need of a step's response, from least to most.</summary>
+internal enum ResultUse
+{
+    Unknown = 0,
+
+    /// <summary>The saga compensates, so only the status counts.</summary>
+    Discarded = 1,
+    Stored = 2,
+    Whole = 3,
+    Members = 4,
+}

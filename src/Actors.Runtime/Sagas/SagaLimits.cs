@@ -1,0 +1,39 @@
+using System.Collections.Concurrent;
+using Actors.Hosting;
+using Actors.Outbound;
+using Microsoft.Extensions.Options;
+
+namespace Actors.Sagas;
+
+/// <summary>What the sagas of a silo share: the budget of background work, and for each destination its slots and its breaker.</summary>
+internal sealed class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> options, TimeProvider time)
+{
+    /// <summary>After this time a saga stores a delay instead, which needs no activation and shows why it waits.</summary>
+    private static readonly TimeSpan QueueTimeMax = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentDictionary<string, CircuitBreaker> _breakers = [];
+    private readonly ConcurrentDictionary<(string Destination, int Count), SemaphoreSlim> _slots = [];
+
+    internal BackgroundBudget Budget => budget;
+
+    internal CircuitBreaker BreakerOf(string destination) => _breakers.GetOrAdd(destination, _ => new CircuitBreaker(time));
+
+    /// <summary>Waits until the destination has room for a call. Returns null if that takes too long, or is interrupted.</summary>
+    internal async Task<IDisposable?> TakeSlotAsync(string destination, int? concurrencyMax, CancellationToken interrupted)
+    {
+        var slots = _slots.GetOrAdd((destination, concurrencyMax ?? options.Value.ConcurrencyMax), key => new SemaphoreSlim(key.Count));
+        try
+        {
+            return await slots.WaitAsync(QueueTimeMax, interrupted).ConfigureAwait(false) ? new Slot(slots) : null;
+        }
+        catch (OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    private sealed class Slot(SemaphoreSlim slots) : IDisposable
+    {
+        public void Dispose() => slots.Release();
+    }
+}
