@@ -20,15 +20,15 @@ internal static class Attachments
 
     internal static NpgsqlBatchCommand Events((RecordWrite Write, NewEvent Item)[] events) => Sql.Command(
         $"""
-        insert into actors.event (kind, key, version, type, data, by)
-        select i.kind, i.key, i.version, i.type, i.data, i.by
-        from unnest($1, $2, $3, $4, $5, $6) with ordinality as i (kind, key, version, type, data, by, ord) where {Written}
+        insert into actors.event (kind, key, version, type, data, by, id)
+        select i.kind, i.key, i.version, i.type, i.data, i.by, i.id
+        from unnest($1, $2, $3, $4, $5, $6, $7) with ordinality as i (kind, key, version, type, data, by, id, ord) where {Written}
         order by i.ord
         """,
         Sql.Texts([.. events.Select(item => item.Write.Key.Kind)]), Sql.Texts([.. events.Select(item => item.Write.Key.Key)]),
         Sql.Longs([.. events.Select(item => item.Write.NewVersion)]),
         Sql.Texts([.. events.Select(item => item.Item.Type)]), Sql.Texts([.. events.Select(item => item.Item.Data)]),
-        Sql.Texts([.. events.Select(item => item.Item.By)]));
+        Sql.Texts([.. events.Select(item => item.Item.By)]), Sql.Ids([.. events.Select(item => item.Item.Id ?? Guid.NewGuid())]));
 
     internal static NpgsqlBatchCommand Receipts((RecordWrite Write, NewReceipt Item)[] receipts) => Sql.Command(
         $"""

@@ -91,7 +91,8 @@ internal static class SqliteWriter
         {
             session.Execute(
                 "insert into event (id, kind, key, version, type, data, at, by) values ($1, $2, $3, $4, $5, $6, $7, $8)",
-                SqliteValues.Bytes(Guid.NewGuid()), write.Key.Kind, write.Key.Key, write.NewVersion, item.Type, item.Data, SqliteValues.Micros(now), item.By);
+                SqliteValues.Bytes(item.Id ?? Guid.NewGuid()),
+                write.Key.Kind, write.Key.Key, write.NewVersion, item.Type, item.Data, SqliteValues.Micros(now), item.By);
         }
 
         foreach (var receipt in write.Receipts)

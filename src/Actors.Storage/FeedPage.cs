@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Feed;
 
 namespace Actors.Storage;
 
@@ -34,14 +35,10 @@ public sealed record FeedFilter(string? Kind = null, string KeyPrefix = "")
     /// <summary>Whether to leave the events of the last moments for the next read. This saves a query if the reader waits for more anyway.</summary>
     public bool MayLag { get; init; }
 
-    public bool Matches(RecordKey key, string type)
-        => (Types.IsEmpty || Types.Contains(type))
-            && (Kind is null || key.Kind == Kind || IsBelow(key.Kind, Kind))
-            && key.Key.StartsWith(KeyPrefix, StringComparison.Ordinal)
-            && (Slots == SlotRange.All || Slots.Contains(key.Slot));
+    internal EventMatch Match => new(Kind, Types, KeyPrefix);
 
-    private static bool IsBelow(string kind, string parent)
-        => kind.Length > parent.Length && kind[parent.Length] == '/' && kind.StartsWith(parent, StringComparison.Ordinal);
+    public bool Matches(RecordKey key, string type)
+        => Match.Includes(key.Kind, key.Key, type) && (Slots == SlotRange.All || Slots.Contains(key.Slot));
 }
 
 /// <summary>An event as read from the feed. <see cref="Data"/> is JSON text.</summary>

@@ -70,7 +70,11 @@ public enum WriteAction
 }
 
 /// <summary>An event to append with a write. <see cref="Data"/> is JSON text, and <see cref="By"/> who caused it; "" if nobody is known.</summary>
-public readonly record struct NewEvent(string Type, string Data, string By = "");
+public readonly record struct NewEvent(string Type, string Data, string By = "")
+{
+    /// <summary>The id of the event. Null: the database chooses a random one.</summary>
+    internal Guid? Id { get; init; }
+}
 
 /// <summary>
 /// Proves that a request was carried out. <see cref="BodyHash"/> distinguishes a retry from another request with the same id,

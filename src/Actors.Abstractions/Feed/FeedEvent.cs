@@ -42,4 +42,7 @@ public sealed record FeedEvent
     /// <summary>The event's data as JSON text.</summary>
     [Id(6)]
     public required string Data { get; init; }
+
+    /// <summary>How many deliveries of events have led to this one, each causing the next; 0 if a caller or a deadline caused it.</summary>
+    internal int Hops => EventIds.HopsOf(Id);
 }

@@ -11,9 +11,15 @@ public readonly record struct CalledBy(string? Name, bool MayOperate = false)
     // Plain values, because every build in the cluster must be able to read them.
     private const string NameKey = "actors-by";
     private const string MayOperateKey = "actors-may-operate";
+    private const string HopsKey = "actors-hops";
 
     /// <summary>Who causes the present call.</summary>
-    public static CalledBy Current => RequestContext.Get(NameKey) is string name ? new CalledBy(name, RequestContext.Get(MayOperateKey) is true) : default;
+    public static CalledBy Current => RequestContext.Get(NameKey) is string name
+        ? new CalledBy(name, RequestContext.Get(MayOperateKey) is true) { Hops = RequestContext.Get(HopsKey) as int? ?? 0 }
+        : default;
+
+    /// <summary>The <see cref="Feed.FeedEvent.Hops"/> of the events that the call commits. Requires a <see cref="Name"/>.</summary>
+    internal int Hops { get; init; }
 
     /// <summary>Makes this the cause of everything that the present async method calls from now on.</summary>
     public void Enter()
@@ -22,6 +28,8 @@ public readonly record struct CalledBy(string? Name, bool MayOperate = false)
         else RequestContext.Set(NameKey, Name);
         if (MayOperate) RequestContext.Set(MayOperateKey, true);
         else RequestContext.Remove(MayOperateKey);
+        if (Hops > 0) RequestContext.Set(HopsKey, Hops);
+        else RequestContext.Remove(HopsKey);
     }
 
     /// <summary>Whether the caller may use what somebody has made.</summary>

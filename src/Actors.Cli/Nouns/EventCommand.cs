@@ -12,7 +12,7 @@ internal static class EventCommand
     private static readonly int[] Widths = [20, 18, 16, 18, 8];
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    internal static Command Create(GlobalOptions global) => new("event", "Events: every change that was committed, in order.")
+    internal static Command Create(GlobalOptions global) => new("event", "Events: what happened, in commit order.")
     {
         Create(global, "list", "Lists the events that are kept, oldest first.", follow: false),
         Create(global, "watch", "Shows new events as they are committed, until you stop it.", follow: true),

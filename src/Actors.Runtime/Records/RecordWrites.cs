@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
+using Actors.Feed;
+using Actors.Security;
 using Actors.Storage;
 
 namespace Actors.Records;
@@ -123,28 +125,40 @@ internal static class RecordWrites
     private static ImmutableArray<NewEvent> Events<TState>(IReadOnlyList<PendingCommand<TState>> commands)
         where TState : class
     {
-        List<(RecordEvent Event, string? By)>? events = null;
+        List<(RecordEvent Event, CalledBy By)>? events = null;
         for (var i = 0; i < commands.Count; i++)
         {
-            var by = commands[i].By.Name;
-            foreach (var @event in commands[i].Events) (events ??= []).Add((@event, @event.IsDue ? null : by));
+            var by = commands[i].By;
+            foreach (var @event in commands[i].Events) (events ??= []).Add((@event, @event.IsDue ? default : by));
         }
 
         // Most commits have none.
         if (events is null) return [];
-        var latest = new Dictionary<string, int>();
-        for (var i = 0; i < events.Count; i++)
+        var latest = new Dictionary<string, (int Index, int Hops)>();
+        foreach (var (index, (@event, by)) in events.Index())
         {
-            if (events[i].Event.LatestOnly) latest[events[i].Event.Type] = i;
+            if (!@event.LatestOnly) continue;
+
+            // The fewest hops: the event also reports the changes that it replaces, and those may be no part of a loop.
+            var hops = latest.TryGetValue(@event.Type, out var replaced) ? Math.Min(replaced.Hops, by.Hops) : by.Hops;
+            latest[@event.Type] = (index, hops);
         }
 
-        return
-        [
-            .. events
-                .Where((one, i) => !one.Event.LatestOnly || latest[one.Event.Type] == i)
-                .Select(one => new NewEvent(one.Event.Type, StateJson.WriteWhole(one.Event.Data, one.Event.Data.GetType()), one.By ?? "")),
-        ];
+        var written = ImmutableArray.CreateBuilder<NewEvent>(events.Count);
+        foreach (var (index, (@event, by)) in events.Index())
+        {
+            if (!@event.LatestOnly) written.Add(Serialize(@event, by));
+            else if (latest[@event.Type].Index == index) written.Add(Serialize(@event, by with { Hops = latest[@event.Type].Hops }));
+        }
+
+        return written.DrainToImmutable();
     }
+
+    private static NewEvent Serialize(RecordEvent @event, CalledBy by)
+        => new(@event.Type, StateJson.WriteWhole(@event.Data, @event.Data.GetType()), by.Name ?? "")
+        {
+            Id = by.Hops > 0 ? EventIds.Create(by.Hops) : null,
+        };
 }
 
 /// <summary>A command would have made the state larger than the limit. It was not carried out; other commands are not affected.</summary>

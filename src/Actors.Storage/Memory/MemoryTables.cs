@@ -104,7 +104,7 @@ internal sealed class MemoryTables
     {
         foreach (var item in write.Events)
         {
-            var id = Guid.NewGuid();
+            var id = item.Id ?? Guid.NewGuid();
             _events.Add(new StoredEvent
             {
                 Position = FeedPosition.Of(0, FeedEnd.Row + 1, id),

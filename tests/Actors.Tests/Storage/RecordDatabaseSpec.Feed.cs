@@ -8,6 +8,14 @@ public abstract partial class RecordDatabaseSpec
     private static readonly FeedFilter Everything = new();
 
     [Fact]
+    public async Task An_event_keeps_the_id_that_its_writer_chose()
+    {
+        var id = Guid.NewGuid();
+        await CommitAsync(Insert(Key("a")) with { Events = [new NewEvent("made", "1") { Id = id }, new NewEvent("named", "2")] });
+        Assert.Equal([true, false], (await AllEventsAsync()).Select(item => item.Id == id));
+    }
+
+    [Fact]
     public async Task The_feed_tells_what_was_written_in_the_order_of_commits()
     {
         var key = Key("a");

@@ -1,0 +1,57 @@
+using Actors.Feed;
+using Actors.Records;
+using Actors.Security;
+using Actors.Testing;
+using Actors.Tests.Records;
+
+namespace Actors.Tests.Feed;
+
+public sealed class EventHopTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task An_event_has_the_hops_of_its_own_call_and_the_plain_name_of_its_caller()
+    {
+        await using var host = await ActorsTestHost.StartAsync();
+        int[] counts = [3, 0, 300];
+        foreach (var hops in counts)
+        {
+            new CalledBy("subscription/copy") { Hops = hops }.Enter();
+            await host.Client.Entities.ExecuteAsync("document", "a", "put", $$"""{"value":{{hops}}}""", cancellationToken: Cancel);
+        }
+
+        var read = await host.Client.Events.ReadAsync(new ReadFeed { After = "", Kind = "entity" }, Cancel);
+        Assert.Equal(counts, read.Events.Select(one => one.Hops));
+        Assert.All(read.Events, one => Assert.Equal("subscription/copy", one.By));
+    }
+
+    [Theory]
+    [InlineData(0, 9, 0)]
+    [InlineData(9, 0, 0)]
+    [InlineData(1, 1, 1)]
+    [InlineData(4, 9, 4)]
+    public void An_event_that_replaces_another_has_the_fewer_hops(int first, int second, int expected)
+        => Assert.Equal([expected], CommitTogether(new RecordEvent("changed", 1, LatestOnly: true), first, second));
+
+    [Fact]
+    public void Other_events_of_one_commit_keep_their_hops() => Assert.Equal([9, 0, 2], CommitTogether(new RecordEvent("put", 1), 9, 0, 2));
+
+    [Fact]
+    public void What_was_due_has_no_hops() => Assert.Equal([0], CommitTogether(new RecordEvent("expired", 1, IsDue: true), 9));
+
+    private static IEnumerable<int> CommitTogether(RecordEvent emitted, params int[] counts)
+    {
+        var image = default(RecordImage<Tally>);
+        var commands = new List<PendingCommand<Tally>>();
+        foreach (var hops in counts)
+        {
+            new CalledBy("caller") { Hops = hops }.Enter();
+            commands.Add(new PendingCommand<Tally, bool>((_, _) => Decide.Write(new Tally(1), true, [emitted]), request: null));
+            commands[^1].TryApply(ref image, default);
+        }
+
+        var write = RecordWrites.TryBuild(CellBench.Key, new RecordType<Tally>(_ => Facets.None), default, image, commands);
+        return write!.Events.Select(one => EventIds.HopsOf(one.Id ?? Guid.NewGuid()));
+    }
+}
