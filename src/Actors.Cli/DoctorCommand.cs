@@ -64,5 +64,26 @@ internal static class DoctorCommand
         {
             add(false, $"{group!["partitions"]} partitions of the group '{group["group"]}' have no owner.", "Start a member for it.");
         }
+
+        // A server of an earlier release names none.
+        foreach (var subscription in overview["subscriptionProblems"]?.AsArray() ?? [])
+        {
+            var (finding, advice) = Explain(subscription!);
+            add(false, $"The subscription '{subscription!["name"]}' {finding}. {subscription["detail"]}".TrimEnd(), advice);
+        }
+    }
+
+    private static (string Finding, string Advice) Explain(JsonNode subscription)
+    {
+        var name = subscription["name"];
+        var status = subscription["status"]!.ToString();
+        var deadLetters = subscription["deadLetters"]!.GetValue<int>();
+        if (status == "stopped") return ("has stopped", $"Choose where it continues: actors subscription seek {name}");
+        if (deadLetters > 0) return ($"has dead letters: {deadLetters}", $"Fix the cause, then: actors subscription retry {name}");
+
+        var waiting = $"has undelivered events since {subscription["since"]!.GetValue<DateTimeOffset>():u}";
+        return status == "paused"
+            ? ($"is paused and {waiting}", $"To continue: actors subscription resume {name}")
+            : (waiting, $"Check its subscriber or destination: actors subscription get {name}");
     }
 }

@@ -3,7 +3,6 @@ using Actors.Calls;
 using Actors.Cluster;
 using Actors.Hosting;
 using Actors.Sessions;
-using Actors.Subscriptions;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
@@ -31,9 +30,6 @@ public static class ActorsClientServiceCollectionExtensions
         services.TryAddSingleton(CreateCalls);
         services.TryAddSingleton<ActorsClient>();
         services.AddHostedService<SessionCloser>();
-        services.TryAddSingleton<DestinationService>();
-        services.AddHostedService(provider => provider.GetRequiredService<DestinationService>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<ISiloStoppingHandler, DestinationService>(provider => provider.GetRequiredService<DestinationService>()));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ISiloStoppingHandler, SessionCloser>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<IClusterClientLifecycle>, SessionCloser>());
         return services;

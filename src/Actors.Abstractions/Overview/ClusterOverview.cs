@@ -8,6 +8,9 @@ namespace Actors.Overview;
 [GenerateSerializer, Immutable, Alias("Actors.Overview.ClusterOverview")]
 public sealed record ClusterOverview
 {
+    [Id(9)]
+    private readonly ImmutableArray<SubscriptionProblem> _subscriptionProblems;
+
     /// <summary>When this was determined, by the clock of a silo. All callers within a second get the same overview, and callers of a large cluster for longer.</summary>
     [Id(0)]
     public required DateTimeOffset At { get; init; }
@@ -43,6 +46,14 @@ public sealed record ClusterOverview
     /// <summary>The locks that requests wait for, the longest wait first. At most 10.</summary>
     [Id(8)]
     public required ImmutableArray<LockDescription> ContendedLocks { get; init; }
+
+    /// <summary>The subscriptions that need attention, by name. At most 100.</summary>
+    public ImmutableArray<SubscriptionProblem> SubscriptionProblems
+    {
+        // A silo of an earlier release sends none.
+        get => _subscriptionProblems.IsDefault ? [] : _subscriptionProblems;
+        init => _subscriptionProblems = value;
+    }
 }
 
 /// <summary>The number of locks.</summary>

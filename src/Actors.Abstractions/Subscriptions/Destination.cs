@@ -41,6 +41,27 @@ public sealed record Destination
     /// <summary>With <see cref="Webhook"/>: posts arrays of events. Default: null, each event alone.</summary>
     [Id(7)]
     public BatchLimits? Batch { get; init; }
+
+    /// <summary>With <see cref="Webhook"/>: up to 20 more headers, such as "Authorization". Their values are secrets. Default: none.</summary>
+    [Id(8), Secret]
+    public IReadOnlyDictionary<string, string>? Headers { get; init; }
+
+    /// <summary>How many deliveries each silo has in flight at most, 1 to 256. Default: null, 256 for all silos together.</summary>
+    [Id(9)]
+    public int? Concurrency { get; init; }
+
+    /// <summary>Gives the webhook a signing key that no earlier subscription of its name had. Null: the key depends on the name alone.</summary>
+    [Id(10)]
+    internal string? KeySalt { get; init; }
+
+    /// <summary>Whether both deliver in the same way.</summary>
+    public bool Equals(Destination? other) => other is not null && Values() == other.Values() && WebhookHeaders.AreEqual(Headers, other.Headers);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Values().GetHashCode();
+
+    private (string?, CommandDestination?, int, TimeSpan, bool, string?, string?, BatchLimits?, int?) Values()
+        => (Webhook, Command, Attempts, Timeout, IsPulled, Saga, Signal, Batch, Concurrency);
 }
 
 /// <summary>Limits the events that are handled together.</summary>

@@ -7,6 +7,9 @@ namespace Actors.Subscriptions;
 [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.FailedEvent")]
 public sealed record FailedEvent
 {
+    /// <summary>Begins an error that continues with a status, and then with the webhook's own text.</summary>
+    internal const string WebhookAnswered = "The webhook answered";
+
     /// <summary>The event's id.</summary>
     [Id(0)]
     public required Guid Id { get; init; }
@@ -58,6 +61,26 @@ public sealed record FailedEvent
     /// <summary>Rises with each action of an operator. A subscriber's report from before the action does not overwrite it.</summary>
     [Id(12)]
     public int Revision { get; init; }
+
+    /// <summary>False for the backlog of a key that is only slow. Lanes store it in the same form.</summary>
+    internal bool HasFailed => Error.Length > 0 || Attempts > 0;
+
+    /// <summary>Whether the event itself was delivered or skipped, and only those behind it are left.</summary>
+    internal bool IsPassed => After == Cursor;
+
+    internal Guid LastId => LastWaiting ?? Id;
+
+    internal long Undelivered => IsPassed ? Waiting : Waiting + 1;
+
+    /// <summary>The error without any text of a handler or a service, which can quote the event or the address.</summary>
+    internal static string Summarize(string error)
+    {
+        if (error == SubscriptionRules.EventsLost) return error;
+
+        var statusEnd = WebhookAnswered.Length + " 500.".Length;
+        var hasStatus = error.Length >= statusEnd && error.StartsWith(WebhookAnswered, StringComparison.Ordinal);
+        return hasStatus ? error[..statusEnd] : "The attempt has failed. The right to read the subscription gets why.";
+    }
 
     /// <summary>Whether both belong to the same record.</summary>
     public bool HasKeyOf(FailedEvent other)

@@ -44,6 +44,10 @@ public sealed record OpenSubscription([property: Id(0)] EventSelection Events, [
     /// <summary>The version that the subscription must have; null for any version, and if there may be none.</summary>
     [Id(3)]
     public long? IfVersion { get; init; }
+
+    /// <summary>Exactly what a subscriber handles, if that is known. The selection that is read from the feed covers them all.</summary>
+    [Id(4)]
+    internal ImmutableList<EventSelection>? Filters { get; init; }
 }
 
 /// <summary>The progress of one lane, from its owner.</summary>
@@ -81,6 +85,14 @@ public sealed record SyncLane
     /// <summary>The <see cref="LaneProgress.Reports"/> that the owner knows. A repeat that arrives late, after newer reports, changes nothing.</summary>
     [Id(7)]
     public long Reports { get; init; }
+
+    /// <summary>With <see cref="Position"/>: whether the owner has found no selected event after it.</summary>
+    [Id(8)]
+    internal bool IsIdle { get; init; }
+
+    /// <summary>Whether the owner relies on the configuration in the reply, which the store must then confirm.</summary>
+    [Id(9)]
+    internal bool Confirms { get; init; }
 }
 
 /// <summary>An operator's action on a subscription.</summary>
@@ -108,7 +120,7 @@ public sealed record ActOnSubscription
     public Guid? EventId { get; init; }
 
     /// <summary>
-    /// Identifies the request over all its attempts, 1 to 200 characters. A repeat of the subscription's last action changes nothing. Default: null, a
+    /// Identifies the request over all its attempts, 1 to 200 characters. A repeat within a day changes nothing. Default: null, a
     /// new id for each call, which covers the retries within the call.
     /// </summary>
     [Id(5)]

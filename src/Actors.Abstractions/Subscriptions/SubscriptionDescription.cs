@@ -42,6 +42,9 @@ public sealed record SubscriptionDescription
     /// <summary>Where silos deliver the events. Null: subscribers handle them, in the processes that add them.</summary>
     [Id(8)]
     public Destination? To { get; init; }
+
+    [Id(9)]
+    internal SubscriptionConfiguration? Configuration { get; init; }
 }
 
 /// <summary>Selects the events of a subscription.</summary>
@@ -56,7 +59,7 @@ public sealed record EventSelection(
     public bool Includes(FeedEvent received)
     {
         ArgumentNullException.ThrowIfNull(received);
-        return IncludesKind(received.Kind) && (Types.IsEmpty || AuditEvents.Expand(Types).Contains(received.Type)) && received.Key.StartsWith(Prefix, StringComparison.Ordinal);
+        return Match().Includes(received.Kind, received.Key, received.Type);
     }
 
     /// <summary>Whether both select the same events.</summary>
@@ -65,11 +68,21 @@ public sealed record EventSelection(
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Kind, Prefix, Types.Length);
 
-    internal bool IncludesKind(string kind) => Kind is null || kind == Kind || kind.StartsWith($"{Kind}/", StringComparison.Ordinal);
+    internal bool IncludesKind(string kind) => Match().IncludesKind(kind);
+
+    /// <summary>Whether every event of another selection is selected.</summary>
+    internal bool Covers(EventSelection other)
+    {
+        // No kind or type is named "", so only a selection of all includes it.
+        var types = other.Types.IsEmpty ? [""] : other.Types;
+        return types.All(type => Match().Includes(other.Kind ?? "", other.Prefix, type));
+    }
+
+    private EventMatch Match() => new(Kind, AuditEvents.Expand(Types), Prefix);
 }
 
 /// <summary>How far a subscription is behind.</summary>
-/// <param name="Events">The events that are not handled yet, without those behind failed ones. Counted up to <see cref="SubscriptionRules.LagMax"/>.</param>
+/// <param name="Events">The events that are not handled yet, with failed ones and those behind them. Counted up to <see cref="SubscriptionRules.LagMax"/>.</param>
 /// <param name="Age">How long ago the oldest of them was committed; 0 if there are none.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.SubscriptionLag")]
 public sealed record SubscriptionLag([property: Id(0)] long Events, [property: Id(1)] TimeSpan Age);

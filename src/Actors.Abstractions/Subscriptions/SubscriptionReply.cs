@@ -54,4 +54,7 @@ public sealed record LaneProgress
     /// <summary>The number of reports that changed the lane.</summary>
     [Id(5)]
     public required long Reports { get; init; }
+
+    [Id(6)]
+    internal SubscriptionConfiguration? Configuration { get; init; }
 }

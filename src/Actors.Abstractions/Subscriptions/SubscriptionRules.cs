@@ -34,6 +34,12 @@ public static class SubscriptionRules
     /// </summary>
     public static readonly TimeSpan ReceiptRetention = RetentionMax + TimeSpan.FromDays(1);
 
+    /// <summary>How often a lane without events of its own saves how far it has looked.</summary>
+    internal static readonly TimeSpan IdleSavePeriod = TimeSpan.FromSeconds(30);
+
+    /// <summary>The deliveries that all lanes of a subscription have in flight at most.</summary>
+    internal const int ConcurrencyMax = 256;
+
     private const int ReasonLengthMax = 500;
     private const int TypesMax = 100;
     private const int UrlLengthMax = 2000;
@@ -63,6 +69,9 @@ public static class SubscriptionRules
             { Timeout.TotalSeconds: not (>= 0.1 and <= 3600) } to => Invalid($"'timeoutSeconds' is {to.Timeout.TotalSeconds}. Use 0.1 to 3600."),
             { } to when new[] { to.Webhook is not null, to.Command is not null, to.Saga is not null, to.IsPulled }.Count(isSet => isSet) != 1
                 => Invalid("The destination is missing or not clear. Use one of 'webhook', 'command', 'saga' and 'pull' in 'to'."),
+            { Concurrency: < 1 or > ConcurrencyMax } to => Invalid($"'concurrency' is {to.Concurrency}. Use 1 to {ConcurrencyMax}."),
+            { Headers.Count: > 0, Webhook: null } => Invalid("Only a webhook has headers. Remove them."),
+            { Headers: { } headers } when WebhookHeaders.FindFault(headers) is { } fault => Invalid(fault),
             { Signal: not null, Saga: null } => Invalid("The signal has no saga. Add its definition."),
             { Batch: not null } and not { Webhook: not null, Batch: { Max: >= 1 and <= 1000, Within.TotalHours: >= 0 and <= 1 } }
                 => Invalid("The 'batch' is not valid. Use it with a webhook, with a 'max' of 1 to 1000 and 'withinSeconds' from 0 to 3600."),
@@ -98,7 +107,7 @@ public static class SubscriptionRules
         if (SecurityEntities.Contains(target.Type)) return new Refusal(ActorsErrorCode.UnknownEntityType, "Subscriptions cannot create tokens or keys. Choose another 'type'.");
         if (target.Body is { Length: > BodyLengthMax }) return Invalid($"The 'body' of the command has {target.Body.Length} characters. Use at most {BodyLengthMax}.");
         return events.Types.IsEmpty && events.IncludesKind(EntityAttribute.KindOf(target.Type))
-            ? Invalid($"The events of '{target.Type}' would cause commands that cause such events again. Choose the 'types' of events, or another 'kind'.")
+            ? Invalid($"The events of '{target.Type}' would cause commands that cause such events again. Choose another 'kind', or 'types' that the command does not cause.")
             : null;
     }
 

@@ -60,10 +60,14 @@ public sealed class EventContext
             }
         }
 
-        new CalledBy($"{GrainTypes.Subscription}/{Subscription}").Enter();
+        EnterAs(Subscription, Event.Hops);
         var body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options);
         return ActorsJson.Read<TReply>(await SendAsync(_calls, Subscription, Event, kind, id, name, body, cancellationToken).ConfigureAwait(false));
     }
+
+    /// <summary>Makes a subscription the cause of what the calling method does, one hop after the event that it handles.</summary>
+    internal static void EnterAs(string subscription, int hops)
+        => new CalledBy($"{GrainTypes.Subscription}/{subscription}") { Hops = hops + 1 }.Enter();
 
     /// <summary>Sends a command under the event's id, and returns its reply as JSON text.</summary>
     internal static async Task<string> SendAsync(

@@ -20,18 +20,31 @@ internal delegate Task EventHandling(IReadOnlyList<FeedEvent> events, long term,
 /// <param name="Timeout">How long one attempt may take.</param>
 /// <param name="Batch">Handles several events together. Null: each alone.</param>
 /// <param name="Creates">Whether to create the subscription again if it was deleted. False: only users create it.</param>
-internal sealed record SubscriberSettings(string Name, OpenSubscription Subscription, int Attempts, TimeSpan Timeout, BatchLimits? Batch = null, bool Creates = true);
+internal sealed record SubscriberSettings(string Name, OpenSubscription Subscription, int Attempts, TimeSpan Timeout, BatchLimits? Batch = null, bool Creates = true)
+{
+    internal SubscriptionConfiguration Configuration { get; init; } = new() { Events = Subscription.Events, Filters = Subscription.Filters };
+}
 
 /// <summary>Joins the processes that share a subscription, and handles the events of the lanes that this process owns.</summary>
 internal sealed partial class SubscriberHost(
-    SubscriberSettings settings, EventHandling handle, ActorsClient actors, TimeProvider time, ILogger<SubscriberHost> logger)
+    SubscriberSettings settings, IDeliveryTarget target, ActorsClient actors, TimeProvider time, ILogger<SubscriberHost> logger)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
     /// <summary>How long the events of a process that died wait until another one handles them.</summary>
     private static readonly TimeSpan Ttl = TimeSpan.FromSeconds(10);
 
-    /// <summary>Runs until the token is cancelled. Then it finishes the events that it has begun, and gives its lanes to other processes.</summary>
+    private readonly SelectionClaim _claim = new(settings, actors, time, logger);
+
+    internal SubscriberHost(SubscriberSettings settings, EventHandling handle, ActorsClient actors, TimeProvider time, ILogger<SubscriberHost> logger)
+        : this(settings, new HandlerTarget(handle), actors, time, logger)
+    {
+    }
+
+    /// <summary>
+    /// Runs until the token is cancelled, or its destination is replaced. Then it finishes the events that it has begun, and gives its lanes
+    /// to other processes.
+    /// </summary>
     internal async Task RunAsync(CancellationToken stopping)
     {
         while (!stopping.IsCancellationRequested)
@@ -39,6 +52,7 @@ internal sealed partial class SubscriberHost(
             try
             {
                 await StayAsync(stopping).ConfigureAwait(false);
+                if (!settings.Creates) return;
             }
             catch (OperationCanceledException) when (stopping.IsCancellationRequested)
             {
@@ -55,19 +69,24 @@ internal sealed partial class SubscriberHost(
     private async Task StayAsync(CancellationToken stopping)
     {
         // Before this process has any events to handle, so that a new subscription starts now.
-        if (settings.Creates) await actors.Subscriptions.OpenAsync(settings.Name, settings.Subscription, stopping).ConfigureAwait(false);
+        if (settings.Creates) await _claim.ClaimAsync(stopping).ConfigureAwait(false);
+        var superseded = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var member = $"{Environment.MachineName}-{Environment.ProcessId}-{Guid.NewGuid():N}";
         var joining = new JoinOptions { Partitions = SubscriptionRules.Lanes, Ttl = Ttl };
         var membership = await actors.Leaders.Partitions
             .JoinAsync(SubscriptionRules.GroupPrefix + settings.Name, member, joining, RunLaneAsync, stopping).ConfigureAwait(false);
         await using (membership.ConfigureAwait(false))
         {
-            await membership.Completion.WaitAsync(stopping).ConfigureAwait(false);
+            await Task.WhenAny(membership.Completion, superseded.Task).Unwrap().WaitAsync(stopping).ConfigureAwait(false);
+        }
+
+        async Task RunLaneAsync(PartitionContext owned, CancellationToken moving)
+        {
+            if (settings.Creates) await _claim.RenewAsync(moving).ConfigureAwait(false);
+            var lane = new SubscriptionLane(settings, owned, target, actors, time, logger);
+            await lane.RunAsync(() => superseded.TrySetResult(), moving).ConfigureAwait(false);
         }
     }
-
-    private Task RunLaneAsync(PartitionContext owned, CancellationToken stopping)
-        => new SubscriptionLane(settings, owned, handle, actors, time, logger).RunAsync(stopping);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Subscription '{Subscription}': this process cannot take part at the moment. Retrying.")]
     private partial void LogNotJoined(Exception exception, string subscription);

@@ -23,7 +23,10 @@ public sealed class SubscriberOptions
     /// </summary>
     public int Attempts { get; set; } = 10;
 
-    /// <summary>How long one attempt may take, 100 ms to 1 h. Default: 1 min.</summary>
+    /// <summary>
+    /// How long one attempt may take, 100 ms to 1 h. A handler that ignores its token has failed 2 s later, and may then run beside its retry.
+    /// Default: 1 min.
+    /// </summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMinutes(1);
 
     /// <summary>The maximum number of events that an <see cref="IBatchSubscriber"/> handles together, 1 to 1,000. Default: 100.</summary>
@@ -63,8 +66,8 @@ public sealed class SubscriberOptions
     }
 
     /// <summary>Handles events by their names. <see cref="EventContext.Data"/> is then JSON.</summary>
-    /// <param name="kind">The kind of record, such as "lock", "role", "entity/stock" or "saga/place-order".</param>
-    /// <param name="types">The types of events, such as "lock-expired". None: all types.</param>
+    /// <param name="kind">The kind of record, such as "lock", "role", "entity/stock" or "saga/place-order", or a group such as "entity".</param>
+    /// <param name="types">The types of events, such as "lock-expired" or "audit". None: all types.</param>
     public SubscriberOptions On(string kind, params IReadOnlyCollection<string> types)
     {
         ArgumentException.ThrowIfNullOrEmpty(kind);
@@ -82,15 +85,25 @@ public sealed class SubscriberOptions
     }
 
     internal SubscriberSettings ToSettings(string name, bool inBatches)
-        => new(name, new OpenSubscription(Selection, From), Attempts, Timeout, inBatches ? new BatchLimits(BatchSize, BatchWait) : null);
+    {
+        var subscription = new OpenSubscription(Selection, From)
+        {
+            Filters = _events.Count == 0 ? [Selection] : [.. _events.Select(chosen => FilterOf(chosen.Kind, chosen.Type))],
+        };
+        return new(name, subscription, Attempts, Timeout, inBatches ? new BatchLimits(BatchSize, BatchWait) : null);
+    }
 
     /// <summary>Whether the subscriber handles an event, and as which type.</summary>
     internal bool TryFind(FeedEvent received, out Type? data)
     {
-        var found = _events.Find(one => one.Kind == received.Kind && (one.Type is null || one.Type == received.Type));
-        data = found.Data;
-        return found.Kind is not null || (IncludesAll && _events.Count == 0);
+        var matches = _events.FindAll(chosen => FilterOf(chosen.Kind, chosen.Type).Includes(received));
+
+        // A choice of the event's own kind comes before one of its group.
+        data = matches.Find(chosen => chosen.Kind == received.Kind).Data;
+        return matches.Count > 0 || (IncludesAll && _events.Count == 0);
     }
+
+    private EventSelection FilterOf(string kind, string? type) => new(kind, type is null ? [] : [type], KeyPrefix);
 
     internal void Check(string name)
     {

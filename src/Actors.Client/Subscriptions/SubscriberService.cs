@@ -46,7 +46,7 @@ internal sealed class SubscriberService : BackgroundService
         foreach (var received in events)
         {
             if (!_options.TryFind(received, out var type)) continue;
-            var data = (type is null ? JsonElement.Parse(SecretJson.Reveal(received.Data)) : SecretJson.Read(received.Data, type, ActorsJson.Options))
+            var data = (type is null ? JsonElement.Parse(SecretJson.Reveal(received.Data)) : SecretJson.Read(received.Data, type, ActorsJson.Stored))
                 ?? throw new JsonException($"The data of event {received.Id} is null.");
             contexts.Add(new EventContext(_name, received, data, term, _calls));
         }

@@ -1,5 +1,7 @@
 using Actors.Locks;
 using Actors.Sagas;
+using Actors.Security;
+using Actors.Subscriptions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -14,7 +16,7 @@ internal static class OverviewEndpoints
         .WithName("GetOverview").WithTags("Cluster")
         .WithSummary("Returns how many locks, roles and sagas there are in which state, and what needs attention.");
 
-    private static async Task<Ok<OverviewBody>> DescribeAsync(ActorsClient actors, CancellationToken cancellationToken)
+    private static async Task<Ok<OverviewBody>> DescribeAsync(HttpContext http, ActorsClient actors, CancellationToken cancellationToken)
     {
         var overview = await actors.GetOverviewAsync(cancellationToken).ConfigureAwait(false);
         return TypedResults.Ok(new OverviewBody(
@@ -23,18 +25,32 @@ internal static class OverviewEndpoints
             new LockCountsBody(overview.Locks.Held, overview.Locks.Contended, overview.Locks.Waiting),
             new RoleCountsBody(overview.Roles.Led, overview.Roles.Vacant),
             overview.Sagas.ToDictionary(count => WireNames.Of(count.Key), count => count.Value),
-            [.. overview.SagaProblems.Select(Of)],
+            [.. overview.SagaProblems.Select(problem => Of(problem, Caller.Of(http)))],
             [.. overview.VacantRoles.Select(role => new VacantRoleBody(role.Role, role.Since))],
             [.. overview.VacantGroups.Select(group => new VacantGroupBody(group.Group, group.Partitions, group.Since))],
-            [.. overview.ContendedLocks.Select(LockBodies.Of)]));
+            [.. overview.ContendedLocks.Select(LockBodies.Of)],
+            [.. overview.SubscriptionProblems.Select(problem => Of(problem, Caller.Of(http)))]));
     }
 
-    private static SagaProblemBody Of(SagaProblem problem) => new(
+    /// <summary>The text of an error can quote contents, which the right to see the cluster does not include.</summary>
+    private static bool CanRead(Caller caller, string area, string name) => caller.Can(new Need(area, Verb.Read, name, IsPrefix: false));
+
+    private static SubscriptionProblemBody Of(SubscriptionProblem problem, Caller caller) => new(
+        problem.Name,
+        problem.Status,
+        problem.DeadLetters,
+        problem.Since,
+        CanRead(caller, Need.Subscriptions, problem.Name) ? problem.Detail : null);
+
+    private static string DetailOf(SagaProblem problem, Caller caller)
+        => CanRead(caller, Need.Sagas, $"{problem.Definition}/{problem.Id}") ? problem.Error.Detail : problem.Error.Code;
+
+    private static SagaProblemBody Of(SagaProblem problem, Caller caller) => new(
         problem.Definition,
         problem.Status,
         problem.Step,
         problem.Direction,
-        new SagaBodies.SagaErrorBody(problem.Error.Step, problem.Error.Code, problem.Error.Detail),
+        new SagaBodies.SagaErrorBody(problem.Error.Step, problem.Error.Code, DetailOf(problem, caller)),
         problem.Count,
         problem.HasMore,
         problem.Id,
@@ -50,6 +66,7 @@ internal static class OverviewEndpoints
     /// <param name="VacantRoles">The first 100 roles without a leader.</param>
     /// <param name="VacantGroups">The first 100 partition groups without members.</param>
     /// <param name="ContendedLocks">The 10 locks with the longest waits.</param>
+    /// <param name="SubscriptionProblems">The first 100 subscriptions that have stopped, have dead letters, or are over a minute behind.</param>
     internal sealed record OverviewBody(
         DateTimeOffset At,
         IReadOnlyDictionary<string, int> Silos,
@@ -59,7 +76,16 @@ internal static class OverviewEndpoints
         IReadOnlyList<SagaProblemBody> SagaProblems,
         IReadOnlyList<VacantRoleBody> VacantRoles,
         IReadOnlyList<VacantGroupBody> VacantGroups,
-        IReadOnlyList<LockBodies.LockBody> ContendedLocks);
+        IReadOnlyList<LockBodies.LockBody> ContendedLocks,
+        IReadOnlyList<SubscriptionProblemBody> SubscriptionProblems);
+
+    /// <summary>A subscription that needs attention.</summary>
+    /// <param name="Name">Its name.</param>
+    /// <param name="Status">Its status.</param>
+    /// <param name="DeadLetters">The number of events that wait for an operator.</param>
+    /// <param name="Since">When the oldest undelivered event was committed.</param>
+    /// <param name="Detail">Why it was paused or has stopped, or the error of a failed event. Only with the right to read it.</param>
+    internal sealed record SubscriptionProblemBody(string Name, SubscriptionStatus Status, int DeadLetters, DateTimeOffset? Since, string? Detail);
 
     /// <summary>The number of locks.</summary>
     /// <param name="Held">Those with a holder. With more than 1,000 locks, those that have not been used since a restart are not counted.</param>

@@ -14,6 +14,7 @@ internal static class SubscriptionBodies
         subscription.To is { } to ? DestinationBody.Of(to) : null,
         subscription.To?.Attempts,
         subscription.To?.Timeout.TotalSeconds,
+        subscription.To?.Concurrency,
         signingKey,
         subscription.Lag is { } lag ? new LagBody(lag.Events, lag.Age.TotalSeconds) : null,
         [.. subscription.Failed.Select(Of)],
@@ -37,6 +38,7 @@ internal static class SubscriptionBodies
     /// <param name="To">Where the silos deliver the events. Missing: subscribers handle them, in the processes that add them.</param>
     /// <param name="Attempts">How often an event is tried. Only with a destination.</param>
     /// <param name="TimeoutSeconds">How long one attempt may take. Only with a destination.</param>
+    /// <param name="Concurrency">How many deliveries each silo has in flight at most, if that was set.</param>
     /// <param name="SigningKey">The key with which the webhook verifies requests. Only in the reply to PUT.</param>
     /// <param name="Lag">How far it is behind. Not in lists.</param>
     /// <param name="Failed">Events that could not be handled. Later events of the same key wait behind them.</param>
@@ -50,6 +52,7 @@ internal static class SubscriptionBodies
         DestinationBody? To,
         int? Attempts,
         double? TimeoutSeconds,
+        int? Concurrency,
         string? SigningKey,
         LagBody? Lag,
         IReadOnlyList<FailedEventBody> Failed,
@@ -76,7 +79,9 @@ internal static class SubscriptionBodies
     /// </param>
     /// <param name="Attempts">How often an event is tried before it is a dead letter, from 1 to 100. An unavailable destination does not count.</param>
     /// <param name="TimeoutSeconds">How long one attempt may take, from 0.1 to 3600.</param>
-    internal sealed record PutSubscriptionBody(SelectEventsBody Events, DestinationBody To, string? From = null, int Attempts = 10, double TimeoutSeconds = 60)
+    /// <param name="Concurrency">How many deliveries each silo has in flight at most, from 1 to 256. Default: 256 for all silos together.</param>
+    internal sealed record PutSubscriptionBody(
+        SelectEventsBody Events, DestinationBody To, string? From = null, int Attempts = 10, double TimeoutSeconds = 60, int? Concurrency = null)
     {
         internal OpenSubscription ToCommand(long? version)
         {
@@ -92,6 +97,8 @@ internal static class SubscriptionBodies
                 IsPulled = To.Pull is not null,
                 Attempts = Attempts,
                 Timeout = timeout,
+                Concurrency = Concurrency,
+                Headers = To.Webhook?.Headers,
             };
             return new OpenSubscription(new EventSelection(Events.Kind, [.. Events.Types ?? []], Events.Prefix), From) { To = to, IfVersion = version };
         }
@@ -105,8 +112,8 @@ internal static class SubscriptionBodies
     internal sealed record DestinationBody(WebhookBody? Webhook = null, CommandBody? Command = null, PullBody? Pull = null, SagaTargetBody? Saga = null)
     {
         internal static DestinationBody Of(Destination to) => new(
-            to.Webhook is { } url ? new WebhookBody(url, to.Batch is { } batch ? new BatchBody(batch.Max, batch.Within.TotalSeconds) : null) : null,
-            to.Command is { } one ? new CommandBody(one.Type, one.Name, one.Id, one.Body is { } body ? JsonElement.Parse(body) : null) : null,
+            to.Webhook is null ? null : WebhookBody.Of(to),
+            to.Command is { } one ? new CommandBody(one.Type, one.Name, one.Id, one.Body is { } body ? JsonElement.Parse(SecretJson.Hide(body)) : null) : null,
             to.IsPulled ? new PullBody() : null,
             to.Saga is { } definition ? new SagaTargetBody(definition, to.Signal) : null);
     }
@@ -140,7 +147,14 @@ internal static class SubscriptionBodies
     /// <summary>A webhook.</summary>
     /// <param name="Url">The address, such as 'https://example.com/events'.</param>
     /// <param name="Batch">Posts arrays of events. Default: each event alone.</param>
-    internal sealed record WebhookBody(string Url, BatchBody? Batch = null);
+    /// <param name="Headers">Up to 20 more headers, such as 'Authorization'. Their values are shown as '***'.</param>
+    internal sealed record WebhookBody(string Url, BatchBody? Batch = null, IReadOnlyDictionary<string, string>? Headers = null)
+    {
+        internal static WebhookBody Of(Destination to) => new(
+            to.Webhook!,
+            to.Batch is { } batch ? new BatchBody(batch.Max, batch.Within.TotalSeconds) : null,
+            to.Headers?.ToDictionary(header => header.Key, _ => SecretJson.Hidden));
+    }
 
     /// <summary>How many events are posted together.</summary>
     /// <param name="Max">The maximum number of events, from 1 to 1000.</param>
@@ -158,7 +172,7 @@ internal static class SubscriptionBodies
     }
 
     /// <summary>How far a subscription is behind.</summary>
-    /// <param name="Events">The number of events that are not handled yet, up to 10,000.</param>
+    /// <param name="Events">The number of events that are not handled yet, with failed ones and those behind them, up to 10,000.</param>
     /// <param name="Seconds">The age of the oldest of them.</param>
     internal sealed record LagBody(long Events, double Seconds);
 

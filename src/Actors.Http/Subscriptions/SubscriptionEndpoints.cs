@@ -26,7 +26,7 @@ internal static class SubscriptionEndpoints
         subscriptions.MapPost("/{name}/actions/{verb}", ActAsync).WithName("ActOnSubscription")
             .WithSummary("Pauses or resumes a subscription, moves it ('seek'), or decides about failed events ('retry', 'skip').")
             .Produces<SubscriptionBody>(StatusCodes.Status202Accepted)
-            .ProducesProblems(ActorsErrorCode.NotFound, SubscriptionStopped, PreconditionFailed, InvalidCursor, CursorExpired);
+            .ProducesProblems(ActorsErrorCode.NotFound, SubscriptionStopped, RequestIdReused, PreconditionFailed, InvalidCursor, CursorExpired);
         subscriptions.MapPost("/{name}/pull", PullAsync).WithName("PullEvents")
             .WithSummary("Returns events to handle and acknowledge. 'Prefer: wait=N' waits for the first one.")
             .ProducesProblems(ActorsErrorCode.NotFound, SubscriptionConflict);
@@ -48,7 +48,12 @@ internal static class SubscriptionEndpoints
             _ => reply,
         };
 
-        static SubscriptionBody Hide(SubscriptionBody body) => body.To is not { } to ? body : body with
+        static SubscriptionBody Hide(SubscriptionBody body) => HideDestination(body) with
+        {
+            Failed = [.. body.Failed.Select(failed => failed with { Error = FailedEvent.Summarize(failed.Error) })],
+        };
+
+        static SubscriptionBody HideDestination(SubscriptionBody body) => body.To is not { } to ? body : body with
         {
             To = to with
             {

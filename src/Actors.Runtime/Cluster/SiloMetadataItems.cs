@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Reflection;
+using Actors.Upgrades;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 
 namespace Actors.Cluster;
@@ -18,6 +19,7 @@ internal static class SiloMetadataItems
         var items = new Dictionary<string, string>
         {
             [Host] = Environment.MachineName,
+            [LegacySilos.ReleaseItem] = $"{typeof(SiloMetadataItems).Assembly.GetName().Version}",
             [StartedAt] = TimeProvider.System.GetUtcNow().ToString("O", CultureInfo.InvariantCulture),
         };
         if (version is not null) items[Version] = version;

@@ -13,6 +13,7 @@ using Actors.Storage;
 using Actors.Streams;
 using Actors.Subscriptions;
 using Actors.Sweeping;
+using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
@@ -47,7 +48,7 @@ public static class ActorsSiloBuilderExtensions
         silo.Configure<SiloMessagingOptions>(options => options.MaxEnqueuedRequestsHardLimit = EnqueuedRequestsMax);
         silo.Services.AddRecordStore().AddNearPlacement().AddSweeping().AddHostedService<ClusterGauges>().AddHostedService<InstrumentsStartup>();
         silo.Services.AddSingleton(typeof(SiloCalls<>)).AddSingleton<OverviewReader>().AddSingleton<BackgroundBudget>();
-        silo.Services.AddSingleton<ISiloStoppingHandler, LegacyStoppingHandlers>();
+        silo.Services.AddSingleton<ISiloStoppingHandler, LegacyStoppingHandlers>().AddSingleton<LegacySilos>();
         silo.Services.AddSingleton<SiloEnding>().AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<SiloEnding>());
         ProcessTimeProvider.AddTo(silo.Services);
         silo.Services.AddEntities();

@@ -6,13 +6,19 @@ using Actors.Locks;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
+using Actors.Subscriptions;
 using Actors.Upgrades;
 
 namespace Actors.Overview;
 
 /// <summary>Determines the overview from the store, and from the memory of all silos for what is not stored.</summary>
 internal sealed class OverviewReader(
-    IRecordStore store, IGrainFactory grains, SiloCalls<ILockQueueService> silos, IClusterMembershipService membership, TimeProvider time)
+    IRecordStore store,
+    IGrainFactory grains,
+    SiloCalls<ILockQueueService> silos,
+    IClusterMembershipService membership,
+    SubscriptionMonitor subscriptions,
+    TimeProvider time)
 {
     private const int ItemsMax = 100;
     private const int ContendedMax = 10;
@@ -38,6 +44,7 @@ internal sealed class OverviewReader(
             VacantRoles = [.. (await vacantRoles).Select(Role)],
             VacantGroups = [.. (await vacantGroups).Select(Group)],
             ContendedLocks = (await contended).Items,
+            SubscriptionProblems = [.. (await subscriptions.FindProblemsAsync(CancellationToken.None)).Take(ItemsMax)],
         };
     }
 

@@ -24,6 +24,9 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
         var id = command.Event.Id;
         if (!_offers.TryGetValue(id, out var offer))
         {
+            // A lane offers one event of a key. Any other is from an earlier owner, and would come out of order.
+            var stale = _offers.Values.FirstOrDefault(other => other.TakenAt is null && HaveSameKey(other.Event, command.Event));
+            if (stale is not null) _offers.Remove(stale.Event.Id);
             _offers.Add(id, offer = new Offer(command.Event));
             _offered.TrySetResult();
             _offered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -35,7 +38,7 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
             : offer.TakenAt is not { } taken ? new OfferReply(OfferStatus.Open)
             : time.GetElapsedTime(taken) < command.Timeout ? new OfferReply(OfferStatus.Taken)
             : new OfferReply(OfferStatus.Failed, $"The event was pulled, but not acknowledged within {command.Timeout.TotalSeconds} s.");
-        if (reply.Status != OfferStatus.Taken) _offers.Remove(id);
+        if (reply.Status != OfferStatus.Taken && _offers.GetValueOrDefault(id) == offer) _offers.Remove(id);
         return reply;
     }
 
@@ -61,6 +64,8 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
     public Task<int> AcknowledgeAsync(AcknowledgeEvents command, CancellationToken cancellationToken) => Task.FromResult(
         command.Handled.Count(id => End(id, new OfferReply(OfferStatus.Handled)))
         + command.Failed.Count(id => End(id, new OfferReply(OfferStatus.Failed, command.Error ?? "The consumer could not handle the event."))));
+
+    private static bool HaveSameKey(FeedEvent left, FeedEvent right) => left.Key == right.Key && left.Kind == right.Kind;
 
     private bool End(Guid id, OfferReply reply) => _offers.TryGetValue(id, out var offer) && offer.Ended.TrySetResult(reply);
 

@@ -11,10 +11,11 @@ internal static class SubscriptionDescriptions
         Status = state.Status,
         Reason = state.Reason,
         Events = state.Events,
-        Failed = [.. state.Lanes.SelectMany(lane => lane.Failed).OrderBy(one => one.At)],
+        Failed = [.. state.Lanes.SelectMany(lane => lane.Failed).Where(backlog => backlog.HasFailed).OrderBy(one => one.At)],
         CreatedAt = state.CreatedAt,
         Version = state.Revision,
         To = state.To,
+        Configuration = state.Configuration,
     };
 
     internal static Facets Facets(SubscriptionState state) => new(WireNames.Of(state.Status), []);

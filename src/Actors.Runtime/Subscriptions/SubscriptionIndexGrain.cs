@@ -7,7 +7,7 @@ namespace Actors.Subscriptions;
 
 /// <summary>Lists subscriptions from committed state, on the silo that received the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.SubscriptionIndex)]
-internal sealed class SubscriptionIndexGrain(IRecordStore store) : Grain, ISubscriptionIndexGrain
+internal sealed class SubscriptionIndexGrain(IRecordStore store, DestinationCheck destinations) : Grain, ISubscriptionIndexGrain
 {
     public async Task<Page<SubscriptionDescription>> ListAsync(ListSubscriptions request, CancellationToken cancellationToken)
     {
@@ -15,6 +15,6 @@ internal sealed class SubscriptionIndexGrain(IRecordStore store) : Grain, ISubsc
         return await RecordListing.PageAsync(store, query, request.Cursor, filters: false, Describe, cancellationToken);
     }
 
-    private static SubscriptionDescription Describe(StoredRecord record)
-        => SubscriptionDescriptions.Of(record.Key.Key, StoredRows.Read<SubscriptionState>(record));
+    private SubscriptionDescription Describe(StoredRecord record)
+        => destinations.Describe(record.Key.Key, StoredRows.Read<SubscriptionState>(record));
 }

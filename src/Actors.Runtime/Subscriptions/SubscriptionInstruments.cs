@@ -13,7 +13,7 @@ public static class SubscriptionInstruments
 
     private static readonly ObservableGauge<double> Lag = Meter.CreateObservableGauge(
         "actors.subscription.lag",
-        static () => Latest.Select(one => new Measurement<double>(one.Lag.TotalSeconds, Tag("subscription", one.Name))),
+        static () => Latest.Select(one => new Measurement<double>(one.Lag.Age.TotalSeconds, Tag("subscription", one.Name))),
         "s",
         "The age of the oldest event that a subscription has not handled.");
 
@@ -31,5 +31,3 @@ public static class SubscriptionInstruments
 
     private static KeyValuePair<string, object?> Tag(string name, string value) => new(name, value);
 }
-
-internal sealed record SubscriptionMeasure(string Name, TimeSpan Lag, int DeadLetters, int Retried);

@@ -8,13 +8,34 @@ internal sealed class SubscriptionLagReader(IGrainFactory grains)
 {
     private const int PageSize = 1000;
 
+    /// <summary>The position of a busy lane is just before its oldest event, so a short page finds that.</summary>
+    private const int FirstPageSize = 64;
+
+    private static readonly TimeSpan IdleValidity = SubscriptionRules.IdleSavePeriod * 1.5;
+
     private IFeedGrain Feed => grains.GetRecordGrain<IFeedGrain>(GrainTypes.Feed, "0");
 
-    /// <summary>Finds the oldest event that is not handled yet, and counts these events up to <paramref name="countMax"/>.</summary>
-    internal async Task<SubscriptionLag> ReadAsync(SubscriptionState state, DateTimeOffset now, int countMax, CancellationToken cancellationToken)
+    /// <summary>The lanes whose owners have not reported lately that they have nothing to do. Only for these the feed must be read.</summary>
+    internal static IEnumerable<int> BusyLanes(SubscriptionState state, DateTimeOffset now)
     {
-        var (events, oldest) = (0L, now);
-        for (var lane = 0; lane < state.Lanes.Length; lane++)
+        return Enumerable.Range(0, state.Lanes.Length).Where(lane => state.Status != SubscriptionStatus.Active || !IsIdle(state.Lanes[lane]));
+
+        bool IsIdle(LaneState lane) => lane.IdleAt is { } at && (now - at).Duration() < IdleValidity;
+    }
+
+    /// <summary>Counts the events after the positions of all lanes, up to the limit of the lag.</summary>
+    internal Task<UnreadEvents> CountAsync(SubscriptionState state, CancellationToken cancellationToken)
+        => ReadAsync(state, Enumerable.Range(0, state.Lanes.Length), SubscriptionRules.LagMax, cancellationToken);
+
+    /// <summary>Finds the oldest event after the positions of the busy lanes.</summary>
+    internal Task<UnreadEvents> FindOldestAsync(SubscriptionState state, DateTimeOffset now, CancellationToken cancellationToken)
+        => ReadAsync(state, BusyLanes(state, now), countMax: 0, cancellationToken);
+
+    private async Task<UnreadEvents> ReadAsync(SubscriptionState state, IEnumerable<int> lanes, int countMax, CancellationToken cancellationToken)
+    {
+        var events = 0L;
+        DateTimeOffset? oldest = null;
+        foreach (var lane in lanes)
         {
             var (found, isEnd) = (0, false);
             var request = new ReadFeed
@@ -24,7 +45,7 @@ internal sealed class SubscriptionLagReader(IGrainFactory grains)
                 Types = state.Events.Types,
                 Prefix = state.Events.Prefix,
                 Lane = new FeedLane(lane, state.Lanes.Length),
-                Limit = PageSize,
+                Limit = FirstPageSize,
             };
             while (!isEnd && (found == 0 || events < countMax))
             {
@@ -36,15 +57,15 @@ internal sealed class SubscriptionLagReader(IGrainFactory grains)
                     continue;
                 }
 
-                if (found == 0 && batch.Events is [var first, ..] && first.At < oldest) oldest = first.At;
+                if (found == 0 && batch.Events is [var first, ..] && (oldest is null || first.At < oldest)) oldest = first.At;
                 found += batch.Events.Length;
                 events += batch.Events.Length;
                 isEnd = !batch.HasMore;
-                request = request with { After = batch.Next };
+                request = request with { After = batch.Next, Limit = PageSize };
             }
         }
 
-        return new SubscriptionLag(Math.Min(events, countMax), now - oldest);
+        return new UnreadEvents(events, oldest);
     }
 
     /// <summary>

@@ -12,27 +12,36 @@ internal static class SubscriptionMachine
     /// <param name="start">The cursor at which a new subscription starts.</param>
     /// <param name="now">The current time.</param>
     /// <param name="describe">Describes the new state.</param>
+    /// <param name="keySalt">The salt of a new subscription's signing key.</param>
     internal static Decision<SubscriptionState, SubscriptionReply> Open(
         RecordImage<SubscriptionState> image,
         OpenSubscription command,
         string start,
         Moment now,
-        Func<SubscriptionState, SubscriptionDescription> describe)
+        Func<SubscriptionState, SubscriptionDescription> describe,
+        string? keySalt = null)
     {
         if (SubscriptionRules.Validate(command) is { } invalid) return Refuse(invalid);
         if (image.State is not { } state)
         {
             if (command.IfVersion is { } missing) return Refuse(OtherVersion(missing, 0));
-            var created = New(command, start, image, now);
+            var created = New(command, start, image, now) with { KeySalt = keySalt };
             return Decide.Write<SubscriptionState, SubscriptionReply>(created, new SubscriptionReply.Done(describe(created), Created: true), EventOf(SubscriptionEvents.Created));
         }
 
         if ((state.To is null) != (command.To is null)) return Refuse(OtherOwner(state));
 
         // Also if the version differs: the request may be a repeat.
-        if (state.Events == command.Events && state.To == command.To) return Decide.Keep<SubscriptionState, SubscriptionReply>(new SubscriptionReply.Done(describe(state)));
+        if (IsUnchanged(state, command)) return Decide.Keep<SubscriptionState, SubscriptionReply>(new SubscriptionReply.Done(describe(state)));
         if (command.IfVersion is { } version && version != state.Revision) return Refuse(OtherVersion(version, state.Revision));
-        var next = state with { Events = command.Events, To = command.To, Revision = image.VersionAfter() };
+        var next = state with
+        {
+            Events = command.Events,
+            Filters = command.Filters,
+            To = command.To,
+            Revision = image.VersionAfter(),
+            Lanes = [.. state.Lanes.Select(lane => Reconfigure(lane, now))],
+        };
         return Decide.Write<SubscriptionState, SubscriptionReply>(next, new SubscriptionReply.Done(describe(next)), EventOf(SubscriptionEvents.Changed));
 
         // Subscribers in .NET are code, and no deeds of operators.
@@ -47,7 +56,7 @@ internal static class SubscriptionMachine
         if (command.Term < lane.Term) return Refuse(Stale(command, lane));
         var next = command.Term > lane.Term ? lane with { Term = command.Term } : lane;
         var isCurrent = command.Epoch == state.Epoch && command.Reports == lane.Reports;
-        if (isCurrent) next = Advance(next, command);
+        if (isCurrent) next = Advance(next, command, now);
         var changed = ReferenceEquals(next, lane) ? state : state with { Lanes = state.Lanes.SetItem(command.Lane, next) };
         var events = SubscriptionEvents.DeadLetters(lane, next).ToImmutableArray();
         if (command.Fault is { } fault && isCurrent && state.Status != SubscriptionStatus.Stopped)
@@ -64,6 +73,7 @@ internal static class SubscriptionMachine
             Failed = next.Failed,
             Now = now.Utc,
             Reports = next.Reports,
+            Configuration = changed.Configuration,
         });
         return ReferenceEquals(changed, state)
             ? Decide.Keep<SubscriptionState, SubscriptionReply>(reply)
@@ -100,7 +110,7 @@ internal static class SubscriptionMachine
             _ => Release(state, command, now),
         };
         if (next is null) return Refuse(Impossible(command));
-        next = next with { Revision = image.VersionAfter(), LastAction = command.RequestId };
+        next = next with { Revision = image.VersionAfter() };
         return Decide.Write<SubscriptionState, SubscriptionReply>(
             next, new SubscriptionReply.Done(describe(next)), [SubscriptionEvents.Of(command)]);
     }
@@ -110,11 +120,36 @@ internal static class SubscriptionMachine
         ? Decide.Keep<SubscriptionState, bool>(false)
         : Decide.Remove<SubscriptionState, bool>(true, [SubscriptionEvents.Deleted]);
 
+    private static bool IsUnchanged(SubscriptionState state, OpenSubscription command)
+    {
+        var hasSameFilters = command.Filters is null || command.Filters.SequenceEqual(state.Filters ?? []);
+        return hasSameFilters && state.Events == command.Events && Normalize(state.To) == Normalize(command.To);
+    }
+
+    /// <summary>A body is compared by its values. Marked secrets make a difference, so that repeating a request encrypts an older body.</summary>
+    private static Destination? Normalize(Destination? to)
+    {
+        if (to?.Command is not { Body: { } body } command) return to;
+
+        var values = $"{RequestIdentity.HashOf("", body)}/{RequestIdentity.HashOf("", SecretJson.Hide(body))}";
+        return to with { Command = command with { Body = values } };
+    }
+
+    /// <summary>The delays that the previous destination has caused do not apply to the next one.</summary>
+    private static LaneState Reconfigure(LaneState lane, Moment now)
+    {
+        return lane with { IdleAt = null, Failed = [.. lane.Failed.Select(EndDelay)] };
+
+        FailedEvent EndDelay(FailedEvent backlog)
+            => backlog.RetryAt > now.Utc ? backlog with { RetryAt = now.Utc, Revision = backlog.Revision + 1 } : backlog;
+    }
+
     private static SubscriptionState New(OpenSubscription command, string start, RecordImage<SubscriptionState> image, Moment now) => new()
     {
         Epoch = image.VersionAfter(),
         Revision = image.VersionAfter(),
         Events = command.Events,
+        Filters = command.Filters,
         To = command.To,
         CreatedAt = now.Utc,
         Lanes = [.. Enumerable.Repeat(new LaneState { Position = start }, SubscriptionRules.Lanes)],
@@ -124,10 +159,10 @@ internal static class SubscriptionMachine
     /// The position always moves together with the failed events, so that an event is either before the position, or is kept here, or waits behind one
     /// that is kept here.
     /// </summary>
-    private static LaneState Advance(LaneState lane, SyncLane command)
+    private static LaneState Advance(LaneState lane, SyncLane command, Moment now)
     {
         if (command.Position is null && command.Failed.IsEmpty && command.Resolved.IsEmpty) return lane;
-        var failed = lane.Failed.RemoveAll(one => command.Resolved.Any(resolved => resolved.HasKeyOf(one) && resolved.Revision == one.Revision));
+        var failed = lane.Failed.RemoveAll(one => command.Resolved.Any(one.HasKeyOf));
         foreach (var reported in command.Failed)
         {
             var known = failed.FirstOrDefault(one => one.HasKeyOf(reported));
@@ -135,29 +170,35 @@ internal static class SubscriptionMachine
             else failed = failed.Replace(known, known.Revision == reported.Revision ? reported : Merge(known, reported));
         }
 
-        return lane with { Reports = lane.Reports + 1, Position = command.Position ?? lane.Position, Failed = failed };
+        var idleAt = command.IsIdle ? now.Utc : (DateTimeOffset?)null;
+        return lane with { Reports = lane.Reports + 1, Position = command.Position ?? lane.Position, Failed = failed, IdleAt = idleAt };
     }
 
     /// <summary>An operator has decided since the subscriber read the failed event. That counts, but no waiting event may be forgotten.</summary>
-    private static FailedEvent Merge(FailedEvent decided, FailedEvent reported) => reported.LastWaiting is null
-        ? decided
-        : decided with { LastWaiting = reported.LastWaiting, Waiting = reported.Waiting };
+    private static FailedEvent Merge(FailedEvent decided, FailedEvent reported)
+    {
+        var hasMovedOn = reported.Id != decided.Id || !reported.HasFailed;
+        if (hasMovedOn) return reported with { Revision = decided.Revision };
+        return reported.LastWaiting is null ? decided : decided with { LastWaiting = reported.LastWaiting, Waiting = reported.Waiting };
+    }
 
     private static SubscriptionState Seek(SubscriptionState state, string to, long epoch) => state with
     {
         Epoch = epoch,
         Status = state.Status == SubscriptionStatus.Stopped ? SubscriptionStatus.Active : state.Status,
         Reason = state.Status == SubscriptionStatus.Stopped ? null : state.Reason,
-        Lanes = [.. state.Lanes.Select(lane => lane with { Position = to, Failed = [] })],
+        Lanes = [.. state.Lanes.Select(lane => lane with { Position = to, Failed = [], IdleAt = null })],
     };
 
     /// <summary>Retries failed events now, or skips one. Returns null if the event has not failed.</summary>
     private static SubscriptionState? Release(SubscriptionState state, ActOnSubscription command, Moment now)
     {
-        if (command.EventId is { } id && !state.Lanes.Any(lane => lane.Failed.Any(one => one.Id == id))) return null;
+        if (command.EventId is not null && !state.Lanes.Any(lane => lane.Failed.Any(IsChosen))) return null;
         return state with { Lanes = [.. state.Lanes.Select(lane => lane with { Failed = [.. lane.Failed.Select(Change)] })] };
 
-        FailedEvent Change(FailedEvent one) => command.EventId is { } chosen && one.Id != chosen ? one : one with
+        bool IsChosen(FailedEvent backlog) => backlog.HasFailed && (command.EventId is null || command.EventId == backlog.Id);
+
+        FailedEvent Change(FailedEvent one) => !IsChosen(one) ? one : one with
         {
             RetryAt = now.Utc,
             Attempts = 0,

@@ -1,3 +1,4 @@
+using Actors.Overview;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Sweeping;
@@ -19,6 +20,20 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(1);
 
     private readonly SubscriptionLagReader _lag = new(grains);
+    private volatile Dictionary<string, SubscriptionMeasure> _latest = [];
+
+    /// <summary>Finds what needs attention, from the current states and the last reading of the feed.</summary>
+    internal async Task<IEnumerable<SubscriptionProblem>> FindProblemsAsync(CancellationToken cancellationToken)
+    {
+        var subscriptions = await ListAsync(cancellationToken).ConfigureAwait(false);
+        return subscriptions.Select(found => Refresh(found.Name, found.State).FindProblem()).OfType<SubscriptionProblem>();
+
+        SubscriptionMeasure Refresh(string name, SubscriptionState state)
+        {
+            var isKnown = _latest.TryGetValue(name, out var latest) && latest.State.Epoch == state.Epoch;
+            return isKnown ? latest! with { State = state } : new SubscriptionMeasure(name, state, Unread: default, time.GetUtcNow());
+        }
+    }
 
     public async Task<TimeSpan> NeedsAsync(CancellationToken cancellationToken)
     {
@@ -49,12 +64,10 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
             var measured = new List<SubscriptionMeasure>();
             foreach (var (name, state) in await ListAsync(stopping).ConfigureAwait(false))
             {
-                await StopIfLostAsync(name, state, stopping).ConfigureAwait(false);
-                var lag = await _lag.ReadAsync(state, time.GetUtcNow(), countMax: 0, stopping).ConfigureAwait(false);
-                var failed = state.Lanes.SelectMany(lane => lane.Failed).ToLookup(one => one.RetryAt is null);
-                measured.Add(new SubscriptionMeasure(name, lag.Age, failed[true].Count(), failed[false].Count()));
+                if (await MeasureAsync(name, state, stopping).ConfigureAwait(false) is { } measure) measured.Add(measure);
             }
 
+            _latest = measured.ToDictionary(measure => measure.Name);
             SubscriptionInstruments.Measured(measured);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
@@ -69,12 +82,30 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
         }
     }
 
+    /// <summary>Returns null if the subscription cannot be measured, which must not hide the others. An outage ends the round.</summary>
+    private async Task<SubscriptionMeasure?> MeasureAsync(string name, SubscriptionState state, CancellationToken stopping)
+    {
+        try
+        {
+            await StopIfLostAsync(name, state, stopping).ConfigureAwait(false);
+            var unread = await _lag.FindOldestAsync(state, time.GetUtcNow(), stopping).ConfigureAwait(false);
+            return new SubscriptionMeasure(name, state, unread, time.GetUtcNow());
+        }
+        catch (Exception exception) when (!stopping.IsCancellationRequested)
+        {
+            await store.AskAsync(one => one.FeedEndAsync(stopping)).ConfigureAwait(false);
+            LogOneUnmeasured(exception, name);
+            return null;
+        }
+    }
+
     /// <summary>Reports lost events in the place of a subscriber, because there may be none. The report does not count if the lane has moved since it was read.</summary>
     private async Task StopIfLostAsync(string name, SubscriptionState state, CancellationToken cancellationToken)
     {
         if (state.Status == SubscriptionStatus.Stopped) return;
-        foreach (var (number, lane) in state.Lanes.Index().DistinctBy(one => one.Item.Position))
+        foreach (var number in SubscriptionLagReader.BusyLanes(state, time.GetUtcNow()).DistinctBy(lane => state.Lanes[lane].Position))
         {
+            var lane = state.Lanes[number];
             if (!await _lag.HasLostAsync(lane, cancellationToken).ConfigureAwait(false)) continue;
             var report = new SyncLane { Lane = number, Term = lane.Term, Epoch = state.Epoch, Reports = lane.Reports, Fault = SubscriptionRules.EventsLost };
             await grains.GetRecordGrain<ISubscriptionGrain>(GrainTypes.Subscription, name).SyncAsync(report, cancellationToken).ConfigureAwait(false);
@@ -84,10 +115,19 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
 
     private async Task<IEnumerable<(string Name, SubscriptionState State)>> ListAsync(CancellationToken cancellationToken)
     {
+        var found = new List<(string, SubscriptionState)>();
         var query = new RecordQuery { Kind = GrainTypes.Subscription, Limit = RecordQuery.LimitMax };
-        var records = await store.AskAsync(one => one.ListAsync(query, cancellationToken)).ConfigureAwait(false);
-        return records.Select(record => (record.Key.Key, StoredRows.Read<SubscriptionState>(record)));
+        while (true)
+        {
+            var records = await store.AskAsync(one => one.ListAsync(query, cancellationToken)).ConfigureAwait(false);
+            found.AddRange(records.Select(record => (record.Key.Key, StoredRows.Read<SubscriptionState>(record))));
+            if (records.Count < query.Limit) return found;
+            query = query with { After = records[^1].Key };
+        }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not determine how far the subscription '{Subscription}' is behind. Retrying.")]
+    private partial void LogOneUnmeasured(Exception exception, string subscription);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not determine how far subscriptions are behind. Retrying.")]
     private partial void LogUnmeasured(Exception exception);

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Sweeping;
 using Microsoft.Extensions.DependencyInjection;
@@ -11,6 +12,9 @@ internal static class SubscriptionServices
     {
         services.AddSingleton(new RecordType<SubscriptionState>(SubscriptionDescriptions.Facets));
         services.AddSingleton<DestinationCheck>().AddSingleton<IWebhookSender, WebhookSender>();
+        services.AddActorsClient().AddSingleton<DestinationService>();
+        services.AddHostedService(provider => provider.GetRequiredService<DestinationService>());
+        services.AddSingleton<ISiloStoppingHandler>(provider => provider.GetRequiredService<DestinationService>());
         services.AddSingleton<SubscriptionMonitor>();
         services.AddSingleton<IEventConsumer>(provider => provider.GetRequiredService<SubscriptionMonitor>());
         services.AddHostedService(provider => provider.GetRequiredService<SubscriptionMonitor>());

@@ -14,6 +14,12 @@ internal sealed record SubscriptionState
     /// <summary>The events that are handled, as the newest subscriber or the last request said.</summary>
     public required EventSelection Events { get; init; }
 
+    /// <inheritdoc cref="OpenSubscription.Filters"/>
+    public ImmutableList<EventSelection>? Filters { get; init; }
+
+    /// <inheritdoc cref="Destination.KeySalt"/>
+    public string? KeySalt { get; init; }
+
     /// <summary>Where silos deliver the events. Null: subscribers handle them.</summary>
     public Destination? To { get; init; }
 
@@ -24,10 +30,12 @@ internal sealed record SubscriptionState
     /// <summary>Why it was paused or has stopped.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>The request id of the last operator action.</summary>
+    /// <summary>The request id of the last action that release 0.2.0 has carried out. Later actions have receipts.</summary>
     public string? LastAction { get; init; }
 
     public required ImmutableArray<LaneState> Lanes { get; init; }
+
+    internal SubscriptionConfiguration Configuration => new() { Events = Events, Filters = Filters, To = To, KeySalt = KeySalt };
 }
 
 /// <summary>The progress of one lane.</summary>
@@ -39,9 +47,12 @@ internal sealed record LaneState
     /// <summary>The number of reports that changed the lane. Each is applied once.</summary>
     public long Reports { get; init; }
 
-    /// <summary>All events up to this cursor were handled, have failed, or wait behind a failed one.</summary>
+    /// <summary>All events up to this cursor were handled, or are in the backlog of their key.</summary>
     public required string Position { get; init; }
 
-    /// <summary>The failed events, at most one for each key.</summary>
+    /// <summary>When the owner has found no selected event after the position; null if it has some.</summary>
+    public DateTimeOffset? IdleAt { get; init; }
+
+    /// <summary>The backlogs of failed and slow keys, at most one for each key.</summary>
     public ImmutableArray<FailedEvent> Failed { get; init; } = [];
 }

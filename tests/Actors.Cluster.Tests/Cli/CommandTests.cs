@@ -92,6 +92,22 @@ public sealed class CommandTests(CliServer server) : IDisposable
             async () => (await OutputAsync("saga", "get", "ship-parcel", "p-1")).Contains("completed", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task The_doctor_finds_dead_letters()
+    {
+        // The data of a counter's event is no input of this saga.
+        const string subscription = """{"events":{"kind":"entity/counter","prefix":"sick"},"to":{"saga":{"definition":"ship-parcel"}},"attempts":1}""";
+        await OutputAsync("subscription", "create", "sick", subscription);
+        await OutputAsync("entity", "send", "counter", "sick", "add", """{"amount":1}""");
+
+        var report = await Eventually.ReadAsync(
+            () => ActorsProcess.RunAsync(server.Url, "doctor"),
+            found => found.Output.Contains("'sick' has dead letters: 1", StringComparison.Ordinal));
+
+        Assert.Equal(1, report.Code);
+        Assert.Contains("actors subscription retry sick", report.Output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("lock", "list")]
     [InlineData("role", "watch")]

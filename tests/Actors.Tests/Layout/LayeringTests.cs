@@ -21,7 +21,7 @@ public sealed partial class LayeringTests
         ["Actors.Storage"] = [],
         ["Actors.Storage.Sqlite"] = ["Actors.Abstractions", "Actors.Storage"],
         ["Actors.Storage.Postgres"] = ["Actors.Abstractions", "Actors.Storage"],
-        ["Actors.Runtime"] = ["Actors.Abstractions", "Actors.Storage"],
+        ["Actors.Runtime"] = ["Actors.Abstractions", "Actors.Client", "Actors.Storage"],
         ["Actors.Client"] = ["Actors.Clustering"],
         ["DistributedLock.Actors"] = ["Actors.Client"],
         ["Actors.Http"] = ["Actors.Client", "Actors.Console"],
@@ -93,7 +93,11 @@ public sealed partial class LayeringTests
     [Fact]
     public void Machines_are_pure()
     {
-        string[] deciders = ["Machine.cs", "Draft.cs", "SagaPath.cs", "SagaWaits.cs", "SagaDecisions.cs", "PartitionBalance.cs"];
+        string[] deciders =
+        [
+            "Machine.cs", "Draft.cs", "SagaPath.cs", "SagaWaits.cs", "SagaDecisions.cs", "PartitionBalance.cs",
+            "LaneWindow.cs", "KeyQueue.cs", "KeyFailure.cs", "LaneReports.cs", "DeliveryPlanner.cs",
+        ];
         Assert.All(deciders, suffix => Assert.Contains(Sources(), path => path.EndsWith(suffix, StringComparison.Ordinal)));
         var guilty = from path in Sources()
                      where deciders.Any(suffix => path.EndsWith(suffix, StringComparison.Ordinal))

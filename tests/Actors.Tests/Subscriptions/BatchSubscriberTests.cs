@@ -52,7 +52,8 @@ public sealed class BatchSubscriberTests
         Assert.Equal(50, bundles.All[0].Numbers.Count);
         Assert.All(bundles.All.Skip(1), bundle => Assert.Single(bundle.Numbers));
         var failed = await Copies.DeadLetterAsync(host, Name);
-        Assert.Equal((keys[2], 6L), (failed.Key, failed.Waiting));
+        Assert.Equal(keys[2], failed.Key);
+        await Eventually.ReadAsync(() => Copies.DeadLetterAsync(host, Name), deadLetter => deadLetter.Waiting == 6);
 
         bundles.Faults.Clear();
         await host.Client.Subscriptions.ActAsync(Name, new ActOnSubscription { Verb = SubscriptionVerb.Retry }, Cancel);

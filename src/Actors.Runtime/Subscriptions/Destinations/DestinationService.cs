@@ -1,4 +1,3 @@
-using Actors.Calls;
 using Actors.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -7,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Subscriptions;
 
 /// <summary>
-/// Runs all subscriptions that have a destination. Every silo does this, and they share the lanes. Processes without a silo do nothing. It stops before
+/// Runs all subscriptions that have a destination. Every silo does this, and they share the lanes. It stops before
 /// the silo, because it saves the positions then.
 /// </summary>
 internal sealed partial class DestinationService(
@@ -20,8 +19,6 @@ internal sealed partial class DestinationService(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (services.GetService<IWebhookSender>() is not { } webhooks) return;
-
         // Only when everything has started. A process that cannot start should log nothing but the cause.
         using var begun = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStarted, stoppingToken);
         await Task.Delay(Timeout.InfiniteTimeSpan, time, begun.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -29,7 +26,7 @@ internal sealed partial class DestinationService(
         {
             try
             {
-                Update(await ListAsync(stoppingToken).ConfigureAwait(false), webhooks);
+                Update(await ListAsync(stoppingToken).ConfigureAwait(false));
             }
             catch (Exception exception) when (!stoppingToken.IsCancellationRequested)
             {
@@ -48,11 +45,11 @@ internal sealed partial class DestinationService(
     }
 
     /// <summary>Stops what has changed or was deleted, and starts what does not run. A changed subscription starts again when the old host has ended.</summary>
-    private void Update(Dictionary<string, SubscriptionDescription> subscriptions, IWebhookSender webhooks)
+    private void Update(Dictionary<string, SubscriptionDescription> subscriptions)
     {
         foreach (var (name, host) in _hosts)
         {
-            if (!subscriptions.TryGetValue(name, out var now) || !host.IsFor(now)) host.Stop();
+            host.Observe(subscriptions.GetValueOrDefault(name));
             if (!host.Completion.IsCompleted) continue;
             host.Dispose();
             _hosts.Remove(name);
@@ -60,13 +57,7 @@ internal sealed partial class DestinationService(
 
         foreach (var (name, subscription) in subscriptions.Where(one => !_hosts.ContainsKey(one.Key)))
         {
-            _hosts[name] = new DestinationHost(
-                subscription,
-                webhooks,
-                services.GetRequiredService<ActorsClient>(),
-                services.GetRequiredService<GrainCalls>(),
-                time,
-                services.GetRequiredService<ILogger<SubscriberHost>>());
+            _hosts[name] = new DestinationHost(subscription, services);
         }
     }
 

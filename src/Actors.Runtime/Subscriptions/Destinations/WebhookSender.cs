@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -23,9 +24,13 @@ internal sealed class WebhookSender(OutboundCaller caller, SigningKeys keys) : I
         using var content = new StringContent(body, Encoding.UTF8, to.Batch is null ? "application/cloudevents+json" : "application/cloudevents-batch+json");
         using var request = new HttpRequestMessage(HttpMethod.Post, to.Webhook) { Content = content };
         request.Headers.Add("Idempotency-Key", id);
-        keys.Sign(request, subscription, id, body);
+        foreach (var (name, value) in to.Headers ?? ImmutableDictionary<string, string>.Empty) request.Headers.TryAddWithoutValidation(name, value);
+        keys.Sign(request, ReceiverOf(subscription, to.KeySalt), id, body);
         return await caller.SendAsync(request, to.Timeout, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Names the receiver from which a signing key is derived.</summary>
+    internal static string ReceiverOf(string subscription, string? salt) => salt is null ? subscription : $"{subscription}/{salt}";
 
     /// <summary>The members have the names of the specification, except "by", which is an extension.</summary>
     private sealed record CloudEvent(

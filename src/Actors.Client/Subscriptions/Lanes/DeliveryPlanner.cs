@@ -1,0 +1,117 @@
+namespace Actors.Subscriptions;
+
+/// <summary>Chooses the next delivery of a lane: the oldest events of keys that are neither in flight nor waiting for a retry.</summary>
+internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, BatchLimits? batch)
+{
+    private static readonly TimeSpan Postponement = TimeSpan.FromSeconds(1);
+
+    private bool _isBatchInFlight;
+    private TimeSpan _retriesFrom;
+    private TimeSpan _firstAttemptsFrom;
+
+    internal int InFlight { get; private set; }
+
+    /// <summary>Whether the lane has too few events at hand for another delivery.</summary>
+    internal bool NeedsEvents(bool countsBacklogs)
+    {
+        var keys = window.Keys.Where(key => IsFree(key) && (countsBacklogs || !key.HasBacklog));
+        return batch is null ? !keys.Any() : keys.Sum(key => key.Available.Count()) < batch.Max;
+    }
+
+    /// <summary>The times at which a retry or a batch becomes due.</summary>
+    internal IEnumerable<TimeSpan> DueTimes(TimeSpan now, DateTimeOffset utcNow)
+    {
+        foreach (var key in window.Keys)
+        {
+            if (key.Failure?.RetryAt is { } retryAt) yield return now + (retryAt - utcNow);
+            else if (batch is not null && key.First is { } first) yield return first.BatchDue;
+        }
+    }
+
+    internal LaneAction.Deliver? Choose(TimeSpan now, DateTimeOffset utcNow)
+    {
+        if (InFlight >= limits.InFlightMax) return null;
+
+        var isBlocked = window.HasTooManyFailures;
+        var ready = window.Keys.Where(key => key.IsDue(utcNow) && MayStart(key, now, isBlocked));
+        var oldest = ready.Where(GoesAlone).MinBy(SequenceOf);
+        var gathered = Gather(ready.Where(key => !GoesAlone(key)), now, mayGrow: window.HasMore && !window.IsFull && !isBlocked);
+        if (oldest is null) return gathered;
+        if (gathered is not null && gathered.Pending[0].Sequence < SequenceOf(oldest)) return gathered;
+        return new LaneAction.Deliver([oldest.First!], KindOf(oldest));
+    }
+
+    internal void Begin(LaneAction.Deliver delivery)
+    {
+        InFlight++;
+        Mark(delivery, isInFlight: true);
+    }
+
+    internal void End(LaneAction.Deliver delivery)
+    {
+        InFlight--;
+        Mark(delivery, isInFlight: false);
+    }
+
+    /// <summary>Holds back all deliveries like this one, because the destination would turn them away too.</summary>
+    internal void Postpone(LaneAction.Deliver delivery, TimeSpan now)
+    {
+        if (delivery.IsRetry) _retriesFrom = now + Postponement;
+        else _firstAttemptsFrom = now + Postponement;
+    }
+
+    private static bool IsFree(KeyQueue key) => key is { IsBusy: false, Failure: null, First: not null };
+
+    private static long SequenceOf(KeyQueue key) => key.Failure?.Sequence ?? key.First!.Sequence;
+
+    private static DeliveryKind KindOf(KeyQueue key) => key.Failure switch
+    {
+        null => DeliveryKind.Single,
+        { IsRetriedByOperator: true } => DeliveryKind.OperatorRetry,
+        _ => DeliveryKind.Retry,
+    };
+
+    /// <summary>A backlog that was read again has later sequences than the events behind it. Ranks never fall within a key.</summary>
+    private static IEnumerable<(PendingEvent Pending, long Rank)> Rank(KeyQueue key)
+    {
+        var rank = 0L;
+        foreach (var pending in key.Available)
+        {
+            rank = Math.Max(rank, pending.Sequence);
+            yield return (pending, rank);
+        }
+    }
+
+    private bool GoesAlone(KeyQueue key) => batch is null || key.Failure is not null || key.First!.IsSuspect;
+
+    private bool MayStart(KeyQueue key, TimeSpan now, bool isBlocked)
+    {
+        if (key.First is not { } first) return false;
+        if (key.Failure is { } failure) return failure.IsRetriedByOperator || now >= _retriesFrom;
+        if (now < _firstAttemptsFrom) return false;
+
+        // The position must reach each failure, or operators could not see it.
+        return !isBlocked || key.HasBacklog || first.Sequence < window.Settled;
+    }
+
+    private LaneAction.Deliver? Gather(IEnumerable<KeyQueue> keys, TimeSpan now, bool mayGrow)
+    {
+        if (batch is null || _isBatchInFlight) return null;
+
+        var events = keys.SelectMany(Rank).OrderBy(ranked => ranked.Rank).Take(batch.Max).Select(ranked => ranked.Pending).ToList();
+        var isFull = events.Count == batch.Max;
+        var hasBacklog = events.Exists(pending => pending.Node is null);
+        var hasWaited = !mayGrow && events.Exists(pending => pending.BatchDue <= now);
+        return isFull || hasBacklog || hasWaited ? new LaneAction.Deliver(events, DeliveryKind.Batch) : null;
+    }
+
+    private void Mark(LaneAction.Deliver delivery, bool isInFlight)
+    {
+        if (delivery.Kind == DeliveryKind.Batch) _isBatchInFlight = isInFlight;
+        foreach (var pending in delivery.Pending)
+        {
+            pending.IsInFlight = isInFlight;
+            pending.Key.IsBusy = isInFlight;
+        }
+    }
+}

@@ -1,0 +1,92 @@
+using System.Diagnostics;
+using System.Globalization;
+using Actors.Leaders.Partitions;
+using Microsoft.Extensions.Logging;
+
+namespace Actors.Subscriptions;
+
+/// <summary>Runs the deliveries of a lane within their time limit, and logs and counts their outcomes.</summary>
+internal sealed partial class DeliveryRunner(
+    SubscriberSettings settings, PartitionContext owned, IDeliveryTarget target, TimeProvider time, ILogger logger)
+{
+    /// <summary>How long a handler may take to react to its token, before the lane continues without it.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
+
+    internal async Task<DeliveryOutcome> RunAsync(LaneAction.Deliver delivery, IDisposable? permit)
+    {
+        using var held = permit;
+
+        // On another thread, because a handler may block.
+        var attempt = Task.Run(() => AttemptAsync(delivery));
+        try
+        {
+            // A handler at a breakpoint must not get the same event again.
+            var limit = Debugger.IsAttached ? Timeout.InfiniteTimeSpan : settings.Timeout + Grace;
+            return await attempt.WaitAsync(limit, time).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return TimedOut("It may still run. Pass the cancellation token on, or raise the timeout.");
+        }
+    }
+
+    internal void Record(LaneAction.Deliver delivery, DeliveryOutcome outcome, KeyFailure? failure, DateTimeOffset now)
+    {
+        if (outcome is DeliveryOutcome.Handled)
+        {
+            foreach (var handled in delivery.Events) SubscriberInstruments.Handled(settings.Name, now - handled.At);
+        }
+
+        if (outcome is not DeliveryOutcome.Failed failed) return;
+
+        SubscriberInstruments.Failed(settings.Name, delivery.Events.Count);
+        var first = delivery.Events[0];
+        var cause = failed.Cause ?? new DeliveryException(failed.Error);
+        if (delivery.Events.Count > 1) LogBatchFailed(cause, settings.Name, owned.Partition, delivery.Events.Count);
+        else if (failure is { RetryAt: null }) LogDeadLetter(cause, settings.Name, first.Type, first.Kind, first.Key, first.Id);
+        else LogFailed(cause, settings.Name, first.Type, first.Kind, first.Key, first.Id);
+    }
+
+    private async Task<DeliveryOutcome> AttemptAsync(LaneAction.Deliver delivery)
+    {
+        using var limit = new CancellationTokenSource(settings.Timeout, time);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, owned.Lost);
+        try
+        {
+            return await target.DeliverAsync(delivery, owned.Term, over.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (owned.Lost.IsCancellationRequested)
+        {
+            return new DeliveryOutcome.Returned();
+        }
+        catch (OperationCanceledException exception) when (limit.IsCancellationRequested)
+        {
+            return TimedOut("Its outcome is unknown.") with { Cause = exception };
+        }
+        catch (Exception exception)
+        {
+            return DeliveryOutcome.Failed.From(exception);
+        }
+    }
+
+    private DeliveryOutcome.Failed TimedOut(string advice)
+        => new(string.Create(CultureInfo.InvariantCulture, $"The attempt did not end within {settings.Timeout.TotalSeconds} s. {advice}"));
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Subscription '{Subscription}', lane {Lane}: a batch of {Count} events failed. "
+            + "They are handled one at a time, to find those that are the cause.")]
+    private partial void LogBatchFailed(Exception exception, string subscription, int lane, int count);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Subscription '{Subscription}' could not handle the event '{Type}' of {Kind} '{Key}' ({Id}). "
+            + "It is retried, and later events of the same key wait.")]
+    private partial void LogFailed(Exception exception, string subscription, string type, string kind, string key, Guid id);
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "Subscription '{Subscription}' gave up the event '{Type}' of {Kind} '{Key}' ({Id}). "
+            + "Later events of the same key wait until it is retried or skipped.")]
+    private partial void LogDeadLetter(Exception exception, string subscription, string type, string kind, string key, Guid id);
+}

@@ -1,0 +1,26 @@
+namespace Actors.Subscriptions;
+
+/// <summary>Receives the events of all lanes that a process owns of one subscription.</summary>
+internal interface IDeliveryTarget
+{
+    /// <summary>Waits until there is room for one more delivery. The permit, if there is one, is disposed when that has ended.</summary>
+    Task<IDisposable?> EnterAsync(CancellationToken cancellationToken);
+
+    /// <summary>Delivers events. An exception is a failed attempt.</summary>
+    /// <param name="delivery">The events.</param>
+    /// <param name="term">A fencing token, higher than that of every earlier owner of the lane.</param>
+    /// <param name="cancellationToken">Cancelled after the timeout, and when another process may deliver the events.</param>
+    Task<DeliveryOutcome> DeliverAsync(LaneAction.Deliver delivery, long term, CancellationToken cancellationToken);
+}
+
+/// <summary>A handler in the application's own code.</summary>
+internal sealed class HandlerTarget(EventHandling handle) : IDeliveryTarget
+{
+    public Task<IDisposable?> EnterAsync(CancellationToken cancellationToken) => Task.FromResult<IDisposable?>(null);
+
+    public async Task<DeliveryOutcome> DeliverAsync(LaneAction.Deliver delivery, long term, CancellationToken cancellationToken)
+    {
+        await handle(delivery.Events, term, cancellationToken).ConfigureAwait(false);
+        return new DeliveryOutcome.Handled();
+    }
+}

@@ -1,0 +1,128 @@
+using Actors.Feed;
+
+namespace Actors.Subscriptions;
+
+/// <summary>
+/// The undelivered events of a lane. Those after the position are the window. The position passes an undelivered event only by moving it
+/// to the backlog of its key, so the position and the backlogs always cover all of them.
+/// </summary>
+internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
+{
+    private readonly LinkedList<PendingEvent> _events = [];
+    private readonly Dictionary<(string Kind, string Key), KeyQueue> _keys = [];
+    private long _sequence;
+
+    internal Dictionary<(string Kind, string Key), KeyQueue>.ValueCollection Keys => _keys.Values;
+
+    /// <summary>The cursor after which reading continues.</summary>
+    internal string End { get; private set; } = "";
+
+    internal string Position => _events.First?.Value.Before ?? End;
+
+    /// <summary>Whether there may be events after <see cref="End"/> already.</summary>
+    internal bool HasMore { get; private set; }
+
+    internal bool IsCaughtUp => _events.Count == 0 && !HasMore;
+
+    internal bool IsFull => _events.Count >= limits.WindowMax;
+
+    /// <summary>The sequence of the latest event in the window that was delivered or has failed.</summary>
+    internal long Settled { get; private set; }
+
+    internal bool HasTooManyFailures => Keys.Count(key => key.Failure is not null) >= limits.FailedMax;
+
+    internal long NextSequence() => ++_sequence;
+
+    internal KeyQueue? Find(FailedEvent backlog) => _keys.GetValueOrDefault((backlog.Kind, backlog.Key));
+
+    /// <summary>Continues from stored progress. Keys with a delivery in flight stay busy.</summary>
+    internal void Reset(string position, IEnumerable<FailedEvent> backlogs)
+    {
+        _events.Clear();
+        End = position;
+        HasMore = true;
+        foreach (var key in Keys) key.Clear();
+        foreach (var backlog in backlogs) QueueOf(backlog.Kind, backlog.Key).Adopt(backlog);
+        foreach (var key in Keys) ForgetIfDone(key);
+    }
+
+    internal void Append(FeedBatch page, TimeSpan now, DateTimeOffset utcNow)
+    {
+        foreach (var read in page.Events)
+        {
+            // After a clock was set, an event can be from the future.
+            var age = read.At < utcNow ? utcNow - read.At : TimeSpan.Zero;
+            var pending = new PendingEvent
+            {
+                Event = read,
+                Key = QueueOf(read.Kind, read.Key),
+                Before = End,
+                Sequence = NextSequence(),
+                BatchDue = now - age + (batch?.Within ?? TimeSpan.Zero),
+            };
+            pending.Node = _events.AddLast(pending);
+            pending.Key.Add(pending);
+            End = read.Cursor;
+        }
+
+        End = page.Next;
+        HasMore = page.HasMore;
+    }
+
+    /// <summary>Forgets the first event of a key, which was delivered or skipped.</summary>
+    internal void RemoveFirst(KeyQueue key)
+    {
+        Settle(key);
+        if (key.First?.Node is { } node) _events.Remove(node);
+        key.RemoveFirst();
+        ForgetIfDone(key);
+    }
+
+    /// <summary>Notes that the first event of a key has an outcome worth saving.</summary>
+    internal void Settle(KeyQueue key)
+    {
+        if (key.First is { Node: not null } first) Settled = Math.Max(Settled, first.Sequence);
+    }
+
+    internal void ForgetIfDone(KeyQueue key)
+    {
+        if (key.IsEmpty && !key.IsBusy) _keys.Remove(key.Name);
+    }
+
+    /// <summary>Moves the position past the events of keys that are held back, and past slow ones before a sequence.</summary>
+    internal void Advance(long slowBefore = 0)
+    {
+        while (_events.First?.Value is { } first && CanPass(first, slowBefore))
+        {
+            _events.RemoveFirst();
+            first.Node = null;
+            first.Key.Pass();
+        }
+    }
+
+    private bool CanPass(PendingEvent first, long slowBefore)
+    {
+        if (first.Key.Failure is not null || first.Key.HasRanges) return true;
+        if (first.Sequence >= slowBefore) return false;
+        return first.Key.HasBacklog || Keys.Count(key => key.HasBacklog && key.Failure is null) < limits.SlowMax;
+    }
+
+    private KeyQueue QueueOf(string kind, string key)
+    {
+        if (_keys.TryGetValue((kind, key), out var queue)) return queue;
+        return _keys[(kind, key)] = new KeyQueue(kind, key, Math.Max(limits.LoadedMax, batch?.Max ?? 0));
+    }
+}
+
+/// <summary>What bounds the memory of a lane and the size of its stored progress.</summary>
+/// <param name="InFlightMax">Deliveries at a time.</param>
+/// <param name="WindowMax">Events in the window at which reading stops.</param>
+/// <param name="LoadedMax">Events of one backlog in memory, unless a batch is larger.</param>
+/// <param name="SlowMax">Keys that have a backlog without having failed.</param>
+/// <param name="FailedMax">Failed keys at which the lane tries no further ones.</param>
+internal sealed record LaneLimits(
+    int InFlightMax = SubscriptionRules.ConcurrencyMax / SubscriptionRules.Lanes,
+    int WindowMax = 1000,
+    int LoadedMax = 100,
+    int SlowMax = 32,
+    int FailedMax = SubscriptionRules.FailedMax);

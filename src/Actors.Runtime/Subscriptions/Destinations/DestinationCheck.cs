@@ -1,0 +1,44 @@
+using Actors.Commands;
+using Actors.Outbound;
+using Actors.Sagas.Definitions;
+using Actors.Upgrades;
+
+namespace Actors.Subscriptions;
+
+/// <summary>Finds out when a subscription is created what would otherwise fail with every event.</summary>
+internal sealed class DestinationCheck(OutboundCaller caller, SigningKeys keys, ICommandTargets targets, SagaCatalog sagas, LegacySilos legacy)
+{
+    /// <summary>Returns why nothing could be delivered, or null. The destination has passed <see cref="SubscriptionRules"/>.</summary>
+    internal async Task<Refusal?> CheckAsync(Destination to, CancellationToken cancellationToken) => to switch
+    {
+        { Headers.Count: > 0 } or { Concurrency: not null } when legacy.ArePresent => new Refusal(
+            ActorsErrorCode.Unavailable,
+            "'headers' and 'concurrency' need release 0.3.0 on every silo. Try again when all silos are upgraded and have started."),
+        { Command: { } command } => targets.Check(command.Type, command.Name, command.Body),
+        { Saga: { } definition } => await CheckAsync(definition, to.Signal, cancellationToken).ConfigureAwait(false),
+        { Webhook: { } url } => keys.Missing ?? await caller.CheckAsync(new Uri(url), cancellationToken).ConfigureAwait(false),
+        _ => null,
+    };
+
+    /// <summary>None beside silos of 0.2.0, which would sign without it.</summary>
+    internal string? NewKeySalt() => legacy.ArePresent ? null : Guid.NewGuid().ToString("N");
+
+    /// <summary>The key with which the webhook of a subscription verifies requests.</summary>
+    internal string KeyOf(SubscriptionDescription subscription)
+        => keys.Show(WebhookSender.ReceiverOf(subscription.Name, subscription.Configuration?.KeySalt));
+
+    /// <summary>Marks the secrets in the body of a command, so that they are stored encrypted and shown hidden.</summary>
+    internal Destination? MarkSecrets(Destination? to) => to?.Command is { Body: { } body } command
+        ? to with { Command = command with { Body = targets.MarkSecrets(command.Type, command.Name, body) } }
+        : to;
+
+    /// <summary>Describes a subscription, also one whose command was stored before its members were secret.</summary>
+    internal SubscriptionDescription Describe(string name, SubscriptionState state)
+        => SubscriptionDescriptions.Of(name, state) with { To = MarkSecrets(state.To) };
+
+    private async Task<Refusal?> CheckAsync(string definition, string? signal, CancellationToken cancellationToken)
+    {
+        if (await sagas.NewestAsync(definition, cancellationToken).ConfigureAwait(false) is not { } newest) return sagas.RefuseUnknown(definition);
+        return signal is null ? null : newest.ValidateSignal(signal);
+    }
+}

@@ -1,0 +1,117 @@
+using Actors.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Actors.Subscriptions;
+
+/// <summary>Delivers the events of one configuration of a subscription, together with the other silos.</summary>
+internal sealed class DestinationHost : IDeliveryTarget, IDisposable
+{
+    /// <summary>A delivery ends by its own time limit, which tells what did not answer.</summary>
+    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(15);
+
+    /// <summary>How long deliveries may still take when the host stops.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
+
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly CancellationTokenSource _over = new();
+    private readonly SemaphoreSlim _concurrency;
+    private readonly BackgroundBudget? _budget;
+    private readonly SubscriptionConfiguration _configuration;
+    private readonly WebhookDelivery? _webhook;
+    private readonly GrainDelivery _grains;
+
+    internal DestinationHost(SubscriptionDescription subscription, IServiceProvider services)
+    {
+        _configuration = ConfigurationOf(subscription);
+        var to = _configuration.To! with { KeySalt = _configuration.KeySalt };
+        _concurrency = new SemaphoreSlim(to.Concurrency ?? SubscriptionRules.ConcurrencyMax);
+
+        // Consumers set the pace of pulled events.
+        _budget = to.IsPulled ? null : services.GetRequiredService<BackgroundBudget>();
+        _grains = ActivatorUtilities.CreateInstance<GrainDelivery>(services, subscription.Name, to);
+        _webhook = to.Webhook is null ? null : ActivatorUtilities.CreateInstance<WebhookDelivery>(services, subscription.Name, to);
+        _webhook?.Observe(subscription.Version);
+
+        var opened = new OpenSubscription(subscription.Events, From: null);
+        var settings = new SubscriberSettings(subscription.Name, opened, to.Attempts, to.Timeout + Margin, to.Batch, Creates: false)
+        {
+            Configuration = _configuration,
+        };
+        var host = new SubscriberHost(
+            settings,
+            this,
+            services.GetRequiredService<ActorsClient>(),
+            services.GetRequiredService<TimeProvider>(),
+            services.GetRequiredService<ILogger<SubscriberHost>>());
+        Completion = host.RunAsync(_stopping.Token);
+    }
+
+    /// <summary>Completes when everything that was begun has ended.</summary>
+    internal Task Completion { get; }
+
+    public void Dispose()
+    {
+        _stopping.Dispose();
+        _over.Dispose();
+        _concurrency.Dispose();
+    }
+
+    public async Task<IDisposable?> EnterAsync(CancellationToken cancellationToken)
+    {
+        // In this order, so that waiting for a slow destination takes nothing from the budget.
+        await _concurrency.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            var turn = _budget is null ? null : await _budget.EnterAsync(cancellationToken).ConfigureAwait(false);
+            return new Permit(_concurrency, turn);
+        }
+        catch
+        {
+            _concurrency.Release();
+            throw;
+        }
+    }
+
+    public async Task<DeliveryOutcome> DeliverAsync(LaneAction.Deliver delivery, long term, CancellationToken cancellationToken)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _over.Token);
+        try
+        {
+            var delivering = _webhook?.DeliverAsync(delivery, ended.Token) ?? _grains.DeliverAsync(delivery, ended.Token);
+            return await delivering.ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (_over.IsCancellationRequested)
+        {
+            return new DeliveryOutcome.Returned();
+        }
+    }
+
+    internal void Stop()
+    {
+        if (_stopping.IsCancellationRequested) return;
+        _stopping.Cancel();
+        _over.CancelAfter(Grace);
+    }
+
+    /// <summary>Stops if the subscription was deleted, or no longer has the configuration of this host.</summary>
+    internal void Observe(SubscriptionDescription? current)
+    {
+        // With the version of another destination, a late 410 of this one would pause the subscription.
+        if (current is null || !_configuration.Serves(ConfigurationOf(current))) Stop();
+        else _webhook?.Observe(current.Version);
+    }
+
+    /// <summary>A silo of release 0.2.0 names no configuration.</summary>
+    private static SubscriptionConfiguration ConfigurationOf(SubscriptionDescription subscription)
+        => subscription.Configuration ?? new SubscriptionConfiguration { Events = subscription.Events, To = subscription.To };
+
+    private sealed class Permit(SemaphoreSlim concurrency, IDisposable? turn) : IDisposable
+    {
+        public void Dispose()
+        {
+            turn?.Dispose();
+            concurrency.Release();
+        }
+    }
+}

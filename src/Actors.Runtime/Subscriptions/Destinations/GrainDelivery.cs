@@ -1,0 +1,95 @@
+using System.Text.Json;
+using Actors.Calls;
+using Actors.Entities;
+using Actors.Feed;
+
+namespace Actors.Subscriptions;
+
+/// <summary>Delivers an event inside the cluster: as a command, to a saga, or to the consumers that pull it.</summary>
+internal sealed class GrainDelivery(string subscription, Destination to, ActorsClient actors, GrainCalls calls)
+{
+    /// <summary>The longest chain of events that subscriptions may cause from one change.</summary>
+    private const int HopsMax = 16;
+
+    private const string EventTagPrefix = "event:";
+
+    internal async Task<DeliveryOutcome> DeliverAsync(LaneAction.Deliver delivery, CancellationToken cancellationToken)
+    {
+        var received = delivery.Events[0];
+        if (to.IsPulled) return await OfferAsync(received, cancellationToken).ConfigureAwait(false);
+
+        var hops = delivery.Kind == DeliveryKind.OperatorRetry ? 0 : received.Hops;
+        if (hops >= HopsMax)
+        {
+            return new DeliveryOutcome.Failed(
+                $"Subscriptions have caused {hops} events in a row, which looks like a loop. "
+                + $"Change their events and skip this one, or retry it to allow {HopsMax} more.");
+        }
+
+        EventContext.EnterAs(subscription, hops);
+        var delivering = to switch
+        {
+            { Command: { } command } => SendAsync(received, command, cancellationToken),
+            { Signal: { } signal } => SignalAsync(received, signal, cancellationToken),
+            _ => StartAsync(received, cancellationToken),
+        };
+        return await delivering.ConfigureAwait(false);
+    }
+
+    private async Task<DeliveryOutcome> SendAsync(FeedEvent received, CommandDestination command, CancellationToken cancellationToken)
+    {
+        var kind = EntityAttribute.KindOf(command.Type);
+        var id = command.Id ?? received.Key;
+        var body = command.Body ?? received.Data;
+        await EventContext.SendAsync(calls, subscription, received, kind, id, command.Name, body, cancellationToken).ConfigureAwait(false);
+        return new DeliveryOutcome.Handled();
+    }
+
+    /// <summary>The tag tells a repeat of this event from another event with the same key and data.</summary>
+    private async Task<DeliveryOutcome> StartAsync(FeedEvent received, CancellationToken cancellationToken)
+    {
+        var ownTag = $"{EventTagPrefix}{received.Id}";
+        var start = await actors.Sagas.StartAsync(to.Saga!, received.Key, received.Data, [ownTag], cancellationToken).ConfigureAwait(false);
+        var startedBy = start.Saga.Tags.FirstOrDefault(IsEventTag);
+        if (startedBy is null || startedBy == ownTag) return new DeliveryOutcome.Handled();
+
+        return new DeliveryOutcome.Failed(
+            "Another event of this key has started the saga, and a key has one saga. Skip this event, and select one that happens once.");
+    }
+
+    private static bool IsEventTag(string tag)
+        => tag.StartsWith(EventTagPrefix, StringComparison.Ordinal) && Guid.TryParse(tag.AsSpan(EventTagPrefix.Length), out _);
+
+    private async Task<DeliveryOutcome> SignalAsync(FeedEvent received, string signal, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var saga = actors.Sagas.Get(to.Saga!, received.Key);
+            await saga.SignalAsync(signal, JsonElement.Parse(received.Data), cancellationToken).ConfigureAwait(false);
+        }
+        catch (ActorsException exception) when (exception.Refusal.Facts.ContainsKey("sagaStatus"))
+        {
+            // The saga has its signal from an earlier event, or will never wait for it. No retry can change that.
+        }
+
+        return new DeliveryOutcome.Handled();
+    }
+
+    private async Task<DeliveryOutcome> OfferAsync(FeedEvent received, CancellationToken cancellationToken)
+    {
+        var offer = new OfferEvent(received, to.Timeout);
+        OfferReply reply;
+        do
+        {
+            reply = await actors.Subscriptions.OfferAsync(subscription, offer, cancellationToken).ConfigureAwait(false);
+        }
+        while (reply.Status == OfferStatus.Taken);
+
+        return reply.Status switch
+        {
+            OfferStatus.Handled => new DeliveryOutcome.Handled(),
+            OfferStatus.Open => new DeliveryOutcome.Returned(),
+            _ => new DeliveryOutcome.Failed(reply.Error ?? ""),
+        };
+    }
+}

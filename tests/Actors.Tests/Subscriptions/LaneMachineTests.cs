@@ -1,0 +1,101 @@
+using Actors.Subscriptions;
+
+namespace Actors.Tests.Subscriptions;
+
+public sealed class LaneMachineTests
+{
+    private readonly LaneWorld _world = new(new LaneLimits(WindowMax: 20, LoadedMax: 5, FailedMax: 3));
+    private readonly List<long> _handled = [];
+
+    [Fact]
+    public void A_key_that_hangs_with_more_events_than_the_window_holds_back_no_other()
+    {
+        Commit("hanging", 200);
+        Commit("other", 1);
+
+        _world.Run(seconds: 8, delivery => delivery.Events[0].Key == "hanging" ? null : Handle(delivery));
+
+        Assert.Equal([201], _handled);
+        Assert.Equal("201", _world.Lane.Position);
+        Assert.Equal(200, Assert.Single(_world.Lane.Failed).Undelivered);
+    }
+
+    [Fact]
+    public void Retries_that_are_always_due_leave_room_for_other_keys()
+    {
+        Commit("bad-1", 1);
+        Commit("bad-2", 1);
+        _world.Run(seconds: 1, Deliver, concurrency: 1);
+        Commit("other", 3);
+
+        _world.Run(seconds: 3, Deliver, concurrency: 1);
+
+        Assert.Equal([3, 4, 5], _handled);
+
+        DeliveryOutcome Deliver(LaneAction.Deliver delivery)
+            => delivery.Events[0].Key == "other" ? Handle(delivery) : new DeliveryOutcome.Failed("504", IsOutage: true, TimeSpan.Zero);
+    }
+
+    [Fact]
+    public void A_pause_stops_a_backlog_and_a_crash_then_repeats_none_of_it()
+    {
+        Commit("key", 100);
+        _world.Run(seconds: 5, _ => new DeliveryOutcome.Failed("500"));
+        _world.Act(SubscriptionVerb.Retry);
+        _world.Run(seconds: 3, Handle);
+
+        _world.Act(SubscriptionVerb.Pause);
+        _world.Run(seconds: 30, Handle);
+        Assert.InRange(_handled.Count, 1, 40);
+
+        _world.ReplaceOwner();
+        _world.Act(SubscriptionVerb.Resume);
+        _world.Run(seconds: 30, Handle);
+        Assert.Equal(_world.Feed.Select(committed => committed.Version), _handled);
+    }
+
+    [Fact]
+    public void An_edit_repeats_no_delivered_event()
+    {
+        Commit("key", 30);
+        _world.Run(seconds: 1, Handle);
+
+        _world.Edit(["a", "b"], batch: null);
+        _world.Run(seconds: 10, Handle);
+
+        Assert.Equal(_world.Feed.Select(committed => committed.Version), _handled);
+    }
+
+    [Fact]
+    public void A_lane_with_too_many_failures_tries_no_further_keys()
+    {
+        for (var key = 0; key < 100; key++) Commit($"key-{key}", 1);
+
+        _world.Run(seconds: 10, _ => new DeliveryOutcome.Failed("500"), concurrency: 1);
+
+        Assert.Equal(3, _world.Lane.Failed.Length);
+    }
+
+    [Fact]
+    public void A_lane_is_stored_as_idle_only_while_it_has_no_events()
+    {
+        _world.Run(seconds: 7, Handle);
+        Assert.NotNull(_world.Lane.IdleAt);
+
+        Commit("hanging", 1);
+        _world.Run(seconds: 2, _ => null);
+
+        Assert.Null(_world.Lane.IdleAt);
+    }
+
+    private void Commit(string key, int count)
+    {
+        for (var i = 0; i < count; i++) _world.Commit(key);
+    }
+
+    private DeliveryOutcome.Handled Handle(LaneAction.Deliver delivery)
+    {
+        _handled.AddRange(delivery.Events.Select(handled => handled.Version));
+        return new DeliveryOutcome.Handled();
+    }
+}

@@ -1,0 +1,115 @@
+using System.Text.Json;
+using Actors.Subscriptions;
+using Actors.Tests.Outbound;
+using Actors.Tests.Support;
+using Microsoft.AspNetCore.Http;
+using static Actors.Tests.Subscriptions.DeliveryNode;
+
+namespace Actors.Tests.Subscriptions;
+
+public sealed class WebhookTests(DeliveryNode node) : IClassFixture<DeliveryNode>
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_request_to_wait_holds_only_its_subscription_and_a_retry_ends_it()
+    {
+        await using var gateway = await Receiver.StartAsync();
+        gateway.Answer = (_, http) =>
+        {
+            http.Response.Headers.RetryAfter = "3600";
+            return Receiver.StatusAsync(http, gateway.Requests.Count == 1 ? 429 : 200);
+        };
+        await node.SubscribeAsync("tenant-a", Webhook(gateway));
+        await node.SubscribeAsync("tenant-b", Webhook(gateway));
+        await node.WriteAsync("tenant-a1");
+        await node.UntilAsync("tenant-a", found => !found.Failed.IsEmpty);
+
+        await node.WriteAsync("tenant-a2", "tenant-b1");
+        await node.UntilAsync("tenant-b", found => found is { Failed: [], Lag.Events: 0 });
+        Assert.Equal(["tenant-a1", "tenant-b1"], gateway.Requests.Select(KeyOf));
+
+        await node.ActAsync("tenant-a", SubscriptionVerb.Retry);
+        await ReceivedAsync(gateway, ["tenant-a2"]);
+    }
+
+    [Fact]
+    public async Task A_request_to_wait_for_no_time_gets_the_usual_delay()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        receiver.Answer = (_, http) =>
+        {
+            http.Response.Headers.RetryAfter = "0";
+            return Receiver.StatusAsync(http, 429);
+        };
+        await node.SubscribeAsync("eager", Webhook(receiver));
+        await node.WriteAsync("eager");
+
+        await Eventually.HoldsAsync(() => receiver.Requests.Count >= 3);
+
+        var seconds = receiver.Requests.Select(request => JsonElement.Parse(request.Headers["webhook-timestamp"]).GetInt64()).ToList();
+        Assert.InRange(seconds[2] - seconds[0], 2, long.MaxValue);
+    }
+
+    [Fact]
+    public async Task A_webhook_gets_no_more_requests_at_once_than_its_concurrency()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        var running = 0;
+        var excess = 0;
+        receiver.Answer = async (_, http) =>
+        {
+            if (Interlocked.Increment(ref running) > 2) Interlocked.Increment(ref excess);
+            await Task.Delay(20, http.RequestAborted);
+            Interlocked.Decrement(ref running);
+        };
+        var keys = Enumerable.Range(0, 40).Select(i => $"limited{i}").ToList();
+        await node.WriteAsync(keys);
+
+        await node.PutAsync("limited", new { events = Notes("limited"), to = Webhook(receiver), from = "", concurrency = 2 });
+
+        await ReceivedAsync(receiver, keys);
+        Assert.Equal(0, excess);
+    }
+
+    [Fact]
+    public async Task Headers_reach_the_webhook_and_nobody_else()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        receiver.Answer = (request, http) =>
+        {
+            http.Response.StatusCode = 401;
+            return http.Response.WriteAsync($"Wrong: {request.Headers["Authorization"]}", http.RequestAborted);
+        };
+        var headers = new Dictionary<string, string> { ["Authorization"] = "Bearer canary-0123" };
+        var to = new { webhook = new { url = receiver.Address, headers } };
+        var created = await node.SubscribeAsync("headers", to, attempts: 1);
+        var repeated = await node.SubscribeAsync("headers", to, attempts: 1);
+
+        await node.WriteAsync("headers");
+
+        await node.UntilAsync("headers", found => !found.Failed.IsEmpty);
+        var shown = await node.Host.Http.GetStringAsync(new Uri("/v1/subscriptions/headers", UriKind.Relative), Cancel);
+        Assert.Equal("Bearer canary-0123", receiver.Requests.First().Headers["Authorization"]);
+        Assert.DoesNotContain("canary", $"{created}{shown}", StringComparison.Ordinal);
+        Assert.Equal(created.GetProperty("version").GetInt64(), repeated.GetProperty("version").GetInt64());
+    }
+
+    [Theory]
+    [InlineData("X-Key", "a\r\nX-Other: b")]
+    [InlineData("X-Key", "***")]
+    [InlineData("X-Key", null)]
+    [InlineData("X Key", "a")]
+    [InlineData("host", "a")]
+    [InlineData("Content-Type", "a")]
+    [InlineData("Webhook-Signature", "a")]
+    public async Task A_header_that_cannot_be_sent_is_refused_by_name(string name, string? value)
+    {
+        await using var receiver = await Receiver.StartAsync();
+        var to = new { webhook = new { url = receiver.Address, headers = new Dictionary<string, string?> { [name] = value } } };
+
+        var problem = await node.PutAsync("wrong", new { events = Notes("wrong"), to }, succeeds: false);
+
+        Assert.Contains($"'{name}'", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
+    }
+}
