@@ -12,7 +12,7 @@ internal sealed record BenchOptions
           --seconds <n>   how long each phase is measured, 1 to 600 (default 4)
           --only <what>   postgres, sqlite or hot (default: all three); or locks, which needs redis-server and etcd too,
                           or some of its lines: lock-pairs, lock-handoffs, lock-renewals; or
-                          lock-security: what tokens and TLS cost; or events; or sagas, or one of
+                          lock-security: what tokens and TLS cost; or events; or webhooks; or sagas, or one of
                           its lines: saga-steps, saga-waits
           --no-peers      runs the lines about locks, events or sagas with our side alone, to see where its time goes
           --lean-peer     gives AdoNet System.Text.Json and a sparse table too, which it does not ship with
@@ -40,6 +40,8 @@ internal sealed record BenchOptions
     };
 
     internal bool Events => Only is "events";
+
+    internal bool Webhooks => Only is "webhooks";
 
     internal bool SagaSteps => Only is "sagas" or "saga-steps";
 
@@ -75,7 +77,7 @@ internal sealed record BenchOptions
         ["--steady", var text, .. var rest] when double.TryParse(text, CultureInfo.InvariantCulture, out var minutes) && minutes is >= 1 and <= 600
             => Parse(rest) is { } options ? options with { Steady = TimeSpan.FromMinutes(minutes) } : null,
         ["--only", "postgres" or "sqlite" or "hot" or "locks" or "lock-pairs" or "lock-handoffs" or "lock-renewals" or "lock-security" or "events"
-            or "sagas" or "saga-steps" or "saga-waits", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
+            or "webhooks" or "sagas" or "saga-steps" or "saga-waits", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--seconds", var text, .. var rest] when double.TryParse(text, CultureInfo.InvariantCulture, out var seconds) && seconds is >= 1 and <= 600
             => Parse(rest) is { } options ? options with { Length = TimeSpan.FromSeconds(seconds) } : null,
         _ => null,

@@ -8,6 +8,7 @@ using Actors.Benchmarks.Locking;
 using Actors.Benchmarks.Nodes;
 using Actors.Benchmarks.Reports;
 using Actors.Benchmarks.Sagas;
+using Actors.Benchmarks.Webhooks;
 using Actors.Benchmarks.Writes;
 
 if (BenchOptions.Parse(args) is not { } options)
@@ -27,6 +28,7 @@ if (options.Steady > TimeSpan.Zero) await SteadyLoad.RunAsync(options.Steady, in
 else if (options.Cluster) await ClusterBench.RunAsync(options.Length, interrupted.Token);
 else if (options.Node) await RunNodesAsync(interrupted.Token);
 else if (options.Events) await EventLines.RunAsync(options, interrupted.Token);
+else if (options.Webhooks) await WebhookLines.RunAsync(options.Length, interrupted.Token);
 else if (options.SagaSteps || options.SagaWaits) await RunSagasAsync(options, interrupted.Token);
 else if (options.Locks != LockWork.None) await LockLines.RunAsync(options, interrupted.Token);
 else await RunLinesAsync(options, interrupted.Token);
