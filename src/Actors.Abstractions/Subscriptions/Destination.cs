@@ -48,7 +48,7 @@ public sealed record Destination
 
     /// <summary>How many deliveries each silo has in flight at most, 1 to 256. Default: null, 256 for all silos together.</summary>
     [Id(9)]
-    public int? Concurrency { get; init; }
+    public int? ConcurrencyMax { get; init; }
 
     /// <summary>Gives the webhook a signing key that no earlier subscription of its name had. Null: the key depends on the name alone.</summary>
     [Id(10)]
@@ -61,7 +61,7 @@ public sealed record Destination
     public override int GetHashCode() => Values().GetHashCode();
 
     private (string?, CommandDestination?, int, TimeSpan, bool, string?, string?, BatchLimits?, int?) Values()
-        => (Webhook, Command, Attempts, Timeout, IsPulled, Saga, Signal, Batch, Concurrency);
+        => (Webhook, Command, Attempts, Timeout, IsPulled, Saga, Signal, Batch, ConcurrencyMax);
 }
 
 /// <summary>Limits the events that are handled together.</summary>

@@ -14,7 +14,7 @@ internal static class SubscriptionBodies
         subscription.To is { } to ? DestinationBody.Of(to) : null,
         subscription.To?.Attempts,
         subscription.To?.Timeout.TotalSeconds,
-        subscription.To?.Concurrency,
+        subscription.To?.ConcurrencyMax,
         signingKey,
         subscription.Lag is { } lag ? new LagBody(lag.Events, lag.Age.TotalSeconds) : null,
         [.. subscription.Failed.Select(Of)],
@@ -38,7 +38,7 @@ internal static class SubscriptionBodies
     /// <param name="To">Where the silos deliver the events. Missing: subscribers handle them, in the processes that add them.</param>
     /// <param name="Attempts">How often an event is tried. Only with a destination.</param>
     /// <param name="TimeoutSeconds">How long one attempt may take. Only with a destination.</param>
-    /// <param name="Concurrency">How many deliveries each silo has in flight at most, if that was set.</param>
+    /// <param name="ConcurrencyMax">How many deliveries each silo has in flight at most, if that was set.</param>
     /// <param name="SigningKey">The key with which the webhook verifies requests. Only in the reply to PUT.</param>
     /// <param name="Lag">How far it is behind. Not in lists.</param>
     /// <param name="Failed">Events that could not be handled. Later events of the same key wait behind them.</param>
@@ -52,7 +52,7 @@ internal static class SubscriptionBodies
         DestinationBody? To,
         int? Attempts,
         double? TimeoutSeconds,
-        int? Concurrency,
+        int? ConcurrencyMax,
         string? SigningKey,
         LagBody? Lag,
         IReadOnlyList<FailedEventBody> Failed,
@@ -79,9 +79,9 @@ internal static class SubscriptionBodies
     /// </param>
     /// <param name="Attempts">How often an event is tried before it is a dead letter, from 1 to 100. An unavailable destination does not count.</param>
     /// <param name="TimeoutSeconds">How long one attempt may take, from 0.1 to 3600.</param>
-    /// <param name="Concurrency">How many deliveries each silo has in flight at most, from 1 to 256. Default: 256 for all silos together.</param>
+    /// <param name="ConcurrencyMax">How many deliveries each silo has in flight at most, from 1 to 256. Default: 256 for all silos together.</param>
     internal sealed record PutSubscriptionBody(
-        SelectEventsBody Events, DestinationBody To, string? From = null, int Attempts = 10, double TimeoutSeconds = 60, int? Concurrency = null)
+        SelectEventsBody Events, DestinationBody To, string? From = null, int Attempts = 10, double TimeoutSeconds = 60, int? ConcurrencyMax = null)
     {
         internal OpenSubscription ToCommand(long? version)
         {
@@ -97,7 +97,7 @@ internal static class SubscriptionBodies
                 IsPulled = To.Pull is not null,
                 Attempts = Attempts,
                 Timeout = timeout,
-                Concurrency = Concurrency,
+                ConcurrencyMax = ConcurrencyMax,
                 Headers = To.Webhook?.Headers,
             };
             return new OpenSubscription(new EventSelection(Events.Kind, [.. Events.Types ?? []], Events.Prefix), From) { To = to, IfVersion = version };

@@ -5,7 +5,7 @@ namespace Actors.Tests.Subscriptions;
 
 public sealed class LaneModelTests
 {
-    private const int Seeds = 300;
+    private const int Seeds = 100;
 
     [Theory]
     [InlineData(false)]

@@ -66,7 +66,7 @@ public sealed class WebhookTests(DeliveryNode node) : IClassFixture<DeliveryNode
         var keys = Enumerable.Range(0, 40).Select(i => $"limited{i}").ToList();
         await node.WriteAsync(keys);
 
-        await node.PutAsync("limited", new { events = Notes("limited"), to = Webhook(receiver), from = "", concurrency = 2 });
+        await node.PutAsync("limited", new { events = Notes("limited"), to = Webhook(receiver), from = "", concurrencyMax = 2 });
 
         await ReceivedAsync(receiver, keys);
         Assert.Equal(0, excess);

@@ -11,9 +11,9 @@ internal sealed class DestinationCheck(OutboundCaller caller, SigningKeys keys, 
     /// <summary>Returns why nothing could be delivered, or null. The destination has passed <see cref="SubscriptionRules"/>.</summary>
     internal async Task<Refusal?> CheckAsync(Destination to, CancellationToken cancellationToken) => to switch
     {
-        { Headers.Count: > 0 } or { Concurrency: not null } when legacy.ArePresent => new Refusal(
+        { Headers.Count: > 0 } or { ConcurrencyMax: not null } when legacy.ArePresent => new Refusal(
             ActorsErrorCode.Unavailable,
-            "'headers' and 'concurrency' need release 0.3.0 on every silo. Try again when all silos are upgraded and have started."),
+            "'headers' and 'concurrencyMax' need release 0.3.0 on every silo. Try again when all silos are upgraded and have started."),
         { Command: { } command } => targets.Check(command.Type, command.Name, command.Body),
         { Saga: { } definition } => await CheckAsync(definition, to.Signal, cancellationToken).ConfigureAwait(false),
         { Webhook: { } url } => keys.Missing ?? await caller.CheckAsync(new Uri(url), cancellationToken).ConfigureAwait(false),

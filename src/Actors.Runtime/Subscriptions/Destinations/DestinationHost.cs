@@ -25,7 +25,7 @@ internal sealed class DestinationHost : IDeliveryTarget, IDisposable
     {
         _configuration = ConfigurationOf(subscription);
         var to = _configuration.To! with { KeySalt = _configuration.KeySalt };
-        _concurrency = new SemaphoreSlim(to.Concurrency ?? SubscriptionRules.ConcurrencyMax);
+        _concurrency = new SemaphoreSlim(to.ConcurrencyMax ?? SubscriptionRules.ConcurrencyMax);
 
         // Consumers set the pace of pulled events.
         _budget = to.IsPulled ? null : services.GetRequiredService<BackgroundBudget>();
