@@ -15,6 +15,7 @@ internal sealed partial class Trial
     private bool _isRepaired;
     private (string Call, int Writes) _since = ("the start", 0);
     private DateTimeOffset? _dueAt;
+    private string? _stored;
     private HeldCall? _late;
     private Action? _lateReply;
 
@@ -31,12 +32,25 @@ internal sealed partial class Trial
     /// <summary>Whether a write reaches the database. After a kill, no write, call or reply has an effect until the restart.</summary>
     internal bool Admits(RecordWrite write)
     {
+        // A wake-up of a busy saga only moves its due time. Whether it is still busy depends on timing, so other runs can lack this write.
+        if (write.Key == Key && write.State == _stored && !_isDead)
+        {
+            Remember(write);
+            return true;
+        }
+
         if (NameOf(write.Key) is not { } point) return true;
         if (_isDead || Kills(FaultKind.KillBefore, point)) return false;
-        if (write.Key == Key && write.Due.Changes) _dueAt = node.Clock.GetUtcNow() + write.Due.After;
+        if (write.Key == Key) Remember(write);
         Kills(FaultKind.KillAfter, point);
         _writes.Enqueue(point);
         return true;
+    }
+
+    private void Remember(RecordWrite saga)
+    {
+        _stored = saga.State;
+        if (saga.Due.Changes) _dueAt = node.Clock.GetUtcNow() + saga.Due.After;
     }
 
     /// <summary>Names a write by the call before it; null if it does not belong to the saga.</summary>
