@@ -146,6 +146,8 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
 {
     public override SagaCommand Command(int step, bool undo, SagaContext context) => steps[step].Command(undo, new SagaContext<TInput>(context));
 
+    internal override string MarkResult(int step, string json) => SecretJson.MarkAs(steps[step].ResultType, json);
+
     private protected override string Normalize(string id, string json) => ActorsJson.Write(ActorsJson.Read<TInput>(json));
 
     private protected override string NormalizeSignal(string signal, string json) => steps.First(step => step.ToPlan().Name == signal).ReadSignal(json);

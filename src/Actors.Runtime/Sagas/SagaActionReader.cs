@@ -20,23 +20,29 @@ internal sealed class SagaActionReader(string id, SagaBlueprint? blueprint, ICom
 
         if (action.Result is not { } result || saga is not { Direction: SagaDirection.Forward, Step: { } name }) return (action, null);
         var step = SagaPath.IndexOf(blueprint.Plan, name);
-        var target = blueprint.Plan.Steps[step].Do!;
-        if (target == SagaCommand.SignalKind)
+        if (blueprint.Plan.Steps[step].Do == SagaCommand.SignalKind)
         {
             var (payload, refusal) = blueprint.ReadSignal(name, result);
             return (action with { Result = payload }, refusal);
         }
 
-        if (target.StartsWith(EntityPrefix, StringComparison.Ordinal)) result = SecretJson.MarkAs(ReplyTypeOf(step, saga), result);
+        if (CommandOf(step, saga) is { } command) result = MarkAsReply(command, result);
         return (action with { Result = blueprint.MarkResult(step, result) }, null);
     }
 
-    private Type? ReplyTypeOf(int step, SagaState saga)
+    private string MarkAsReply(SagaCommand command, string result)
     {
+        if (command.Http is { } http) return ReplySecrets.Mark(result, http.SecretResults);
+        if (!command.Kind.StartsWith(EntityPrefix, StringComparison.Ordinal)) return result;
+        return SecretJson.MarkAs(targets.ReplyTypeOf(command.Kind[EntityPrefix.Length..], command.Name), result);
+    }
+
+    private SagaCommand? CommandOf(int step, SagaState saga)
+    {
+        if (blueprint!.Plan.Steps[step].Class == SagaStepClass.Wait) return null;
         try
         {
-            var command = blueprint!.Command(step, undo: false, saga.ToContext(id));
-            return targets.ReplyTypeOf(command.Kind[EntityPrefix.Length..], command.Name);
+            return blueprint.Command(step, undo: false, saga.ToContext(id));
         }
         catch (Exception)
         {
