@@ -130,7 +130,8 @@ internal sealed class SagaGrain(
 
         var by = CalledBy.Current.Name;
         var hadEnded = Cell.Image.State?.IsFinal();
-        var outcome = await Cell.ExecuteAsync((image, now) => SagaWaits.Signal(image, blueprint?.Plan, request, _options, Process, now, by));
+        var outcome = await Cell.ExecuteAsync(
+            (image, now) => SagaWaits.Signal(image, blueprint?.Plan, request, _options, Process, now, by));
         if (outcome.Action is not SagaAction.None || outcome.Image.State?.IsFinal() != hadEnded) Driver.Drive();
         else await Cell.ConfirmAsync();
         return ReplyOf(outcome);

@@ -17,14 +17,17 @@ public sealed class GuardedSagaNode : IAsyncLifetime
 
     internal Receiver Service { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync()
+    public ValueTask InitializeAsync() => InitializeAsync(_ => { }, _ => { });
+
+    internal async ValueTask InitializeAsync(Action<ActorsBuilder> configure, Action<ISiloBuilder> configureSilo)
     {
         await File.WriteAllTextAsync(_ownerFile, GuardedNode.Owner);
         Service = await Receiver.StartAsync();
-        Host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Vault>(), silo =>
+        Host = await ActorsTestHost.StartAsync(actors => configure(actors.AddEntity<Vault>()), silo =>
         {
             silo.Configuration["Actors:Security:OwnerTokenFile"] = _ownerFile;
             silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
+            configureSilo(silo);
         });
     }
 
