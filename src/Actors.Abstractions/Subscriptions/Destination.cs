@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Actors.Subscriptions;
 
 /// <summary>Where silos deliver the events of a subscription: to a webhook, as commands, to sagas, or to consumers that ask for them. Exactly one is set.</summary>
@@ -44,7 +46,7 @@ public sealed record Destination
 
     /// <summary>With <see cref="Webhook"/>: up to 20 more headers, such as "Authorization". Their values are secrets. Default: none.</summary>
     [Id(8), Secret]
-    public IReadOnlyDictionary<string, string>? Headers { get; init; }
+    public ImmutableDictionary<string, string>? Headers { get; init; }
 
     /// <summary>How many deliveries each silo has in flight at most, 1 to 256. Default: null, 256 for all silos together.</summary>
     [Id(9)]

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using System.Text.Json;
+
 using static Actors.Feed.FeedEndpoints;
 
 namespace Actors.Subscriptions;
@@ -98,7 +100,7 @@ internal static class SubscriptionBodies
                 Attempts = Attempts,
                 Timeout = timeout,
                 ConcurrencyMax = ConcurrencyMax,
-                Headers = To.Webhook?.Headers,
+                Headers = To.Webhook?.Headers?.ToImmutableDictionary(),
             };
             return new OpenSubscription(new EventSelection(Events.Kind, [.. Events.Types ?? []], Events.Prefix), From) { To = to, IfVersion = version };
         }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -24,7 +23,7 @@ internal sealed class WebhookSender(OutboundCaller caller, SigningKeys keys) : I
         using var content = new StringContent(body, Encoding.UTF8, to.Batch is null ? "application/cloudevents+json" : "application/cloudevents-batch+json");
         using var request = new HttpRequestMessage(HttpMethod.Post, to.Webhook) { Content = content };
         request.Headers.Add("Idempotency-Key", id);
-        foreach (var (name, value) in to.Headers ?? ImmutableDictionary<string, string>.Empty) request.Headers.TryAddWithoutValidation(name, value);
+        foreach (var (name, value) in to.Headers ?? []) request.Headers.TryAddWithoutValidation(name, value);
         keys.Sign(request, ReceiverOf(subscription, to.KeySalt), id, body);
         return await caller.SendAsync(request, to.Timeout, cancellationToken).ConfigureAwait(false);
     }
