@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Diagnostics;
 using System.Text.Json.Serialization;
+using Actors.Feed;
 using Actors.Security;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -104,6 +105,12 @@ public static class Problems
     internal static async Task WriteAsync(HttpContext context, Refusal refusal, int? status = null)
     {
         var row = Table[refusal.Code];
+        if (row.Retryable && EventSourceRetry.IsNeeded(context))
+        {
+            await EventSourceRetry.WriteAsync(context, refusal.Code).ConfigureAwait(false);
+            return;
+        }
+
         if (row.Status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden) context.RequestServices.GetRequiredService<CallerRefusals>().Report(context, refusal);
         var problem = new ProblemBody(
             $"/problems/{WireNames.Of(refusal.Code)}",
