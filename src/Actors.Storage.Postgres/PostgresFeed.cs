@@ -115,7 +115,9 @@ internal sealed class PostgresFeed(NpgsqlDataSource source, TimeSpan halfSentAge
         lock (_gate)
         {
             if (!isHeld || _held.Limit != limit) _held = (limit, Stopwatch.GetTimestamp());
-            return isHeld ? Stopwatch.GetElapsedTime(_held.Since) : TimeSpan.Zero;
+
+            // Never zero while it is held: the tail then reads again soon.
+            return isHeld ? Stopwatch.GetElapsedTime(_held.Since) + TimeSpan.FromTicks(1) : TimeSpan.Zero;
         }
     }
 

@@ -37,6 +37,9 @@ internal sealed class CommitQueue : IAsyncDisposable
         StoreInstruments.Opened(this);
     }
 
+    /// <summary>Called with the writes of each batch that the database has answered. It must not block or throw.</summary>
+    internal Action<RecordWrite[]>? OnAnswered { get; init; }
+
     /// <summary>The number of waiting writes. For a gauge, so it may be outdated.</summary>
     internal int Depth => _waiting.Count;
 
@@ -159,6 +162,7 @@ internal sealed class CommitQueue : IAsyncDisposable
             // Thrown here, it makes the outcome unknown. Where the writes are completed, it would end the process.
             if (results.Count != writes.Length) throw new InvalidOperationException($"The database returned {results.Count} results for {writes.Length} writes.");
             Settle(sent, (pending, i) => pending.TrySetResult(results[i]));
+            OnAnswered?.Invoke(writes);
             StoreInstruments.Answered(results, _time.GetElapsedTime(started));
         }
         catch (WritesFailedException failed)
@@ -168,6 +172,7 @@ internal sealed class CommitQueue : IAsyncDisposable
                 if (failed.Errors.TryGetValue(i, out var error)) pending.TrySetException(new WriteFailedException(error));
                 else pending.TrySetResult(failed.Results[i]);
             });
+            OnAnswered?.Invoke(writes);
             StoreInstruments.Answered(failed.Results, _time.GetElapsedTime(started));
             StoreInstruments.Failed(failed.Errors.Count);
             _faults.Report(failed.Errors.Count, failed.Errors.Values.First());

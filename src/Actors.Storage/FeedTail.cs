@@ -3,19 +3,19 @@ using System.Diagnostics.CodeAnalysis;
 namespace Actors.Storage;
 
 /// <summary>
-/// Follows the end of one database's feed for all readers of this process. So the database is asked once per period however many readers wait, and not at
-/// all while none does. Recent events are kept for readers that are a little behind.
+/// Follows the end of one database's feed for all readers of this process, while there are any. It reads after a commit of this process
+/// that a reader selects, and otherwise once per period.
 /// </summary>
 internal sealed class FeedTail(IRecordDatabase database, TimeProvider time)
 {
     private const int PageSize = 1000;
-    private const int RecentCharactersMax = 4 * 1024 * 1024;
-
-    /// <summary>How much an event counts besides its data.</summary>
-    private const int EventCharacters = 256;
 
     private static readonly FeedFilter Everything = new();
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The shortest time from one read to the next. It grows with the readers that were woken, which then get larger pages.</summary>
+    private static readonly TimeSpan SpacingMin = TimeSpan.FromMilliseconds(3);
+    private static readonly TimeSpan SpacingPerReader = TimeSpan.FromMicroseconds(100);
 
     /// <summary>For readers that are behind and found nothing: the events may be held back again for a moment.</summary>
     private static readonly TimeSpan BehindPause = TimeSpan.FromMilliseconds(10);
@@ -24,170 +24,186 @@ internal sealed class FeedTail(IRecordDatabase database, TimeProvider time)
     private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
+    private volatile RecentEvents? _recent;
+    private Task? _starting;
+    private TaskCompletionSource _wake = NewSignal();
 
-    // In the order of the feed. The list has no gap: the first event is the next one after _start, and the last one is at _end.
-    private readonly List<StoredEvent> _recent = [];
-    private int _recentCharacters;
-    private FeedPosition _start;
-    private FeedPosition _end;
-    private TaskCompletionSource? _news;
-    private long _asked;
+    /// <summary>Completes at the end of the next read that begins.</summary>
+    private TaskCompletionSource _nextRead = NewSignal();
 
     /// <summary>How long an unfinished commit has held the feed back.</summary>
     internal TimeSpan Held { get; private set; }
 
-    /// <summary>Reads a page, from memory if it is recent.</summary>
-    internal Task<FeedPage> ReadAsync(FeedPosition after, FeedFilter filter, int limit, CancellationToken cancellationToken)
+    /// <summary>Returns a page from memory, or null if the reader must ask the database.</summary>
+    internal async ValueTask<FeedPage?> TryReadAsync(FeedPosition after, FeedFilter filter, int limit, CancellationToken cancellationToken)
     {
+        Task caughtUp;
         lock (_gate)
         {
-            // A reader that asked the database here would get ahead of the tail, and so would have to ask it each time.
-            if (filter.MayLag && _recent.Count > 0 && after == _end) return Task.FromResult(new FeedPage([], after, Gone: false));
-            if (FindAfter(after) is { } first)
-            {
-                var count = Math.Min(limit, _recent.Count - first);
-                var page = _recent.GetRange(first, count);
+            if (_recent is not { } recent) return null;
+            if (filter.MayLag) Use(recent, filter);
+            if (!filter.MayLag || after <= recent.End) return recent.TryRead(after, filter, limit);
 
-                // The database can be a poll period ahead of the last event in memory.
-                var mayHaveMore = first + count < _recent.Count || !filter.MayLag;
-                return Task.FromResult(new FeedPage(
-                    page.FindAll(item => filter.Matches(item.Key, item.Type)), page[^1].Position, Gone: false, More: mayHaveMore));
-            }
+            // A reader that asked the database here would stay ahead of the tail, and so would have to ask it each time.
+            caughtUp = _nextRead.Task;
+            _wake.TrySetResult();
         }
 
-        return database.ReadFeedAsync(after, filter, limit, cancellationToken);
+        await caughtUp.WaitAsync(cancellationToken).ConfigureAwait(false);
+        lock (_gate) return _recent?.TryRead(after, filter, limit);
     }
 
-    /// <summary>Waits until there may be events after the position that were not there when it was read. Returns false if there were none in time.</summary>
+    /// <summary>Waits until the filter may have events after the position. Returns false if there were none in time.</summary>
     /// <exception cref="Exception">The feed cannot be read.</exception>
-    internal async Task<bool> WaitAsync(FeedPosition after, TimeSpan limit, CancellationToken cancellationToken)
+    internal async Task<bool> WaitAsync(FeedPosition after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
     {
-        try
-        {
-            await NewsAfter(after).WaitAsync(limit, time, cancellationToken).ConfigureAwait(false);
-            return true;
-        }
-        catch (TimeoutException)
-        {
-            return false;
-        }
+        // Quiet readers time out all the time, and an exception would be most of their cost.
+        var news = NewsAfter(after, filter);
+        await news.WaitAsync(limit, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (!news.IsCompleted) return false;
+        await news.ConfigureAwait(false);
+        return true;
+    }
+
+    /// <summary>Reads soon if a reader selects an event of these writes. Only a hint: the poll finds every event.</summary>
+    internal void OnCommitted(RecordWrite[] writes)
+    {
+        // Not on this thread, which the next commit needs.
+        if (_recent is not null) ThreadPool.UnsafeQueueUserWorkItem(WakeFor, writes, preferLocal: false);
     }
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private Task NewsAfter(FeedPosition after)
+    private void WakeFor(RecordWrite[] writes)
     {
         lock (_gate)
         {
-            _asked = time.GetTimestamp();
-            if (_news is null)
-            {
-                _news = NewSignal();
-                // Not on the reader's scheduler, which is that of a grain, and not as a part of its trace.
-                ThreadPool.UnsafeQueueUserWorkItem(static tail => _ = tail.FollowAsync(), this, preferLocal: false);
-            }
-            else if (after < _end)
-            {
-                return Task.Delay(BehindPause, time);
-            }
-
-            return _news.Task;
+            if (!_wake.Task.IsCompleted && _recent?.IsWanted(writes) is true) _wake.SetResult();
         }
     }
 
+    private Task NewsAfter(FeedPosition after, FeedFilter filter)
+    {
+        lock (_gate)
+        {
+            // Readers read once more after the start, so that none misses an event from before it.
+            if (_recent is not { } recent) return _starting ??= Start();
+            var slice = Use(recent, filter);
+            if (slice.Last <= after) return slice.News;
+            return recent.SourceOf(after, filter) is null ? Task.Delay(BehindPause, time) : Task.CompletedTask;
+        }
+    }
+
+    private FeedSlice Use(RecentEvents recent, FeedFilter filter)
+    {
+        if (recent.FindSlice(filter) is not { } slice)
+        {
+            // Commits since the last read did not know this filter.
+            slice = recent.AddSlice(filter);
+            _wake.TrySetResult();
+        }
+
+        slice.UsedAt = time.GetTimestamp();
+        return slice;
+    }
+
+    private Task Start()
+    {
+        // Not on the reader's scheduler, which is that of a grain, and not as a part of its trace.
+        var started = NewSignal();
+        ThreadPool.UnsafeQueueUserWorkItem(signal => _ = RunAsync(signal), started, preferLocal: false);
+        return started.Task;
+    }
+
     [SuppressMessage("Design", "CA1031:Do not catch general exception types", Justification = "The waiting readers get it.")]
-    private async Task FollowAsync()
+    private async Task RunAsync(TaskCompletionSource started)
     {
         StoreInstruments.Opened(this);
         try
         {
-            // Readers read once more after this, so that none misses an event from before it.
-            Restart(await database.FeedEndAsync(CancellationToken.None).ConfigureAwait(false));
-            while (!IsIdle())
-            {
-                var page = await database.ReadFeedAsync(_end, Everything, PageSize, CancellationToken.None).ConfigureAwait(false);
-                if (page.Gone) break;
-                Add(page);
-                if (!page.More) await Task.Delay(PollPeriod, time).ConfigureAwait(false);
-            }
-
-            Stop()?.TrySetResult();
+            var recent = new RecentEvents(await database.FeedEndAsync(CancellationToken.None).ConfigureAwait(false));
+            _recent = recent;
+            started.SetResult();
+            await FollowAsync(recent).ConfigureAwait(false);
+            Stop(failure: null);
         }
         catch (Exception exception)
         {
-            // The exception counts as observed, also if nobody waits at the moment.
-            if (Stop() is { } news && news.TrySetException(exception)) _ = news.Task.Exception;
+            Stop(exception);
+            if (started.TrySetException(exception)) _ = started.Task.Exception;
         }
     }
 
-    private void Restart(FeedPosition end)
+    /// <summary>Returns when there are no readers, or the database no longer has the last event.</summary>
+    private async Task FollowAsync(RecentEvents recent)
     {
-        lock (_gate)
+        // The spacing limits the use of processors, so it is real time also where a test has stopped the clock.
+        var real = TimeProvider.System;
+        var expiredAt = time.GetTimestamp();
+        var backoff = PollPeriod;
+        while (KeepsReaders(recent, ref expiredAt))
         {
-            _recent.Clear();
-            _recentCharacters = 0;
-            _start = _end = end;
-            Signal();
+            var began = real.GetTimestamp();
+            var (page, wasWoken, readers) = await ReadNextAsync(recent).ConfigureAwait(false);
+            if (page.Gone) return;
+            if (page.More) continue;
+
+            // An unfinished commit may hold back the events that woke the tail, and nothing reports its end.
+            if (page.Held == TimeSpan.Zero) backoff = PollPeriod;
+            else if (wasWoken) backoff = SpacingMin;
+            else if (backoff < PollPeriod) backoff *= 2;
+            var due = backoff < PollPeriod ? _wake.Task.WaitAsync(backoff, real) : _wake.Task.WaitAsync(PollPeriod, time);
+            await due.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            var spacing = TimeSpan.FromTicks(Math.Clamp(SpacingPerReader.Ticks * readers, SpacingMin.Ticks, PollPeriod.Ticks));
+            var pause = spacing - real.GetElapsedTime(began);
+            if (pause > TimeSpan.Zero) await Task.Delay(pause, real).ConfigureAwait(false);
         }
     }
 
-    private void Add(FeedPage page)
+    private async Task<(FeedPage Page, bool WasWoken, int Readers)> ReadNextAsync(RecentEvents recent)
     {
+        TaskCompletionSource read;
+        bool wasWoken;
         lock (_gate)
         {
+            // Before the read, so that a commit during it causes another one.
+            (read, wasWoken) = (_nextRead, _wake.Task.IsCompleted);
+            (_nextRead, _wake) = (NewSignal(), NewSignal());
+        }
+
+        try
+        {
+            var page = await database.ReadFeedAsync(recent.End, Everything, PageSize, CancellationToken.None).ConfigureAwait(false);
             Held = page.Held;
-            if (page.Events.Count == 0) return;
-            _recent.AddRange(page.Events);
-            _recentCharacters += page.Events.Sum(CharactersOf);
-            _end = page.Next;
-            var dropped = 0;
-            while (_recentCharacters > RecentCharactersMax) _recentCharacters -= CharactersOf(_recent[dropped++]);
-            if (dropped > 0) _start = _recent[dropped - 1].Position;
-            _recent.RemoveRange(0, dropped);
-            Signal();
+            lock (_gate) return (page, wasWoken, recent.Add([.. page.Events]));
+        }
+        finally
+        {
+            read.SetResult();
         }
     }
 
-    private void Signal()
+    private bool KeepsReaders(RecentEvents recent, ref long expiredAt)
     {
-        var news = _news!;
-        _news = NewSignal();
-        news.TrySetResult();
+        if (time.GetElapsedTime(expiredAt) < IdleMax) return true;
+        lock (_gate)
+        {
+            recent.Expire(usedBefore: expiredAt);
+            expiredAt = time.GetTimestamp();
+            return recent.Slices.Any();
+        }
     }
 
-    private bool IsIdle()
-    {
-        lock (_gate) return time.GetElapsedTime(_asked) > IdleMax;
-    }
-
-    private TaskCompletionSource? Stop()
+    private void Stop(Exception? failure)
     {
         lock (_gate)
         {
-            var news = _news;
-            _news = null;
+            foreach (var slice in _recent?.Slices ?? []) slice.Signal(failure);
+            _nextRead.SetResult();
+            (_recent, _starting, _nextRead) = (null, null, NewSignal());
             StoreInstruments.Closed(this);
-            _recent.Clear();
-            _recentCharacters = 0;
-            return news;
         }
     }
-
-    /// <summary>Returns the index of the next event after a position, or null if it is not in memory.</summary>
-    private int? FindAfter(FeedPosition after)
-    {
-        if (_recent.Count == 0) return null;
-        if (after == _start) return 0;
-        var (low, high) = (0, _recent.Count - 1);
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            if (_recent[middle].Position < after) low = middle + 1;
-            else high = middle;
-        }
-
-        return _recent[low].Position == after && low + 1 < _recent.Count ? low + 1 : null;
-    }
-
-    private static int CharactersOf(StoredEvent item) => item.Data.Length + EventCharacters;
 }

@@ -46,6 +46,10 @@ public interface IRecordStore
     /// </summary>
     Task<bool> WaitForEventsAsync(FeedCursor after, TimeSpan limit, CancellationToken cancellationToken);
 
+    /// <summary>As <see cref="WaitForEventsAsync"/>, but events that the filter leaves out need not end the wait.</summary>
+    internal Task<bool> WaitForMatchAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
+        => WaitForEventsAsync(after, limit, cancellationToken);
+
     /// <summary>
     /// Returns a cursor for the current end of the feed. All events that are committed later come after it; recent ones, committed
     /// beside an unfinished commit, may come after it too.

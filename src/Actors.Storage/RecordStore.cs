@@ -27,11 +27,12 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         BusyRetryMax = options.BusyRetryMax;
         WaitingCommandsMax = options.WaitingCommandsMax;
         _ranges = SlotRange.Split(databases.Count);
-        _commits = [.. databases.Select(database => new CommitQueue(database, options, time, logger ?? NullLogger<RecordStore>.Instance))];
+        _tails = [.. databases.Select(database => new FeedTail(database, time))];
+        logger ??= NullLogger<RecordStore>.Instance;
+        _commits = [.. databases.Zip(_tails, (database, tail) => new CommitQueue(database, options, time, logger) { OnAnswered = tail.OnCommitted })];
         _readers = [.. databases.Select(database => new ReadLane(database, options.WaitingReadsMax))];
         _queries = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
-        _tails = [.. databases.Select(database => new FeedTail(database, time))];
-        _cipher = new SecretCipher(options.SecretKeys, logger ?? NullLogger<RecordStore>.Instance);
+        _cipher = new SecretCipher(options.SecretKeys, logger);
     }
 
     public TimeSpan BusyRetryMax { get; }
@@ -144,9 +145,10 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         var more = false;
         for (var i = 0; i < _databases.Count; i++)
         {
-            var (id, tail) = (_databases[i].Id, _tails[i]);
+            var (id, database) = (_databases[i].Id, _databases[i]);
             var position = after.Positions.GetValueOrDefault(id);
-            var page = await _queries[i].AskAsync(() => tail.ReadAsync(position, filter, limit, cancellationToken)).ConfigureAwait(false);
+            var page = await _tails[i].TryReadAsync(position, filter, limit, cancellationToken).ConfigureAwait(false)
+                ?? await _queries[i].AskAsync(() => database.ReadFeedAsync(position, filter, limit, cancellationToken)).ConfigureAwait(false);
             if (page.Gone) return new FeedRead([], after, Gone: true);
             foreach (var read in page.Events)
             {
@@ -161,11 +163,15 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         return new FeedRead(events, cursor, Gone: false, more);
     }
 
-    public async Task<bool> WaitForEventsAsync(FeedCursor after, TimeSpan limit, CancellationToken cancellationToken)
+    public Task<bool> WaitForEventsAsync(FeedCursor after, TimeSpan limit, CancellationToken cancellationToken)
+        => ((IRecordStore)this).WaitForMatchAsync(after, new FeedFilter(), limit, cancellationToken);
+
+    async Task<bool> IRecordStore.WaitForMatchAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(after);
         after = LegacyCursors.Resolve(after, _databases);
-        var tails = _tails.Select((tail, i) => tail.WaitAsync(after.Positions.GetValueOrDefault(_databases[i].Id), limit, cancellationToken));
+        var tails = _tails.Select(
+            (tail, i) => tail.WaitAsync(after.Positions.GetValueOrDefault(_databases[i].Id), filter, limit, cancellationToken));
         return await (await Task.WhenAny(tails).ConfigureAwait(false)).ConfigureAwait(false);
     }
 

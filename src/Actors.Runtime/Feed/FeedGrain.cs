@@ -41,17 +41,22 @@ internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEndin
             // A filter can leave out a whole page although the next one is there.
             var remaining = wait - time.GetElapsedTime(started);
             if (read.Events.Count > 0 || remaining <= TimeSpan.Zero) return Batch(read);
-            if (!read.More && !await store.AskAsync(one => WaitAsync(one, cursor, remaining, cancellationToken))) return Batch(read);
+            if (read.More || await store.AskAsync(one => WaitAsync(one, cursor, filter, remaining, cancellationToken))) continue;
+            if (ending.Begun.IsCancellationRequested) return Batch(read);
+
+            // A last read moves the cursor past the events that did not match.
+            wait = TimeSpan.Zero;
         }
     }
 
     /// <summary>Returns false if there was no event in time, or if the silo stops.</summary>
-    private async Task<bool> WaitAsync(IRecordStore store, FeedCursor cursor, TimeSpan limit, CancellationToken cancellationToken)
+    private async Task<bool> WaitAsync(
+        IRecordStore store, FeedCursor cursor, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, ending.Begun);
         try
         {
-            return await store.WaitForEventsAsync(cursor, limit, over.Token);
+            return await store.WaitForMatchAsync(cursor, filter, limit, over.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -16,16 +16,16 @@ public sealed class FeedTailTests
         await using var database = new MemoryDatabase(TimeProvider.System);
         var tail = new FeedTail(database, time);
         var start = await database.FeedEndAsync(Cancel);
-        var started = tail.WaitAsync(start, Timeout.InfiniteTimeSpan, Cancel);
+        var started = tail.WaitAsync(start, new FeedFilter(), Timeout.InfiniteTimeSpan, Cancel);
         await started.WaitAsync(Eventually.DefaultTimeout, Cancel);
 
-        var polled = tail.WaitAsync(start, Timeout.InfiniteTimeSpan, Cancel);
+        var polled = tail.WaitAsync(start, new FeedFilter(), Timeout.InfiniteTimeSpan, Cancel);
         await database.CommitAsync([Insert("polled")]);
         await Eventually.StepAsync(() => polled.IsCompleted, () => time.PassAsync(0.1));
         await database.CommitAsync([Insert("not-polled")]);
 
-        var page = await tail.ReadAsync(start, new FeedFilter(), 100, Cancel);
-        Assert.True(page.More || page.Events.Count == 2, "The page ends the feed without its last event.");
+        var page = await tail.TryReadAsync(start, new FeedFilter(), 100, Cancel);
+        Assert.True(page!.More || page.Events.Count == 2, "The page ends the feed without its last event.");
     }
 
     private static RecordWrite Insert(string key) => new()
