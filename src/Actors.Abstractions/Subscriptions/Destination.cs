@@ -44,7 +44,9 @@ public sealed record Destination
     [Id(7)]
     public BatchLimits? Batch { get; init; }
 
-    /// <summary>With <see cref="Webhook"/>: up to 20 more headers, such as "Authorization". Their values are secrets. Default: none.</summary>
+    /// <summary>
+    /// With <see cref="Webhook"/>: up to 20 more headers, such as "Authorization". Their values are secrets. Default: none.
+    /// </summary>
     [Id(8), Secret]
     public ImmutableDictionary<string, string>? Headers { get; init; }
 
@@ -52,12 +54,15 @@ public sealed record Destination
     [Id(9)]
     public int? ConcurrencyMax { get; init; }
 
-    /// <summary>Gives the webhook a signing key that no earlier subscription of its name had. Null: the key depends on the name alone.</summary>
+    /// <summary>
+    /// Gives the webhook a signing key that no earlier subscription of its name had. Null: the key depends on the name alone.
+    /// </summary>
     [Id(10)]
     internal string? KeySalt { get; init; }
 
     /// <summary>Whether both deliver in the same way.</summary>
-    public bool Equals(Destination? other) => other is not null && Values() == other.Values() && WebhookHeaders.AreEqual(Headers, other.Headers);
+    public bool Equals(Destination? other)
+        => other is not null && Values() == other.Values() && WebhookHeaders.AreEqual(Headers, other.Headers);
 
     /// <inheritdoc/>
     public override int GetHashCode() => Values().GetHashCode();

@@ -82,7 +82,9 @@ public sealed record EventSelection(
 }
 
 /// <summary>How far a subscription is behind.</summary>
-/// <param name="Events">The events that are not handled yet, with failed ones and those behind them. Counted up to <see cref="SubscriptionRules.LagMax"/>.</param>
+/// <param name="Events">
+/// The events that are not handled yet, with failed ones and those behind them. Counted up to <see cref="SubscriptionRules.LagMax"/>.
+/// </param>
 /// <param name="Age">How long ago the oldest of them was committed; 0 if there are none.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.SubscriptionLag")]
 public sealed record SubscriptionLag([property: Id(0)] long Events, [property: Id(1)] TimeSpan Age);

@@ -69,7 +69,8 @@ public static class SubscriptionRules
             { Timeout.TotalSeconds: not (>= 0.1 and <= 3600) } to => Invalid($"'timeoutSeconds' is {to.Timeout.TotalSeconds}. Use 0.1 to 3600."),
             { } to when new[] { to.Webhook is not null, to.Command is not null, to.Saga is not null, to.IsPulled }.Count(isSet => isSet) != 1
                 => Invalid("The destination is missing or not clear. Use one of 'webhook', 'command', 'saga' and 'pull' in 'to'."),
-            { ConcurrencyMax: < 1 or > ConcurrencyMax } to => Invalid($"'concurrencyMax' is {to.ConcurrencyMax}. Use 1 to {ConcurrencyMax}."),
+            { ConcurrencyMax: < 1 or > ConcurrencyMax } to
+                => Invalid($"'concurrencyMax' is {to.ConcurrencyMax}. Use 1 to {ConcurrencyMax}."),
             { Headers.Count: > 0, Webhook: null } => Invalid("Only a webhook has headers. Remove them."),
             { Headers: { } headers } when WebhookHeaders.FindFault(headers) is { } fault => Invalid(fault),
             { Signal: not null, Saga: null } => Invalid("The signal has no saga. Add its definition."),

@@ -27,7 +27,11 @@ internal static class WebhookHeaders
             if (!name.All(IsNameCharacter)) return $"The header '{name}' has an invalid name. Use letters, digits, '-', '_' and '.'.";
             if (!names.Add(name)) return $"The header '{name}' is given twice. Join its values with a comma.";
             if (IsReserved(name)) return $"The header '{name}' is reserved for the silo. Remove it.";
-            if (value == SecretJson.Hidden) return $"The header '{name}' is '{value}', which stands for a hidden value. Send the value itself.";
+            if (value == SecretJson.Hidden)
+            {
+                return $"The header '{name}' is '{value}', which stands for a hidden value. Send the value itself.";
+            }
+
             if (!IsValue(value)) return $"The header '{name}' has an invalid value. Use up to {ValueLengthMax} printable ASCII characters.";
         }
 
@@ -42,7 +46,8 @@ internal static class WebhookHeaders
 
     private static bool IsNameCharacter(char character) => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '.';
 
-    private static bool IsValue(string? value) => value is { Length: <= ValueLengthMax } && value.All(character => character is >= ' ' and <= '~');
+    private static bool IsValue(string? value)
+        => value is { Length: <= ValueLengthMax } && value.All(character => character is >= ' ' and <= '~');
 
     private static bool IsReserved(string name)
         => Reserved.Contains(name) || ReservedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));

@@ -20,7 +20,8 @@ internal delegate Task EventHandling(IReadOnlyList<FeedEvent> events, long term,
 /// <param name="Timeout">How long one attempt may take.</param>
 /// <param name="Batch">Handles several events together. Null: each alone.</param>
 /// <param name="Creates">Whether to create the subscription again if it was deleted. False: only users create it.</param>
-internal sealed record SubscriberSettings(string Name, OpenSubscription Subscription, int Attempts, TimeSpan Timeout, BatchLimits? Batch = null, bool Creates = true)
+internal sealed record SubscriberSettings(
+    string Name, OpenSubscription Subscription, int Attempts, TimeSpan Timeout, BatchLimits? Batch = null, bool Creates = true)
 {
     internal SubscriptionConfiguration Configuration { get; init; } = new() { Events = Subscription.Events, Filters = Subscription.Filters };
 }
@@ -36,7 +37,8 @@ internal sealed partial class SubscriberHost(
 
     private readonly SelectionClaim _claim = new(settings, actors, time, logger);
 
-    internal SubscriberHost(SubscriberSettings settings, EventHandling handle, ActorsClient actors, TimeProvider time, ILogger<SubscriberHost> logger)
+    internal SubscriberHost(
+        SubscriberSettings settings, EventHandling handle, ActorsClient actors, TimeProvider time, ILogger<SubscriberHost> logger)
         : this(settings, new HandlerTarget(handle), actors, time, logger)
     {
     }

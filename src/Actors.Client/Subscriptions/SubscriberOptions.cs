@@ -66,7 +66,9 @@ public sealed class SubscriberOptions
     }
 
     /// <summary>Handles events by their names. <see cref="EventContext.Data"/> is then JSON.</summary>
-    /// <param name="kind">The kind of record, such as "lock", "role", "entity/stock" or "saga/place-order", or a group such as "entity".</param>
+    /// <param name="kind">
+    /// The kind of record, such as "lock", "role", "entity/stock" or "saga/place-order", or a group such as "entity".
+    /// </param>
     /// <param name="types">The types of events, such as "lock-expired" or "audit". None: all types.</param>
     public SubscriberOptions On(string kind, params IReadOnlyCollection<string> types)
     {

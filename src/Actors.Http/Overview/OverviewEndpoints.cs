@@ -66,7 +66,9 @@ internal static class OverviewEndpoints
     /// <param name="VacantRoles">The first 100 roles without a leader.</param>
     /// <param name="VacantGroups">The first 100 partition groups without members.</param>
     /// <param name="ContendedLocks">The 10 locks with the longest waits.</param>
-    /// <param name="SubscriptionProblems">The first 100 subscriptions that have stopped, have dead letters, or are over a minute behind.</param>
+    /// <param name="SubscriptionProblems">
+    /// The first 100 subscriptions that have stopped, have dead letters, or are over a minute behind.
+    /// </param>
     internal sealed record OverviewBody(
         DateTimeOffset At,
         IReadOnlyDictionary<string, int> Silos,
@@ -85,7 +87,8 @@ internal static class OverviewEndpoints
     /// <param name="DeadLetters">The number of events that wait for an operator.</param>
     /// <param name="Since">When the oldest undelivered event was committed.</param>
     /// <param name="Detail">Why it was paused or has stopped, or the error of a failed event. Only with the right to read it.</param>
-    internal sealed record SubscriptionProblemBody(string Name, SubscriptionStatus Status, int DeadLetters, DateTimeOffset? Since, string? Detail);
+    internal sealed record SubscriptionProblemBody(
+        string Name, SubscriptionStatus Status, int DeadLetters, DateTimeOffset? Since, string? Detail);
 
     /// <summary>The number of locks.</summary>
     /// <param name="Held">Those with a holder. With more than 1,000 locks, those that have not been used since a restart are not counted.</param>

@@ -81,7 +81,9 @@ internal static class SubscriptionBodies
     /// </param>
     /// <param name="Attempts">How often an event is tried before it is a dead letter, from 1 to 100. An unavailable destination does not count.</param>
     /// <param name="TimeoutSeconds">How long one attempt may take, from 0.1 to 3600.</param>
-    /// <param name="ConcurrencyMax">How many deliveries each silo has in flight at most, from 1 to 256. Default: 256 for all silos together.</param>
+    /// <param name="ConcurrencyMax">
+    /// How many deliveries each silo has in flight at most, from 1 to 256. Default: 256 for all silos together.
+    /// </param>
     internal sealed record PutSubscriptionBody(
         SelectEventsBody Events, DestinationBody To, string? From = null, int Attempts = 10, double TimeoutSeconds = 60, int? ConcurrencyMax = null)
     {

@@ -26,7 +26,8 @@ internal static class SubscriptionEndpoints
         subscriptions.MapPost("/{name}/actions/{verb}", ActAsync).WithName("ActOnSubscription")
             .WithSummary("Pauses or resumes a subscription, moves it ('seek'), or decides about failed events ('retry', 'skip').")
             .Produces<SubscriptionBody>(StatusCodes.Status202Accepted)
-            .ProducesProblems(ActorsErrorCode.NotFound, SubscriptionStopped, RequestIdReused, PreconditionFailed, InvalidCursor, CursorExpired);
+            .ProducesProblems(
+                ActorsErrorCode.NotFound, SubscriptionStopped, RequestIdReused, PreconditionFailed, InvalidCursor, CursorExpired);
         subscriptions.MapPost("/{name}/pull", PullAsync).WithName("PullEvents")
             .WithSummary("Returns events to handle and acknowledge. 'Prefer: wait=N' waits for the first one.")
             .ProducesProblems(ActorsErrorCode.NotFound, SubscriptionConflict);

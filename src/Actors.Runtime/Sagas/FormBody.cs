@@ -2,7 +2,9 @@ using System.Text.Json;
 
 namespace Actors.Sagas;
 
-/// <summary>Writes a JSON object as a form. Nested members are named "a[b]", the values of an array repeat its name, and null is left out.</summary>
+/// <summary>
+/// Writes a JSON object as a form. Nested members are named "a[b]", the values of an array repeat its name, and null is left out.
+/// </summary>
 internal static class FormBody
 {
     internal static FormUrlEncodedContent Create(string json)

@@ -15,10 +15,13 @@ internal sealed class SubscriptionLagReader(IGrainFactory grains)
 
     private IFeedGrain Feed => grains.GetRecordGrain<IFeedGrain>(GrainTypes.Feed, "0");
 
-    /// <summary>The lanes whose owners have not reported lately that they have nothing to do. Only for these the feed must be read.</summary>
+    /// <summary>
+    /// The lanes whose owners have not reported lately that they have nothing to do. Only for these the feed must be read.
+    /// </summary>
     internal static IEnumerable<int> BusyLanes(SubscriptionState state, DateTimeOffset now)
     {
-        return Enumerable.Range(0, state.Lanes.Length).Where(lane => state.Status != SubscriptionStatus.Active || !IsIdle(state.Lanes[lane]));
+        var lanes = Enumerable.Range(0, state.Lanes.Length);
+        return state.Status == SubscriptionStatus.Active ? lanes.Where(lane => !IsIdle(state.Lanes[lane])) : lanes;
 
         bool IsIdle(LaneState lane) => lane.IdleAt is { } at && (now - at).Duration() < IdleValidity;
     }
@@ -31,7 +34,8 @@ internal sealed class SubscriptionLagReader(IGrainFactory grains)
     internal Task<UnreadEvents> FindOldestAsync(SubscriptionState state, DateTimeOffset now, CancellationToken cancellationToken)
         => ReadAsync(state, BusyLanes(state, now), countMax: 0, cancellationToken);
 
-    private async Task<UnreadEvents> ReadAsync(SubscriptionState state, IEnumerable<int> lanes, int countMax, CancellationToken cancellationToken)
+    private async Task<UnreadEvents> ReadAsync(
+        SubscriptionState state, IEnumerable<int> lanes, int countMax, CancellationToken cancellationToken)
     {
         var events = 0L;
         DateTimeOffset? oldest = null;

@@ -32,7 +32,11 @@ internal static class SubscriptionMachine
         if ((state.To is null) != (command.To is null)) return Refuse(OtherOwner(state));
 
         // Also if the version differs: the request may be a repeat.
-        if (IsUnchanged(state, command)) return Decide.Keep<SubscriptionState, SubscriptionReply>(new SubscriptionReply.Done(describe(state)));
+        if (IsUnchanged(state, command))
+        {
+            return Decide.Keep<SubscriptionState, SubscriptionReply>(new SubscriptionReply.Done(describe(state)));
+        }
+
         if (command.IfVersion is { } version && version != state.Revision) return Refuse(OtherVersion(version, state.Revision));
         var next = state with
         {
@@ -126,7 +130,9 @@ internal static class SubscriptionMachine
         return hasSameFilters && state.Events == command.Events && Normalize(state.To) == Normalize(command.To);
     }
 
-    /// <summary>A body is compared by its values. Marked secrets make a difference, so that repeating a request encrypts an older body.</summary>
+    /// <summary>
+    /// A body is compared by its values. Marked secrets make a difference, so that repeating a request encrypts an older body.
+    /// </summary>
     private static Destination? Normalize(Destination? to)
     {
         if (to?.Command is not { Body: { } body } command) return to;

@@ -126,7 +126,8 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not determine how far the subscription '{Subscription}' is behind. Retrying.")]
+    [LoggerMessage(
+        Level = LogLevel.Warning, Message = "Could not determine how far the subscription '{Subscription}' is behind. Retrying.")]
     private partial void LogOneUnmeasured(Exception exception, string subscription);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not determine how far subscriptions are behind. Retrying.")]

@@ -60,7 +60,8 @@ public sealed class UnreliableServiceTests : IAsyncDisposable
     private async Task RunEditionAsync(int edition)
     {
         await SubscribeAsync("hooks", edition, new { webhook = new { url = $"{_host.Url}/hooks/{edition}" } });
-        await SubscribeAsync("total", edition, new { command = new { type = "counter", id = "total", name = "add", body = new { amount = 1 } } });
+        await SubscribeAsync(
+            "total", edition, new { command = new { type = "counter", id = "total", name = "add", body = new { amount = 1 } } });
         await CommitEventsAsync(edition);
         await Eventually.HoldsAsync(() => _host.Events.Any(received => received.Edition == edition), timeout: Patience);
 

@@ -34,7 +34,8 @@ public sealed partial class EventCatalogTests
     [InlineData("lock", "audit")]
     [InlineData("lock", "lock-granted,lock-expired")]
     [InlineData("tally", "anything")]
-    public async Task A_selection_that_can_match_later_is_accepted(string? kind, string types) => Assert.Null(await ValidateAsync(kind, types));
+    public async Task A_selection_that_can_match_later_is_accepted(string? kind, string types)
+        => Assert.Null(await ValidateAsync(kind, types));
 
     [Fact]
     public void The_catalog_has_every_type_that_the_machines_name()

@@ -44,7 +44,8 @@ public sealed class HttpCommandTests : IAsyncLifetime
         {
             if (instrument.Name == "actors.saga.overdue") self.EnableMeasurementEvents(instrument);
         };
-        listener.SetMeasurementEventCallback<long>((_, value, tags, _) => Interlocked.Add(ref overdue, tags[0].Value is "queue-job" ? value : 0));
+        listener.SetMeasurementEventCallback<long>(
+            (_, value, tags, _) => Interlocked.Add(ref overdue, tags[0].Value is "queue-job" ? value : 0));
         listener.Start();
         _service.Answer = (_, http) => ReplyAsync(http, 202, header: "Retry-After: 3600");
         await UntilAsync(await StartAsync(doneStatus: 200), saga => saga.NextAttemptAt is not null);

@@ -118,7 +118,8 @@ public sealed class ServiceStatusTests(ServiceSagaHost host) : IClassFixture<Ser
         await using var saga = await CreateAsync(host, Pivot());
         saga.Service.Answer = (request, http) => ReplyAsync(http, request.Path == "/pay" ? 429 : 200, header: "Retry-After: 3600");
         await UntilAsync(await saga.StartAsync(), found => found.NextAttemptAt is not null);
-        await saga.DefineAsync("{'name':'b','class':'pivot','do':{'url':'SERVICE/b'},'timeoutSeconds':60,'retry':{'attempts':1}}", version: 2);
+        await saga.DefineAsync(
+            "{'name':'b','class':'pivot','do':{'url':'SERVICE/b'},'timeoutSeconds':60,'retry':{'attempts':1}}", version: 2);
         Assert.Equal(SagaStatus.Completed, (await saga.RunAsync("2")).Status);
     }
 

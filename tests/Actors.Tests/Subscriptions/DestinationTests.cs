@@ -86,7 +86,8 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
         };
         await PutAsync("refused", new { webhook = new { url = receiver.Address } }, prefix: "refused-", attempts: 1);
         foreach (var key in new[] { "refused-a", "refused-a", "refused-b" }) await WriteAsync(key, 1);
-        await Eventually.HoldsAsync(async () => (await DescribeAsync("refused")) is { Failed: [{ RetryAt: null, Waiting: 1 }], Lag.Events: 2 });
+        await Eventually.HoldsAsync(
+            async () => (await DescribeAsync("refused")) is { Failed: [{ RetryAt: null, Waiting: 1 }], Lag.Events: 2 });
         var failed = Assert.Single((await DescribeAsync("refused")).Failed);
         Assert.Equal(("refused-a", 1L, "The webhook answered 302."), (failed.Key, failed.Waiting, failed.Error));
         Assert.Empty(inner.Requests);

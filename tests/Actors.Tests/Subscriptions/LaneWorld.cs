@@ -5,7 +5,9 @@ using Actors.Subscriptions;
 
 namespace Actors.Tests.Subscriptions;
 
-/// <summary>A feed, a subscription's record and the owner of one lane, without threads. A cursor is the number of events before it.</summary>
+/// <summary>
+/// A feed, a subscription's record and the owner of one lane, without threads. A cursor is the number of events before it.
+/// </summary>
 internal sealed class LaneWorld
 {
     private readonly LaneLimits _limits;

@@ -207,7 +207,8 @@ internal sealed class LaneMachine
         if (unread.MinBy(key => key.ReadDue) is not { } next) return null;
 
         // All types: the last event of the backlog may no longer be selected.
-        return _backlogRead = new LaneAction.Read(new EventSelection(next.Name.Kind, [], next.Name.Key), next.UnreadAfter!, TimeSpan.Zero, next);
+        var events = new EventSelection(next.Name.Kind, [], next.Name.Key);
+        return _backlogRead = new LaneAction.Read(events, next.UnreadAfter!, TimeSpan.Zero, next);
     }
 
     private void Load(KeyQueue key, FeedBatch page, TimeSpan now)

@@ -132,7 +132,8 @@ internal sealed partial class SubscriptionLane(
         {
             _machine.Stop();
         }
-        catch (ActorsException exception) when (!isFinal && exception.Code is not (ActorsErrorCode.StaleFencingToken or ActorsErrorCode.NotFound))
+        catch (ActorsException exception)
+            when (!isFinal && exception.Code is not (ActorsErrorCode.StaleFencingToken or ActorsErrorCode.NotFound))
         {
             LogInterrupted(exception, settings.Name, owned.Partition);
             await Task.Delay(RetryPause, time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

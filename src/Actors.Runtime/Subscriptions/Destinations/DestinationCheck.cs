@@ -6,7 +6,8 @@ using Actors.Upgrades;
 namespace Actors.Subscriptions;
 
 /// <summary>Finds out when a subscription is created what would otherwise fail with every event.</summary>
-internal sealed class DestinationCheck(OutboundCaller caller, SigningKeys keys, ICommandTargets targets, SagaCatalog sagas, LegacySilos legacy)
+internal sealed class DestinationCheck(
+    OutboundCaller caller, SigningKeys keys, ICommandTargets targets, SagaCatalog sagas, LegacySilos legacy)
 {
     /// <summary>Returns why nothing could be delivered, or null. The destination has passed <see cref="SubscriptionRules"/>.</summary>
     internal async Task<Refusal?> CheckAsync(Destination to, CancellationToken cancellationToken) => to switch
