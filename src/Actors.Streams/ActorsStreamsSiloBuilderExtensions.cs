@@ -1,5 +1,4 @@
 using Actors;
-using Actors.Calls;
 using Actors.Streams;
 using Actors.Subscriptions;
 using Microsoft.Extensions.DependencyInjection;
@@ -41,15 +40,34 @@ public static class ActorsStreamsSiloBuilderExtensions
         options.Check(SubscriptionPrefix + name);
         silo.Services.AddActorsClient();
         silo.Services.TryAddSingleton<StreamSubscribers>();
+        silo.Services.TryAddSingleton<SubscriberRegistry>();
+        silo.Services.TryAddSingleton<StreamCodec>();
+        silo.Services.TryAddSingleton<StreamPublisher>();
+        silo.Services.AddSingleton(new StreamSubscription(SubscriptionPrefix + name, options));
         silo.Services.AddKeyedSingleton(name, (services, _) => new StreamAdapter(
             name,
-            services.GetRequiredService<GrainCalls>(),
+            services.GetRequiredService<StreamPublisher>(),
+            services.GetRequiredService<StreamCodec>(),
             services.GetRequiredService<ActorsClient>().Events,
             services.GetRequiredService<TimeProvider>(),
             services.GetRequiredService<ILogger<StreamQueue>>()));
         silo.Services.AddSingleton<IHostedService>(services => ActivatorUtilities.CreateInstance<StreamService>(
             services, SubscriptionPrefix + name, options, services.GetRequiredKeyedService<StreamAdapter>(name)));
         return silo.AddPersistentStreams(name, (services, _) => services.GetRequiredKeyedService<StreamAdapter>(name), Configure);
+    }
+
+    /// <summary>
+    /// Lets events no longer wait for a subscribed grain class that no silo has. Needed only if its whole assembly was removed, or the
+    /// class still exists and no silo hosts it. One start of one silo with this call is enough.
+    /// </summary>
+    /// <param name="silo">The silo builder.</param>
+    /// <param name="grainClass">The full name of the class, as in the error of the waiting events.</param>
+    public static ISiloBuilder RetireStreamSubscriber(this ISiloBuilder silo, string grainClass)
+    {
+        ArgumentNullException.ThrowIfNull(silo);
+        ArgumentException.ThrowIfNullOrWhiteSpace(grainClass);
+        silo.Services.AddSingleton(new RetiredSubscriber(grainClass));
+        return silo;
     }
 
     private static void Configure(ISiloPersistentStreamConfigurator stream)

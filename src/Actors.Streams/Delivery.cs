@@ -3,11 +3,11 @@ using Actors.Feed;
 namespace Actors.Streams;
 
 /// <summary>The attempt to deliver one event to all grains that are subscribed to its stream.</summary>
-internal sealed class Delivery(FeedEvent received)
+internal sealed class Delivery(EventBatch batch)
 {
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    internal EventBatch Batch { get; } = new(received);
+    internal EventBatch Batch { get; } = batch;
 
     internal FeedEvent Event => Batch.Event;
 

@@ -15,6 +15,14 @@ internal sealed class EventBatch(FeedEvent received) : IBatchContainer
     [Id(0)]
     public FeedEvent Event { get; } = received;
 
+    /// <summary>The .NET type of a published event, if the event's type does not identify it.</summary>
+    [Id(1)]
+    public string? TypeName { get; init; }
+
+    /// <summary>The request context of the publisher. The agent of this silo imports it, so it is not serialized.</summary>
+    [field: NonSerialized]
+    public Dictionary<string, object>? Context { get; init; }
+
     public StreamId StreamId => StreamOf(Event);
 
     public StreamSequenceToken SequenceToken => FeedToken.Handled(Event);
@@ -22,19 +30,30 @@ internal sealed class EventBatch(FeedEvent received) : IBatchContainer
     /// <summary>The stream of an event. Its namespace is the kind of the record, for an entity the entity type.</summary>
     internal static StreamId StreamOf(FeedEvent received) => StreamId.Create(NamespaceOf(received.Kind), received.Key);
 
+    internal static bool IsPublished(FeedEvent received) => received.Kind.StartsWith(StreamPrefix, StringComparison.Ordinal);
+
     private static string NamespaceOf(string kind)
     {
         var prefix = Array.Find([EntityPrefix, StreamPrefix], prefix => kind.StartsWith(prefix, StringComparison.Ordinal));
         return prefix is null ? kind : kind[prefix.Length..];
     }
 
-    /// <summary>A grain gets the whole event as a <see cref="FeedEvent"/>, or the data of the events of one type as that type.</summary>
+    /// <summary>A grain gets the whole event as a <see cref="FeedEvent"/>, or the data of the events that are of its type.</summary>
     public IEnumerable<Tuple<T, StreamSequenceToken>> GetEvents<T>()
     {
         StreamSequenceToken token = FeedToken.Of(Event);
-        if (Event is T whole) return [Tuple.Create(whole, token)];
-        return WireNames.Of(typeof(T)) == Event.Type ? [Tuple.Create(ActorsJson.ReadStored<T>(Event.Data), token)] : [];
+        var wantsItem = typeof(T) == typeof(object) && IsPublished(Event);
+        if (!wantsItem && Event is T whole) return [Tuple.Create(whole, token)];
+        if (EventTypes.Resolve(typeof(T), Event, TypeName) is not { } type) return [];
+        var data = SecretJson.Read(Event.Data, type, ActorsJson.Stored)
+            ?? throw new InvalidOperationException($"The data of the event '{Event.Type}' is null. Read it as a FeedEvent.");
+        return data is T item ? [Tuple.Create(item, token)] : [];
     }
 
-    public bool ImportRequestContext() => false;
+    public bool ImportRequestContext()
+    {
+        if (Context is null) return false;
+        RequestContextExtensions.Import(Context);
+        return true;
+    }
 }

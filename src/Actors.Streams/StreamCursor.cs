@@ -104,13 +104,17 @@ internal sealed class StreamCursor(StreamQueue queue, StreamFlow flow, FeedToken
             while (found.Count == 0 && !_isDisposed)
             {
                 var batch = await queue.ReadAsync(flow.Stream, _after!).ConfigureAwait(false);
-                found.AddRange(batch.Events.Where(one => EventBatch.StreamOf(one) == flow.Stream).Select(one => new EventBatch(one)));
+                foreach (var one in batch.Events.Where(one => EventBatch.StreamOf(one) == flow.Stream))
+                {
+                    found.Add(await queue.Codec.DecodeAsync(one, CancellationToken.None).ConfigureAwait(false));
+                }
+
                 _after = batch.Next;
             }
 
             lock (queue.Gate) found.ForEach(_replayed.Enqueue);
         }
-        catch (ActorsException exception)
+        catch (Exception exception)
         {
             failure = exception;
         }

@@ -9,7 +9,8 @@ namespace Actors.Streams;
 /// Hands events to the agent of Orleans that delivers them to grains, and tells the subscription whether they were handled. Orleans sees
 /// it as a queue and its cache. Each stream has one event under way at a time.
 /// </summary>
-internal sealed partial class StreamQueue(EventFeed feed, TimeProvider time, ILogger logger) : IQueueAdapterReceiver, IQueueCache
+internal sealed partial class StreamQueue(EventFeed feed, StreamCodec codec, TimeProvider time, ILogger logger)
+    : IQueueAdapterReceiver, IQueueCache
 {
     private const int PageSize = 1000;
 
@@ -27,10 +28,13 @@ internal sealed partial class StreamQueue(EventFeed feed, TimeProvider time, ILo
     /// <summary>Protects the streams and their cursors.</summary>
     internal Lock Gate { get; } = new();
 
+    internal StreamCodec Codec => codec;
+
     /// <summary>Delivers an event to all grains that are subscribed to its stream. Returns when they have handled it, and throws if one did not.</summary>
     internal async Task DeliverAsync(FeedEvent received, CancellationToken cancellationToken)
     {
-        var (stream, delivery) = (EventBatch.StreamOf(received), new Delivery(received));
+        var stream = EventBatch.StreamOf(received);
+        var delivery = new Delivery(await Codec.DecodeAsync(received, cancellationToken).ConfigureAwait(false));
         while (Begin(stream, delivery) is { } earlier)
         {
             await earlier.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Actors.Subscriptions;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Metadata;
 using Orleans.Streams;
@@ -6,9 +7,33 @@ using Orleans.Streams;
 namespace Actors.Streams;
 
 /// <summary>Knows which streams have subscribed grains, from the attributes of all grain classes in the cluster.</summary>
-internal sealed class StreamSubscribers(GrainBindingsResolver bindings, IEnumerable<IStreamNamespacePredicateProvider> providers, IServiceProvider services)
+internal sealed class StreamSubscribers(
+    GrainBindingsResolver bindings,
+    SubscriberRegistry registry,
+    IEnumerable<IStreamNamespacePredicateProvider> providers,
+    IServiceProvider services)
 {
     private volatile Known? _known;
+    private volatile Absent? _absent;
+
+    /// <exception cref="OutageException">A grain class wants the events of the stream, and no running silo has it.</exception>
+    internal async Task RequireAllAsync(StreamId stream, CancellationToken cancellationToken)
+    {
+        // A silo registers after it has joined, and its classes are absent only after it has left, which changes the version again.
+        var (version, grains) = bindings.GetAllBindings();
+        if (_absent is not { } absent || absent.Version != version)
+        {
+            var registered = await registry.ReadAsync(cancellationToken).OrOutageAsync().ConfigureAwait(false);
+            _absent = absent = new Absent(version, Array.FindAll(registered, one => !grains.ContainsKey(GrainType.Create(one.GrainType))));
+        }
+
+        if (Array.Find(absent.Subscribers, one => SpacesOf(one.Pattern).IsMatch(stream.GetNamespace()!)) is not { } missing) return;
+
+        // The next attempt sees whether a silo has retired the class since.
+        _absent = null;
+        throw new OutageException(
+            $"No running silo has the grain class '{missing.Class}'. Start one, or call RetireStreamSubscriber if the class was removed.");
+    }
 
     /// <summary>Whether there are grains that want the events of a stream.</summary>
     /// <exception cref="ArgumentException">
@@ -46,6 +71,8 @@ internal sealed class StreamSubscribers(GrainBindingsResolver bindings, IEnumera
         => services.GetRequiredKeyedService<IStreamIdMapper>(string.IsNullOrWhiteSpace(mapper) ? DefaultStreamIdMapper.Name : mapper);
 
     private sealed record Subscriber(GrainBindings Grain, IStreamNamespacePredicate Spaces, IStreamIdMapper Keys);
+
+    private sealed record Absent(MajorMinorVersion Version, RegisteredSubscriber[] Subscribers);
 
     private sealed record Known(MajorMinorVersion Version, Subscriber[] Subscribers, ConcurrentDictionary<string, Subscriber[]> Spaces);
 }

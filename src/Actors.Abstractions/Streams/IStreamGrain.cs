@@ -22,4 +22,15 @@ public sealed record PublishEvents([property: Id(0)] string RequestId, [property
 /// <param name="Type">The type of the event, in kebab case.</param>
 /// <param name="Data">The event's data as JSON text.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Streams.PublishedEvent")]
-public sealed record PublishedEvent([property: Id(0)] string Type, [property: Id(1)] string Data);
+public sealed record PublishedEvent([property: Id(0)] string Type, [property: Id(1)] string Data)
+{
+    /// <summary>The id of an event with an <see cref="Envelope"/>.</summary>
+    [Id(2)]
+    internal Guid? Id { get; init; }
+
+    /// <summary>JSON that only the grains of the stream get. It is stored as a receipt, where readers of the feed do not see it.</summary>
+    [Id(3)]
+    internal string? Envelope { get; init; }
+
+    internal static string EnvelopeId(Guid? eventId) => $"envelope/{eventId:N}";
+}

@@ -61,7 +61,11 @@ internal static class Decide
 /// <param name="Data">The data.</param>
 /// <param name="LatestOnly">Whether a later event of the same type replaces it.</param>
 /// <param name="IsDue">Whether it happened because its time had come. Then the caller whose command has met it did not cause it.</param>
-internal readonly record struct RecordEvent(string Type, object Data, bool LatestOnly = false, bool IsDue = false);
+internal readonly record struct RecordEvent(string Type, object Data, bool LatestOnly = false, bool IsDue = false)
+{
+    /// <summary>The id of the event, if its sender has chosen one.</summary>
+    public Guid? Id { get; init; }
+}
 
 /// <summary>
 /// The time for a state machine. <see cref="Elapsed"/> is monotonic and starts when the activation has read its record; leases use

@@ -157,7 +157,7 @@ internal static class RecordWrites
     private static NewEvent Serialize(RecordEvent @event, CalledBy by)
         => new(@event.Type, StateJson.WriteWhole(@event.Data, @event.Data.GetType()), by.Name ?? "")
         {
-            Id = by.Hops > 0 ? EventIds.Create(by.Hops) : null,
+            Id = @event.Id ?? (by.Hops > 0 ? EventIds.Create(by.Hops) : null),
         };
 }
 

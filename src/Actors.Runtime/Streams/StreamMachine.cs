@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Actors.Records;
 using Actors.Storage;
+using Actors.Subscriptions;
 
 namespace Actors.Streams;
 
@@ -10,11 +11,15 @@ internal static class StreamMachine
     /// <summary>When the record of a stream without new events is removed. The events stay, and later versions are still higher.</summary>
     internal static readonly TimeSpan IdleMax = TimeSpan.FromDays(1);
 
-    internal static Decision<StreamState, long> Publish(RecordImage<StreamState> image, PublishEvents command, Moment now) => Decide.Write(
-        new StreamState(now.Utc),
-        image.VersionAfter(),
-        [.. command.Events.Select(one => new RecordEvent(one.Type, JsonSerializer.Deserialize<JsonElement>(one.Data)))],
-        image.Exists ? DueChange.Keep : DueChange.In(IdleMax));
+    internal static Decision<StreamState, long> Publish(RecordImage<StreamState> image, PublishEvents command, Moment now)
+    {
+        var events = command.Events.Select(one => new RecordEvent(one.Type, JsonSerializer.Deserialize<JsonElement>(one.Data)) { Id = one.Id });
+        var envelopes = command.Events
+            .Where(one => one.Envelope is not null)
+            .Select(one => new NewReceipt(PublishedEvent.EnvelopeId(one.Id), Guid.Empty, one.Envelope!, SubscriptionRules.ReceiptRetention));
+        var due = image.Exists ? DueChange.Keep : DueChange.In(IdleMax);
+        return Decide.Write(new StreamState(now.Utc), image.VersionAfter(), [.. events], due) with { Bars = [.. envelopes] };
+    }
 
     internal static Decision<StreamState, bool> Wake(RecordImage<StreamState> image, Moment now)
     {

@@ -1,0 +1,55 @@
+using Actors.Calls;
+using Actors.Feed;
+using Actors.Subscriptions;
+
+namespace Actors.Streams;
+
+/// <summary>The subscription that delivers the events of a provider.</summary>
+internal sealed record StreamSubscription(string Name, SubscriberOptions Options);
+
+/// <summary>Stores what grains publish, or refuses what would not reach the grains of its stream.</summary>
+internal sealed class StreamPublisher(
+    IEnumerable<StreamSubscription> subscriptions, StreamSubscribers subscribers, StreamCodec codec, GrainCalls calls, ActorsClient actors)
+{
+    private volatile bool _areOpen;
+
+    /// <summary>Publishes events in one commit. Returns when they are durable.</summary>
+    internal async Task PublishAsync<T>(StreamId stream, IEnumerable<T> items, Dictionary<string, object>? requestContext)
+    {
+        var (space, key) = (stream.GetNamespace(), stream.GetKeyAsString());
+        var wrong = Names.ValidateType("stream namespace", space) ?? Names.Validate("stream key", key);
+        if (wrong is not null) throw new ActorsException(wrong);
+        var command = new PublishEvents($"publish/{Guid.NewGuid():N}", [.. items.Select(item => codec.Encode(item, requestContext))]);
+        if (command.Events.IsEmpty) return;
+
+        var kind = EventBatch.StreamPrefix + space;
+        if (!command.Events.All(one => IsSelected(kind, key, one.Type)) && subscribers.Exist(stream))
+        {
+            throw new InvalidOperationException(
+                $"Grains are subscribed to '{space}', but the options of AddActorsStreams leave this event out. "
+                + $"Add options.On(\"{kind}\"), and check KeyPrefix.");
+        }
+
+        if (!_areOpen) await OpenAsync().ConfigureAwait(false);
+        var grain = calls.Grain<IStreamGrain>(kind, key);
+        await calls.InvokeAsync(attempt => grain.PublishAsync(command, attempt), repeatable: true, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    private bool IsSelected(string kind, string key, string type)
+    {
+        var sample = new FeedEvent { Kind = kind, Key = key, Type = type, Cursor = "", Id = default, Version = 0, At = default, Data = "" };
+        return subscriptions.Any(one => key.StartsWith(one.Options.KeyPrefix, StringComparison.Ordinal) && one.Options.TryFind(sample, out _));
+    }
+
+    /// <summary>A new subscription starts with the next event, so it must exist before the first one is published.</summary>
+    private async Task OpenAsync()
+    {
+        foreach (var (name, options) in subscriptions)
+        {
+            if (await actors.Subscriptions.DescribeAsync(name).ConfigureAwait(false) is not null) continue;
+            await actors.Subscriptions.OpenAsync(name, options.ToSettings(name, inBatches: false).Subscription).ConfigureAwait(false);
+        }
+
+        _areOpen = true;
+    }
+}
