@@ -23,7 +23,11 @@ internal delegate Task EventHandling(IReadOnlyList<FeedEvent> events, long term,
 internal sealed record SubscriberSettings(
     string Name, OpenSubscription Subscription, int Attempts, TimeSpan Timeout, BatchLimits? Batch = null, bool Creates = true)
 {
-    internal SubscriptionConfiguration Configuration { get; init; } = new() { Events = Subscription.Events, Filters = Subscription.Filters };
+    /// <summary>How long a lane that stops waits before it cancels its deliveries.</summary>
+    internal TimeSpan Grace { get; init; } = System.Threading.Timeout.InfiniteTimeSpan;
+
+    internal SubscriptionConfiguration Configuration { get; init; }
+        = new() { Events = Subscription.Events, Filters = Subscription.Filters };
 }
 
 /// <summary>Joins the processes that share a subscription, and handles the events of the lanes that this process owns.</summary>

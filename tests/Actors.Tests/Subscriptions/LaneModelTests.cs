@@ -161,7 +161,7 @@ public sealed class LaneModelTests
         private DeliveryOutcome SomeOutcome(LaneAction.Deliver delivery) => _random.Next(16) switch
         {
             0 or 1 => new DeliveryOutcome.Failed("refused"),
-            2 => new DeliveryOutcome.Failed("down", IsOutage: true),
+            2 => new DeliveryOutcome.Failed("down", IsOutage: true) { IsThrottled = _random.Next(2) == 0 },
             3 => new DeliveryOutcome.Returned(),
             4 => new DeliveryOutcome.Postponed(),
             _ => Handle(delivery),

@@ -1,7 +1,9 @@
 using System.Text.Json;
+using Actors.Leaders.Partitions;
 using Actors.Subscriptions;
 using Actors.Tests.Outbound;
 using Actors.Tests.Support;
+
 using static Actors.Tests.Subscriptions.DeliveryNode;
 
 namespace Actors.Tests.Subscriptions;
@@ -72,6 +74,28 @@ public sealed class SlowKeyTests(DeliveryNode node) : IClassFixture<DeliveryNode
 
         Assert.Empty((await node.UntilAsync("saved", found => found.Lag!.Events == 16)).Failed);
         released.SetResult();
+    }
+
+    [Fact]
+    public async Task A_lane_moves_to_another_owner_although_a_webhook_hangs()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        receiver.Answer = (_, http) => Task.Delay(Timeout.Infinite, http.RequestAborted);
+        var keys = Enumerable.Range(0, 60).Select(i => $"moving{i}").ToList();
+        await node.SubscribeAsync("moving", Webhook(receiver));
+        await node.WriteAsync(keys);
+        await ReceivedAsync(receiver, keys);
+
+        await using var other = await node.Host.Client.Leaders.Partitions.JoinAsync(
+            SubscriptionRules.GroupPrefix + "moving",
+            "other",
+            new JoinOptions { Partitions = SubscriptionRules.Lanes },
+            (_, stopping) => Task.Delay(Timeout.Infinite, stopping),
+            Cancel);
+
+        await Eventually.HoldsAsync(() => other.Owned.Length == SubscriptionRules.Lanes / 2);
+        Assert.Empty((await node.DescribeAsync("moving")).Failed);
+        await Subscriptions.DeleteAsync("moving", Cancel);
     }
 
     /// <summary>Leaves a dead letter with 20 events behind it.</summary>

@@ -34,6 +34,27 @@ public sealed class WebhookTests(DeliveryNode node) : IClassFixture<DeliveryNode
     }
 
     [Fact]
+    public async Task A_batch_that_is_asked_to_wait_is_visible_waits_an_hour_at_most_and_stays_a_batch()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        receiver.Answer = (_, http) =>
+        {
+            http.Response.Headers.RetryAfter = "86400";
+            return Receiver.StatusAsync(http, receiver.Requests.Count == 1 ? 429 : 200);
+        };
+        await node.WriteAsync(KeysOfOneLane("throttled", 10));
+        var to = new { webhook = new { url = receiver.Address, batch = new { max = 10, withinSeconds = 0 } } };
+        await node.PutAsync("throttled", new { events = Notes("throttled"), to, from = "" });
+
+        var waiting = await node.UntilAsync("throttled", found => !found.Failed.IsEmpty);
+        await node.ActAsync("throttled", SubscriptionVerb.Retry);
+
+        await node.UntilAsync("throttled", found => found.Lag!.Events == 0);
+        Assert.Equal(1, (int)(waiting.Failed[0].RetryAt!.Value.AddMinutes(1) - waiting.Failed[0].At).TotalHours);
+        Assert.Equal([10, 1, 9], receiver.Requests.Select(request => JsonElement.Parse(request.Body).GetArrayLength()));
+    }
+
+    [Fact]
     public async Task A_request_to_wait_for_no_time_gets_the_usual_delay()
     {
         await using var receiver = await Receiver.StartAsync();

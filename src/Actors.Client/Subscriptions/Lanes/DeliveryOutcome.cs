@@ -21,6 +21,9 @@ internal abstract record DeliveryOutcome
     {
         internal Exception? Cause { get; init; }
 
+        /// <summary>Whether the destination has asked all events to wait. A batch is then not split: its first event shows the error.</summary>
+        internal bool IsThrottled { get; init; }
+
         internal static Failed From(Exception exception) => exception switch
         {
             OutageException outage => new(outage.Message, IsOutage: true, outage.RetryAfter) { Cause = exception },

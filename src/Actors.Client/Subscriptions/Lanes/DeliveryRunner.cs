@@ -12,17 +12,17 @@ internal sealed partial class DeliveryRunner(
     /// <summary>How long a handler may take to react to its token, before the lane continues without it.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
 
-    internal async Task<DeliveryOutcome> RunAsync(LaneAction.Deliver delivery, IDisposable? permit)
+    internal async Task<DeliveryOutcome> RunAsync(LaneAction.Deliver delivery, IDisposable? permit, CancellationToken abandoned)
     {
         using var held = permit;
 
         // On another thread, because a handler may block.
-        var attempt = Task.Run(() => AttemptAsync(delivery));
+        var attempt = Task.Run(() => AttemptAsync(delivery, abandoned), CancellationToken.None);
         try
         {
             // A handler at a breakpoint must not get the same event again.
             var limit = Debugger.IsAttached ? Timeout.InfiniteTimeSpan : settings.Timeout + Grace;
-            return await attempt.WaitAsync(limit, time).ConfigureAwait(false);
+            return await attempt.WaitAsync(limit, time, CancellationToken.None).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -42,20 +42,20 @@ internal sealed partial class DeliveryRunner(
         SubscriberInstruments.Failed(settings.Name, delivery.Events.Count);
         var first = delivery.Events[0];
         var cause = failed.Cause ?? new DeliveryException(failed.Error);
-        if (delivery.Events.Count > 1) LogBatchFailed(cause, settings.Name, owned.Partition, delivery.Events.Count);
+        if (failure is null && delivery.Events.Count > 1) LogBatchFailed(cause, settings.Name, owned.Partition, delivery.Events.Count);
         else if (failure is { RetryAt: null }) LogDeadLetter(cause, settings.Name, first.Type, first.Kind, first.Key, first.Id);
         else LogFailed(cause, settings.Name, first.Type, first.Kind, first.Key, first.Id);
     }
 
-    private async Task<DeliveryOutcome> AttemptAsync(LaneAction.Deliver delivery)
+    private async Task<DeliveryOutcome> AttemptAsync(LaneAction.Deliver delivery, CancellationToken abandoned)
     {
         using var limit = new CancellationTokenSource(settings.Timeout, time);
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, owned.Lost);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, abandoned);
         try
         {
             return await target.DeliverAsync(delivery, owned.Term, over.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (owned.Lost.IsCancellationRequested)
+        catch (OperationCanceledException) when (abandoned.IsCancellationRequested)
         {
             return new DeliveryOutcome.Returned();
         }

@@ -149,7 +149,7 @@ internal sealed class LaneMachine
             case DeliveryOutcome.Postponed:
                 _planner.Postpone(delivery, now);
                 break;
-            case DeliveryOutcome.Failed when delivery.Pending.Count > 1:
+            case DeliveryOutcome.Failed { IsThrottled: false } when delivery.Pending.Count > 1:
                 foreach (var pending in delivery.Pending) pending.IsSuspect = true;
                 break;
             case DeliveryOutcome.Failed failed when !IsSuperseded && IsFirstOfKey(delivery.Pending[0]):

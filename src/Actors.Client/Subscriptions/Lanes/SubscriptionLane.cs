@@ -31,9 +31,11 @@ internal sealed partial class SubscriptionLane(
     internal async Task RunAsync(Action superseded, CancellationToken stopping)
     {
         using var ended = new CancellationTokenSource();
+        using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(owned.Lost);
+        using var grace = stopping.Register(() => abandoned.CancelAfter(settings.Grace));
         try
         {
-            await DriveAsync(superseded, stopping, ended.Token).ConfigureAwait(false);
+            await DriveAsync(superseded, stopping, abandoned.Token, ended.Token).ConfigureAwait(false);
         }
         catch (ActorsException exception) when (exception.Code == ActorsErrorCode.NotFound)
         {
@@ -45,6 +47,7 @@ internal sealed partial class SubscriptionLane(
         }
         finally
         {
+            abandoned.CancelAfter(settings.Grace);
             await ended.CancelAsync().ConfigureAwait(false);
             await Task.WhenAll(_running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (_permit is { IsCompletedSuccessfully: true }) TakePermit()?.Dispose();
@@ -53,7 +56,7 @@ internal sealed partial class SubscriptionLane(
 
     private bool IsOver(CancellationToken stopping) => stopping.IsCancellationRequested || owned.Lost.IsCancellationRequested;
 
-    private async Task DriveAsync(Action superseded, CancellationToken stopping, CancellationToken ended)
+    private async Task DriveAsync(Action superseded, CancellationToken stopping, CancellationToken abandoned, CancellationToken ended)
     {
         using var timer = time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         using var stop = stopping.Register(Wake);
@@ -74,7 +77,7 @@ internal sealed partial class SubscriptionLane(
                     Track(ReadAsync(read, ended), page => _machine.Received(read, page, Now));
                     break;
                 case LaneAction.Deliver delivery:
-                    Track(_deliveries.RunAsync(delivery, TakePermit()), outcome => Complete(delivery, outcome));
+                    Track(_deliveries.RunAsync(delivery, TakePermit(), abandoned), outcome => Complete(delivery, outcome));
                     break;
                 case LaneAction.Wait { NeedsPermit: true } when _permit is null:
                     _permit = target.EnterAsync(ended);

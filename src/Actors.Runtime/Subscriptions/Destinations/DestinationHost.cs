@@ -10,11 +10,10 @@ internal sealed class DestinationHost : IDeliveryTarget, IDisposable
     /// <summary>A delivery ends by its own time limit, which tells what did not answer.</summary>
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(15);
 
-    /// <summary>How long deliveries may still take when the host stops.</summary>
+    /// <summary>How long deliveries may still take when their lane stops or moves. Its other keys wait meanwhile.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource _stopping = new();
-    private readonly CancellationTokenSource _over = new();
     private readonly SemaphoreSlim _concurrency;
     private readonly BackgroundBudget? _budget;
     private readonly SubscriptionConfiguration _configuration;
@@ -37,6 +36,7 @@ internal sealed class DestinationHost : IDeliveryTarget, IDisposable
         var settings = new SubscriberSettings(subscription.Name, opened, to.Attempts, to.Timeout + Margin, to.Batch, Creates: false)
         {
             Configuration = _configuration,
+            Grace = Grace,
         };
         var host = new SubscriberHost(
             settings,
@@ -53,7 +53,6 @@ internal sealed class DestinationHost : IDeliveryTarget, IDisposable
     public void Dispose()
     {
         _stopping.Dispose();
-        _over.Dispose();
         _concurrency.Dispose();
     }
 
@@ -73,26 +72,10 @@ internal sealed class DestinationHost : IDeliveryTarget, IDisposable
         }
     }
 
-    public async Task<DeliveryOutcome> DeliverAsync(LaneAction.Deliver delivery, long term, CancellationToken cancellationToken)
-    {
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _over.Token);
-        try
-        {
-            var delivering = _webhook?.DeliverAsync(delivery, ended.Token) ?? _grains.DeliverAsync(delivery, ended.Token);
-            return await delivering.ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (_over.IsCancellationRequested)
-        {
-            return new DeliveryOutcome.Returned();
-        }
-    }
+    public Task<DeliveryOutcome> DeliverAsync(LaneAction.Deliver delivery, long term, CancellationToken cancellationToken)
+        => _webhook?.DeliverAsync(delivery, cancellationToken) ?? _grains.DeliverAsync(delivery, cancellationToken);
 
-    internal void Stop()
-    {
-        if (_stopping.IsCancellationRequested) return;
-        _stopping.Cancel();
-        _over.CancelAfter(Grace);
-    }
+    internal void Stop() => _stopping.Cancel();
 
     /// <summary>Stops if the subscription was deleted, or no longer has the configuration of this host.</summary>
     internal void Observe(SubscriptionDescription? current)

@@ -7,6 +7,7 @@ internal sealed class WebhookDelivery(string subscription, Destination to, IWebh
 {
     private const int Gone = 410;
     private static readonly TimeSpan RetryAfterMin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryAfterMax = TimeSpan.FromHours(1);
 
     /// <summary>Holds all deliveries for as long as the webhook has asked.</summary>
     private readonly CircuitBreaker _requested = new(time);
@@ -28,12 +29,12 @@ internal sealed class WebhookDelivery(string subscription, Destination to, IWebh
 
         var reply = await sender.SendAsync(subscription, to, delivery.Events, cancellationToken).ConfigureAwait(false);
         var retryAfter = reply.IsOutage && reply.RetryAfter >= RetryAfterMin ? reply.RetryAfter : null;
+        if (retryAfter > RetryAfterMax) retryAfter = RetryAfterMax;
         Count(reply, retryAfter, entered);
         if (reply.IsSuccess) return new DeliveryOutcome.Handled();
         if (reply.Status == Gone) return await PauseAsync(cancellationToken).ConfigureAwait(false);
 
-        var error = Explain(reply);
-        return reply.IsOutage ? DeliveryOutcome.Failed.From(new OutageException(error, retryAfter)) : new DeliveryOutcome.Failed(error);
+        return new DeliveryOutcome.Failed(Explain(reply), reply.IsOutage, retryAfter) { IsThrottled = retryAfter is not null };
     }
 
     private void Count(OutboundReply reply, TimeSpan? retryAfter, long entered)
