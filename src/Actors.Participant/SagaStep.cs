@@ -73,6 +73,12 @@ public static partial class SagaStep
         // The saga does not know whether the step was executed. If it was not, the receipt that this adds refuses it later.
         var isUnneeded = headers["Actors-In-Doubt"] == "true" && headers["Actors-Undoes"].ToString() is { Length: > 0 } undone
             && await receipts.TryAddAsync(undone).ConfigureAwait(false);
+        if (isUnneeded && headers["Actors-Other-Host"] == "true")
+        {
+            const string Detail = "This database has no receipt of the step, but its host may use another one.";
+            return Results.Problem(Detail, statusCode: StatusCodes.Status424FailedDependency, extensions: [new("code", "no-receipt")]);
+        }
+
         var isPivot = headers["Actors-Pivot"] == "true";
         if (isPivot) await transaction.SaveAsync(BeforeWork, cancellationToken).ConfigureAwait(false);
         var result = isUnneeded ? Results.Ok() : await work(transaction).ConfigureAwait(false);

@@ -49,11 +49,18 @@ internal sealed partial class SecretScrubber(IEnumerable<string> secrets)
     /// <summary>Returns the text with "***" instead of each secret. Shorten a text only after this.</summary>
     internal string Scrub(string text)
     {
+        // A short secret can be part of a long one that is found only after decoding.
+        var withoutLong = Scrub(text, Array.FindAll(_secrets, secret => secret.Length >= DistinctLengthMin));
+        return Scrub(withoutLong, Array.FindAll(_secrets, secret => secret.Length < DistinctLengthMin));
+    }
+
+    private static string Scrub(string text, string[] values)
+    {
         var shown = text;
         foreach (var decode in Decoders)
         {
             var decoded = decode(text);
-            text = _secrets.Aggregate(decoded, (rest, secret) => rest.Replace(secret, SecretJson.Hidden, StringComparison.Ordinal));
+            text = values.Aggregate(decoded, (rest, secret) => rest.Replace(secret, SecretJson.Hidden, StringComparison.Ordinal));
             if (text != decoded) shown = text;
         }
 

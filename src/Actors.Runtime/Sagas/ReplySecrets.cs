@@ -6,8 +6,9 @@ namespace Actors.Sagas;
 
 /// <summary>Protects the secrets in a service's response. An error loses them. A result keeps them marked, for later steps.</summary>
 /// <param name="sent">The request.</param>
+/// <param name="sagaValues">The input and the results of the saga, as JSON text.</param>
 /// <param name="settings">The values of <see cref="SagaOptions.Secrets"/>.</param>
-internal sealed partial class ReplySecrets(SagaCommand sent, IEnumerable<string> settings)
+internal sealed partial class ReplySecrets(SagaCommand sent, IEnumerable<string> sagaValues, IEnumerable<string> settings)
 {
     private static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = int.MaxValue };
 
@@ -46,7 +47,7 @@ internal sealed partial class ReplySecrets(SagaCommand sent, IEnumerable<string>
     private IEnumerable<string> Known(Func<string, bool> isSecretHeader)
     {
         var headers = (sent.Headers ?? []).Where(header => isSecretHeader(header.Key)).Select(header => header.Value);
-        var values = sent.Attempt!.Values.Append(sent.Body).SelectMany(SecretsOf);
+        var values = sagaValues.Append(sent.Body).SelectMany(SecretsOf);
         return SecretScrubber.CredentialsOf(headers.Concat(settings)).Concat(settings).Concat(values);
     }
 
@@ -94,6 +95,8 @@ internal sealed partial class ReplySecrets(SagaCommand sent, IEnumerable<string>
     private static string[][] BelowItem(string[][] paths, int index)
         => [.. Below(paths, $"{index}"), .. paths.Where(path => path[0] != "*" && !path[0].All(char.IsAsciiDigit))];
 
-    [GeneratedRegex("auth|cookie|credential|key|password|secret|session|signature|token", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(
+        @"auth\b|authoriz|authentic|cookie|credential|(access|api|functions|subscription).?key|password|secret|signature|token",
+        RegexOptions.IgnoreCase)]
     private static partial Regex CredentialHeader();
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Actors.Commands;
 using Actors.Records;
 
@@ -26,13 +27,18 @@ internal sealed class SagaActionReader(string id, SagaBlueprint? blueprint, ICom
             return (action with { Result = payload }, refusal);
         }
 
-        if (CommandOf(step, saga) is { } command) result = MarkAsReply(command, result);
+        if (CommandOf(step, saga) is { } command) result = MarkAsReply(command, result, saga);
         return (action with { Result = blueprint.MarkResult(step, result) }, null);
     }
 
-    private string MarkAsReply(SagaCommand command, string result)
+    private string MarkAsReply(SagaCommand command, string result, SagaState saga)
     {
-        if (command.Http is { } http) return ReplySecrets.Mark(result, http.SecretResults);
+        if (command.Http is not null)
+        {
+            var value = JsonElement.Parse(result, new JsonDocumentOptions { MaxDepth = int.MaxValue });
+            return new ReplySecrets(command, saga.Values(), settings: []).Mark(value);
+        }
+
         if (!command.Kind.StartsWith(EntityPrefix, StringComparison.Ordinal)) return result;
         return SecretJson.MarkAs(targets.ReplyTypeOf(command.Kind[EntityPrefix.Length..], command.Name), result);
     }

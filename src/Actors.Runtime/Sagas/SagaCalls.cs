@@ -26,6 +26,9 @@ internal sealed class SagaCalls(
 
     private static readonly ImmutableArray<string> OtherBuildCodes = [.. OtherBuild.Select(code => WireNames.Of(code))];
 
+    /// <summary>The code with which a service says that it cannot know whether another host has executed a step.</summary>
+    private const string NoReceipt = "no-receipt";
+
     private const int DetailLengthMax = 500;
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromHours(1);
 
@@ -49,30 +52,45 @@ internal sealed class SagaCalls(
         if (hasEffect && (attempt.InDoubt || undoesDoubt) && now - state.CallSince > DoubtMax) return (null, Expired(step, attempt, undoesDoubt));
         if (MakeCommand(blueprint, state, attempt, out var command) is { } failure) return (null, failure);
         if (step.Class == SagaStepClass.Condition) return (new CommandReply.Done(command.Body, Version: 0, Replayed: false), default);
-        if (undoesDoubt && await ResolveAsync(blueprint, state, attempt, command, now, stopping) is { } resolved)
-        {
-            if (resolved.Reply is not { Unchanged: false }) return resolved;
-            undoesDoubt = false;
-        }
+        if (undoesDoubt) return await UndoDoubtAsync(blueprint, state, attempt, command, now, stopping);
 
-        if (attempt.Undo && legacyReceipts.DecidesUndo(state, step, now)) undoesDoubt |= SharesTarget(blueprint, state, attempt, command);
-        return await CallAsync(blueprint, state, attempt, command, undoesDoubt, now, stopping);
+        var asksTarget = attempt.Undo && legacyReceipts.DecidesUndo(state, step, now) && SharesTarget(blueprint, state, attempt, command);
+        return await CallAsync(blueprint, state, attempt, command, asksTarget, now, stopping);
     }
 
-    /// <summary>
-    /// Finds out what a step in doubt has changed by repeating it, if its undo goes to another target, which has no receipt of it. Otherwise returns null.
-    /// </summary>
-    private async Task<(CommandReply.Done? Reply, SagaFailure Failure)?> ResolveAsync(
+    /// <summary>Undoes a step in doubt. If the undo's target cannot know what the step has changed, a repeat of it finds that out.</summary>
+    private async Task<(CommandReply.Done? Reply, SagaFailure Failure)> UndoDoubtAsync(
         SagaBlueprint blueprint, SagaState state, SagaAttempt attempt, SagaCommand undo, DateTimeOffset now, CancellationToken stopping)
     {
         var kind = blueprint.Plan.Steps[attempt.Step].Do;
-        if (kind == SagaCommand.MethodKind || (kind == SagaCommand.HttpKind && undo.Kind != kind)) return null;
+        var isHttp = kind == SagaCommand.HttpKind;
+        if (kind == SagaCommand.MethodKind || (isHttp && undo.Kind != kind)) return await UndoAsync(undo, inDoubt: true);
+
         var repeat = attempt with { Undo = false, InDoubt = true };
-        if (MakeCommand(blueprint, state with { Cause = null }, repeat, out var command) is { } wrong) return wrong.AwaitsBuild ? (null, wrong) : null;
-        if ((command.Kind, TargetOf(command)) == (undo.Kind, TargetOf(undo))) return null;
+        if (MakeCommand(blueprint, state with { Cause = null }, repeat, out var command) is { } wrong)
+        {
+            return wrong.AwaitsBuild && !isHttp ? (null, wrong) : await UndoAsync(undo, inDoubt: true);
+        }
+
+        // A status such as 404 says that there is nothing to undo yet. It does not stop a step that is still in progress.
+        var acceptsAbsence = isHttp && undo.Http!.DoneStatuses.Any(status => status >= 400);
+        var sharesTarget = (command.Kind, TargetOf(command)) == (undo.Kind, TargetOf(undo));
+        if (sharesTarget && !acceptsAbsence) return await UndoAsync(undo, inDoubt: true);
+        if (isHttp && !acceptsAbsence)
+        {
+            // Two hosts of one service can share their receipts.
+            var asked = await UndoAsync(undo with { Headers = (undo.Headers ?? []).SetItem("Actors-Other-Host", "true") }, inDoubt: true);
+            if (asked.Failure.Code != NoReceipt) return asked;
+        }
+
         var (reply, failure) = await CallAsync(blueprint, state, repeat, command, undoesDoubt: false, now, stopping);
-        var isRefused = reply is null && !failure.MayHaveRun && !failure.Retryable;
-        return isRefused ? (new CommandReply.Done("null", Version: 0, Replayed: false, Unchanged: true), default) : (reply, failure);
+        var isDecided = reply is not null || (!failure.MayHaveRun && !failure.Retryable);
+        if (!isDecided) return (null, failure);
+        if (acceptsAbsence || reply is { Unchanged: false }) return await UndoAsync(undo, inDoubt: reply is null);
+        return (new CommandReply.Done("null", Version: 0, Replayed: false, Unchanged: true), default);
+
+        Task<(CommandReply.Done? Reply, SagaFailure Failure)> UndoAsync(SagaCommand sent, bool inDoubt)
+            => CallAsync(blueprint, state, attempt, sent, inDoubt, now, stopping);
     }
 
     private async Task<(CommandReply.Done? Reply, SagaFailure Failure)> CallAsync(
@@ -128,7 +146,7 @@ internal sealed class SagaCalls(
             IsForced = attempt.Number == 1 && latest?.Op == "retry",
             Age = now - state.UpdatedAt,
             ResultUse = state.Direction == SagaDirection.Forward ? use : ResultUse.Discarded,
-            Values = state.Results.Select(result => result.Value.Text).Append(state.Input.Text),
+            Values = state.Values(),
         };
     }
 

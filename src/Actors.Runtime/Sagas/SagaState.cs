@@ -140,6 +140,9 @@ internal sealed record SagaState
 
     internal bool IsFinal() => Status is SagaStatus.Completed or SagaStatus.Compensated or SagaStatus.Terminated;
 
+    /// <summary>The input and the results, as JSON text.</summary>
+    internal IEnumerable<string> Values() => Results.Select(result => result.Value.Text).Append(Input.Text);
+
     /// <summary>What the definition's code can use to make commands.</summary>
     internal SagaContext ToContext(string id) => new(
         id, Input.Text, Results.ToImmutableDictionary(result => result.Step, result => result.Value.Text, StringComparer.Ordinal), Cause);

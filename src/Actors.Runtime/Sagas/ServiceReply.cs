@@ -25,8 +25,8 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
 
     private readonly HttpCommand _request = sent.Http!;
     private readonly HttpAttempt _attempt = sent.Attempt!;
-    private readonly ReplySecrets _secrets = new(sent, options.Secrets.Values);
-    private readonly JsonElement? _json = Parse(reply);
+    private readonly ReplySecrets _secrets = new(sent, sent.Attempt!.Values, options.Secrets.Values);
+    private readonly JsonElement? _json = Parse(reply, sent.Attempt!.ResultUse);
 
     private bool IsDone => _request.DoneStatuses.Contains(reply.Status)
         || (reply.IsSuccess && reply.Status != 202 && !_request.RefusedStatuses.Contains(reply.Status));
@@ -73,7 +73,7 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
         if (headers.TryGetValues("Actors-Refused", out var values) && values.Contains("true")) return null;
         if (HasRefusedCode() || _request.RefusedStatuses.Contains(409)) return null;
         if (options.FinalConflictHosts.Contains(new Uri(sent.Key).IdnHost, StringComparer.OrdinalIgnoreCase)) return null;
-        if (headers.NonValidated.Contains("Retry-After") || InProgressWords().IsMatch(reply.Text))
+        if (headers.NonValidated.Contains("Retry-After") || InProgressWords().IsMatch(Wording()))
         {
             return InProgress(_request.InProgressMax ?? ConflictInProgressMax, NeedsOperatorFact);
         }
@@ -86,6 +86,10 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
         var reason = Code() is { } own && VagueCode().IsMatch(own) ? own : "http-409";
         return Refuse(Doubt(reason, $"{Explain()} {Remedy}"));
     }
+
+    /// <summary>Other members of a problem document can quote the request, and with it the name of its key.</summary>
+    private string Wording()
+        => Code() is { } code ? $"{code} {Member("title")} {Member("detail")} {Member("message")} {Member("error")}" : reply.Text;
 
     private CommandReply.Refused InProgress(TimeSpan? limit, string factWhenOver)
     {
@@ -129,7 +133,8 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
 
     private string Explain()
     {
-        var text = _secrets.Scrub(Member("detail") ?? reply.Text, _json);
+        var hasUnlocatedSecrets = _json is null && reply.Text.Length > 0 && _request.SecretResults.Count > 0;
+        var text = hasUnlocatedSecrets ? SecretJson.Hidden : _secrets.Scrub(Member("detail") ?? reply.Text, _json);
         return $"The service returned {reply.Status}. {OutboundReply.Shorten(text, DetailLengthMax)}".TrimEnd();
     }
 
@@ -151,9 +156,11 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
     }
 
     /// <summary>Returns the body if it is JSON that every reader of the saga accepts, and that does not imitate a secret.</summary>
-    private static JsonElement? Parse(OutboundReply reply)
+    private static JsonElement? Parse(OutboundReply reply, ResultUse use)
     {
-        if (reply.Status == 0 || reply.Fault != OutboundFault.None || reply.Text.Length == 0) return null;
+        // An invalid byte damages one string, and an undo may need another.
+        var isUsable = reply.Fault == OutboundFault.None || (reply.Fault == OutboundFault.Undecodable && use <= ResultUse.Stored);
+        if (reply.Status == 0 || !isUsable || reply.Text.Length == 0) return null;
         try
         {
             // Writing refuses half a surrogate pair.
@@ -167,11 +174,11 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
     }
 
     [GeneratedRegex(
-        "idempoten|in.?progress|in.?flight|is.outstanding|under.?way|being.processed|(still|already).(process|run|work)",
+        "idempoten|in.?progress|in.?flight|is.outstanding|under.?way|ongoing|being.processed|(still|already|currently).(process|run|work)",
         RegexOptions.IgnoreCase)]
     private static partial Regex InProgressWords();
 
     [GeneratedRegex(@"\b(abort|again|busy|concurren|conflict|duplicate|error|in-use|later|lock|outstanding|pending|process|request|retry"
-        + @"|running|wait)|\d")]
+        + @"|running|wait|already|key|yet|(un)?finish|(in)?complet)|\d")]
     private static partial Regex VagueCode();
 }

@@ -47,6 +47,16 @@ public abstract class SagaStepTests : IAsyncLifetime
         Assert.Empty(await EffectsAsync());
     }
 
+    [Fact]
+    public async Task An_undo_in_doubt_is_not_skipped_if_another_host_may_have_the_receipt()
+    {
+        var (status, body) = await SendAsync("undo", "cancelled", undoes: "do", inDoubt: true, hasOtherHost: true);
+        Assert.Equal(424, status);
+        Assert.Contains("\"code\":\"no-receipt\"", body, StringComparison.Ordinal);
+        await SendAsync("undo", "cancelled", undoes: "do");
+        Assert.Equal(["cancelled"], await EffectsAsync());
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -142,12 +152,14 @@ public abstract class SagaStepTests : IAsyncLifetime
     protected abstract DbConnection Connect();
 
     private async Task<(int Status, string Body)> SendAsync(
-        string id, string effect, string? undoes = null, bool inDoubt = false, int status = 200, int value = 0, bool isPivot = false)
+        string id, string effect, string? undoes = null, bool inDoubt = false, int status = 200, int value = 0, bool isPivot = false,
+        bool hasOtherHost = false)
     {
         using var body = new MemoryStream();
         var http = new DefaultHttpContext { RequestServices = Services, Response = { Body = body } };
         http.Request.Headers["Idempotency-Key"] = id;
         if (undoes is not null) http.Request.Headers["Actors-Undoes"] = undoes;
+        if (hasOtherHost) http.Request.Headers["Actors-Other-Host"] = "true";
         if (isPivot) http.Request.Headers["Actors-Pivot"] = "true";
         if (inDoubt) http.Request.Headers["Actors-In-Doubt"] = "true";
         await using var connection = Connect();

@@ -102,6 +102,48 @@ public sealed class ServiceBodyTests(ServiceSagaHost host) : IClassFixture<Servi
     }
 
     [Fact]
+    public async Task An_undo_reads_a_reply_that_has_an_invalid_byte_elsewhere()
+    {
+        await using var saga = await CreateAsync(
+            host, "{'name':'a','do':{'url':'SERVICE/a'},'undo':{'url':'SERVICE/undo/{{results.a.id}}'}}," + Pivot());
+        var booking = Results.Bytes(Encoding.Latin1.GetBytes("""{"id":"b1","name":"Müller"}"""), "application/json");
+        saga.Service.Answer = (request, http) => request.Path == "/pay" ? ReplyAsync(http, 422) : booking.ExecuteAsync(http);
+        await saga.RunAsync();
+        Assert.Equal("/undo/b1", saga.Paths[^1]);
+    }
+
+    [Fact]
+    public async Task An_error_that_is_no_JSON_is_left_out_if_it_may_have_secret_results()
+    {
+        await using var saga = await CreateAsync(host, Pivot(",'secretResults':['token']"));
+        saga.Service.Answer = (_, http) => ReplyAsync(http, 402, "token=canary");
+        Assert.Equal("The service returned 402. ***", (await saga.RunAsync()).Error?.Detail);
+    }
+
+    [Fact]
+    public async Task The_value_of_an_ordinary_header_is_no_secret_in_a_result()
+    {
+        await using var saga = await CreateAsync(host, Pivot(",'headers':{'X-Partition-Key':'order-12345'}"));
+        saga.Service.Answer = (_, http) => ReplyAsync(http, 200, "{'order':'order-12345'}");
+        await saga.RunAsync();
+        Assert.Equal("order-12345", (string?)(await saga.GetAsync($"sagas/{saga.Name}/1"))["result"]!["pay"]!["order"]);
+    }
+
+    [Fact]
+    public void A_short_secret_does_not_uncover_a_longer_one_that_contains_it()
+        => Assert.Equal("*** ***", new Actors.Outbound.SecretScrubber(["123", "canary/12345"]).Scrub(@"canary\/12345 123"));
+
+    [Fact]
+    public async Task A_secret_that_an_operator_quotes_in_a_result_is_not_shown()
+    {
+        await using var saga = await CreateAsync(host, Pivot());
+        saga.Service.Answer = (_, http) => ReplyAsync(http, 303);
+        await saga.RunAsync();
+        await saga.SendAsync(HttpMethod.Post, $"sagas/{saga.Name}/1/actions/mark-done", "{'result':{'card':'" + Card + "'}}");
+        Assert.Equal("***", (string?)(await saga.GetAsync($"sagas/{saga.Name}/1"))["result"]!["pay"]!["card"]);
+    }
+
+    [Fact]
     public async Task A_form_is_encoded_and_braces_can_be_escaped()
     {
         await using var saga = await CreateAsync(
