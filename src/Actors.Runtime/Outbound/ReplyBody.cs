@@ -14,30 +14,44 @@ internal static class ReplyBody
     /// <summary>Returns the reply with the body's text.</summary>
     internal static async Task<OutboundReply> ReadAsync(OutboundReply head, HttpContent content, CancellationToken cancellationToken)
     {
-        // The handler removes the content codings that it decodes.
-        var isEncoded = content.Headers.ContentEncoding.Any(coding => !coding.Equals("identity", StringComparison.OrdinalIgnoreCase));
-        var bytes = new ArrayBufferWriter<byte>();
+        var bytes = await ReceiveAsync(content, cancellationToken).ConfigureAwait(false);
+        var hasUnknownCoding = false;
         try
         {
-            var stream = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-            while (bytes.WrittenCount <= BytesMax)
+            foreach (var coding in content.Headers.ContentEncoding.Reverse())
             {
-                var read = await stream.ReadAsync(bytes.GetMemory(), cancellationToken).ConfigureAwait(false);
-                if (read == 0) break;
-                bytes.Advance(read);
+                if (bytes.Length == 0 || coding.Equals("identity", StringComparison.OrdinalIgnoreCase)) continue;
+
+                var decompressed = ContentCodings.Decompress(coding, bytes, BytesMax);
+                hasUnknownCoding |= decompressed is null;
+                bytes = decompressed ?? bytes;
             }
         }
-        catch (Exception exception) when (exception is InvalidDataException or InvalidOperationException)
+        catch (InvalidDataException)
         {
-            // The body is not compressed as it says.
             return head with { Fault = OutboundFault.Undecodable };
         }
 
-        var reply = Decode(head, bytes.WrittenSpan[..Math.Min(bytes.WrittenCount, BytesMax)], content.Headers.ContentType?.CharSet);
+        var reply = Decode(head, bytes.AsSpan(0, Math.Min(bytes.Length, BytesMax)), content.Headers.ContentType?.CharSet);
 
         // Some servers name a charset as the coding. Only binary data shows that an unknown coding was applied.
-        var isBinary = isEncoded && reply.Text.AsSpan().ContainsAnyInRange('\0', '\b');
-        return isBinary || bytes.WrittenCount > BytesMax ? reply with { Fault = OutboundFault.Undecodable } : reply;
+        var isBinary = hasUnknownCoding && reply.Text.AsSpan().ContainsAnyInRange('\0', '\b');
+        return isBinary || bytes.Length > BytesMax ? reply with { Fault = OutboundFault.Undecodable } : reply;
+    }
+
+    /// <summary>Reads the body, but stops soon after the limit.</summary>
+    private static async Task<byte[]> ReceiveAsync(HttpContent content, CancellationToken cancellationToken)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        var stream = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
+        while (bytes.WrittenCount <= BytesMax)
+        {
+            var read = await stream.ReadAsync(bytes.GetMemory(), cancellationToken).ConfigureAwait(false);
+            if (read == 0) break;
+            bytes.Advance(read);
+        }
+
+        return bytes.WrittenSpan.ToArray();
     }
 
     private static OutboundReply Decode(OutboundReply head, ReadOnlySpan<byte> bytes, string? charset)
