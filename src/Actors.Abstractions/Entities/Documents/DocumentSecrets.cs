@@ -21,20 +21,20 @@ internal static class DocumentSecrets
         var buffer = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(buffer))
         {
-            if (!TryWrite(writer, stored, next)) return null;
+            if (!TryWrite(writer, SecretPlace.Of(stored), next)) return null;
         }
 
         return JsonElement.Parse(buffer.WrittenSpan);
     }
 
-    private static bool TryWrite(Utf8JsonWriter writer, JsonElement stored, JsonElement next)
+    private static bool TryWrite(Utf8JsonWriter writer, SecretPlace stored, JsonElement next)
     {
         if (next.ValueKind == JsonValueKind.Object) return TryWriteObject(writer, stored, next);
         if (next.ValueKind == JsonValueKind.Array) return TryWriteArray(writer, stored, next);
 
         // Not only in the place of a secret: the caller may have moved it.
-        if (IsHidden(next) && !IsHidden(stored)) return false;
-        if (IsSecret(stored) && next.ValueKind is JsonValueKind.String or JsonValueKind.Number)
+        if (IsHidden(next) && (stored.HasSecret || !stored.Shows(next))) return false;
+        if (stored.HasSecret && !stored.Shows(next) && next.ValueKind is JsonValueKind.String or JsonValueKind.Number)
         {
             writer.WriteStartObject();
             writer.WritePropertyName(SecretJson.Member);
@@ -49,33 +49,25 @@ internal static class DocumentSecrets
         return true;
     }
 
-    private static bool TryWriteObject(Utf8JsonWriter writer, JsonElement stored, JsonElement next)
+    private static bool TryWriteObject(Utf8JsonWriter writer, SecretPlace stored, JsonElement next)
     {
-        // A look-up in a JsonElement reads all its members.
-        Dictionary<string, JsonElement> before = [];
-        if (stored.ValueKind == JsonValueKind.Object)
-        {
-            foreach (var member in stored.EnumerateObject()) before[member.Name] = member.Value;
-        }
-
         writer.WriteStartObject();
         foreach (var member in next.EnumerateObject())
         {
             writer.WritePropertyName(member.Name);
-            if (!TryWrite(writer, before.GetValueOrDefault(member.Name), member.Value)) return false;
+            if (!TryWrite(writer, stored.Member(member.Name), member.Value)) return false;
         }
 
         writer.WriteEndObject();
         return true;
     }
 
-    private static bool TryWriteArray(Utf8JsonWriter writer, JsonElement stored, JsonElement next)
+    private static bool TryWriteArray(Utf8JsonWriter writer, SecretPlace stored, JsonElement next)
     {
-        JsonElement[] before = stored.ValueKind == JsonValueKind.Array ? [.. stored.EnumerateArray()] : [];
         writer.WriteStartArray();
-        foreach (var (i, item) in next.EnumerateArray().Index())
+        foreach (var item in next.EnumerateArray())
         {
-            if (!TryWrite(writer, before.ElementAtOrDefault(i), item)) return false;
+            if (!TryWrite(writer, stored, item)) return false;
         }
 
         writer.WriteEndArray();
