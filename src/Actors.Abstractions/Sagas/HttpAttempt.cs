@@ -14,8 +14,8 @@ internal sealed record HttpAttempt
     /// <summary>Whether the request is sent although the circuit breaker is open.</summary>
     public required bool IsForced { get; init; }
 
-    /// <summary>The time since the saga reached the step, or since an operator continued it.</summary>
-    public required TimeSpan Age { get; init; }
+    /// <summary>The time since the service first said that the request is in progress. An operator's retry starts it again.</summary>
+    public required TimeSpan InProgressFor { get; init; }
 
     public required ResultUse ResultUse { get; init; }
 

@@ -144,7 +144,7 @@ internal sealed class SagaCalls(
             Timeout = IsDebugged() ? Timeout.InfiniteTimeSpan : step.Timeout,
             InDoubt = attempt.InDoubt && step.Class != SagaStepClass.Query,
             IsForced = attempt.Number == 1 && latest?.Op == "retry",
-            Age = now - state.UpdatedAt,
+            InProgressFor = state.InProgressFor(now) ?? TimeSpan.Zero,
             ResultUse = state.Direction == SagaDirection.Forward ? use : ResultUse.Discarded,
             Values = state.Values(),
         };

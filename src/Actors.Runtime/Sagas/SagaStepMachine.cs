@@ -68,6 +68,7 @@ internal static class SagaStepMachine
         Attempts = 0,
         InDoubt = false,
         CallSince = now.Utc,
+        InProgressSince = null,
         TakeOvers = 0,
         LastError = null,
         RetryAt = null,
@@ -121,12 +122,14 @@ internal static class SagaStepMachine
         var stored = delay >= StoredDelayMin;
         SagaAction action = stored ? SagaAction.None.Instance : new SagaAction.Delay(delay, attempt with { Number = attempt.Number + 1 });
         var isNews = shown.Failure.IsPending ? state.LastError?.Code != shown.Failure.Code : attempt.Number % StoredAttempts == 0;
-        if (!stored && !isNews) return SagaDecisions.Keep(image, action);
+        var beginsProgress = state.InProgressFor(now.Utc) is null && failed.Exists(one => one.Failure.Code == SagaErrorCodes.UnderWay);
+        if (!stored && !isNews && !beginsProgress) return SagaDecisions.Keep(image, action);
         var next = AddHistory(state, plan, shown with { Attempt = attempt }, shown.MayHaveRun ? "in-doubt" : "failed", now) with
         {
             Step = plan.Steps[attempt.Step].Name,
             Attempts = attempt.Number,
             InDoubt = attempt.InDoubt,
+            InProgressSince = beginsProgress ? now.Utc : state.InProgressSince,
             LastError = ErrorOf(plan, shown),
             Driver = stored ? null : state.Driver,
             RetryAt = stored ? now.Utc + delay : null,

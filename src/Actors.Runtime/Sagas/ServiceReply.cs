@@ -94,7 +94,7 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
     private CommandReply.Refused InProgress(TimeSpan? limit, string factWhenOver)
     {
         var detail = $"The service returned {reply.Status}: it still works on the request.";
-        var left = limit - _attempt.Age;
+        var left = limit - _attempt.InProgressFor;
         if (left <= TimeSpan.Zero)
         {
             return Refuse(Doubt(SagaErrorCodes.InProgressExpired, $"{detail} The limit of {limit} has passed.").With(factWhenOver, "true"));

@@ -87,6 +87,19 @@ public sealed class ServiceStatusTests(ServiceSagaHost host) : IClassFixture<Ser
     }
 
     [Fact]
+    public async Task The_time_before_a_service_has_the_request_is_not_time_in_progress()
+    {
+        await using var saga = await CreateAsync(host, Pivot(",'inProgressMaxSeconds':1"));
+        saga.Service.Answer = (_, http) => saga.Paths.Length switch
+        {
+            1 => ReplyAsync(http, 429, header: "Retry-After: 2"),
+            2 => ReplyAsync(http, 202),
+            _ => ReplyAsync(http, 200),
+        };
+        Assert.Equal(SagaStatus.Completed, (await saga.RunAsync()).Status);
+    }
+
+    [Fact]
     public async Task A_step_in_progress_is_listed_as_retrying()
     {
         await using var saga = await CreateAsync(host, Pivot());
