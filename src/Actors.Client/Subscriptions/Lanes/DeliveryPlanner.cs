@@ -4,6 +4,7 @@ namespace Actors.Subscriptions;
 internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, BatchLimits? batch)
 {
     private static readonly TimeSpan Postponement = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PostponementMax = TimeSpan.FromMinutes(1);
 
     private bool _isBatchInFlight;
     private TimeSpan _retriesFrom;
@@ -38,7 +39,7 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
         var gathered = Gather(ready.Where(key => !GoesAlone(key)), now, mayGrow: window.HasMore && !window.IsFull && !isBlocked);
         if (oldest is null) return gathered;
         if (gathered is not null && gathered.Pending[0].Sequence < SequenceOf(oldest)) return gathered;
-        return new LaneAction.Deliver([oldest.First!], KindOf(oldest));
+        return new LaneAction.Deliver([oldest.First!], KindOf(oldest, utcNow));
     }
 
     internal void Begin(LaneAction.Deliver delivery)
@@ -64,10 +65,11 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
 
     private static long SequenceOf(KeyQueue key) => key.Failure?.Sequence ?? key.First!.Sequence;
 
-    private static DeliveryKind KindOf(KeyQueue key) => key.Failure switch
+    private static DeliveryKind KindOf(KeyQueue key, DateTimeOffset utcNow) => key.Failure switch
     {
         null => DeliveryKind.Single,
         { IsRetriedByOperator: true } => DeliveryKind.OperatorRetry,
+        { RetryAt: { } due } when utcNow - due >= PostponementMax => DeliveryKind.OverdueRetry,
         _ => DeliveryKind.Retry,
     };
 

@@ -20,7 +20,7 @@ internal abstract record LaneAction
     {
         internal IReadOnlyList<FeedEvent> Events { get; } = [.. Pending.Select(pending => pending.Event)];
 
-        internal bool IsRetry => Kind is DeliveryKind.Retry or DeliveryKind.OperatorRetry;
+        internal bool IsRetry => Kind is DeliveryKind.Retry or DeliveryKind.OverdueRetry or DeliveryKind.OperatorRetry;
     }
 
     /// <summary>Wait for an input, until a time at most. With <paramref name="NeedsPermit"/>, a delivery could begin.</summary>
@@ -41,6 +41,9 @@ internal enum DeliveryKind
 
     /// <summary>A failed event whose delay is over.</summary>
     Retry,
+
+    /// <summary>A retry that was postponed for so long that the failures of other keys must no longer hold it back.</summary>
+    OverdueRetry,
 
     /// <summary>A failed event that an operator wants to be sent now.</summary>
     OperatorRetry,

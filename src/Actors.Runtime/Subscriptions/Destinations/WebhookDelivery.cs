@@ -12,7 +12,7 @@ internal sealed class WebhookDelivery(string subscription, Destination to, IWebh
     /// <summary>Holds all deliveries for as long as the webhook has asked.</summary>
     private readonly CircuitBreaker _requested = new(time);
 
-    /// <summary>Holds only retries, because the failed events themselves may be the cause.</summary>
+    /// <summary>Holds only retries that are not overdue, because the failed events themselves may be the cause.</summary>
     private readonly CircuitBreaker _failing = new(time);
 
     private long _version;
