@@ -28,7 +28,8 @@ internal sealed class OverviewReader(
         var locks = CountLocksAsync();
         var contended = grains.GetGrain<ILockIndexGrain>("0").ListAsync(new ListLocks { State = LockFilter.Contended, Limit = ContendedMax }, CancellationToken.None);
         var vacantRoles = ListAsync(GrainTypes.Role, LeaderServices.Free, ItemsMax);
-        var vacantGroups = ListAsync(GrainTypes.PartitionGroup, PartitionServices.Idle, ItemsMax);
+        var vacantGroups = ListAsync(GrainTypes.PartitionGroup, PartitionServices.Idle, RecordQuery.LimitMax);
+        var measures = subscriptions.ReadAsync(CancellationToken.None);
         var roles = CountAsync(new RecordQuery { Kind = GrainTypes.Role });
         var sagas = await CountAsync(new RecordQuery { Kind = SagaKeys.KindPrefix, KindIsPrefix = true });
         var problems = await Task.WhenAll(sagas.Where(some => !SagaDescriptions.IsFinal(some.Status)).Select(ListProblemsAsync));
@@ -42,9 +43,9 @@ internal sealed class OverviewReader(
             Sagas = Enum.GetValues<SagaStatus>().Skip(1).Select(status => KeyValuePair.Create(status, Sum(sagas, WireNames.Of(status)))).ToImmutableSortedDictionary(),
             SagaProblems = [.. problems.SelectMany(some => some).OrderByDescending(one => one.Status == SagaStatus.Stuck).ThenByDescending(one => one.Count)],
             VacantRoles = [.. (await vacantRoles).Select(Role)],
-            VacantGroups = [.. (await vacantGroups).Select(Group)],
+            VacantGroups = [.. WithoutDeleted(await vacantGroups, await measures).Take(ItemsMax).Select(Group)],
             ContendedLocks = (await contended).Items,
-            SubscriptionProblems = [.. (await subscriptions.FindProblemsAsync(CancellationToken.None)).Take(ItemsMax)],
+            SubscriptionProblems = [.. (await measures).Select(one => one.FindProblem()).OfType<SubscriptionProblem>().Take(ItemsMax)],
         };
     }
 
@@ -54,6 +55,15 @@ internal sealed class OverviewReader(
     {
         var state = StoredRows.Read<LeaderState>(record);
         return new VacantRole(record.Key.Key, state.Vacated.IsEmpty ? null : state.Vacated[0]);
+    }
+
+    /// <summary>The group of a deleted subscription stays until it expires, and needs no member.</summary>
+    private static IEnumerable<StoredRecord> WithoutDeleted(IEnumerable<StoredRecord> groups, IEnumerable<SubscriptionMeasure> measures)
+    {
+        var needed = measures.Select(measure => SubscriptionRules.GroupPrefix + measure.Name).ToHashSet();
+        return groups.Where(group => !IsOfSubscription(group.Key.Key) || needed.Contains(group.Key.Key));
+
+        static bool IsOfSubscription(string group) => group.StartsWith(SubscriptionRules.GroupPrefix, StringComparison.Ordinal);
     }
 
     private static VacantGroup Group(StoredRecord record)

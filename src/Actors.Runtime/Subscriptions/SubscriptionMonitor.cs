@@ -1,4 +1,3 @@
-using Actors.Overview;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Sweeping;
@@ -22,11 +21,11 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
     private readonly SubscriptionLagReader _lag = new(grains);
     private volatile Dictionary<string, SubscriptionMeasure> _latest = [];
 
-    /// <summary>Finds what needs attention, from the current states and the last reading of the feed.</summary>
-    internal async Task<IEnumerable<SubscriptionProblem>> FindProblemsAsync(CancellationToken cancellationToken)
+    /// <summary>Measures all subscriptions by their current states and the last reading of the feed.</summary>
+    internal async Task<IReadOnlyList<SubscriptionMeasure>> ReadAsync(CancellationToken cancellationToken)
     {
         var subscriptions = await ListAsync(cancellationToken).ConfigureAwait(false);
-        return subscriptions.Select(found => Refresh(found.Name, found.State).FindProblem()).OfType<SubscriptionProblem>();
+        return [.. subscriptions.Select(found => Refresh(found.Name, found.State))];
 
         SubscriptionMeasure Refresh(string name, SubscriptionState state)
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Actors.Leaders.Partitions;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Subscriptions;
@@ -48,6 +49,22 @@ public sealed class SubscriptionMonitorTests
         });
 
         Assert.Equal("measured", Assert.Single((await host.Client.GetOverviewAsync(Cancel)).SubscriptionProblems).Name);
+    }
+
+    [Fact]
+    public async Task The_overview_names_no_group_of_a_deleted_subscription()
+    {
+        await using var host = await StartWithUnhandledEventAsync("kept");
+        foreach (var group in new[] { "subscription:deleted", "subscription:kept", "workers" })
+        {
+            var member = await host.Client.Leaders.Partitions.JoinAsync(
+                group, "one", new JoinOptions { Partitions = 1 }, (_, stopping) => Task.Delay(Timeout.Infinite, stopping), Cancel);
+            await member.DisposeAsync();
+        }
+
+        var overview = await host.Client.GetOverviewAsync(Cancel);
+
+        Assert.Equal(["subscription:kept", "workers"], overview.VacantGroups.Select(vacant => vacant.Group));
     }
 
     private static async Task<ActorsTestHost> StartWithUnhandledEventAsync(string subscription)
