@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace Actors.Subscriptions;
 
@@ -56,8 +57,9 @@ public sealed record Destination
 
     /// <summary>
     /// Gives the webhook a signing key that no earlier subscription of its name had. Null: the key depends on the name alone.
+    /// It is stored with the subscription, because it outlasts a change of the destination.
     /// </summary>
-    [Id(10)]
+    [Id(10), JsonIgnore]
     internal string? KeySalt { get; init; }
 
     /// <summary>Whether both deliver in the same way.</summary>
