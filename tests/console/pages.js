@@ -81,7 +81,7 @@ test('Empty pages say what would be there', async t => {
   const none = { running: 0, waiting: 0, compensating: 0, stuck: 0, completed: 0, compensated: 0, terminated: 0 };
   const overview = {
     at: new Date(), silos: { active: 1 }, locks: { held: 0, contended: 0, waiting: 0 }, roles: { led: 0, vacant: 0 }, sagas: none,
-    sagaProblems: [], vacantRoles: [], vacantGroups: [], contendedLocks: [],
+    sagaProblems: [], vacantRoles: [], vacantGroups: [], contendedLocks: [], subscriptionProblems: [],
   };
   const before = async page => {
     await respond(page, '{locks,roles,groups,sagas,entities/*,subscriptions}{,?*}', 200, empty);

@@ -11,12 +11,11 @@ using Actors.Testing;
 using Actors.Tests.Outbound;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Subscriptions;
 
 /// <summary>Subscriptions that are created over HTTP, and whose events the silos deliver.</summary>
-public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture<DestinationTests.Node>
+public sealed class DestinationTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -309,30 +308,6 @@ public sealed class DestinationTests(DestinationTests.Node node) : IClassFixture
         => await Host.Client.Subscriptions.DescribeAsync(name, Cancel) ?? throw new InvalidOperationException($"The subscription '{name}' does not exist.");
 
     private async Task<IReadOnlyList<int>> CopyAsync(string key) => (await Host.Client.Entities.Get<Copy>(key).DescribeAsync(Cancel))?.State.Numbers ?? [];
-
-    /// <summary>One node for all tests of the class.</summary>
-    public sealed class Node : IAsyncLifetime
-    {
-        internal ActorsTestHost Host { get; private set; } = null!;
-
-        internal GrainCallLog Calls { get; } = new();
-
-        public async ValueTask InitializeAsync() => Host = await ActorsTestHost.StartAsync(
-            actors => actors.AddEntity<Note>().AddEntity<Copy>().AddSaga<ArchiveNote>(),
-            silo =>
-            {
-                silo.Services.AddSingleton<IIncomingGrainCallFilter>(Calls);
-
-                // A call that is sent again is answered as a repeat: 200 in place of 201.
-                silo.Configuration["Actors:Client:AttemptTimeout"] = "00:00:10";
-                silo.Configuration["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
-                silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
-                silo.Configuration["Actors:Outbound:SigningKeys:0"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
-                silo.Configuration["Actors:Outbound:SigningKeys:1"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
-            });
-
-        public ValueTask DisposeAsync() => Host.DisposeAsync();
-    }
 }
 
 /// <summary>Copies the number of a note.</summary>
