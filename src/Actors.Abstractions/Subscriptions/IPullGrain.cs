@@ -26,7 +26,12 @@ public interface IPullGrain : IGrainWithStringKey
 /// <param name="Event">The event.</param>
 /// <param name="Timeout">How long a consumer may take to acknowledge it.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.OfferEvent")]
-public sealed record OfferEvent([property: Id(0)] FeedEvent Event, [property: Id(1)] TimeSpan Timeout);
+public sealed record OfferEvent([property: Id(0)] FeedEvent Event, [property: Id(1)] TimeSpan Timeout)
+{
+    /// <summary>The configuration by which the event was read. A silo of release 0.2.0 names none.</summary>
+    [Id(2)]
+    internal SubscriptionConfiguration? Configuration { get; init; }
+}
 
 /// <summary>What became of an offered event.</summary>
 /// <param name="Status">The status.</param>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Actors.Feed;
 using Actors.Hosting;
 using Actors.Records;
@@ -21,24 +22,17 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
 
     public async Task<OfferReply> OfferAsync(OfferEvent command, CancellationToken cancellationToken)
     {
-        var id = command.Event.Id;
-        if (!_offers.TryGetValue(id, out var offer))
+        var offer = FindOrAdd(command);
+        var began = offer.SeenAt = time.GetTimestamp();
+        await WaitAsync(Task.WhenAny(offer.Taken.Task, offer.Ended.Task), WaitMax, cancellationToken);
+        if (offer.TakenAt is { } taken)
         {
-            // A lane offers one event of a key. Any other is from an earlier owner, and would come out of order.
-            var stale = _offers.Values.FirstOrDefault(other => other.TakenAt is null && HaveSameKey(other.Event, command.Event));
-            if (stale is not null) _offers.Remove(stale.Event.Id);
-            _offers.Add(id, offer = new Offer(command.Event));
-            _offered.TrySetResult();
-            _offered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var left = TimeSpan.FromTicks(Math.Min(Left(WaitMax, began).Ticks, Left(command.Timeout, taken).Ticks));
+            if (left > TimeSpan.Zero) await WaitAsync(offer.Ended.Task, left, cancellationToken);
         }
 
-        offer.SeenAt = time.GetTimestamp();
-        await WaitAsync(offer.Ended.Task, WaitMax, cancellationToken);
-        var reply = offer.Ended.Task.IsCompletedSuccessfully ? await offer.Ended.Task
-            : offer.TakenAt is not { } taken ? new OfferReply(OfferStatus.Open)
-            : time.GetElapsedTime(taken) < command.Timeout ? new OfferReply(OfferStatus.Taken)
-            : new OfferReply(OfferStatus.Failed, $"The event was pulled, but not acknowledged within {command.Timeout.TotalSeconds} s.");
-        if (reply.Status != OfferStatus.Taken && _offers.GetValueOrDefault(id) == offer) _offers.Remove(id);
+        var reply = offer.Ended.Task.IsCompleted ? await offer.Ended.Task : Unanswered(offer, command.Timeout);
+        if (reply.Status != OfferStatus.Taken && _offers.GetValueOrDefault(command.Event.Id) == offer) _offers.Remove(command.Event.Id);
         return reply;
     }
 
@@ -47,17 +41,16 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
         var started = time.GetTimestamp();
         while (true)
         {
-            foreach (var (id, _) in _offers.Where(one => time.GetElapsedTime(one.Value.SeenAt) > Kept).ToList()) _offers.Remove(id);
-            var open = _offers.Values.Where(offer => offer.TakenAt is null && !offer.Ended.Task.IsCompleted).Take(command.Max).ToList();
-            foreach (var offer in open) offer.TakenAt = time.GetTimestamp();
-            var left = command.Wait - time.GetElapsedTime(started);
-            if (open.Count > 0) return new PulledEvents([.. open.Select(offer => offer.Event)]);
-            if (await FindRefusalAsync(cancellationToken) is { } refusal) return new PulledEvents([], refusal);
-            if (left <= TimeSpan.Zero || ending.Begun.IsCancellationRequested) return new PulledEvents([]);
-            await WaitAsync(_offered.Task, left < WaitMax ? left : WaitMax, cancellationToken);
+            // Lanes notice a pause, a change or a deletion later than the operator's next request arrives.
+            var state = await ReadAsync(cancellationToken);
+            if (state is not { To.IsPulled: true }) return new PulledEvents([], Refuse(state));
 
             // The events would be lost with the reply until their time is over.
             cancellationToken.ThrowIfCancellationRequested();
+            var events = state.Status == SubscriptionStatus.Active ? Take(state.Configuration, command.Max) : [];
+            var left = Left(command.Wait, started);
+            if (!events.IsEmpty || left <= TimeSpan.Zero || ending.Begun.IsCancellationRequested) return new PulledEvents(events);
+            await WaitAsync(_offered.Task, left < WaitMax ? left : WaitMax, cancellationToken);
         }
     }
 
@@ -66,6 +59,42 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
         + command.Failed.Count(id => End(id, new OfferReply(OfferStatus.Failed, command.Error ?? "The consumer could not handle the event."))));
 
     private static bool HaveSameKey(FeedEvent left, FeedEvent right) => left.Key == right.Key && left.Kind == right.Kind;
+
+    private TimeSpan Left(TimeSpan limit, long since) => limit - time.GetElapsedTime(since);
+
+    private Offer FindOrAdd(OfferEvent command)
+    {
+        _offered.TrySetResult();
+        _offered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // What a consumer did with the event for a deleted subscription says nothing about its successor.
+        var known = _offers.GetValueOrDefault(command.Event.Id);
+        if (known is not null && known.Configuration?.KeySalt == command.Configuration?.KeySalt)
+        {
+            known.Configuration = command.Configuration;
+            return known;
+        }
+
+        // A lane offers one event of a key. Any other is from an earlier owner, and would come out of order.
+        var stale = _offers.Values.FirstOrDefault(other => other.TakenAt is null && HaveSameKey(other.Event, command.Event));
+        if (stale is not null) _offers.Remove(stale.Event.Id);
+        return _offers[command.Event.Id] = new Offer(command.Event) { Configuration = command.Configuration };
+    }
+
+    private OfferReply Unanswered(Offer offer, TimeSpan timeout)
+    {
+        if (offer.TakenAt is not { } taken) return new OfferReply(OfferStatus.Open);
+        if (Left(timeout, taken) > TimeSpan.Zero) return new OfferReply(OfferStatus.Taken);
+        return new OfferReply(OfferStatus.Failed, $"The event was pulled, but not acknowledged within {timeout.TotalSeconds} s.");
+    }
+
+    private ImmutableArray<FeedEvent> Take(SubscriptionConfiguration current, int max)
+    {
+        foreach (var (id, _) in _offers.Where(one => Left(Kept, one.Value.SeenAt) < TimeSpan.Zero).ToList()) _offers.Remove(id);
+        var open = _offers.Values.Where(offer => offer.IsOpenFor(current)).Take(max).ToList();
+        foreach (var offer in open) offer.Take(time.GetTimestamp());
+        return [.. open.Select(offer => offer.Event)];
+    }
 
     private bool End(Guid id, OfferReply reply) => _offers.TryGetValue(id, out var offer) && offer.Ended.TrySetResult(reply);
 
@@ -76,14 +105,22 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
         await task.WaitAsync(limit, time, over.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
-    /// <summary>Returns why there will never be events here, or null.</summary>
-    private async Task<Refusal?> FindRefusalAsync(CancellationToken cancellationToken)
+    private async Task<SubscriptionState?> ReadAsync(CancellationToken cancellationToken)
+    {
+        var key = RecordKey.Create(GrainTypes.Subscription, this.GetPrimaryKeyString());
+        var read = await store.AskAsync(one => one.ReadAsync(key, cancellationToken));
+        return read.Record is null ? null : StoredRows.Read<SubscriptionState>(read.Record);
+    }
+
+    /// <summary>Says why there will never be events here.</summary>
+    private Refusal Refuse(SubscriptionState? state)
     {
         var name = this.GetPrimaryKeyString();
-        var record = await store.AskAsync(one => one.ReadAsync(RecordKey.Create(GrainTypes.Subscription, name), cancellationToken));
-        return record.Record is null ? new Refusal(ActorsErrorCode.NotFound, $"There is no subscription '{name}'. Create it with PUT, and with 'pull' in 'to'.")
-            : StoredRows.Read<SubscriptionState>(record.Record).To is { IsPulled: true } ? null
-            : new Refusal(ActorsErrorCode.SubscriptionConflict, $"The events of the subscription '{name}' are delivered. Only one with 'pull' in 'to' has events to pull.");
+        return state is null
+            ? new Refusal(ActorsErrorCode.NotFound, $"There is no subscription '{name}'. Create it with PUT, and with 'pull' in 'to'.")
+            : new Refusal(
+                ActorsErrorCode.SubscriptionConflict,
+                $"The events of the subscription '{name}' are delivered. Only one with 'pull' in 'to' has events to pull.");
     }
 
     private sealed class Offer(FeedEvent received)
@@ -92,8 +129,21 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
 
         internal long SeenAt { get; set; }
 
-        internal long? TakenAt { get; set; }
+        internal SubscriptionConfiguration? Configuration { get; set; }
+
+        internal long? TakenAt { get; private set; }
+
+        internal TaskCompletionSource Taken { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         internal TaskCompletionSource<OfferReply> Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        internal bool IsOpenFor(SubscriptionConfiguration current)
+            => TakenAt is null && !Ended.Task.IsCompleted && (Configuration is null || Configuration.Serves(current));
+
+        internal void Take(long now)
+        {
+            TakenAt = now;
+            Taken.SetResult();
+        }
     }
 }

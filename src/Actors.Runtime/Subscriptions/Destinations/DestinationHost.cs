@@ -28,7 +28,7 @@ internal sealed class DestinationHost : IDeliveryTarget, IDisposable
 
         // Consumers set the pace of pulled events.
         _budget = to.IsPulled ? null : services.GetRequiredService<BackgroundBudget>();
-        _grains = ActivatorUtilities.CreateInstance<GrainDelivery>(services, subscription.Name, to);
+        _grains = ActivatorUtilities.CreateInstance<GrainDelivery>(services, subscription.Name, _configuration);
         _webhook = to.Webhook is null ? null : ActivatorUtilities.CreateInstance<WebhookDelivery>(services, subscription.Name, to);
         _webhook?.Observe(subscription.Version);
 

@@ -6,17 +6,19 @@ using Actors.Feed;
 namespace Actors.Subscriptions;
 
 /// <summary>Delivers an event inside the cluster: as a command, to a saga, or to the consumers that pull it.</summary>
-internal sealed class GrainDelivery(string subscription, Destination to, ActorsClient actors, GrainCalls calls)
+internal sealed class GrainDelivery(string subscription, SubscriptionConfiguration configuration, ActorsClient actors, GrainCalls calls)
 {
     /// <summary>The longest chain of events that subscriptions may cause from one change.</summary>
     private const int HopsMax = 16;
 
     private const string EventTagPrefix = "event:";
 
+    private readonly Destination _to = configuration.To!;
+
     internal async Task<DeliveryOutcome> DeliverAsync(LaneAction.Deliver delivery, CancellationToken cancellationToken)
     {
         var received = delivery.Events[0];
-        if (to.IsPulled) return await OfferAsync(received, cancellationToken).ConfigureAwait(false);
+        if (_to.IsPulled) return await OfferAsync(received, cancellationToken).ConfigureAwait(false);
 
         var hops = delivery.Kind == DeliveryKind.OperatorRetry ? 0 : received.Hops;
         if (hops >= HopsMax)
@@ -27,7 +29,7 @@ internal sealed class GrainDelivery(string subscription, Destination to, ActorsC
         }
 
         EventContext.EnterAs(subscription, hops);
-        var delivering = to switch
+        var delivering = _to switch
         {
             { Command: { } command } => SendAsync(received, command, cancellationToken),
             { Signal: { } signal } => SignalAsync(received, signal, cancellationToken),
@@ -49,7 +51,7 @@ internal sealed class GrainDelivery(string subscription, Destination to, ActorsC
     private async Task<DeliveryOutcome> StartAsync(FeedEvent received, CancellationToken cancellationToken)
     {
         var ownTag = $"{EventTagPrefix}{received.Id}";
-        var start = await actors.Sagas.StartAsync(to.Saga!, received.Key, received.Data, [ownTag], cancellationToken).ConfigureAwait(false);
+        var start = await actors.Sagas.StartAsync(_to.Saga!, received.Key, received.Data, [ownTag], cancellationToken).ConfigureAwait(false);
         var startedBy = start.Saga.Tags.FirstOrDefault(IsEventTag);
         if (startedBy is null || startedBy == ownTag) return new DeliveryOutcome.Handled();
 
@@ -64,7 +66,7 @@ internal sealed class GrainDelivery(string subscription, Destination to, ActorsC
     {
         try
         {
-            var saga = actors.Sagas.Get(to.Saga!, received.Key);
+            var saga = actors.Sagas.Get(_to.Saga!, received.Key);
             await saga.SignalAsync(signal, JsonElement.Parse(received.Data), cancellationToken).ConfigureAwait(false);
         }
         catch (ActorsException exception) when (exception.Refusal.Facts.ContainsKey("sagaStatus"))
@@ -77,7 +79,7 @@ internal sealed class GrainDelivery(string subscription, Destination to, ActorsC
 
     private async Task<DeliveryOutcome> OfferAsync(FeedEvent received, CancellationToken cancellationToken)
     {
-        var offer = new OfferEvent(received, to.Timeout);
+        var offer = new OfferEvent(received, _to.Timeout) { Configuration = configuration };
         OfferReply reply;
         do
         {

@@ -1,0 +1,75 @@
+using Actors.Feed;
+using Actors.Subscriptions;
+using Actors.Tests.Support;
+using static Actors.Tests.Subscriptions.DeliveryNode;
+
+namespace Actors.Tests.Subscriptions;
+
+/// <summary>What becomes of the events that wait for a consumer, or that one has taken.</summary>
+public sealed class PullOfferTests(DeliveryNode node) : IClassFixture<DeliveryNode>
+{
+    private static readonly object Pull = new { pull = new { } };
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private SubscriptionClient Subscriptions => node.Host.Client.Subscriptions;
+
+    [Fact]
+    public async Task A_deleted_subscription_has_no_events()
+    {
+        await OfferAsync("deleted");
+
+        await Subscriptions.DeleteAsync("deleted", Cancel);
+
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => Subscriptions.PullAsync("deleted", cancellationToken: Cancel));
+        Assert.Equal(ActorsErrorCode.NotFound, refused.Code);
+    }
+
+    [Theory]
+    [InlineData("recreated", true)]
+    [InlineData("narrowed", false)]
+    public async Task A_consumer_gets_no_events_of_an_earlier_definition(string name, bool deletes)
+    {
+        await OfferAsync(name);
+
+        if (deletes) await Subscriptions.DeleteAsync(name, Cancel);
+        await node.PutAsync(name, new { events = Notes(deletes ? name : "other"), to = Pull });
+
+        Assert.Empty(await Subscriptions.PullAsync(name, cancellationToken: Cancel));
+    }
+
+    [Fact]
+    public async Task A_paused_subscription_has_no_events_until_it_is_resumed()
+    {
+        await OfferAsync("paused");
+
+        await node.ActAsync("paused", SubscriptionVerb.Pause);
+        Assert.Empty(await Subscriptions.PullAsync("paused", cancellationToken: Cancel));
+
+        await node.ActAsync("paused", SubscriptionVerb.Resume);
+        Assert.Single(await Subscriptions.PullAsync("paused", 1, Eventually.DefaultTimeout, Cancel));
+    }
+
+    [Fact]
+    public async Task An_event_that_is_not_acknowledged_fails_at_its_timeout()
+    {
+        await node.PutAsync("short", new { events = Notes("none"), to = Pull });
+        var offered = new FeedEvent { Kind = "k", Key = "a", Type = "t", Cursor = "", Id = default, Version = 1, At = default, Data = "{}" };
+        var offer = new OfferEvent(offered, TimeSpan.FromMilliseconds(100));
+
+        // Nobody takes this one, so it ends when its call has waited for as long as it may.
+        var untaken = node.Host.Grains.GetGrain<IPullGrain>("unused").OfferAsync(offer, Cancel);
+        var taken = Subscriptions.OfferAsync("short", offer, Cancel);
+        await Subscriptions.PullAsync("short", 1, Eventually.DefaultTimeout, Cancel);
+
+        Assert.Same(taken, await Task.WhenAny(untaken, taken));
+        await untaken;
+    }
+
+    private async Task OfferAsync(string name)
+    {
+        await node.SubscribeAsync(name, Pull);
+        await node.WriteAsync(name);
+        await Eventually.HoldsAsync(() => node.Calls.Started<OfferEvent>().Any(offer => offer.Event.Key == name), "the event is offered");
+    }
+}
