@@ -1,20 +1,22 @@
 using System.Globalization;
 using Actors.Records;
 using Actors.Storage;
+using Actors.Sweeping;
+using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
 
 namespace Actors.Streams;
 
 /// <summary>Runs <see cref="StreamMachine"/>.</summary>
 [Reentrant, GrainType(GrainTypes.Stream)]
-internal sealed class StreamGrain(IRecordStore store, TimeProvider time, RecordType<StreamState> type)
+internal sealed class StreamGrain(IRecordStore store, TimeProvider time, RecordType<StreamState> type, IOptions<SweepOptions> sweeping)
     : RecordGrain<StreamState>(store, time, type), IStreamGrain
 {
     /// <summary>Longer than any caller repeats a request.</summary>
     private static readonly TimeSpan ReceiptRetention = TimeSpan.FromHours(1);
 
     public Task<long> PublishAsync(PublishEvents command, CancellationToken cancellationToken) => Cell.ExecuteAsync(
-        (image, now) => StreamMachine.Publish(image, command, now),
+        (image, now) => StreamMachine.Publish(image, command, now, sweeping.Value.EventRetention),
         new RequestIdentity<long>(
             command.RequestId,
             RequestIdentity.AnyBody,

@@ -11,12 +11,18 @@ internal static class StreamMachine
     /// <summary>When the record of a stream without new events is removed. The events stay, and later versions are still higher.</summary>
     internal static readonly TimeSpan IdleMax = TimeSpan.FromDays(1);
 
-    internal static Decision<StreamState, long> Publish(RecordImage<StreamState> image, PublishEvents command, Moment now)
+    /// <summary>Events are purged some time after they have expired.</summary>
+    private static readonly TimeSpan EnvelopeMargin = TimeSpan.FromDays(1);
+
+    internal static Decision<StreamState, long> Publish(
+        RecordImage<StreamState> image, PublishEvents command, Moment now, TimeSpan eventRetention)
     {
+        // An event stays for its retention, or for a subscription that has not handled it.
+        var retention = new[] { eventRetention, SubscriptionRules.RetentionMax }.Max() + EnvelopeMargin;
         var events = command.Events.Select(one => new RecordEvent(one.Type, JsonSerializer.Deserialize<JsonElement>(one.Data)) { Id = one.Id });
         var envelopes = command.Events
             .Where(one => one.Envelope is not null)
-            .Select(one => new NewReceipt(PublishedEvent.EnvelopeId(one.Id), Guid.Empty, one.Envelope!, SubscriptionRules.ReceiptRetention));
+            .Select(one => new NewReceipt(PublishedEvent.EnvelopeId(one.Id), Guid.Empty, one.Envelope!, retention));
         var due = image.Exists ? DueChange.Keep : DueChange.In(IdleMax);
         return Decide.Write(new StreamState(now.Utc), image.VersionAfter(), [.. events], due) with { Bars = [.. envelopes] };
     }

@@ -11,9 +11,9 @@ public sealed class StreamMachineTests
     [Fact]
     public void A_record_stays_until_nothing_was_published_for_a_day()
     {
-        var published = StreamMachine.Publish(new RecordImage<StreamState>(null, 7), Views, At(0));
+        var published = StreamMachine.Publish(new RecordImage<StreamState>(null, 7), Views, At(0), TimeSpan.FromDays(7));
         Assert.Equal((8, 2, TimeSpan.FromDays(1)), (published.Reply, published.Events.Length, published.Due.After));
-        published = StreamMachine.Publish(new RecordImage<StreamState>(published.Next, 8), Views, At(20));
+        published = StreamMachine.Publish(new RecordImage<StreamState>(published.Next, 8), Views, At(20), TimeSpan.FromDays(7));
 
         var woken = StreamMachine.Wake(new RecordImage<StreamState>(published.Next, 9), At(24));
         Assert.Equal((published.Next, TimeSpan.FromHours(20)), (woken.Next, woken.Due.After));
