@@ -42,6 +42,7 @@ public static class ActorsStreamsSiloBuilderExtensions
         silo.Services.TryAddSingleton<StreamSubscribers>();
         silo.Services.TryAddSingleton<SubscriberRegistry>();
         silo.Services.TryAddSingleton<StreamCodec>();
+        silo.Services.TryAddSingleton<UpgradeGuard>();
         silo.Services.TryAddSingleton<StreamPublisher>();
         silo.Services.AddSingleton(new StreamSubscription(SubscriptionPrefix + name, options));
         silo.Services.AddKeyedSingleton(name, (services, _) => new StreamAdapter(

@@ -1,23 +1,35 @@
 using Actors.Feed;
+using Microsoft.Extensions.Logging;
 using Orleans.Streams;
 
 namespace Actors.Streams;
 
 /// <summary>One event, as Orleans delivers it to a grain.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Streams.EventBatch")]
-internal sealed class EventBatch(FeedEvent received) : IBatchContainer
+internal sealed class EventBatch : IBatchContainer
 {
     private const string EntityPrefix = "entity/";
 
     /// <summary>The kinds of records of published streams begin with this.</summary>
     internal const string StreamPrefix = "stream/";
 
+    [NonSerialized]
+    private readonly ILogger _logger;
+
+    /// <summary>Orleans calls it on the silo of the grain.</summary>
+    [GeneratedActivatorConstructor]
+    public EventBatch(ILogger<EventBatch> logger) => _logger = logger;
+
     [Id(0)]
-    public FeedEvent Event { get; } = received;
+    public FeedEvent Event { get; init; } = null!;
 
     /// <summary>The .NET type of a published event, if the event's type does not identify it.</summary>
     [Id(1)]
     public string? TypeName { get; init; }
+
+    /// <summary>Whether the publisher has recorded the .NET type. False for events of entities, and those that 0.2.0 has handled.</summary>
+    [Id(2)]
+    public bool IsTyped { get; init; }
 
     /// <summary>The request context of the publisher. The agent of this silo imports it, so it is not serialized.</summary>
     [field: NonSerialized]
@@ -40,20 +52,19 @@ internal sealed class EventBatch(FeedEvent received) : IBatchContainer
 
     /// <summary>A grain gets the whole event as a <see cref="FeedEvent"/>, or the data of the events that are of its type.</summary>
     public IEnumerable<Tuple<T, StreamSequenceToken>> GetEvents<T>()
-    {
-        StreamSequenceToken token = FeedToken.Of(Event);
-        var wantsItem = typeof(T) == typeof(object) && IsPublished(Event);
-        if (!wantsItem && Event is T whole) return [Tuple.Create(whole, token)];
-        if (EventTypes.Resolve(typeof(T), Event, TypeName) is not { } type) return [];
-        var data = SecretJson.Read(Event.Data, type, ActorsJson.Stored)
-            ?? throw new InvalidOperationException($"The data of the event '{Event.Type}' is null. Read it as a FeedEvent.");
-        return data is T item ? [Tuple.Create(item, token)] : [];
-    }
+        => Read(typeof(T)) is T item ? [Tuple.Create<T, StreamSequenceToken>(item, FeedToken.Of(Event))] : [];
 
     public bool ImportRequestContext()
     {
         if (Context is null) return false;
         RequestContextExtensions.Import(Context);
         return true;
+    }
+
+    private object? Read(Type wanted)
+    {
+        if (wanted != typeof(object) && wanted.IsInstanceOfType(Event)) return Event;
+        var reader = new EventReader(Event, wanted, _logger);
+        return IsTyped ? reader.ReadTyped(TypeName) : reader.ReadUntyped();
     }
 }

@@ -1,61 +1,79 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text.Json.Serialization;
-using Actors.Feed;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Actors.Streams;
 
-/// <summary>Finds the .NET type of an event from its name, for grains that read it as a base type, an interface or an object.</summary>
+/// <summary>Finds the .NET types that have the name of an event, and knows how they relate to the type that a grain wants.</summary>
 internal static class EventTypes
 {
     private static readonly Type[] Plain = [typeof(string), typeof(int), typeof(long), typeof(double), typeof(decimal), typeof(Guid)];
     private static readonly ConcurrentDictionary<Type, ILookup<string, Type>> Relatives = [];
+    private static readonly ConcurrentDictionary<Type, bool> Bases = [];
 
-    /// <summary>Whether readers find this type, and no other, by its name.</summary>
-    internal static bool IsFoundByName(Type type) => RelativesOf(typeof(object))[WireNames.Of(type)].SequenceEqual([type]);
+    /// <summary>The type that an event of this name has unless its envelope names another; null if there is not exactly one.</summary>
+    internal static Type? FindDefault(string name)
+        => FindRelatives(typeof(object), name).Where(IsSerializable).ToList() is [var only] ? only : null;
 
-    /// <summary>Returns the type as which to read an event for a grain that wants another, or null if the event is not for it.</summary>
-    /// <exception cref="InvalidOperationException">The event may be for the grain, but its type is unknown or ambiguous.</exception>
-    internal static Type? Resolve(Type wanted, FeedEvent received, string? exactName)
+    /// <summary>The types with this name whose events can be for a grain that wants the type.</summary>
+    internal static Type[] FindRelatives(Type wanted, string name) => [.. RelativesOf(wanted)[name]];
+
+    /// <summary>The name by which an envelope identifies a type. It has no version, so that the next build finds the type too.</summary>
+    internal static string ExactNameOf(Type type) => $"{type.FullName}, {type.Assembly.GetName().Name}";
+
+    /// <summary>The name of the type without its namespace and assembly, as an event would have it.</summary>
+    internal static string ShortNameOf(string exactName) => WireNames.Policy.ConvertName(exactName.Split(',', '[')[0].Split('.', '+')[^1]);
+
+    // An event that was published as a base type with a discriminator has the name of that base.
+    internal static bool AreRelated(Type wanted, Type type)
+        => type.IsAssignableTo(wanted)
+            || type.GetCustomAttributes<JsonDerivedTypeAttribute>()
+                .Any(derived => derived.DerivedType.IsAssignableTo(wanted));
+
+    /// <summary>Whether a grain that wants this type expects events of other types.</summary>
+    internal static bool IsBase(Type wanted) => wanted.IsAbstract || Bases.GetOrAdd(wanted, HasSubclass);
+
+    /// <summary>Whether a type with the name of the published one is a reader's own copy of it, perhaps of another version.</summary>
+    internal static bool IsCopy(Type wanted, Type published)
     {
-        var exact = exactName is null ? null : Type.GetType(exactName);
-        if (exact is not null && AreRelated(wanted, exact)) return exact;
-        if (WireNames.Of(wanted) == received.Type) return wanted;
-        if (exact is not null) return null;
-
-        var relatives = RelativesOf(wanted);
-        Type[] found = [.. relatives[received.Type]];
-        if (found is [var only]) return only;
-        if (found.Length > 1)
-        {
-            throw new InvalidOperationException(
-                $"The event '{received.Type}' can be a {string.Join<Type>(" or a ", found)}. Rename one, or read it as a FeedEvent.");
-        }
-
-        // Events of entities need not have a type. A published one has, and a newer build may have derived it from the wanted one.
-        if (!EventBatch.IsPublished(received) || RelativesOf(typeof(object)).Contains(received.Type)) return null;
-        var isBase = wanted.IsAbstract || relatives.SelectMany(types => types).Any(type => type.IsSubclassOf(wanted));
-        if (!isBase) return null;
-        throw new InvalidOperationException($"This silo has no type for the event '{received.Type}'. Deploy it, or read it as a FeedEvent.");
+        if (AreSiblings(wanted, published)) return false;
+        var sent = MembersOf(published).Select(member => member.Name).ToHashSet();
+        var read = MembersOf(wanted);
+        var lacking = read.Where(member => !sent.Contains(member.Name)).ToList();
+        var shared = read.Count - lacking.Count;
+        if (lacking.Count == 0 || shared == sent.Count) return true;
+        return shared > 0 && !lacking.Exists(member => member.IsRequired && !member.IsSetNullable);
     }
 
-    private static ILookup<string, Type> RelativesOf(Type wanted) => Relatives.GetOrAdd(wanted, FindRelatives);
+    // Nobody copies a record within one assembly and hierarchy. A copy in another assembly may well share a marker interface.
+    private static bool AreSiblings(Type one, Type other)
+        => one.Assembly == other.Assembly && OwnBasesOf(one).Any(other.IsAssignableTo);
 
-    private static ILookup<string, Type> FindRelatives(Type wanted)
+    private static IEnumerable<Type> OwnBasesOf(Type type)
+    {
+        List<Type> bases = [.. type.GetInterfaces()];
+        for (var part = type.BaseType; part is not null; part = part.BaseType) bases.Add(part);
+        return bases.Where(part => !EventMembers.IsOfFramework(part));
+    }
+
+    private static IList<JsonPropertyInfo> MembersOf(Type type) => ActorsJson.Options.GetTypeInfo(type).Properties;
+
+    private static bool HasSubclass(Type wanted) => RelativesOf(wanted).SelectMany(types => types).Any(type => type.IsSubclassOf(wanted));
+
+    private static bool IsSerializable(Type type)
+        => Plain.Contains(type) || type.IsDefined(typeof(GenerateSerializerAttribute), inherit: false);
+
+    private static ILookup<string, Type> RelativesOf(Type wanted) => Relatives.GetOrAdd(wanted, IndexRelatives);
+
+    private static ILookup<string, Type> IndexRelatives(Type wanted)
     {
         var types = AppDomain.CurrentDomain.GetAssemblies()
             .Where(assembly => assembly.IsDefined(typeof(ApplicationPartAttribute)))
             .Union(wanted == typeof(object) ? [] : [wanted.Assembly])
             .SelectMany(LoadableTypes);
-        if (wanted == typeof(object)) types = types.Where(type => type.IsDefined(typeof(GenerateSerializerAttribute), inherit: false));
         return types.Union(Plain).Where(type => AreRelated(wanted, type)).ToLookup(WireNames.Of);
     }
-
-    // An event that was published as a base type with a discriminator has the name of that base.
-    private static bool AreRelated(Type wanted, Type type)
-        => type.IsAssignableTo(wanted)
-            || type.GetCustomAttributes<JsonDerivedTypeAttribute>()
-                .Any(derived => derived.DerivedType.IsAssignableTo(wanted));
 
     private static IEnumerable<Type> LoadableTypes(Assembly assembly)
     {

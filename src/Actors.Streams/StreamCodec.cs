@@ -1,51 +1,60 @@
-using System.Collections.Concurrent;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Actors.Feed;
-using Actors.Records;
 using Actors.Security;
 using Actors.Storage;
+using Microsoft.Extensions.Logging;
 using Orleans.Serialization;
 
 namespace Actors.Streams;
 
-/// <summary>Converts what grains publish to events, or refuses it, and converts events to what Orleans delivers.</summary>
-internal sealed class StreamCodec(Serializer serializer, IRecordStore store)
+/// <summary>Adds to a published event what only grains get, its .NET type and the request context, and finds that again.</summary>
+internal sealed partial class StreamCodec(Serializer serializer, IRecordStore store, ILogger<EventBatch> logger)
 {
-    private readonly ConcurrentDictionary<Type, string?> _faults = [];
-
-    /// <exception cref="ArgumentException">A grain would not get the item as it is.</exception>
-    internal PublishedEvent Encode<T>(T item, Dictionary<string, object>? requestContext)
+    /// <summary>Returns the part of a request context that grains get, or null if that is empty.</summary>
+    internal string? EncodeContext(Dictionary<string, object>? requestContext)
     {
-        if (item is null) throw new ArgumentException("Null cannot be published. Publish a record such as 'PageViewed'.", nameof(item));
-        var type = KeepsDerivedTypes(typeof(T)) ? typeof(T) : item.GetType();
-        if (_faults.GetOrAdd(type, FindFault) is { } fault)
-        {
-            throw new ArgumentException($"A {TypeNames.Of(type)} cannot be published: {fault}.", nameof(item));
-        }
-
-        var published = new PublishedEvent(WireNames.Of(type), JsonSerializer.Serialize(item, type, ActorsJson.Options));
         var context = requestContext?.Where(entry => IsPassedOn(entry.Key)).ToDictionary();
-        var envelope = new Envelope(
-            EventTypes.IsFoundByName(type) ? null : $"{type.FullName}, {type.Assembly.GetName().Name}",
-            context is { Count: > 0 } ? Convert.ToBase64String(serializer.SerializeToArray(context)) : null);
-        if (envelope is (null, null)) return published;
-        return published with { Id = EventIds.Create(CalledBy.Current.Hops, hasEnvelope: true), Envelope = ActorsJson.Write(envelope) };
+        return context is { Count: > 0 } ? Convert.ToBase64String(serializer.SerializeToArray(context)) : null;
+    }
+
+    internal static PublishedEvent Encode(EventData data, string? context)
+    {
+        var exactName = EventTypes.FindDefault(data.Name) == data.Type ? null : EventTypes.ExactNameOf(data.Type);
+        var hops = CalledBy.Current.Hops;
+        var hasEnvelope = exactName is not null || context is not null || hops > 0;
+        return new PublishedEvent(data.Name, data.Json)
+        {
+            Id = EventIds.Create(hops, hasEnvelope),
+            Envelope = hasEnvelope ? ActorsJson.Write(new Envelope(exactName, context)) : null,
+        };
     }
 
     internal async Task<EventBatch> DecodeAsync(FeedEvent received, CancellationToken cancellationToken)
     {
-        if (!EventIds.HasEnvelope(received.Id)) return new EventBatch(received);
+        if (!EventIds.HasEnvelope(received.Id)) return new EventBatch(logger) { Event = received, IsTyped = NeedsNoEnvelope(received.Id) };
         var key = RecordKey.Create(received.Kind, received.Key);
         var reading = store.ReadReceiptAsync(key, PublishedEvent.EnvelopeId(received.Id), cancellationToken);
-        if ((await reading.OrOutageAsync().ConfigureAwait(false)).Receipt is not { } receipt) return new EventBatch(received);
-        var (type, context) = ActorsJson.ReadStored<Envelope>(receipt.Reply);
-        return new EventBatch(received)
+        if ((await reading.OrOutageAsync().ConfigureAwait(false)).Receipt is not { } receipt)
         {
+            // A failure would never end, and would also stop each grain that resumes before this event.
+            LogEnvelopeExpired(received.Id, received.Kind, received.Key);
+            return new EventBatch(logger) { Event = received };
+        }
+
+        var (type, context) = ActorsJson.ReadStored<Envelope>(receipt.Reply);
+        return new EventBatch(logger)
+        {
+            Event = received,
+            IsTyped = true,
             TypeName = type,
             Context = context is null ? null : serializer.Deserialize<Dictionary<string, object>>(Convert.FromBase64String(context)),
         };
     }
+
+    /// <summary>
+    /// Only <see cref="Encode"/> creates ids of version 8 without hops. Those of 0.2.0 have version 4, and the record adds hops to any
+    /// publisher's event, which is why an event with hops always has an envelope.
+    /// </summary>
+    private static bool NeedsNoEnvelope(Guid id) => id.Version == 8 && EventIds.HopsOf(id) == 0;
 
     /// <summary>The caller's rights, its trace and the entries of Orleans itself belong to the call, which ends before the delivery.</summary>
     private static bool IsPassedOn(string key)
@@ -53,21 +62,10 @@ internal sealed class StreamCodec(Serializer serializer, IRecordStore store)
             && !key.StartsWith('#')
             && key is not ("traceparent" or "tracestate" or "baggage");
 
-    /// <summary>Whether a discriminator or a converter restores derived types.</summary>
-    private static bool KeepsDerivedTypes(Type declared)
-        => declared != typeof(object)
-            && ActorsJson.Options.GetTypeInfo(declared) is { PolymorphismOptions: not null } or { Kind: JsonTypeInfoKind.None };
-
-    private static string? FindFault(Type type)
-    {
-        if (Names.ValidateType("event type", WireNames.Of(type)) is not null)
-        {
-            return "its name is the type of the event. Publish a record such as 'PageViewed'";
-        }
-
-        var faults = JsonRoundTrip.Explain(type, ActorsJson.Stored);
-        return faults.Count == 0 ? null : string.Join(". ", faults);
-    }
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The .NET type and request context of the event {EventId} of '{Kind}/{Key}' have expired. Grains get it without them.")]
+    private partial void LogEnvelopeExpired(Guid eventId, string kind, string key);
 
     /// <summary>What only grains get with an event. A request context can hold credentials, so it is stored as a secret.</summary>
     private sealed record Envelope(string? Type, [Secret] string? Context);

@@ -9,7 +9,8 @@ internal sealed record StreamSubscription(string Name, SubscriberOptions Options
 
 /// <summary>Stores what grains publish, or refuses what would not reach the grains of its stream.</summary>
 internal sealed class StreamPublisher(
-    IEnumerable<StreamSubscription> subscriptions, StreamSubscribers subscribers, StreamCodec codec, GrainCalls calls, ActorsClient actors)
+    IEnumerable<StreamSubscription> subscriptions, StreamSubscribers subscribers, StreamCodec codec, UpgradeGuard upgrade,
+    GrainCalls calls, ActorsClient actors)
 {
     private volatile bool _areOpen;
 
@@ -19,8 +20,10 @@ internal sealed class StreamPublisher(
         var (space, key) = (stream.GetNamespace(), stream.GetKeyAsString());
         var wrong = Names.ValidateType("stream namespace", space) ?? Names.Validate("stream key", key);
         if (wrong is not null) throw new ActorsException(wrong);
-        var command = new PublishEvents($"publish/{Guid.NewGuid():N}", [.. items.Select(item => codec.Encode(item, requestContext))]);
-        if (command.Events.IsEmpty) return;
+        List<EventData> events = [.. items.Select(EventData.Of)];
+        if (events.Count == 0) return;
+        var context = codec.EncodeContext(requestContext);
+        var command = new PublishEvents($"publish/{Guid.NewGuid():N}", [.. events.Select(data => StreamCodec.Encode(data, context))]);
 
         var kind = EventBatch.StreamPrefix + space;
         if (!command.Events.All(one => IsSelected(kind, key, one.Type)) && subscribers.Exist(stream))
@@ -30,6 +33,8 @@ internal sealed class StreamPublisher(
                 + $"Add options.On(\"{kind}\"), and check KeyPrefix.");
         }
 
+        await upgrade.CheckAsync(typeof(T), events).ConfigureAwait(false);
+        if (context is not null) upgrade.WarnOfContext();
         if (!_areOpen) await OpenAsync().ConfigureAwait(false);
         var grain = calls.Grain<IStreamGrain>(kind, key);
         await calls.InvokeAsync(attempt => grain.PublishAsync(command, attempt), repeatable: true, CancellationToken.None).ConfigureAwait(false);

@@ -46,7 +46,8 @@ internal static class DataFields
     // The compiler names the field of the property Total "<Total>k__BackingField".
     private static bool IsAutomatic(FieldInfo field) => field.Name[0] == '<';
 
-    private static string NameOf(FieldInfo field) => IsAutomatic(field) ? field.Name[1..field.Name.IndexOf('>', StringComparison.Ordinal)] : field.Name;
+    internal static string NameOf(FieldInfo field)
+        => IsAutomatic(field) ? field.Name[1..field.Name.IndexOf('>', StringComparison.Ordinal)] : field.Name;
 
     private static string Name(FieldInfo field) => $"'{NameOf(field)}' of {TypeNames.Of(field.DeclaringType!)}";
 

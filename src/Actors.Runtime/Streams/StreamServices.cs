@@ -1,4 +1,5 @@
 using Actors.Records;
+using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Streams;
@@ -6,5 +7,14 @@ namespace Actors.Streams;
 /// <summary>Adds the records of published streams to a silo.</summary>
 internal static class StreamServices
 {
-    internal static void AddStreams(this IServiceCollection services) => services.AddSingleton(new RecordType<StreamState>(_ => Facets.None));
+    internal static void AddStreams(this IServiceCollection services)
+    {
+        services.AddSingleton(new RecordType<StreamState>(_ => Facets.None));
+        services.AddSingleton<IStreamSilos, StreamSilos>();
+    }
+
+    private sealed class StreamSilos(LegacySilos legacy) : IStreamSilos
+    {
+        public bool IncludeLegacy => legacy.ArePresent;
+    }
 }

@@ -1,6 +1,5 @@
 using Actors.Feed;
 using Actors.Testing;
-using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Streams;
 
@@ -43,6 +42,19 @@ public sealed class StreamParityTests(BothProviders providers) : IClassFixture<B
     }
 
     [Fact]
+    public Task A_derived_record_without_a_discriminator_arrives() => AssertDeliveredAsync<Animal, Animal>(new Dog("Rex", 5));
+
+    [Fact]
+    public Task A_constant_property_arrives() => AssertDeliveredAsync<WithConstant, object>(new WithConstant(5));
+
+    [Fact]
+    public Task A_member_without_a_discriminator_is_refused() => AssertRefusedAsync(new WithPet(new Dog("Rex", 5)), "'Pet' of WithPet");
+
+    [Fact]
+    public Task A_private_setter_that_JSON_ignores_at_times_is_refused()
+        => AssertRefusedAsync(WithConditionalIgnore.Of("a"), "'Note' of WithConditionalIgnore");
+
+    [Fact]
     public async Task The_request_context_reaches_the_grain_and_not_the_feed()
     {
         RequestContext.Set("tenant", 7);
@@ -82,17 +94,12 @@ public sealed class StreamParityTests(BothProviders providers) : IClassFixture<B
 
     private async Task<string> PublishAsync<TSent, TRead>(string provider, TSent item)
     {
-        var key = $"{typeof(TRead).Name}.{Guid.NewGuid():N}";
-        await providers.Host.Services.GetRequiredKeyedService<IStreamProvider>(provider).GetStream<TSent>("parity", key).OnNextAsync(item);
+        var key = ParityStreams.NewKey<TRead>();
+        await providers.Host.PublishAsync(key, item, provider);
         return key;
     }
 
-    private async Task<(object? Item, object? Tenant)> ReceiveAsync(string key)
-    {
-        var inbox = providers.Host.Services.GetRequiredService<Inbox>();
-        await Eventually.HoldsAsync(() => inbox.ContainsKey(key));
-        return inbox[key];
-    }
+    private Task<(object? Item, object? Tenant)> ReceiveAsync(string key) => providers.Host.FirstAsync(key);
 }
 
 public sealed class BothProviders : IAsyncLifetime

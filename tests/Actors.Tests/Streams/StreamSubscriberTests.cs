@@ -25,7 +25,7 @@ public sealed class StreamSubscriberTests
         Assert.Contains(nameof(ParityReader), waiting!.Failed[0].Error, StringComparison.Ordinal);
 
         await RestartAsync(host, configure: null);
-        await Eventually.HoldsAsync(() => _inbox.ContainsKey("a"));
+        await _inbox.FirstAsync("a");
     }
 
     [Fact]

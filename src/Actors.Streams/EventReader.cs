@@ -1,0 +1,97 @@
+using System.Text.Json;
+using Actors.Feed;
+using Actors.Records;
+using Microsoft.Extensions.Logging;
+
+namespace Actors.Streams;
+
+/// <summary>Reads one event for a grain that wants a type. The methods return null if the event is not for the grain.</summary>
+internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogger logger)
+{
+    private bool HasWantedName => WireNames.Of(wanted) == received.Type;
+
+    /// <summary>Reads an event whose publisher has recorded its type.</summary>
+    /// <param name="exactName">The type in the envelope, or null if the event's name identifies it.</param>
+    /// <exception cref="InvalidOperationException">The event may be for the grain, but its type is unknown or ambiguous.</exception>
+    internal object? ReadTyped(string? exactName)
+    {
+        var published = exactName is null ? EventTypes.FindDefault(received.Type) : Type.GetType(exactName);
+        if (published is null) return ReadMoved(exactName is null ? received.Type : EventTypes.ShortNameOf(exactName));
+        if (EventTypes.AreRelated(wanted, published)) return Read(published, ActorsJson.Stored);
+        if (!HasWantedName) return null;
+        if (EventTypes.IsCopy(wanted, published)) return Read(wanted, ActorsJson.Stored);
+        LogNamesake(received.Id, published, wanted);
+        return null;
+    }
+
+    /// <summary>Reads an event that has only a name: one of an entity, or one that 0.2.0 stored. It fails only where 0.2.0 did.</summary>
+    internal object? ReadUntyped()
+    {
+        if (wanted == typeof(object)) return received;
+        if (HasWantedName) return Read(wanted, ActorsJson.Stored);
+        var relatives = EventTypes.FindRelatives(wanted, received.Type);
+        if (relatives is [var only]) return ReadOrSkip(only);
+
+        // Events of entities need not have a type.
+        var mayBeDerived = EventBatch.IsPublished(received) && EventTypes.IsBase(wanted) && !IsKnown(received.Type);
+        if (relatives.Length > 1 || mayBeDerived) WarnOfSkip(null);
+        return null;
+    }
+
+    /// <summary>This silo lacks the published type: it has moved, the grain has a copy of it, or it belongs to a newer build.</summary>
+    private object? ReadMoved(string name)
+    {
+        if (WireNames.Of(wanted) == name) return Read(wanted, ActorsJson.Stored);
+        var relatives = EventTypes.FindRelatives(wanted, name);
+
+        // Strictly, because only its members show that this is the same type.
+        if (relatives is [var only]) return Read(only, ActorsJson.Options);
+        if (relatives.Length > 1)
+        {
+            throw new InvalidOperationException(
+                $"The event '{name}' can be a {string.Join<Type>(" or a ", relatives)}. Rename one, or read it as a FeedEvent.");
+        }
+
+        if (EventTypes.IsBase(wanted) && !IsKnown(name))
+        {
+            throw new InvalidOperationException($"This silo has no type for the event '{name}'. Deploy it, or read it as a FeedEvent.");
+        }
+
+        if (HasWantedName) return Read(wanted, ActorsJson.Stored);
+        if (!wanted.IsSealed) WarnOfSkip(null);
+        return null;
+    }
+
+    private static bool IsKnown(string name) => EventTypes.FindDefault(name) is not null;
+
+    private object? ReadOrSkip(Type type)
+    {
+        try
+        {
+            return Read(type, ActorsJson.Stored);
+        }
+        catch (Exception exception)
+        {
+            // Nobody has checked that it can be read, and 0.2.0 skipped it. The type's own code can throw anything.
+            WarnOfSkip(exception);
+            return null;
+        }
+    }
+
+    private object Read(Type type, JsonSerializerOptions options) => SecretJson.Read(received.Data, type, options)
+        ?? throw new InvalidOperationException($"The data of the event '{received.Type}' is null. Read it as a FeedEvent.");
+
+    private void WarnOfSkip(Exception? cause) => LogSkipped(received.Id, received.Type, TypeNames.Full(wanted), cause);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "A grain that reads {Wanted} did not get the event {EventId}, because '{EventType}' names no single type "
+            + "that can be read. If the grain needs such events, read them as FeedEvent.")]
+    private partial void LogSkipped(Guid eventId, string eventType, string wanted, Exception? exception);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "A grain that reads {Wanted} did not get the event {EventId}, which is a {Published}. "
+            + "Give the types different names, or let the grain read the published type.")]
+    private partial void LogNamesake(Guid eventId, Type published, Type wanted);
+}

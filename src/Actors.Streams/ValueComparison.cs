@@ -1,0 +1,121 @@
+using System.Collections;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
+using Actors.Records;
+
+namespace Actors.Streams;
+
+/// <summary>
+/// Compares a published value with what a grain would read from its JSON. The bytes of Orleans' serializer cannot do this: it lacks
+/// plain types, and tells an array from a list. Messages name no values, which can be secrets.
+/// </summary>
+internal sealed class ValueComparison
+{
+    /// <summary>The objects around the current one. A reference back to one of them needs no second look.</summary>
+    private readonly HashSet<object> _path = new(ReferenceEqualityComparer.Instance);
+
+    private ValueComparison()
+    {
+    }
+
+    /// <summary>Returns the first loss and what to do about it, without the last full stop, or null if nothing is lost.</summary>
+    internal static string? FindLoss(object sent, object? restored) => new ValueComparison().Compare(sent, restored, "the event");
+
+    private string? Compare(object? sent, object? restored, string place)
+    {
+        if (ReferenceEquals(sent, restored)) return null;
+        if (sent is null || restored is null) return Changed(place);
+        if (!_path.Add(sent)) return null;
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+        var loss = CompareValues(sent, restored, place);
+        _path.Remove(sent);
+        return loss;
+    }
+
+    private string? CompareValues(object sent, object restored, string place)
+    {
+        if (sent is JsonNode node && restored is JsonNode other) return JsonNode.DeepEquals(node, other) ? null : Changed(place);
+        if (IsCollection(sent) && IsCollection(restored)) return CompareCollections((IEnumerable)sent, (IEnumerable)restored, place);
+        var type = sent.GetType();
+        if (type != restored.GetType()) return OtherType(sent, restored, place);
+        if (KindOf(sent) == JsonTypeInfoKind.Object) return CompareMembers(EventMembers.Of(type), sent, restored, place);
+        if (sent.Equals(restored)) return null;
+        if (sent is string) return $"{place} would arrive with another text. Store it in a public 'init' property, as valid Unicode";
+
+        // A converter decides what such a value consists of.
+        if (Write(sent) == Write(restored)) return null;
+        return EventMembers.IsOfFramework(type) ? Changed(place) : CompareMembers(EventMembers.Of(type), sent, restored, place);
+    }
+
+    private string? CompareMembers(EventMember[] members, object sent, object restored, string place)
+        => FirstLoss(members.Select(member => Compare(member.Read(sent), member.Read(restored), member.Place ?? place)));
+
+    // Behind an interface, JSON restores another class of collection. That alone loses nothing.
+    private string? CompareCollections(IEnumerable sent, IEnumerable restored, string place)
+    {
+        if (sent.Equals(restored)) return null;
+        var own = EventMembers.BesideItems(sent.GetType());
+        if (own.Length > 0 && sent.GetType() != restored.GetType()) return OtherType(sent, restored, place);
+        if (CompareMembers(own, sent, restored, place) is { } loss) return loss;
+
+        var isKeyed = IsKeyed(restored);
+        if (isKeyed && !CollectionComparers.AreSame(sent, restored))
+        {
+            return $"{place} would lose its comparer. Use the default comparer, or put a [JsonConverter] on the member that restores it";
+        }
+
+        List<object?> before = [.. sent.Cast<object?>()];
+        List<object?> after = [.. restored.Cast<object?>()];
+        if (before.Count != after.Count) return Changed(place);
+        if (isKeyed) return CompareInAnyOrder(before, after, place);
+        var changed = FirstLoss(before.Zip(after, (one, another) => Compare(one, another, place)));
+        if (changed is null) return null;
+        var isStack = sent.GetType().Name.Contains("Stack", StringComparison.Ordinal);
+        return isStack ? $"{place} is a stack, which JSON restores in the opposite order. Use a list" : changed;
+    }
+
+    private string? CompareInAnyOrder(List<object?> sent, List<object?> restored, string place)
+    {
+        var unmatched = restored.GroupBy(BucketOf).ToDictionary(bucket => bucket.Key, bucket => bucket.ToList());
+        foreach (var item in sent)
+        {
+            if (unmatched.GetValueOrDefault(BucketOf(item)) is not [var first, ..] candidates) return Changed(place);
+            var match = candidates.FindIndex(candidate => Compare(item, candidate, place) is null);
+            if (match < 0) return Compare(item, first, place);
+            candidates.RemoveAt(match);
+        }
+
+        return null;
+    }
+
+    /// <summary>Spares comparing each item with all others. Only simple keys have a hash code that is sure to survive JSON.</summary>
+    private static int BucketOf(object? item)
+    {
+        var isEntry = item?.GetType() is { IsGenericType: true } type && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>);
+        var key = isEntry ? item!.GetType().GetProperty("Key")!.GetValue(item) : item;
+        return key is string or int or long or Guid or Enum or DateOnly or DateTime or DateTimeOffset ? key.GetHashCode() : 0;
+    }
+
+    private static bool IsCollection(object value)
+        => value is IEnumerable && KindOf(value) is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary;
+
+    private static bool IsKeyed(object collection)
+        => KindOf(collection) == JsonTypeInfoKind.Dictionary
+            || collection.GetType().GetInterfaces().Any(type => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ISet<>));
+
+    private static JsonTypeInfoKind KindOf(object value) => ActorsJson.Stored.GetTypeInfo(value.GetType()).Kind;
+
+    private static string Write(object value) => JsonSerializer.Serialize(value, value.GetType(), ActorsJson.Stored);
+
+    private static string? FirstLoss(IEnumerable<string?> results) => results.FirstOrDefault(loss => loss is not null);
+
+    private static string Changed(string place)
+        => $"{place} would arrive with another value. Store it in a public 'init' property or put [JsonInclude] on it, and use a record "
+            + "instead of a tuple. If it need not arrive, put [JsonIgnore] on it, without a condition";
+
+    private static string OtherType(object sent, object restored, string place)
+        => $"{place} has a {TypeNames.Of(sent.GetType())} that would arrive as a {TypeNames.Of(restored.GetType())}. "
+            + "Declare the specific type, or put [JsonDerivedType] with a discriminator on its base";
+}
