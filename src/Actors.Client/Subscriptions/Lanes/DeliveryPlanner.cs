@@ -22,7 +22,7 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
     /// <summary>The times at which a retry or a batch becomes due.</summary>
     internal IEnumerable<TimeSpan> DueTimes(TimeSpan now, DateTimeOffset utcNow)
     {
-        foreach (var key in window.Keys)
+        foreach (var key in batch is null ? window.HeldKeys : window.Keys)
         {
             if (key.Failure?.RetryAt is { } retryAt) yield return now + (retryAt - utcNow);
             else if (batch is not null && key.First is { } first) yield return first.BatchDue;
@@ -34,7 +34,7 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
         if (InFlight >= limits.InFlightMax) return null;
 
         var isBlocked = window.HasTooManyFailures;
-        var ready = window.Keys.Where(key => key.IsDue(utcNow) && MayStart(key, now, isBlocked));
+        var ready = Candidates().Where(key => key.IsDue(utcNow) && MayStart(key, now, isBlocked));
         var oldest = ready.Where(GoesAlone).MinBy(SequenceOf);
         var gathered = Gather(ready.Where(key => !GoesAlone(key)), now, mayGrow: window.HasMore && !window.IsFull && !isBlocked);
         if (oldest is null) return gathered;
@@ -82,6 +82,14 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
             rank = Math.Max(rank, pending.Sequence);
             yield return (pending, rank);
         }
+    }
+
+    /// <summary>Without batches, only the oldest of the keys that are not held can be next. So a decision need not visit them all.</summary>
+    private IEnumerable<KeyQueue> Candidates()
+    {
+        if (batch is not null) return window.Keys;
+        if (InFlight >= window.Keys.Count) return [];
+        return window.FindOldestFree() is { } free ? window.HeldKeys.Append(free) : window.HeldKeys;
     }
 
     private bool GoesAlone(KeyQueue key) => batch is null || key.Failure is not null || key.First!.IsSuspect;

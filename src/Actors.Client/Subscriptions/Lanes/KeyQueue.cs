@@ -29,6 +29,8 @@ internal sealed class KeyQueue(string kind, string key, int loadedMax)
 
     internal bool HasRanges => _ranges.Count > 0;
 
+    internal bool IsHeld => HasBacklog || Failure is not null;
+
     internal bool IsEmpty => !HasBacklog && _ahead.Count == 0;
 
     /// <summary>The events that can be delivered without reading.</summary>

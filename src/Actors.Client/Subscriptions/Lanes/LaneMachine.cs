@@ -157,7 +157,7 @@ internal sealed class LaneMachine
                 break;
         }
 
-        foreach (var pending in delivery.Pending) _window.ForgetIfDone(pending.Key);
+        foreach (var pending in delivery.Pending) _window.Refile(pending.Key);
         return failure;
     }
 
@@ -203,7 +203,7 @@ internal sealed class LaneMachine
     {
         if (_backlogRead is not null) return null;
 
-        var unread = _window.Keys.Where(key => key.UnreadAfter is not null && key.ReadDue <= now && key.IsDue(UtcAt(now)));
+        var unread = _window.HeldKeys.Where(key => key.UnreadAfter is not null && key.ReadDue <= now && key.IsDue(UtcAt(now)));
         if (unread.MinBy(key => key.ReadDue) is not { } next) return null;
 
         // All types: the last event of the backlog may no longer be selected.
@@ -223,7 +223,7 @@ internal sealed class LaneMachine
         var isHeldBack = page.Events.IsEmpty && !page.HasMore;
         key.ReadDue = isHeldBack ? now + Period : now;
         key.Load(page, _settings.Subscription.Events, _window.NextSequence());
-        _window.ForgetIfDone(key);
+        _window.Refile(key);
     }
 
     private KeyFailure Fail(PendingEvent pending, DeliveryOutcome.Failed outcome, TimeSpan now)

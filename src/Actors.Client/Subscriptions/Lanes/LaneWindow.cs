@@ -10,9 +10,13 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
 {
     private readonly LinkedList<PendingEvent> _events = [];
     private readonly Dictionary<(string Kind, string Key), KeyQueue> _keys = [];
+    private readonly HashSet<KeyQueue> _held = [];
     private long _sequence;
 
     internal Dictionary<(string Kind, string Key), KeyQueue>.ValueCollection Keys => _keys.Values;
+
+    /// <summary>The keys that have failed or have a backlog. They are few, so a decision that needs only them is cheap.</summary>
+    internal IReadOnlyCollection<KeyQueue> HeldKeys => _held;
 
     /// <summary>The cursor after which reading continues.</summary>
     internal string End { get; private set; } = "";
@@ -29,11 +33,22 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
     /// <summary>The sequence of the latest event in the window that was delivered or has failed.</summary>
     internal long Settled { get; private set; }
 
-    internal bool HasTooManyFailures => Keys.Count(key => key.Failure is not null) >= limits.FailedMax;
+    internal bool HasTooManyFailures => _held.Count(key => key.Failure is not null) >= limits.FailedMax;
 
     internal long NextSequence() => ++_sequence;
 
     internal KeyQueue? Find(FailedEvent backlog) => _keys.GetValueOrDefault((backlog.Kind, backlog.Key));
+
+    /// <summary>Returns the key of the oldest event whose key is neither held nor in flight, or null.</summary>
+    internal KeyQueue? FindOldestFree()
+    {
+        foreach (var pending in _events)
+        {
+            if (!pending.Key.IsBusy && !pending.Key.IsHeld) return pending.Key;
+        }
+
+        return null;
+    }
 
     /// <summary>Continues from stored progress. Keys with a delivery in flight stay busy.</summary>
     internal void Reset(string position, IEnumerable<FailedEvent> backlogs)
@@ -43,7 +58,7 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
         HasMore = true;
         foreach (var key in Keys) key.Clear();
         foreach (var backlog in backlogs) QueueOf(backlog.Kind, backlog.Key).Adopt(backlog);
-        foreach (var key in Keys) ForgetIfDone(key);
+        foreach (var key in Keys) Refile(key);
     }
 
     internal void Append(FeedBatch page, TimeSpan now, DateTimeOffset utcNow)
@@ -75,7 +90,7 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
         Settle(key);
         if (key.First?.Node is { } node) _events.Remove(node);
         key.RemoveFirst();
-        ForgetIfDone(key);
+        Refile(key);
     }
 
     /// <summary>Notes that the first event of a key has an outcome worth saving.</summary>
@@ -84,8 +99,12 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
         if (key.First is { Node: not null } first) Settled = Math.Max(Settled, first.Sequence);
     }
 
-    internal void ForgetIfDone(KeyQueue key)
+    /// <summary>Follows each change of a key: notes whether it is held, and forgets it if it is done.</summary>
+    internal void Refile(KeyQueue key)
     {
+        if (key.IsHeld) _held.Add(key);
+        else _held.Remove(key);
+
         if (key.IsEmpty && !key.IsBusy) _keys.Remove(key.Name);
     }
 
@@ -97,6 +116,7 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
             _events.RemoveFirst();
             first.Node = null;
             first.Key.Pass();
+            Refile(first.Key);
         }
     }
 
@@ -104,7 +124,7 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
     {
         if (first.Key.Failure is not null || first.Key.HasRanges) return true;
         if (first.Sequence >= slowBefore) return false;
-        return first.Key.HasBacklog || Keys.Count(key => key.HasBacklog && key.Failure is null) < limits.SlowMax;
+        return first.Key.HasBacklog || _held.Count(key => key.Failure is null) < limits.SlowMax;
     }
 
     private KeyQueue QueueOf(string kind, string key)
