@@ -29,6 +29,7 @@ public static class ActorsClientServiceCollectionExtensions
         services.AddActorsOptions<ActorsClientOptions, ActorsClientOptionsValidator>("Actors:Client");
         services.TryAddSingleton(CreateCalls);
         services.TryAddSingleton<ActorsClient>();
+        services.TryAddSingleton<BackgroundBudget>();
         services.AddHostedService<SessionCloser>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ISiloStoppingHandler, SessionCloser>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<IClusterClientLifecycle>, SessionCloser>());

@@ -1,4 +1,5 @@
 using Actors.Feed;
+using Actors.Hosting;
 using Actors.Subscriptions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -8,7 +9,7 @@ namespace Actors.Streams;
 /// <summary>Handles the events of a subscription by delivering them to grains.</summary>
 internal sealed class StreamService(
     string subscription, SubscriberOptions options, StreamAdapter adapter, StreamSubscribers subscribers, SubscriberRegistry registry,
-    ActorsClient actors, TimeProvider time, ILogger<SubscriberHost> logger)
+    BackgroundBudget budget, ActorsClient actors, TimeProvider time, ILogger<SubscriberHost> logger)
     : BackgroundService
 {
     public override async Task StartAsync(CancellationToken cancellationToken)
@@ -18,7 +19,10 @@ internal sealed class StreamService(
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
-        => new SubscriberHost(options.ToSettings(subscription, inBatches: false), HandleAsync, actors, time, logger).RunAsync(stoppingToken);
+    {
+        var settings = options.ToSettings(subscription, inBatches: false);
+        return new SubscriberHost(settings, new HandlerTarget(HandleAsync, budget), actors, time, logger).RunAsync(stoppingToken);
+    }
 
     private async Task HandleAsync(IReadOnlyList<FeedEvent> events, long term, CancellationToken cancellationToken)
     {

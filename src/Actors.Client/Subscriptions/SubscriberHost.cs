@@ -41,12 +41,6 @@ internal sealed partial class SubscriberHost(
 
     private readonly SelectionClaim _claim = new(settings, actors, time, logger);
 
-    internal SubscriberHost(
-        SubscriberSettings settings, EventHandling handle, ActorsClient actors, TimeProvider time, ILogger<SubscriberHost> logger)
-        : this(settings, new HandlerTarget(handle), actors, time, logger)
-    {
-    }
-
     /// <summary>
     /// Runs until the token is cancelled, or its destination is replaced. Then it finishes the events that it has begun, and gives its lanes
     /// to other processes.

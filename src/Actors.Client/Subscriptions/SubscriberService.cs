@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Actors.Calls;
 using Actors.Feed;
+using Actors.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -32,7 +33,7 @@ internal sealed class SubscriberService : BackgroundService
         _scopes = services.GetRequiredService<IServiceScopeFactory>();
         _host = new SubscriberHost(
             settings,
-            HandleAsync,
+            new HandlerTarget(HandleAsync, services.GetRequiredService<BackgroundBudget>()),
             services.GetRequiredService<ActorsClient>(),
             services.GetRequiredService<TimeProvider>(),
             services.GetRequiredService<ILogger<SubscriberHost>>());

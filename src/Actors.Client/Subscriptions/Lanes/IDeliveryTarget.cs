@@ -1,3 +1,5 @@
+using Actors.Hosting;
+
 namespace Actors.Subscriptions;
 
 /// <summary>Receives the events of all lanes that a process owns of one subscription.</summary>
@@ -14,9 +16,9 @@ internal interface IDeliveryTarget
 }
 
 /// <summary>A handler in the application's own code.</summary>
-internal sealed class HandlerTarget(EventHandling handle) : IDeliveryTarget
+internal sealed class HandlerTarget(EventHandling handle, BackgroundBudget budget) : IDeliveryTarget
 {
-    public Task<IDisposable?> EnterAsync(CancellationToken cancellationToken) => Task.FromResult<IDisposable?>(null);
+    public Task<IDisposable?> EnterAsync(CancellationToken cancellationToken) => budget.EnterIfBusyAsync(cancellationToken);
 
     public async Task<DeliveryOutcome> DeliverAsync(LaneAction.Deliver delivery, long term, CancellationToken cancellationToken)
     {

@@ -1,7 +1,7 @@
 namespace Actors.Hosting;
 
 /// <summary>
-/// Limits the work of a silo that no caller waits for: deliveries and woken sagas. Only a few pieces compete with callers at a time, so a
+/// Limits the work of a process that no caller waits for: deliveries and woken sagas. Only a few pieces compete with callers at a time, so a
 /// burst becomes lag instead of latency.
 /// </summary>
 internal sealed class BackgroundBudget : IDisposable
@@ -11,7 +11,9 @@ internal sealed class BackgroundBudget : IDisposable
     /// <summary>Work that takes longer waits for a service. It needs no processor, and must not hold back other services' work.</summary>
     private static readonly TimeSpan TurnDuration = TimeSpan.FromMilliseconds(5);
 
-    private readonly SemaphoreSlim _turns = new(TurnsPerProcessor * Environment.ProcessorCount);
+    private static readonly int Turns = TurnsPerProcessor * Environment.ProcessorCount;
+
+    private readonly SemaphoreSlim _turns = new(Turns);
     private readonly Lock _lock = new();
     private bool _isDisposed;
 
@@ -30,6 +32,13 @@ internal sealed class BackgroundBudget : IDisposable
         await _turns.WaitAsync(cancellationToken).ConfigureAwait(false);
         return new Turn(this);
     }
+
+    /// <summary>
+    /// Waits for a turn only while work queues for the threads of this process, and otherwise returns null. Turns limit the rate of slow
+    /// work, which a process that does nothing but handle events must not suffer.
+    /// </summary>
+    internal async Task<IDisposable?> EnterIfBusyAsync(CancellationToken cancellationToken)
+        => ThreadPool.PendingWorkItemCount < Turns ? null : await EnterAsync(cancellationToken).ConfigureAwait(false);
 
     private void Release()
     {
