@@ -10,6 +10,7 @@ internal sealed class WebhookLines(HttpClient http, WebhookReceiver receiver, Ti
 {
     private const int Writers = 64;
     private const int KeysPerWriter = 4;
+    private const int Rounds = 3;
 
     /// <summary>Silos start and stop delivering within this time.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(8);
@@ -61,23 +62,34 @@ internal sealed class WebhookLines(HttpClient http, WebhookReceiver receiver, Ti
     private async Task MeasureWritersAsync()
     {
         Console.WriteLine("| webhooks | writes/s alone | beside them | | deliveries/s | connections |\n|---|---:|---:|---:|---:|---:|");
-        var before = await WriteAsync(length);
         foreach (var (count, matches) in new[] { (100, false), (1, true), (100, true) })
         {
-            await SubscribeAsync(count, matches ? "key" : "other", path: "counted");
-            receiver.ForgetConnections();
-            var requests = receiver.Requests;
-            var beside = await WriteAsync(length);
-            var deliveries = (receiver.Requests - requests) / length.TotalSeconds;
-            var connections = receiver.Connections;
-            await UnsubscribeAsync(count);
+            var rounds = new List<Round>();
+            var before = await WriteAsync(length);
+            while (rounds.Count < Rounds)
+            {
+                rounds.Add(await MeasureRoundAsync(count, matches, before));
+                before = rounds[^1].After;
+            }
 
-            var after = await WriteAsync(length);
-            var alone = (before + after) / 2;
+            rounds.Sort((one, other) => one.Ratio.CompareTo(other.Ratio));
+            var median = rounds[Rounds / 2];
             var label = matches ? "matching" : "not matching";
-            Print($"| {count}, {label} | {alone:N0} | {beside:N0} | **{beside / alone:0.00}x** | {deliveries:N0} | {connections:N0} |");
-            before = after;
+            var ratios = FormattableString.Invariant($"**{median.Ratio:0.00}x** ({rounds[0].Ratio:0.00} to {rounds[^1].Ratio:0.00})");
+            Print($"| {count}, {label} | {median.Alone:N0} | {median.Beside:N0} | {ratios} | {median.Deliveries:N0} | {median.Connections} |");
         }
+    }
+
+    private async Task<Round> MeasureRoundAsync(int count, bool matches, double before)
+    {
+        await SubscribeAsync(count, matches ? "key" : "other", path: "counted");
+        receiver.ForgetConnections();
+        var requests = receiver.Requests;
+        var beside = await WriteAsync(length);
+        var deliveries = (receiver.Requests - requests) / length.TotalSeconds;
+        var connections = receiver.Connections;
+        await UnsubscribeAsync(count);
+        return new Round(before, beside, After: await WriteAsync(length), deliveries, connections);
     }
 
     /// <summary>Returns the writes per second. No two writers share a key, so each write has an event.</summary>
@@ -113,5 +125,13 @@ internal sealed class WebhookLines(HttpClient http, WebhookReceiver receiver, Ti
         using var request = new HttpRequestMessage(method, $"/v1/{path}") { Content = body is null ? null : JsonContent.Create(body) };
         using var response = await http.SendAsync(request, cancellationToken);
         response.EnsureSuccessStatusCode();
+    }
+
+    /// <summary>The writes per second before, beside and after the webhooks, and what their receiver got.</summary>
+    private sealed record Round(double Before, double Beside, double After, double Deliveries, int Connections)
+    {
+        internal double Alone => (Before + After) / 2;
+
+        internal double Ratio => Beside / Alone;
     }
 }
