@@ -5,7 +5,7 @@ namespace Actors.Feed;
 /// <summary>
 /// Keeps <see cref="FeedEvent.Hops"/> in the id of an event, which every release stores and passes on unchanged. An id with hops is a
 /// random UUID of version 8 whose last two bytes are their number. The bit after the version says that a published event has an
-/// envelope. Ids with neither have version 4.
+/// envelope. Published events have version 8 from release 0.3.0 on. All other ids have version 4.
 /// </summary>
 internal static class EventIds
 {
