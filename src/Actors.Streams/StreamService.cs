@@ -12,16 +12,28 @@ internal sealed class StreamService(
     BackgroundBudget budget, ActorsClient actors, TimeProvider time, ILogger<SubscriberHost> logger)
     : BackgroundService
 {
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+
+    private bool _isRegistered;
+
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
-        await registry.RegisterAsync(cancellationToken).ConfigureAwait(false);
+        _isRegistered = await registry.TryRegisterAsync(cancellationToken).ConfigureAwait(false);
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        // A store that takes no write at the moment is no reason for a silo to stay down.
+        while (!_isRegistered)
+        {
+            await Task.Delay(RetryPause, time, stoppingToken).ConfigureAwait(false);
+            _isRegistered = await registry.TryRegisterAsync(stoppingToken).ConfigureAwait(false);
+        }
+
         var settings = options.ToSettings(subscription, inBatches: false);
-        return new SubscriberHost(settings, new HandlerTarget(HandleAsync, budget), actors, time, logger).RunAsync(stoppingToken);
+        var host = new SubscriberHost(settings, new HandlerTarget(HandleAsync, budget), actors, time, logger);
+        await host.RunAsync(stoppingToken).ConfigureAwait(false);
     }
 
     private async Task HandleAsync(IReadOnlyList<FeedEvent> events, long term, CancellationToken cancellationToken)

@@ -27,7 +27,21 @@ internal sealed partial class SubscriberRegistry(
         => Parse(await store.ReadAsync(Key, cancellationToken).ConfigureAwait(false));
 
     /// <summary>Adds the classes of this silo, and removes those that its build has deleted or retired.</summary>
-    internal async Task RegisterAsync(CancellationToken cancellationToken)
+    /// <returns>False if that may not have been stored. It can be repeated.</returns>
+    internal async Task<bool> TryRegisterAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await RegisterAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            LogNotRegistered(exception);
+            return false;
+        }
+    }
+
+    private async Task<bool> RegisterAsync(CancellationToken cancellationToken)
     {
         RegisteredSubscriber[] own = [.. grains.Value.Classes.SelectMany(Describe)];
         while (true)
@@ -36,7 +50,7 @@ internal sealed partial class SubscriberRegistry(
             var stored = Parse(read);
             RegisteredSubscriber[] removed = [.. stored.Except(own).Where(IsRemoved)];
             RegisteredSubscriber[] next = [.. stored.Except(removed).Union(own)];
-            if (next.SequenceEqual(stored)) return;
+            if (next.SequenceEqual(stored)) return true;
             var write = new RecordWrite
             {
                 Key = Key,
@@ -45,9 +59,10 @@ internal sealed partial class SubscriberRegistry(
                 State = ActorsJson.Write(new State(next)),
             };
             var result = await store.CommitAsync(write).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            if (result == WriteResult.Busy) return false;
             if (result != WriteResult.Committed) continue;
             foreach (var subscriber in removed) LogRemoved(subscriber.Class, subscriber.Pattern);
-            return;
+            return true;
         }
     }
 
@@ -70,6 +85,9 @@ internal sealed partial class SubscriberRegistry(
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "This build does not subscribe '{Class}' to '{Pattern}'. Events no longer wait for it.")]
     private partial void LogRemoved(string @class, string pattern);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not store which grain classes are subscribed to streams. Retrying.")]
+    private partial void LogNotRegistered(Exception exception);
 
     private sealed record State(RegisteredSubscriber[] Subscribers);
 }

@@ -46,6 +46,20 @@ public sealed class StreamSubscriberTests
         Assert.Null(await Record.ExceptionAsync(() => subscribers.RequireAllAsync(StreamId.Create("parity", "a"), Cancel)));
     }
 
+    [Fact]
+    public async Task A_silo_starts_although_it_cannot_store_its_classes_and_stores_them_later()
+    {
+        await using var host = await StartAsync();
+        host.LoseChange("all");
+
+        await RestartAsync(host, silo => RemoveReader(silo.RetireStreamSubscriber(typeof(ParityReader).FullName!)));
+
+        var registry = host.Services.GetRequiredService<SubscriberRegistry>();
+        var stored = await Eventually.ReadAsync(
+            () => registry.ReadAsync(Cancel), classes => classes.All(one => one.Class != typeof(ParityReader).FullName));
+        Assert.NotEmpty(stored);
+    }
+
     private static void RemoveReader(ISiloBuilder silo)
         => silo.Services.PostConfigure<GrainTypeOptions>(grains => grains.Classes.Remove(typeof(ParityReader)));
 
