@@ -31,6 +31,10 @@ public sealed record OfferEvent([property: Id(0)] FeedEvent Event, [property: Id
     /// <summary>The configuration by which the event was read. A silo of release 0.2.0 names none.</summary>
     [Id(2)]
     internal SubscriptionConfiguration? Configuration { get; init; }
+
+    /// <summary>The same in all calls that wait for one outcome. Empty from a silo of release 0.2.0.</summary>
+    [Id(3)]
+    internal Guid Delivery { get; init; }
 }
 
 /// <summary>What became of an offered event.</summary>

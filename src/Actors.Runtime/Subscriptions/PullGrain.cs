@@ -67,18 +67,16 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
         _offered.TrySetResult();
         _offered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        // What a consumer did with the event for a deleted subscription says nothing about its successor.
-        var known = _offers.GetValueOrDefault(command.Event.Id);
-        if (known is not null && known.Configuration?.KeySalt == command.Configuration?.KeySalt)
+        if (_offers.GetValueOrDefault(command.Event.Id) is { } known && known.CanContinue(command))
         {
-            known.Configuration = command.Configuration;
+            known.Command = command;
             return known;
         }
 
         // A lane offers one event of a key. Any other is from an earlier owner, and would come out of order.
         var stale = _offers.Values.FirstOrDefault(other => other.TakenAt is null && HaveSameKey(other.Event, command.Event));
         if (stale is not null) _offers.Remove(stale.Event.Id);
-        return _offers[command.Event.Id] = new Offer(command.Event) { Configuration = command.Configuration };
+        return _offers[command.Event.Id] = new Offer(command);
     }
 
     private OfferReply Unanswered(Offer offer, TimeSpan timeout)
@@ -123,13 +121,14 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
                 $"The events of the subscription '{name}' are delivered. Only one with 'pull' in 'to' has events to pull.");
     }
 
-    private sealed class Offer(FeedEvent received)
+    private sealed class Offer(OfferEvent first)
     {
-        internal FeedEvent Event { get; } = received;
+        /// <summary>The last call that has offered the event.</summary>
+        internal OfferEvent Command { get; set; } = first;
+
+        internal FeedEvent Event => Command.Event;
 
         internal long SeenAt { get; set; }
-
-        internal SubscriptionConfiguration? Configuration { get; set; }
 
         internal long? TakenAt { get; private set; }
 
@@ -138,7 +137,16 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
         internal TaskCompletionSource<OfferReply> Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         internal bool IsOpenFor(SubscriptionConfiguration current)
-            => TakenAt is null && !Ended.Task.IsCompleted && (Configuration is null || Configuration.Serves(current));
+            => TakenAt is null && !Ended.Task.IsCompleted && Command.Configuration?.Serves(current) is not false;
+
+        internal bool CanContinue(OfferEvent next)
+        {
+            // What a consumer does for a deleted subscription says nothing about its successor.
+            if (next.Configuration?.KeySalt != Command.Configuration?.KeySalt) return false;
+
+            // A later delivery takes over an event that is still in work. One that has ended must come again, as after a seek.
+            return next.Delivery == Command.Delivery || !Ended.Task.IsCompleted;
+        }
 
         internal void Take(long now)
         {

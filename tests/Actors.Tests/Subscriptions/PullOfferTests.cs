@@ -10,6 +10,18 @@ public sealed class PullOfferTests(DeliveryNode node) : IClassFixture<DeliveryNo
 {
     private static readonly object Pull = new { pull = new { } };
 
+    private static readonly FeedEvent Offered = new()
+    {
+        Kind = "entity/note",
+        Key = "a",
+        Type = "noted",
+        Cursor = "",
+        Id = Guid.NewGuid(),
+        Version = 1,
+        At = default,
+        Data = "{}",
+    };
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     private SubscriptionClient Subscriptions => node.Host.Client.Subscriptions;
@@ -54,8 +66,7 @@ public sealed class PullOfferTests(DeliveryNode node) : IClassFixture<DeliveryNo
     public async Task An_event_that_is_not_acknowledged_fails_at_its_timeout()
     {
         await node.PutAsync("short", new { events = Notes("none"), to = Pull });
-        var offered = new FeedEvent { Kind = "k", Key = "a", Type = "t", Cursor = "", Id = default, Version = 1, At = default, Data = "{}" };
-        var offer = new OfferEvent(offered, TimeSpan.FromMilliseconds(100));
+        var offer = new OfferEvent(Offered, TimeSpan.FromMilliseconds(100));
 
         // Nobody takes this one, so it ends when its call has waited for as long as it may.
         var untaken = node.Host.Grains.GetGrain<IPullGrain>("unused").OfferAsync(offer, Cancel);
@@ -64,6 +75,21 @@ public sealed class PullOfferTests(DeliveryNode node) : IClassFixture<DeliveryNo
 
         Assert.Same(taken, await Task.WhenAny(untaken, taken));
         await untaken;
+    }
+
+    [Fact]
+    public async Task An_acknowledgement_that_no_lane_has_waited_for_does_not_count_for_a_later_delivery()
+    {
+        await node.PutAsync("sought", new { events = Notes("none"), to = Pull });
+        var offer = new OfferEvent(Offered, TimeSpan.FromHours(1)) { Delivery = Guid.NewGuid() };
+        var abandoned = Subscriptions.OfferAsync("sought", offer, Cancel);
+        await Subscriptions.PullAsync("sought", 1, Eventually.DefaultTimeout, Cancel);
+        Assert.Equal(OfferStatus.Taken, (await abandoned).Status);
+        await Subscriptions.AcknowledgeAsync("sought", new AcknowledgeEvents([Offered.Id], []), Cancel);
+
+        var afterSeek = await Subscriptions.OfferAsync("sought", offer with { Delivery = Guid.NewGuid() }, Cancel);
+
+        Assert.Equal(OfferStatus.Open, afterSeek.Status);
     }
 
     private async Task OfferAsync(string name)

@@ -79,7 +79,7 @@ internal sealed class GrainDelivery(string subscription, SubscriptionConfigurati
 
     private async Task<DeliveryOutcome> OfferAsync(FeedEvent received, CancellationToken cancellationToken)
     {
-        var offer = new OfferEvent(received, _to.Timeout) { Configuration = configuration };
+        var offer = new OfferEvent(received, _to.Timeout) { Configuration = configuration, Delivery = Guid.NewGuid() };
         OfferReply reply;
         do
         {
