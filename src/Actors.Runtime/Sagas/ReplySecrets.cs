@@ -96,7 +96,8 @@ internal sealed partial class ReplySecrets(SagaCommand sent, IEnumerable<string>
         => [.. Below(paths, $"{index}"), .. paths.Where(path => path[0] != "*" && !path[0].All(char.IsAsciiDigit))];
 
     [GeneratedRegex(
-        @"auth\b|authoriz|authentic|cookie|credential|(access|api|functions|subscription).?key|password|secret|signature|token",
+        @"auth\b|authoriz|authentic|cookie|credential|(?<!(cache|partition|routing|row|shard|sort).?)key|password|secret|session"
+        + "|signature|token",
         RegexOptions.IgnoreCase)]
     private static partial Regex CredentialHeader();
 }

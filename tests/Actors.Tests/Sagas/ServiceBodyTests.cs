@@ -120,6 +120,18 @@ public sealed class ServiceBodyTests(ServiceSagaHost host) : IClassFixture<Servi
         Assert.Equal("The service returned 402. ***", (await saga.RunAsync()).Error?.Detail);
     }
 
+    [Theory]
+    [InlineData("X-Key")]
+    [InlineData("X-Private-Key")]
+    [InlineData("X-Session-Id")]
+    public async Task The_value_of_a_header_that_may_be_a_credential_is_a_secret_in_a_result(string header)
+    {
+        await using var saga = await CreateAsync(host, Pivot($",'headers':{{'{header}':'canary-12345'}}"));
+        saga.Service.Answer = (_, http) => ReplyAsync(http, 200, "{'sent':'canary-12345'}");
+        await saga.RunAsync();
+        Assert.Equal("***", (string?)(await saga.GetAsync($"sagas/{saga.Name}/1"))["result"]!["pay"]!["sent"]);
+    }
+
     [Fact]
     public async Task The_value_of_an_ordinary_header_is_no_secret_in_a_result()
     {
