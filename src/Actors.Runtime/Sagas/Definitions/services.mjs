@@ -30,6 +30,10 @@ function serve(port, book) {
     if (request.method === 'GET') return [200, [...bookings.values()]];
     const body = await text(request);
 
+    // Only the host of a step knows whether it was executed. This response is not kept: the undo can come again.
+    const { 'actors-other-host': isOtherHost, 'actors-undoes': undone } = request.headers;
+    if (isOtherHost && !receipts.has(undone)) return [424, { code: 'no-receipt' }];
+
     // A repeated request gets the first response.
     const key = request.headers['idempotency-key'];
     if (!receipts.has(key)) receipts.set(key, execute(request, body));
