@@ -11,6 +11,9 @@ internal sealed record HttpAttempt
     /// <summary>Whether an earlier attempt may have been executed, or may still be in progress.</summary>
     public required bool InDoubt { get; init; }
 
+    /// <summary>Whether an earlier attempt has failed.</summary>
+    public required bool IsRetry { get; init; }
+
     /// <summary>Whether the request is sent although the circuit breaker is open.</summary>
     public required bool IsForced { get; init; }
 

@@ -143,8 +143,9 @@ internal sealed class SagaCalls(
             Destination = $"{state.Definition}/{step.Name}/{(attempt.Undo ? "undo" : "do")}/{TargetOf(command)}",
             Timeout = IsDebugged() ? Timeout.InfiniteTimeSpan : step.Timeout,
             InDoubt = attempt.InDoubt && step.Class != SagaStepClass.Query,
+            IsRetry = attempt.Number > 1,
             IsForced = attempt.Number == 1 && latest?.Op == "retry",
-            InProgressFor = state.InProgressFor(now) ?? TimeSpan.Zero,
+            InProgressFor = now - (state.InProgressSince?.GetValueOrDefault(step.Name, now) ?? now),
             ResultUse = state.Direction == SagaDirection.Forward ? use : ResultUse.Discarded,
             Values = state.Values(),
         };

@@ -39,6 +39,7 @@ internal static class SagaDecisions
             Attempts = 0,
             InDoubt = false,
             CallSince = undo is [var first, ..] && SagaPath.WasInDoubt(state, SagaPath.StepOf(plan, first)) ? state.CallSince : now.Utc,
+            InProgressSince = null,
             DeadlineAt = null,
             Cause = cause,
             LastError = null,

@@ -30,6 +30,7 @@ internal static class SagaOperatorMachine
         var acted = state.AddHistory(now, WireNames.Of(request.Verb), "accepted", state.Step, detail: request.Reason, by: by) with
         {
             Driver = process,
+            InProgressSince = null,
             LastAction = request.RequestId,
             UpdatedAt = now.Utc,
             Version = image.VersionAfter(),

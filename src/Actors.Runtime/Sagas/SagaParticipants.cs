@@ -43,7 +43,7 @@ internal sealed class SagaParticipants(
 
         var attempt = command.Attempt!;
         var breaker = limits.BreakerOf(attempt.Destination);
-        if (breaker.Enter(out var entered) is { } pause && !attempt.IsForced)
+        if (breaker.Enter(out var entered, yields: attempt.IsRetry) is { } pause && !attempt.IsForced)
         {
             var detail = $"{address.Authority} is unavailable for this step. It is called again in {Math.Ceiling(pause.TotalSeconds)} s.";
             return ServiceReply.Refuse(new Refusal(ActorsErrorCode.Unavailable, detail) { Reason = SagaErrorCodes.HeldBack }, pause);
@@ -56,7 +56,7 @@ internal sealed class SagaParticipants(
 
         // A service that is down needs no sparing, and its sagas must be able to use up their attempts.
         var isStruggling = !reply.IsUnsent && (reply.IsOutage || reply.Fault == OutboundFault.TimedOut);
-        if (isStruggling) breaker.Fail(entered, reply.RetryAfter);
+        if (isStruggling) breaker.Fail(entered, reply.RetryAfter, attempt.IsRetry);
         else breaker.Succeed(entered);
         return new ServiceReply(reply, command, options.Value).Read();
     }

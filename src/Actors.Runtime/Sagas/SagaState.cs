@@ -73,8 +73,8 @@ internal sealed record SagaState
     /// </summary>
     public required DateTimeOffset CallSince { get; init; }
 
-    /// <summary>When a service first said that the current call is in progress. It counts only since <see cref="UpdatedAt"/>.</summary>
-    public DateTimeOffset? InProgressSince { get; init; }
+    /// <summary>For each current step, when its service first said that it is in progress; null if none has.</summary>
+    public ImmutableDictionary<string, DateTimeOffset>? InProgressSince { get; init; }
 
     /// <summary>Why the saga compensates. It does not change during the compensation, because undo commands can use it.</summary>
     public SagaError? Cause { get; init; }
@@ -140,9 +140,6 @@ internal sealed record SagaState
 
     /// <summary>Whether the last attempt of the current step or undo has failed, as far as attempts are stored, and another one follows.</summary>
     internal bool IsRetrying() => (Attempts > 0 || LastError is not null) && Status is SagaStatus.Running or SagaStatus.Compensating;
-
-    /// <summary>How long the current call has been in progress; null if no service has said that it is.</summary>
-    internal TimeSpan? InProgressFor(DateTimeOffset now) => InProgressSince >= UpdatedAt ? now - InProgressSince : null;
 
     internal bool IsFinal() => Status is SagaStatus.Completed or SagaStatus.Compensated or SagaStatus.Terminated;
 

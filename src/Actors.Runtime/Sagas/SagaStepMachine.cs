@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Records;
 using Actors.Storage;
@@ -96,7 +97,7 @@ internal static class SagaStepMachine
         if (state.Step is null || !SagaPath.AreParallel(plan, attempt.Step, state.Cursor)) return SagaWaits.Arrive(image, next, plan, DueChange.Keep, now);
 
         // The other steps of the group were called too.
-        next = next with { Attempts = state.Attempts, InDoubt = true, CallSince = state.CallSince };
+        next = next with { Attempts = state.Attempts, InDoubt = true, CallSince = state.CallSince, InProgressSince = state.InProgressSince };
         return SagaDecisions.Write(image, next, SagaPath.Next(next, plan), DueChange.Keep);
     }
 
@@ -122,19 +123,32 @@ internal static class SagaStepMachine
         var stored = delay >= StoredDelayMin;
         SagaAction action = stored ? SagaAction.None.Instance : new SagaAction.Delay(delay, attempt with { Number = attempt.Number + 1 });
         var isNews = shown.Failure.IsPending ? state.LastError?.Code != shown.Failure.Code : attempt.Number % StoredAttempts == 0;
-        var beginsProgress = state.InProgressFor(now.Utc) is null && failed.Exists(one => one.Failure.Code == SagaErrorCodes.UnderWay);
-        if (!stored && !isNews && !beginsProgress) return SagaDecisions.Keep(image, action);
+        var inProgress = NoteInProgress(state.InProgressSince, plan, failed, now);
+        if (!stored && !isNews && inProgress == state.InProgressSince) return SagaDecisions.Keep(image, action);
         var next = AddHistory(state, plan, shown with { Attempt = attempt }, shown.MayHaveRun ? "in-doubt" : "failed", now) with
         {
             Step = plan.Steps[attempt.Step].Name,
             Attempts = attempt.Number,
             InDoubt = attempt.InDoubt,
-            InProgressSince = beginsProgress ? now.Utc : state.InProgressSince,
+            InProgressSince = inProgress,
             LastError = ErrorOf(plan, shown),
             Driver = stored ? null : state.Driver,
             RetryAt = stored ? now.Utc + delay : null,
         };
         return SagaDecisions.Write(image, next, action, stored ? SagaDecisions.DueAfterDelay(next, now) : DueChange.Keep);
+    }
+
+    /// <summary>Adds the steps that are in progress for the first time. Returns the same instance if there are none.</summary>
+    private static ImmutableDictionary<string, DateTimeOffset>? NoteInProgress(
+        ImmutableDictionary<string, DateTimeOffset>? since, SagaPlan plan, List<FailedAttempt> failed, Moment now)
+    {
+        foreach (var one in failed.Where(one => one.Failure.Code == SagaErrorCodes.UnderWay))
+        {
+            var step = plan.Steps[one.Attempt.Step].Name;
+            if (since?.ContainsKey(step) is not true) since = (since ?? []).Add(step, now.Utc);
+        }
+
+        return since;
     }
 
     private static TimeSpan DelayOf(SagaRetry retry, FailedAttempt one, TimeSpan waited, double jitter)

@@ -87,9 +87,20 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
         return Refuse(Doubt(reason, $"{Explain()} {Remedy}"));
     }
 
-    /// <summary>Other members of a problem document can quote the request, and with it the name of its key.</summary>
-    private string Wording()
-        => Code() is { } code ? $"{code} {Member("title")} {Member("detail")} {Member("message")} {Member("error")}" : reply.Text;
+    /// <summary>The texts of the body, one a line. Services put their message into any member, at any depth.</summary>
+    private string Wording() => Code() is null ? reply.Text : string.Join('\n', TextsOf(_json!.Value));
+
+    private static IEnumerable<string> TextsOf(JsonElement json) => json.ValueKind switch
+    {
+        JsonValueKind.Object => json.EnumerateObject().SelectMany(TextsOf),
+        JsonValueKind.Array => json.EnumerateArray().SelectMany(TextsOf),
+        JsonValueKind.String => [json.GetString()!],
+        _ => [],
+    };
+
+    // A flag speaks by its name. The names of other members can quote the request, such as "idempotencyKey".
+    private static IEnumerable<string> TextsOf(JsonProperty member)
+        => member.Value.ValueKind == JsonValueKind.True ? [member.Name] : TextsOf(member.Value);
 
     private CommandReply.Refused InProgress(TimeSpan? limit, string factWhenOver)
     {
@@ -174,11 +185,12 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
     }
 
     [GeneratedRegex(
-        "idempoten|in.?progress|in.?flight|is.outstanding|under.?way|ongoing|being.processed|(still|already|currently).(process|run|work)",
-        RegexOptions.IgnoreCase)]
+        "idempoten|in.?progress|in.?flight|is.outstanding|under.?way|ongoing|being.processed|(still|already|currently).(process|run|work)"
+        + "|^(pending|processing|running)$",
+        RegexOptions.IgnoreCase | RegexOptions.Multiline)]
     private static partial Regex InProgressWords();
 
     [GeneratedRegex(@"\b(abort|again|busy|concurren|conflict|duplicate|error|in-use|later|lock|outstanding|pending|process|request|retry"
-        + @"|running|wait|already|key|yet|(un)?finish|(in)?complet)|\d")]
+        + @"|running|wait|already|keys?\b|yet|(un)?finish|(in)?complet)|\d")]
     private static partial Regex VagueCode();
 }

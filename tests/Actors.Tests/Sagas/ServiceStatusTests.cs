@@ -24,6 +24,11 @@ public sealed class ServiceStatusTests(ServiceSagaHost host) : IClassFixture<Ser
     [InlineData("{'code':'request-in-progress'}", "", "", SagaStatus.Completed)]
     [InlineData("{'code':'key-reused','detail':'It is currently processing.'}", "", "", SagaStatus.Completed)]
     [InlineData("{'code':'operation-ongoing'}", "", "", SagaStatus.Completed)]
+    [InlineData("{'code':'payment-exists','error':{'message':'The request is in progress.'}}", "", "", SagaStatus.Completed)]
+    [InlineData("{'code':'payment-exists','errors':[{'detail':'Idempotency-Key in use'}]}", "", "", SagaStatus.Completed)]
+    [InlineData("{'code':'payment-exists','status':'PROCESSING'}", "", "", SagaStatus.Completed)]
+    [InlineData("{'code':'payment-exists','inProgress':true}", "", "", SagaStatus.Completed)]
+    [InlineData("{'code':'keyboard-sold-out'}", "", "", SagaStatus.Compensated)]
     [InlineData("{'code':'not-finished'}", "", "", SagaStatus.Stuck)]
     [InlineData("{'code':'already-paid'}", "", "", SagaStatus.Stuck)]
     [InlineData("{'code':'no-rooms','idempotencyKey':'1'}", "", "", SagaStatus.Compensated)]
@@ -97,6 +102,34 @@ public sealed class ServiceStatusTests(ServiceSagaHost host) : IClassFixture<Ser
             _ => ReplyAsync(http, 200),
         };
         Assert.Equal(SagaStatus.Completed, (await saga.RunAsync()).Status);
+    }
+
+    [Fact]
+    public async Task A_step_is_not_charged_for_the_time_that_another_of_its_group_is_in_progress()
+    {
+        await using var saga = await CreateAsync(host, Group());
+        saga.Service.Answer = (request, http) => (request.Path, saga.Paths.Count(path => path == request.Path)) switch
+        {
+            ("/a", < 3) => ReplyAsync(http, 202, header: "Retry-After: 2"),
+            ("/b", 1) => ReplyAsync(http, 500),
+            ("/b", 2) => ReplyAsync(http, 202),
+            _ => ReplyAsync(http, 200),
+        };
+        Assert.Equal(SagaStatus.Completed, (await saga.RunAsync()).Status);
+    }
+
+    [Fact]
+    public async Task The_end_of_another_step_of_its_group_gives_a_step_no_more_time()
+    {
+        await using var saga = await CreateAsync(host, Group());
+        saga.Service.Answer = (request, http) => (request.Path, saga.Paths.Count(path => path == request.Path)) switch
+        {
+            ("/a", 1) => ReplyAsync(http, 202),
+            ("/a", _) => Task.Delay(TimeSpan.FromSeconds(1.5), http.RequestAborted),
+            _ => ReplyAsync(http, 202),
+        };
+        Assert.Equal("in-progress-expired", (await saga.RunAsync()).Error?.Code);
+        Assert.InRange(saga.Paths.Count(path => path == "/b"), 2, 3);
     }
 
     [Fact]
@@ -214,5 +247,13 @@ public sealed class ServiceStatusTests(ServiceSagaHost host) : IClassFixture<Ser
         release.SetResult();
         Assert.All(await Task.WhenAll(handles.Select(RestAsync)), found => Assert.Equal(SagaStatus.Completed, found.Status));
         Assert.DoesNotContain("/do/cancelled", saga.Paths);
+    }
+
+    /// <summary>The steps 'a' and 'b', of which the second may be in progress for a second.</summary>
+    private static string Group()
+    {
+        return $"{{'name':'both','parallel':[{Query("a", "")},{Query("b", ",'inProgressMaxSeconds':1")}]}}";
+
+        static string Query(string name, string more) => $"{{'name':'{name}','class':'query','do':{{'url':'SERVICE/{name}'{more}}},{Quick}}}";
     }
 }

@@ -24,23 +24,23 @@ internal sealed class WebhookDelivery(string subscription, Destination to, IWebh
     {
         if (delivery.Kind == DeliveryKind.Retry && _failing.Enter(out _) is not null) return new DeliveryOutcome.Postponed();
 
-        var mustWait = _requested.Enter(out var entered) is not null;
+        var mustWait = _requested.Enter(out var entered, yields: delivery.Kind == DeliveryKind.Retry) is not null;
         if (mustWait && delivery.Kind != DeliveryKind.OperatorRetry) return new DeliveryOutcome.Postponed();
 
         var reply = await sender.SendAsync(subscription, to, delivery.Events, cancellationToken).ConfigureAwait(false);
         var retryAfter = reply.IsOutage && reply.RetryAfter >= RetryAfterMin ? reply.RetryAfter : null;
         if (retryAfter > RetryAfterMax) retryAfter = RetryAfterMax;
-        Count(reply, retryAfter, entered);
+        Count(reply, retryAfter, entered, delivery.IsRetry);
         if (reply.IsSuccess) return new DeliveryOutcome.Handled();
         if (reply.Status == Gone) return await PauseAsync(cancellationToken).ConfigureAwait(false);
 
         return new DeliveryOutcome.Failed(Explain(reply), reply.IsOutage, retryAfter) { IsThrottled = retryAfter is not null };
     }
 
-    private void Count(OutboundReply reply, TimeSpan? retryAfter, long entered)
+    private void Count(OutboundReply reply, TimeSpan? retryAfter, long entered, bool isRetry)
     {
         if (retryAfter is null) _requested.Succeed(entered);
-        else _requested.Fail(entered, retryAfter);
+        else _requested.Fail(entered, retryAfter, isRetry);
 
         var isUnavailable = retryAfter is null && (reply.IsOutage || reply.Status == 0);
         if (isUnavailable) _failing.Fail(entered, retryAfter: null);
