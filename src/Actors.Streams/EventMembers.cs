@@ -19,7 +19,7 @@ internal static class EventMembers
 
     internal static EventMember[] Of(Type type) => OfObjects.GetOrAdd(type, Find);
 
-    /// <summary>The properties that a user's collection has besides its items.</summary>
+    /// <summary>The members that a user's collection has besides its items.</summary>
     internal static EventMember[] BesideItems(Type collection) => OfCollections.GetOrAdd(collection, FindBesideItems);
 
     internal static bool IsOfFramework(Type type) => type.Namespace?.Split('.')[0] == "System";
@@ -28,14 +28,26 @@ internal static class EventMembers
     {
         var fields = DataFields.Of(type).Where(HoldsData).Select(Describe);
         if (IsOfFramework(type)) return [.. fields];
-        var properties = type.GetProperties(Instance).Where(HoldsData);
-        return [.. fields, .. properties.Select(property => new EventMember(PlaceOf(property, property.Name), property.GetValue))];
+        return [.. fields, .. type.GetProperties(Instance).Where(HoldsData).Select(Describe)];
     }
 
     private static EventMember[] FindBesideItems(Type collection)
     {
-        var own = DataFields.Of(collection).Where(field => !IsOfFramework(field.DeclaringType!));
-        return [.. own.Where(field => field.IsPublic || IsOfProperty(field)).Where(HoldsData).Select(Describe)];
+        var fields = DataFields.Of(collection).Where(IsOfUser).Where(HoldsData);
+        var storesItemsItself = DataFields.Of(collection).All(IsOfUser);
+        if (storesItemsItself) fields = fields.Where(IsExposed);
+        var properties = collection.GetProperties(Instance).Where(IsOfUser).Where(HoldsData);
+        return [.. fields.Select(Describe), .. properties.Select(Describe)];
+    }
+
+    private static bool IsOfUser(MemberInfo member) => !IsOfFramework(member.DeclaringType!);
+
+    /// <summary>Tells data from the buffers, positions and counters with which a collection manages its items.</summary>
+    private static bool IsExposed(FieldInfo field)
+    {
+        if (PropertiesOf(field).Any(property => property.Name == "Count")) return false;
+        if (field.IsPublic || field.IsDefined(typeof(IdAttribute))) return true;
+        return PropertiesOf(field).Any();
     }
 
     private static bool HoldsData(FieldInfo field)
@@ -76,7 +88,7 @@ internal static class EventMembers
         return properties.Where(property => name.Equals(property.Name, StringComparison.OrdinalIgnoreCase));
     }
 
-    private static bool IsOfProperty(FieldInfo field) => field.Name.EndsWith(">k__BackingField", StringComparison.Ordinal);
+    private static EventMember Describe(PropertyInfo property) => new(PlaceOf(property, property.Name), property.GetValue);
 
     private static EventMember Describe(FieldInfo field) => new(PlaceOf(field, DataFields.NameOf(field)), field.GetValue);
 

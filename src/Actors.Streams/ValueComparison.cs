@@ -56,9 +56,7 @@ internal sealed class ValueComparison
     private string? CompareCollections(IEnumerable sent, IEnumerable restored, string place)
     {
         if (sent.Equals(restored)) return null;
-        var own = EventMembers.BesideItems(sent.GetType());
-        if (own.Length > 0 && sent.GetType() != restored.GetType()) return OtherType(sent, restored, place);
-        if (CompareMembers(own, sent, restored, place) is { } loss) return loss;
+        if (CompareBesideItems(sent, restored, place) is { } loss) return loss;
 
         var isKeyed = IsKeyed(restored);
         if (isKeyed && !CollectionComparers.AreSame(sent, restored))
@@ -74,6 +72,22 @@ internal sealed class ValueComparison
         if (changed is null) return null;
         var isStack = sent.GetType().Name.Contains("Stack", StringComparison.Ordinal);
         return isStack ? $"{place} is a stack, which JSON restores in the opposite order. Use a list" : changed;
+    }
+
+    private string? CompareBesideItems(object sent, object restored, string place)
+    {
+        var own = EventMembers.BesideItems(sent.GetType());
+        if (sent.GetType() == restored.GetType()) return CompareMembers(own, sent, restored, place);
+        return own.All(member => AddsNothing(member.Read(sent))) ? null : OtherType(sent, restored, place);
+
+        // The other class has none of these members. That is harmless for an empty cache, a lock, or the store of the items.
+        bool AddsNothing(object? value)
+        {
+            if (value is null or Lock) return true;
+            if (value.GetType() == typeof(object)) return true;
+            if (ReferenceEquals(value, sent)) return true;
+            return value is IEnumerable && Compare(value, restored, place) is null;
+        }
     }
 
     private string? CompareInAnyOrder(List<object?> sent, List<object?> restored, string place)
