@@ -20,13 +20,14 @@ internal sealed record EventData(string Name, string Json, Type Type)
         // In a stream of objects, a list or an anonymous type has the name of the stream's type.
         var name = Array.Find([WireNames.Of(written), WireNames.Of(declared)], name => Names.ValidateType("event type", name) is null)
             ?? throw Refuse(item, "its name is the type of the event. Publish a record such as 'PageViewed'");
-        var json = JsonSerializer.Serialize(item, written, ActorsJson.Options);
+        var writer = new EventWriter();
+        var json = writer.Write(item, written);
         var data = new EventData(name, json, LacksDiscriminator(written, actual) ? actual : written);
-        data.RequireRestored(item);
+        data.RequireRestored(item, writer);
         return data;
     }
 
-    private void RequireRestored(object item)
+    private void RequireRestored(object item, EventWriter writer)
     {
         string? loss;
         try
@@ -35,7 +36,7 @@ internal sealed record EventData(string Name, string Json, Type Type)
 
             // Writing the item has filled the caches of its getters. This fills those of the restored one.
             JsonSerializer.Serialize(Stream.Null, restored, Type, ActorsJson.Stored);
-            loss = ValueComparison.FindLoss(item, restored);
+            loss = ValueComparison.FindLoss(item, restored, writer);
         }
         catch (Exception exception)
         {

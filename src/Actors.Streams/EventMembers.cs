@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using Actors.Records;
 
@@ -33,6 +34,8 @@ internal static class EventMembers
 
     private static EventMember[] FindBesideItems(Type collection)
     {
+        // The fields of an iterator are its parameters and its position.
+        if (collection.IsDefined(typeof(CompilerGeneratedAttribute))) return [];
         var fields = DataFields.Of(collection).Where(IsOfUser).Where(HoldsData);
         var storesItemsItself = DataFields.Of(collection).All(IsOfUser);
         if (storesItemsItself) fields = fields.Where(IsExposed);

@@ -15,13 +15,13 @@ internal sealed class ValueComparison
 {
     /// <summary>The objects around the current one. A reference back to one of them needs no second look.</summary>
     private readonly HashSet<object> _path = new(ReferenceEqualityComparer.Instance);
+    private readonly EventWriter _writer;
 
-    private ValueComparison()
-    {
-    }
+    private ValueComparison(EventWriter writer) => _writer = writer;
 
     /// <summary>Returns the first loss and what to do about it, without the last full stop, or null if nothing is lost.</summary>
-    internal static string? FindLoss(object sent, object? restored) => new ValueComparison().Compare(sent, restored, "the event");
+    internal static string? FindLoss(object sent, object? restored, EventWriter writer)
+        => new ValueComparison(writer).Compare(sent, restored, "the event");
 
     private string? Compare(object? sent, object? restored, string place)
     {
@@ -37,7 +37,9 @@ internal sealed class ValueComparison
     private string? CompareValues(object sent, object restored, string place)
     {
         if (sent is JsonNode node && restored is JsonNode other) return JsonNode.DeepEquals(node, other) ? null : Changed(place);
-        if (IsCollection(sent) && IsCollection(restored)) return CompareCollections((IEnumerable)sent, (IEnumerable)restored, place);
+
+        // Behind an interface, JSON also writes a byte array or a string item by item.
+        if (sent is IEnumerable items && IsCollection(restored)) return CompareCollections(items, (IEnumerable)restored, place);
         var type = sent.GetType();
         if (type != restored.GetType()) return OtherType(sent, restored, place);
         if (KindOf(sent) == JsonTypeInfoKind.Object) return CompareMembers(EventMembers.Of(type), sent, restored, place);
@@ -64,7 +66,7 @@ internal sealed class ValueComparison
             return $"{place} would lose its comparer. Use the default comparer, or put a [JsonConverter] on the member that restores it";
         }
 
-        List<object?> before = [.. sent.Cast<object?>()];
+        List<object?> before = [.. _writer.ItemsOf(sent).Cast<object?>()];
         List<object?> after = [.. restored.Cast<object?>()];
         if (before.Count != after.Count) return Changed(place);
         if (isKeyed) return CompareInAnyOrder(before, after, place);
