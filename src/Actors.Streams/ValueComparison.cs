@@ -97,22 +97,43 @@ internal sealed class ValueComparison
         var unmatched = restored.GroupBy(BucketOf).ToDictionary(bucket => bucket.Key, bucket => bucket.ToList());
         foreach (var item in sent)
         {
-            if (unmatched.GetValueOrDefault(BucketOf(item)) is not [var first, ..] candidates) return Changed(place);
-            var match = candidates.FindIndex(candidate => Compare(item, candidate, place) is null);
-            if (match < 0) return Compare(item, first, place);
-            candidates.RemoveAt(match);
+            var likely = unmatched.GetValueOrDefault(BucketOf(item), []);
+            if (TakeMatch(item, likely, place)) continue;
+
+            // Equal items can differ in their JSON, for example in a property that is computed from the clock.
+            if (unmatched.Values.Any(bucket => TakeMatch(item, bucket, place))) continue;
+            return likely is [var first, ..] ? Compare(item, first, place) : Changed(place);
         }
 
         return null;
     }
 
+    private bool TakeMatch(object? item, List<object?> candidates, string place)
+    {
+        var match = candidates.FindIndex(candidate => Compare(item, candidate, place) is null);
+        if (match < 0) return false;
+        candidates.RemoveAt(match);
+        return true;
+    }
+
     /// <summary>Spares comparing each item with all others. Only simple keys have a hash code that is sure to survive JSON.</summary>
-    private static int BucketOf(object? item)
+    private int BucketOf(object? item)
     {
         var isEntry = item?.GetType() is { IsGenericType: true } type && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>);
         var key = isEntry ? item!.GetType().GetProperty("Key")!.GetValue(item) : item;
-        return key is string or int or long or Guid or Enum or DateOnly or DateTime or DateTimeOffset ? key.GetHashCode() : 0;
+        if (key is null) return 0;
+        if (key is string or int or long or Guid or Enum or DateOnly or DateTime or DateTimeOffset) return key.GetHashCode();
+        using var json = JsonDocument.Parse(_writer.Write(key, key.GetType()));
+        return HashOf(json.RootElement);
     }
+
+    /// <summary>Ignores all order, because a set within an item can be restored in another one.</summary>
+    private static int HashOf(JsonElement json) => json.ValueKind switch
+    {
+        JsonValueKind.Object => json.EnumerateObject().Aggregate(0, (sum, pair) => sum + HashCode.Combine(pair.Name, HashOf(pair.Value))),
+        JsonValueKind.Array => json.EnumerateArray().Aggregate(0, (sum, item) => sum + HashCode.Combine(HashOf(item))),
+        _ => json.GetRawText().GetHashCode(StringComparison.Ordinal),
+    };
 
     private static bool IsCollection(object value)
         => value is IEnumerable && KindOf(value) is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary;
