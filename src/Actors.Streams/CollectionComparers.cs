@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Collections.Concurrent;
 using System.Collections.ObjectModel;
 using System.Reflection;
@@ -45,8 +46,12 @@ internal static class CollectionComparers
         var type = collection.GetType();
         if (Is(type, typeof(ReadOnlyDictionary<,>))) return Unwrap(type.GetProperty("Dictionary", Instance)!.GetValue(collection)!);
         if (Is(type, typeof(ReadOnlySet<>))) return Unwrap(type.GetProperty("Set", Instance)!.GetValue(collection)!);
-        return collection;
+        if (!IsKeysOfDictionary(type)) return collection;
+        var owner = type.GetFields(Instance).Select(field => field.GetValue(collection)).OfType<IEnumerable>().FirstOrDefault();
+        return owner is null ? collection : Unwrap(owner);
     }
+
+    private static bool IsKeysOfDictionary(Type type) => EventMembers.IsOfFramework(type) && type.Name is "KeyCollection" or "KeyList";
 
     private static Slot[] SlotsOf(object collection) => Slots.GetOrAdd(collection.GetType(), static type => [.. FindSlots(type)]);
 

@@ -8,8 +8,9 @@ namespace Actors.Streams;
 
 /// <summary>A field or property that holds data of an event.</summary>
 /// <param name="Place">Its name for messages. Null in a type of the framework, whose fields mean nothing to users.</param>
+/// <param name="Type">Its declared type.</param>
 /// <param name="Read">Returns its value in an object.</param>
-internal sealed record EventMember(string? Place, Func<object, object?> Read);
+internal sealed record EventMember(string? Place, Type Type, Func<object, object?> Read);
 
 /// <summary>Finds the members whose values a grain must get.</summary>
 internal static class EventMembers
@@ -91,9 +92,10 @@ internal static class EventMembers
         return properties.Where(property => name.Equals(property.Name, StringComparison.OrdinalIgnoreCase));
     }
 
-    private static EventMember Describe(PropertyInfo property) => new(PlaceOf(property, property.Name), property.GetValue);
+    private static EventMember Describe(PropertyInfo property)
+        => new(PlaceOf(property, property.Name), property.PropertyType, property.GetValue);
 
-    private static EventMember Describe(FieldInfo field) => new(PlaceOf(field, DataFields.NameOf(field)), field.GetValue);
+    private static EventMember Describe(FieldInfo field) => new(PlaceOf(field, DataFields.NameOf(field)), field.FieldType, field.GetValue);
 
     private static string? PlaceOf(MemberInfo member, string name)
         => IsOfFramework(member.DeclaringType!) ? null : $"'{name}' of {TypeNames.Of(member.DeclaringType!)}";

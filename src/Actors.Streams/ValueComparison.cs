@@ -21,25 +21,25 @@ internal sealed class ValueComparison
 
     /// <summary>Returns the first loss and what to do about it, without the last full stop, or null if nothing is lost.</summary>
     internal static string? FindLoss(object sent, object? restored, EventWriter writer)
-        => new ValueComparison(writer).Compare(sent, restored, "the event");
+        => new ValueComparison(writer).Compare(sent, restored, sent.GetType(), "the event");
 
-    private string? Compare(object? sent, object? restored, string place)
+    private string? Compare(object? sent, object? restored, Type declared, string place)
     {
         if (ReferenceEquals(sent, restored)) return null;
         if (sent is null || restored is null) return Changed(place);
         if (!_path.Add(sent)) return null;
         RuntimeHelpers.EnsureSufficientExecutionStack();
-        var loss = CompareValues(sent, restored, place);
+        var loss = CompareValues(sent, restored, declared, place);
         _path.Remove(sent);
         return loss;
     }
 
-    private string? CompareValues(object sent, object restored, string place)
+    private string? CompareValues(object sent, object restored, Type declared, string place)
     {
         if (sent is JsonNode node && restored is JsonNode other) return JsonNode.DeepEquals(node, other) ? null : Changed(place);
 
         // Behind an interface, JSON also writes a byte array or a string item by item.
-        if (sent is IEnumerable items && IsCollection(restored)) return CompareCollections(items, (IEnumerable)restored, place);
+        if (sent is IEnumerable items && IsCollection(restored)) return CompareCollections(items, (IEnumerable)restored, declared, place);
         var type = sent.GetType();
         if (type != restored.GetType()) return OtherType(sent, restored, place);
         if (KindOf(sent) == JsonTypeInfoKind.Object) return CompareMembers(EventMembers.Of(type), sent, restored, place);
@@ -52,16 +52,17 @@ internal sealed class ValueComparison
     }
 
     private string? CompareMembers(EventMember[] members, object sent, object restored, string place)
-        => FirstLoss(members.Select(member => Compare(member.Read(sent), member.Read(restored), member.Place ?? place)));
+        => FirstLoss(members.Select(member => Compare(member.Read(sent), member.Read(restored), member.Type, member.Place ?? place)));
 
     // Behind an interface, JSON restores another class of collection. That alone loses nothing.
-    private string? CompareCollections(IEnumerable sent, IEnumerable restored, string place)
+    private string? CompareCollections(IEnumerable sent, IEnumerable restored, Type declared, string place)
     {
         if (sent.Equals(restored)) return null;
-        if (CompareBesideItems(sent, restored, place) is { } loss) return loss;
+        if (CompareBesideItems(sent, restored, declared, place) is { } loss) return loss;
 
         var isKeyed = IsKeyed(restored);
-        if (isKeyed && !CollectionComparers.AreSame(sent, restored))
+        var offersLookUp = isKeyed || HasContains(declared);
+        if (offersLookUp && !CollectionComparers.AreSame(sent, restored))
         {
             return $"{place} would lose its comparer. Use the default comparer, or put a [JsonConverter] on the member that restores it";
         }
@@ -69,14 +70,15 @@ internal sealed class ValueComparison
         List<object?> before = [.. _writer.ItemsOf(sent).Cast<object?>()];
         List<object?> after = [.. restored.Cast<object?>()];
         if (before.Count != after.Count) return Changed(place);
-        if (isKeyed) return CompareInAnyOrder(before, after, place);
-        var changed = FirstLoss(before.Zip(after, (one, another) => Compare(one, another, place)));
+        var itemType = ActorsJson.Stored.GetTypeInfo(restored.GetType()).ElementType!;
+        if (isKeyed) return CompareInAnyOrder(before, after, itemType, place);
+        var changed = FirstLoss(before.Zip(after, (one, another) => Compare(one, another, itemType, place)));
         if (changed is null) return null;
         var isStack = sent.GetType().Name.Contains("Stack", StringComparison.Ordinal);
         return isStack ? $"{place} is a stack, which JSON restores in the opposite order. Use a list" : changed;
     }
 
-    private string? CompareBesideItems(object sent, object restored, string place)
+    private string? CompareBesideItems(object sent, object restored, Type declared, string place)
     {
         var own = EventMembers.BesideItems(sent.GetType());
         if (sent.GetType() == restored.GetType()) return CompareMembers(own, sent, restored, place);
@@ -88,29 +90,29 @@ internal sealed class ValueComparison
             if (value is null or Lock) return true;
             if (value.GetType() == typeof(object)) return true;
             if (ReferenceEquals(value, sent)) return true;
-            return value is IEnumerable && Compare(value, restored, place) is null;
+            return value is IEnumerable && Compare(value, restored, declared, place) is null;
         }
     }
 
-    private string? CompareInAnyOrder(List<object?> sent, List<object?> restored, string place)
+    private string? CompareInAnyOrder(List<object?> sent, List<object?> restored, Type itemType, string place)
     {
         var unmatched = restored.GroupBy(BucketOf).ToDictionary(bucket => bucket.Key, bucket => bucket.ToList());
         foreach (var item in sent)
         {
             var likely = unmatched.GetValueOrDefault(BucketOf(item), []);
-            if (TakeMatch(item, likely, place)) continue;
+            if (TakeMatch(item, likely, itemType, place)) continue;
 
             // Equal items can differ in their JSON, for example in a property that is computed from the clock.
-            if (unmatched.Values.Any(bucket => TakeMatch(item, bucket, place))) continue;
-            return likely is [var first, ..] ? Compare(item, first, place) : Changed(place);
+            if (unmatched.Values.Any(bucket => TakeMatch(item, bucket, itemType, place))) continue;
+            return likely is [var first, ..] ? Compare(item, first, itemType, place) : Changed(place);
         }
 
         return null;
     }
 
-    private bool TakeMatch(object? item, List<object?> candidates, string place)
+    private bool TakeMatch(object? item, List<object?> candidates, Type itemType, string place)
     {
-        var match = candidates.FindIndex(candidate => Compare(item, candidate, place) is null);
+        var match = candidates.FindIndex(candidate => Compare(item, candidate, itemType, place) is null);
         if (match < 0) return false;
         candidates.RemoveAt(match);
         return true;
@@ -141,6 +143,10 @@ internal sealed class ValueComparison
     private static bool IsKeyed(object collection)
         => KindOf(collection) == JsonTypeInfoKind.Dictionary
             || collection.GetType().GetInterfaces().Any(type => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ISet<>));
+
+    private static bool HasContains(Type declared)
+        => declared.GetInterfaces().Append(declared)
+            .Any(type => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ICollection<>));
 
     private static JsonTypeInfoKind KindOf(object value) => ActorsJson.Stored.GetTypeInfo(value.GetType()).Kind;
 
