@@ -52,6 +52,17 @@ public sealed class StreamValueTests(BothProviders providers) : IClassFixture<Bo
         ["no constructor for JSON"] = (new OpaqueVisit(1), "constructor"),
     };
 
+    private static readonly Dictionary<string, object> Unstorable = new()
+    {
+        ["NaN"] = new Box<double>(double.NaN),
+        ["infinity"] = new Box<float>(float.PositiveInfinity),
+        ["an enum value without a name"] = new Box<DayOfWeek>((DayOfWeek)64),
+        ["a default array"] = new Box<ImmutableArray<int>>(default),
+        ["an exception"] = new Box<Exception>(new InvalidOperationException("a")),
+    };
+
+    public static TheoryData<string> UnstorableValues => [.. Unstorable.Keys];
+
     public static TheoryData<string> UnharmedValues => [.. Unharmed.Keys];
 
     public static TheoryData<string> HarmedValues => [.. Harmed.Keys];
@@ -74,6 +85,11 @@ public sealed class StreamValueTests(BothProviders providers) : IClassFixture<Bo
         Assert.Contains(advice, refused.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [MemberData(nameof(UnstorableValues))]
+    public Task A_value_that_JSON_cannot_hold_is_refused(string value)
+        => Assert.ThrowsAnyAsync<Exception>(() => providers.Host.PublishAsync(ParityStreams.NewKey<object>(), Unstorable[value]));
+
     [Fact]
     public async Task A_comparer_is_refused_in_a_type_that_is_otherwise_restored()
     {
@@ -82,6 +98,8 @@ public sealed class StreamValueTests(BothProviders providers) : IClassFixture<Bo
     }
 
     private static Bag Twice(Visit visit) => new() { Visits = [visit, visit] };
+
+    internal sealed record Box<T>(T Value);
 
     internal sealed record Tagged(HashSet<string> Tags);
 
