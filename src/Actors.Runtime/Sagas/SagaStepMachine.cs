@@ -97,7 +97,13 @@ internal static class SagaStepMachine
         if (state.Step is null || !SagaPath.AreParallel(plan, attempt.Step, state.Cursor)) return SagaWaits.Arrive(image, next, plan, DueChange.Keep, now);
 
         // The other steps of the group were called too.
-        next = next with { Attempts = state.Attempts, InDoubt = true, CallSince = state.CallSince, InProgressSince = state.InProgressSince };
+        next = next with
+        {
+            Attempts = state.Attempts,
+            InDoubt = true,
+            CallSince = state.CallSince,
+            InProgressSince = state.InProgressSince,
+        };
         return SagaDecisions.Write(image, next, SagaPath.Next(next, plan), DueChange.Keep);
     }
 

@@ -76,7 +76,8 @@ internal sealed class WebhookLines(HttpClient http, WebhookReceiver receiver, Ti
             var median = rounds[Rounds / 2];
             var label = matches ? "matching" : "not matching";
             var ratios = FormattableString.Invariant($"**{median.Ratio:0.00}x** ({rounds[0].Ratio:0.00} to {rounds[^1].Ratio:0.00})");
-            Print($"| {count}, {label} | {median.Alone:N0} | {median.Beside:N0} | {ratios} | {median.Deliveries:N0} | {median.Connections} |");
+            var received = FormattableString.Invariant($"{median.Deliveries:N0} | {median.Connections}");
+            Print($"| {count}, {label} | {median.Alone:N0} | {median.Beside:N0} | {ratios} | {received} |");
         }
     }
 

@@ -254,6 +254,7 @@ public sealed class ServiceStatusTests(ServiceSagaHost host) : IClassFixture<Ser
     {
         return $"{{'name':'both','parallel':[{Query("a", "")},{Query("b", ",'inProgressMaxSeconds':1")}]}}";
 
-        static string Query(string name, string more) => $"{{'name':'{name}','class':'query','do':{{'url':'SERVICE/{name}'{more}}},{Quick}}}";
+        static string Query(string name, string more)
+            => $"{{'name':'{name}','class':'query','do':{{'url':'SERVICE/{name}'{more}}},{Quick}}}";
     }
 }

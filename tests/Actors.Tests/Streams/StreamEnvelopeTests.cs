@@ -6,7 +6,6 @@ using Actors.Testing;
 using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Testing;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 
 namespace Actors.Tests.Streams;

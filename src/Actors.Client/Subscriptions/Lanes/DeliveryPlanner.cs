@@ -84,7 +84,7 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
         }
     }
 
-    /// <summary>Without batches, only the oldest of the keys that are not held can be next. So a decision need not visit them all.</summary>
+    /// <summary>Without batches, only a held key or the oldest free one can be next. So a decision need not visit all keys.</summary>
     private IEnumerable<KeyQueue> Candidates()
     {
         if (batch is not null) return window.Keys;

@@ -51,7 +51,8 @@ internal sealed class GrainDelivery(string subscription, SubscriptionConfigurati
     private async Task<DeliveryOutcome> StartAsync(FeedEvent received, CancellationToken cancellationToken)
     {
         var ownTag = $"{EventTagPrefix}{received.Id}";
-        var start = await actors.Sagas.StartAsync(_to.Saga!, received.Key, received.Data, [ownTag], cancellationToken).ConfigureAwait(false);
+        var start = await actors.Sagas.StartAsync(_to.Saga!, received.Key, received.Data, [ownTag], cancellationToken)
+            .ConfigureAwait(false);
         var startedBy = start.Saga.Tags.FirstOrDefault(IsEventTag);
         if (startedBy is null || startedBy == ownTag) return new DeliveryOutcome.Handled();
 
