@@ -89,19 +89,21 @@ public static class ActorsEndpointRouteBuilderExtensions
         all.Add(endpoint => Problems.Describe(endpoint, StatusCodes.Status500InternalServerError));
         all.Add(endpoint => Problems.Describe(endpoint, StatusCodes.Status504GatewayTimeout));
         all.Finally(Guard);
-        v1.MapCaller();
-        v1.MapCluster();
+        v1.AddEndpointFilter(MemoryAdmission.AdmitReplyAsync);
+        var essential = v1.MapGroup("").WithMetadata(MemoryAdmission.Essential);
+        essential.MapCaller();
+        essential.MapCluster();
         v1.MapEntities();
         v1.MapFeed();
-        v1.MapLeaders();
-        v1.MapLocks();
-        v1.MapOverview();
-        v1.MapPartitions();
+        essential.MapLeaders();
+        essential.MapLocks();
+        essential.MapOverview();
+        essential.MapPartitions();
         v1.MapSagas();
         v1.MapServices();
         v1.MapSubscriptions();
-        v1.MapSessions();
-        v1.MapTokens();
+        essential.MapSessions();
+        essential.MapTokens();
         return v1;
     }
 

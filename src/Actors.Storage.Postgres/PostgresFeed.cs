@@ -20,8 +20,10 @@ internal sealed class PostgresFeed(NpgsqlDataSource source, TimeSpan halfSentAge
             FeedOrder.Settle(),
             Sql.Command(
                 $"""
-                select txid, position, id, kind, key, version, type, data, at, by from actors.event
-                where (txid, position) > ($1, $2) and {FeedOrder.Settled} order by txid, position limit $3
+                select txid, position, id, kind, key, version, type, data, at, by, through >= {FeedPage.DataLengthMax} as is_cut from (
+                    select *, sum(octet_length(data)) over (order by txid, position rows unbounded preceding) as through from actors.event
+                    where (txid, position) > ($1, $2) and {FeedOrder.Settled} order by txid, position limit $3) page
+                where through - octet_length(data) < {FeedPage.DataLengthMax} order by txid, position
                 """,
                 Sql.Transaction(after.Transaction), Sql.Long(after.Row), Sql.Long(limit)),
             // Read after the events, so that events that are purged in between are reported as deleted and not skipped.
@@ -38,9 +40,11 @@ internal sealed class PostgresFeed(NpgsqlDataSource source, TimeSpan halfSentAge
             var events = new List<StoredEvent>();
             var next = after;
             var examined = 0;
+            var isCut = false;
             while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
             {
                 examined++;
+                isCut = reader.GetBoolean(10);
                 next = Position(reader);
                 var key = RecordKey.Create(reader.GetString(3), reader.GetString(4));
                 if (filter.Matches(key, reader.GetString(6))) events.Add(Event(reader, next, key));
@@ -49,7 +53,8 @@ internal sealed class PostgresFeed(NpgsqlDataSource source, TimeSpan halfSentAge
             var floor = await FloorAsync(reader, cancellationToken).ConfigureAwait(false);
             await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
             FeedPosition? present = await reader.ReadAsync(cancellationToken).ConfigureAwait(false) ? Position(reader) : null;
-            return after.IsGone(floor, present) ? new FeedPage([], after, Gone: true) : new FeedPage(events, FeedPosition.Later(next, floor), Gone: false, examined == limit, held);
+            if (after.IsGone(floor, present)) return new FeedPage([], after, Gone: true);
+            return new FeedPage(events, FeedPosition.Later(next, floor), Gone: false, isCut || examined == limit, held);
         }
     }
 

@@ -8,7 +8,11 @@ namespace Actors.Storage;
 /// not read again. <see cref="Gone"/>: events after the cursor are no longer kept. <see cref="More"/>: the page ended at its limit, not at the end of
 /// the feed. <see cref="Held"/>: how long an unfinished commit has held later events back.
 /// </summary>
-public sealed record FeedPage(IReadOnlyList<StoredEvent> Events, FeedPosition Next, bool Gone, bool More = false, TimeSpan Held = default);
+public sealed record FeedPage(IReadOnlyList<StoredEvent> Events, FeedPosition Next, bool Gone, bool More = false, TimeSpan Held = default)
+{
+    /// <summary>A page ends after the event with which its data reaches this many characters.</summary>
+    internal const int DataLengthMax = 512 * 1024;
+}
 
 /// <summary>
 /// Events, each with the cursor to resume after it, and the cursor of the next page. <see cref="Gone"/>: events after the cursor are no

@@ -87,8 +87,8 @@ internal sealed class RecentEvents(FeedPosition start)
         // The database can be a poll period ahead of the last event in memory.
         if (after >= End) return filter.MayLag ? new FeedPage([], after, Gone: false) : null;
         var first = source.CountThrough(after);
-        var isCut = source.Events.Count - first > limit;
-        var events = source.Events.GetRange(first, Math.Min(limit, source.Events.Count - first));
+        var events = source.PageFrom(first, limit);
+        var isCut = first + events.Count < source.Events.Count;
         var next = isCut ? events[^1].Position : End;
         if (source == _all) events.RemoveAll(item => !filter.Matches(item.Key, item.Type));
         return new FeedPage(events, next, Gone: false, More: isCut || !filter.MayLag);

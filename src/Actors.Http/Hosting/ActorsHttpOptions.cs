@@ -48,9 +48,9 @@ public sealed class ActorsHttpOptions
 
     /// <summary>
     /// The most bytes in the bodies of all concurrent requests. A body of unknown length counts as 64 kB. More are refused in the same way.
-    /// 2 MB to 64 GB. Default: 64 MB.
+    /// 2 MB to 64 GB. Default: 64 MB, or a 32nd of the heap's limit if that is less.
     /// </summary>
-    public long BodyBytesMax { get; set; } = 64 * 1024 * 1024;
+    public long BodyBytesMax { get; set; } = Math.Clamp(ManagedHeap.LimitOfProcess / 32, 2 * 1024 * 1024, 64 * 1024 * 1024);
 
     /// <summary>
     /// Whether this process answers as version 0.1.0 did: members such as <c>nextCursor</c> are null instead of left out, and lists of

@@ -43,6 +43,7 @@ public static class ActorsHttpWebApplicationBuilderExtensions
         services.AddHostedService<AddressCheck>();
         services.TryAddSingleton<MappedApi>();
         services.AddSingleton<IConnectionListenerFactory, LoopbackOnly>();
+        MemoryAdmission.AddTo(services);
         services.AddSingleton<RequestGate>().AddSingleton<Drain>().AddHostedService(provider => provider.GetRequiredService<Drain>());
         services.AddOptions<KestrelServerOptions>().Configure<IServiceProvider>(ConfigureHttps);
         return builder;

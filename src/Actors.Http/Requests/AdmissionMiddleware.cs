@@ -4,9 +4,9 @@ using Microsoft.AspNetCore.Http;
 namespace Actors.Requests;
 
 /// <summary>
-/// Limits the number of concurrent requests to the API, and sends callers to another process during a shutdown.
+/// Limits the number of concurrent requests to the API and their memory, and sends callers to another process during a shutdown.
 /// </summary>
-internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate, Drain drain)
+internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate, Drain drain, MemoryGuard memory)
 {
     // A front end listens before it has joined its cluster. Load balancers that do not check /readyz send requests to it, and even more
     // of them if it refuses quickly, because it looks idle. Joining takes much less than this if a silo is running.
@@ -32,6 +32,12 @@ internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate
             if (!await drain.HasStartedAsync(StartWait, context.RequestAborted).ConfigureAwait(false))
             {
                 await SendOnAsync(context, "This process has not joined its cluster yet. Nothing was done. Try again, and see /readyz for the reason.", "1").ConfigureAwait(false);
+                return;
+            }
+
+            if (!await MemoryAdmission.AdmitAsync(context, memory).ConfigureAwait(false))
+            {
+                await Problems.WriteAsync(context, MemoryAdmission.Refuse()).ConfigureAwait(false);
                 return;
             }
 

@@ -1,5 +1,6 @@
 using Actors.Commands;
 using Actors.Records;
+using Actors.Security;
 using Actors.Storage;
 using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
@@ -24,13 +25,20 @@ internal sealed partial class EntityGrain(
     // The requests that are being undone. Each task completes when the undo has ended, and never fails.
     private readonly Dictionary<string, Task> _undoing = [];
 
+    // A caller's token is read before it may renew a lease.
+    protected override bool IsEssential => SecurityEntities.Contains(TypeName);
+
+    protected override bool IsSpent => Cell.Image.State?.IsLive(Cell.Now.Utc) is not true;
+
     private string TypeName => Key.Kind[EntityAttribute.KindPrefix.Length..];
 
     public async Task<CommandReply> ExecuteAsync(CommandCall call, CancellationToken cancellationToken)
     {
         if (registry.Find(TypeName) is not { } type) return new CommandReply.Refused(registry.RefuseUnknown(TypeName));
+        if (!await Memory.WaitForRoomAsync() && !IsEssential) throw RecordFaults.NoMemory();
         var started = Time.GetTimestamp();
         var reply = EntityRules.Validate(call) is { } wrong ? new CommandReply.Refused(wrong) : await ReadAndExecuteAsync(type, call);
+        RetireIfSpent();
         EntityInstruments.Executed(type.Name, OutcomeOf(reply), Time.GetElapsedTime(started));
         return reply;
     }
@@ -39,6 +47,7 @@ internal sealed partial class EntityGrain(
     {
         if (registry.Find(TypeName) is null) return new EntityReply.Refused(registry.RefuseUnknown(TypeName));
         var (image, now) = await Cell.ReadAsync(static (image, now) => (image, now));
+        RetireIfSpent();
         return image.State is { } state && state.IsLive(now.Utc)
             ? new EntityReply.Found(EntityDescriptions.Of(Key, state))
             : new EntityReply.Refused(new Refusal(ActorsErrorCode.NotFound, $"The {TypeName} '{Key.Key}' does not exist."));
@@ -47,6 +56,7 @@ internal sealed partial class EntityGrain(
     public override async Task WakeAsync(CancellationToken cancellationToken)
     {
         if (await Cell.ExecuteAsync(EntityMachine.Wake)) EntityInstruments.Expired();
+        RetireIfSpent();
     }
 
     private async Task<CommandReply> ReadAndExecuteAsync(EntityType type, CommandCall call)

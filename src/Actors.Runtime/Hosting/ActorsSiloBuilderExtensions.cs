@@ -4,6 +4,7 @@ using Actors.Entities;
 using Actors.Hosting;
 using Actors.Leaders;
 using Actors.Locks;
+using Actors.Memory;
 using Actors.Outbound;
 using Actors.Overview;
 using Actors.Placement;
@@ -54,6 +55,7 @@ public static class ActorsSiloBuilderExtensions
         silo.Services.AddEntities();
         silo.Services.AddLeaders();
         silo.Services.AddLocks();
+        silo.Services.AddMemoryGuard();
         silo.Services.AddOutbound();
         silo.Services.AddSagas();
         silo.Services.AddSessions();

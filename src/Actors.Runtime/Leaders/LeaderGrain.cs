@@ -17,8 +17,11 @@ internal sealed partial class LeaderGrain(
     private readonly LeaderOptions _options = options.Value;
     private LeaderQueue _queue = LeaderQueue.Empty;
 
+    protected override bool HasWaiters => !_queue.Candidates.IsEmpty;
+
     public async Task<LeaderReply> CampaignAsync(Campaign command, CancellationToken cancellationToken)
     {
+        if (!Cell.Image.Exists) RequireRoom();
         var by = CalledBy.Current;
         var reply = await AnswerAsync((image, now) => LeaderMachine.Campaign(image, _queue, command, now, _options, by));
         LeaderInstruments.Answered(reply);

@@ -10,6 +10,7 @@ internal sealed partial class LockGrain
     {
         if (LockRules.Validate(command) is { } invalid) return Refuse(invalid);
         if (RepeatAsync(command) is { } repeat) return await repeat;
+        if (Cell.Image.State is not { Holders.IsEmpty: false } && !HasWaiters && command.Ticket is null) RequireRoom();
         if (_queue.Validate(command) is { } refused) return Refuse(refused);
         if (await RefuseModeAsync(command) is { } conflict) return conflict;
         LockSessionRef session = default;

@@ -44,6 +44,9 @@ internal sealed partial class LockGrain(
 
     ImmutableArray<LockLease> ISessionLock.Leases => Cell.Image.State?.Holders ?? [];
 
+    // The base class asks before the queue exists.
+    protected override bool HasWaiters => _queue is { Count: > 0 };
+
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         await base.OnActivateAsync(cancellationToken);

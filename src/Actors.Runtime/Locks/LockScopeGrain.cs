@@ -16,6 +16,7 @@ internal sealed class LockScopeGrain(TimeProvider time) : Grain, ILockScopeGrain
     public Task NoteAsync(LockWait wait, CancellationToken cancellationToken)
     {
         _waits[wait] = time.GetTimestamp();
+        DelayDeactivation(Kept);
         return Task.CompletedTask;
     }
 

@@ -12,6 +12,8 @@ namespace Actors.Records;
 internal sealed class RecordCell<TState>
     where TState : class
 {
+    private const int LargeStateLength = 32 * 1024;
+
     private readonly RecordKey _key;
     private readonly IRecordStore _store;
     private readonly RecordCommits<TState> _commits;
@@ -97,6 +99,12 @@ internal sealed class RecordCell<TState>
         var answer = await _commits.ReadAsync(read);
         return await ConfirmAsync(async () =>
         {
+            // Reading the row would copy a large state for every reader. The look-up of a receipt returns only the row's version.
+            if (_commits.StoredLength > LargeStateLength)
+            {
+                return (answer, (await _store.ReadReceiptAsync(_key, "version", CancellationToken.None)).Version);
+            }
+
             var sent = _commits.Now;
             var snapshot = await _store.ReadAsync(_key, CancellationToken.None);
             _commits.Correct(snapshot.Now, sent);

@@ -39,6 +39,9 @@ internal sealed class RecordCommits<TState>(
     /// <summary>Whether the state in memory can no longer be trusted.</summary>
     internal bool HasEnded { get; private set; }
 
+    /// <summary>The characters of the committed state's text.</summary>
+    internal int StoredLength { get; private set; }
+
     internal int WaitingCount => _waiting.Count;
 
     /// <inheritdoc cref="RecordCell{TState}.BlockedSince"/>
@@ -70,6 +73,7 @@ internal sealed class RecordCommits<TState>(
     {
         _readTimestamp = time.GetTimestamp();
         _readUtc = snapshot.Now;
+        StoredLength = snapshot.Record?.State.Length ?? 0;
         Committed = snapshot.Record is { } record
             ? new RecordImage<TState>(StoredRows.Read<TState>(record, snapshot.Now), record.Version)
             : new RecordImage<TState>(null, snapshot.Floor);
@@ -175,6 +179,7 @@ internal sealed class RecordCommits<TState>(
         {
             Committed = next;
             _committedFacets = new Facets(write.Status, write.Tags);
+            StoredLength = write.State.Length;
             foreach (var command in batch) command.Complete();
             return true;
         }

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Storage;
 
 namespace Actors.Records;
@@ -13,4 +14,10 @@ internal static class RecordFaults
 
     internal static RecordFaultException Overloaded(RecordKey key, string why, Exception? exception = null) => new(
         ActorsErrorCode.Overloaded, $"Nothing was written to '{key}'. {why}", exception);
+
+    internal static RecordFaultException NoMemory()
+    {
+        MemoryGuard.CountRefusal();
+        return new RecordFaultException(ActorsErrorCode.Overloaded, MemoryGuard.NoRoom);
+    }
 }

@@ -1,4 +1,5 @@
 using Actors.Hosting;
+using Actors.Memory;
 using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -15,7 +16,24 @@ namespace Actors.Records;
 internal abstract partial class RecordGrain<TState>(IRecordStore store, TimeProvider time, RecordType<TState> type) : Grain, IRecordGrain
     where TState : class
 {
-    protected RecordCell<TState> Cell { get; private set; } = null!;
+    // Long enough for the calls that usually follow, such as the request for a saga's result.
+    private static readonly TimeSpan Linger = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RefusedLinger = TimeSpan.FromMilliseconds(250);
+
+    private RecordCell<TState>? _cell;
+    private IGrainTimer? _retirement;
+    private bool _isDeactivating;
+
+    /// <exception cref="RecordFaultException">The record was not loaded, because the silo is short of memory.</exception>
+    protected RecordCell<TState> Cell => _cell ?? throw RecordFaults.NoMemory();
+
+    protected bool IsLoaded => _cell is not null;
+
+    /// <summary>Whether the record is loaded even while the silo is short of memory, because leases depend on it.</summary>
+    protected virtual bool IsEssential => true;
+
+    /// <summary>Whether the record is absent or final, so that it is not worth keeping in memory.</summary>
+    protected virtual bool IsSpent => false;
 
     /// <summary>The key of the record.</summary>
     protected RecordKey Key { get; private set; }
@@ -23,6 +41,8 @@ internal abstract partial class RecordGrain<TState>(IRecordStore store, TimeProv
     protected TimeProvider Time { get; } = time;
 
     private protected ILogger Logger { get; private set; } = null!;
+
+    private protected MemoryGuard Memory { get; private set; } = null!;
 
     /// <inheritdoc cref="SiloEnding.Begun"/>
     private protected CancellationToken SiloEnding { get; private set; }
@@ -33,14 +53,25 @@ internal abstract partial class RecordGrain<TState>(IRecordStore store, TimeProv
         Key = RecordKey.Create(kind, key);
         Logger = ServiceProvider.GetRequiredService<ILoggerFactory>().CreateLogger("Actors.Records");
         SiloEnding = ServiceProvider.GetRequiredService<SiloEnding>().Begun;
-        Cell = new RecordCell<TState>(Key, store, type, Time, End, () => LogBlocked(Logger, Key));
-        await Cell.LoadAsync(cancellationToken);
+        Memory = ServiceProvider.GetRequiredService<MemoryGuard>();
+        if (IsEssential)
+        {
+            await LoadAsync(cancellationToken);
+        }
+        else if (!await ServiceProvider.GetRequiredService<LoadGate>().TryLoadAsync(LoadAsync, cancellationToken))
+        {
+            // The calls are refused instead of the activation. After an exception here, Orleans would block the grain for 5 s.
+            RetireAfter(RefusedLinger);
+        }
+
         await base.OnActivateAsync(cancellationToken);
     }
 
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
-        await Cell.DrainAsync().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        _isDeactivating = true;
+        await (_cell?.DrainAsync() ?? Task.CompletedTask).WaitAsync(cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await base.OnDeactivateAsync(reason, cancellationToken);
     }
 
@@ -49,6 +80,37 @@ internal abstract partial class RecordGrain<TState>(IRecordStore store, TimeProv
     /// <summary>Called when the state in memory can no longer be trusted. Callers that wait here must be released.</summary>
     private protected virtual void OnEnded()
     {
+    }
+
+    /// <summary>Exempts the activation from collection for a time, also under memory pressure. Zero ends the exemption.</summary>
+    private protected void KeepAwake(TimeSpan duration)
+    {
+        // Background work can outlast the activation, and Orleans would throw.
+        if (!_isDeactivating) DelayDeactivation(duration);
+    }
+
+    /// <summary>Ends the activation soon if it <see cref="IsSpent"/> now and then.</summary>
+    private protected void RetireIfSpent()
+    {
+        if (_retirement is null && !_isDeactivating && IsSpent) RetireAfter(Linger);
+    }
+
+    // Not at once: Orleans forwards the calls that meet an ending activation, and rejects them after the second time.
+    private void RetireAfter(TimeSpan delay) => _retirement = this.RegisterGrainTimer(
+        RetireAsync, new GrainTimerCreationOptions(delay, Timeout.InfiniteTimeSpan) { Interleave = true });
+
+    private Task RetireAsync()
+    {
+        _retirement?.Dispose();
+        _retirement = null;
+        if (!IsLoaded || IsSpent) DeactivateOnIdle();
+        return Task.CompletedTask;
+    }
+
+    private async Task LoadAsync(CancellationToken cancellationToken)
+    {
+        _cell = new RecordCell<TState>(Key, store, type, Time, End, () => LogBlocked(Logger, Key));
+        await _cell.LoadAsync(cancellationToken);
     }
 
     private void End()

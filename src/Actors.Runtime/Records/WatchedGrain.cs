@@ -16,9 +16,13 @@ internal abstract partial class WatchedGrain<TState>(IRecordStore store, TimePro
     private TaskCompletionSource _changed = NewSignal();
     private IGrainTimer _timer = null!;
     private TimeSpan? _alarm;
+    private bool _isKeptAwake;
 
     /// <summary>Completes at the next change. Get it before reading the record, so that no change is missed in between.</summary>
     protected Task Changed => _changed.Task;
+
+    /// <summary>Whether callers wait in a queue that only this activation has.</summary>
+    protected virtual bool HasWaiters => false;
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -37,10 +41,18 @@ internal abstract partial class WatchedGrain<TState>(IRecordStore store, TimePro
     protected void Arm()
     {
         var now = Cell.Now;
-        if (NextDue(now) is not { } next || _alarm <= now.Elapsed + next) return;
-        DelayDeactivation(next + AwakeMargin);
+        var due = NextDue(now);
+        KeepAwakeFor(due);
+        if (due is not { } next || _alarm <= now.Elapsed + next) return;
         _timer.Change(next, Timeout.InfiniteTimeSpan);
         _alarm = now.Elapsed + next;
+    }
+
+    /// <summary>Refuses to begin a lease that would keep one more activation in memory, while the silo is short of it.</summary>
+    /// <exception cref="RecordFaultException">The silo is short of memory.</exception>
+    protected void RequireRoom()
+    {
+        if (!Memory.CheckRoom() && Memory.IsExhausted) throw RecordFaults.NoMemory();
     }
 
     /// <summary>Notifies the observers of a change.</summary>
@@ -84,6 +96,15 @@ internal abstract partial class WatchedGrain<TState>(IRecordStore store, TimePro
         await Cell.FenceAsync(make);
         return await Cell.ReadAsync(static (_, _) => true);
     });
+
+    /// <summary>Keeps the activation exactly while a lease or a waiter needs it.</summary>
+    private void KeepAwakeFor(TimeSpan? due)
+    {
+        var isNeeded = due is not null || HasWaiters;
+        if (isNeeded) KeepAwake(due.GetValueOrDefault() + AwakeMargin);
+        else if (_isKeptAwake) KeepAwake(TimeSpan.Zero);
+        _isKeptAwake = isNeeded;
+    }
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {

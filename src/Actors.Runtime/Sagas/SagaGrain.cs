@@ -29,21 +29,33 @@ internal sealed class SagaGrain(
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
+    // A saga that is deactivated during a call sends it again, so under lasting memory pressure a slow call would never end.
+    private static readonly TimeSpan AwakeInCall = TimeSpan.FromHours(1);
+    private static readonly TimeSpan AwakeAfterCall = TimeSpan.FromSeconds(1);
+
     private readonly SagaOptions _options = options.Value;
     private SagaDriver? _driver;
+    private int _calls;
 
     public string Process { get; } = local.SiloAddress.ToParsableString();
 
-    private SagaDriver Driver => _driver ?? throw new InvalidOperationException("The grain is not activated.");
+    protected override bool IsEssential => false;
+
+    protected override bool IsSpent => Cell.Image.State?.IsFinal() is not false;
+
+    private SagaDriver Driver => _driver ?? throw RecordFaults.NoMemory();
 
     private string Definition => Key.Kind[SagaKeys.KindPrefix.Length..];
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         await base.OnActivateAsync(cancellationToken);
+        if (!IsLoaded) return;
         if (Cell.Image.State is { } state && registry.Of(state).Blueprint is null) await catalog.FindAsync(SagaVersion.Of(state), cancellationToken);
         var receipts = LegacyStepReceipts.From(ServiceProvider);
         _driver = new SagaDriver(Key, Cell, registry, this, _options, transport.TimeOf(Key), logger, receipts, transport.LimitsOf(Key));
+        RetireIfSpent();
+        _ = RetireWhenEndedAsync();
     }
 
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
@@ -156,10 +168,27 @@ internal sealed class SagaGrain(
     public bool HasEnded(string process)
         => membership.CurrentSnapshot.GetSiloStatus(SiloAddress.FromParsableString(process)) is SiloStatus.None or SiloStatus.Dead;
 
-    public Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, CancellationToken cancellationToken)
-        => transport.SendAsync(Key, command, call, cancellationToken);
+    public async Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, CancellationToken cancellationToken)
+    {
+        _calls++;
+        KeepAwake(AwakeInCall);
+        try
+        {
+            return await transport.SendAsync(Key, command, call, cancellationToken);
+        }
+        finally
+        {
+            if (--_calls == 0) KeepAwake(AwakeAfterCall);
+        }
+    }
 
     public void Deactivate() => DeactivateOnIdle();
+
+    private async Task RetireWhenEndedAsync()
+    {
+        await Driver.Ended;
+        RetireIfSpent();
+    }
 
     // A saga that has ended never changes, so the state in memory is current.
     private Task<RecordImage<SagaState>> ReadAsync() => Cell.Image.State is { } state && state.IsFinal()

@@ -39,6 +39,7 @@ internal sealed partial class SessionGrain(
 
     public async Task<SessionReply> OpenAsync(OpenSession command, CancellationToken cancellationToken)
     {
+        if (!Cell.Image.Exists) RequireRoom();
         var by = CalledBy.Current;
         var reply = await ExecuteAsync((image, now) => SessionMachine.Open(image, Key.Key, command, _options, now, by));
         if (reply is SessionReply.Open) SessionInstruments.Opened();

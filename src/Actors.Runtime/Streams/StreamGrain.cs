@@ -15,6 +15,8 @@ internal sealed class StreamGrain(IRecordStore store, TimeProvider time, RecordT
     /// <summary>Longer than any caller repeats a request.</summary>
     private static readonly TimeSpan ReceiptRetention = TimeSpan.FromHours(1);
 
+    protected override bool IsEssential => false;
+
     public Task<long> PublishAsync(PublishEvents command, CancellationToken cancellationToken) => Cell.ExecuteAsync(
         (image, now) => StreamMachine.Publish(image, command, now, sweeping.Value.EventRetention),
         new RequestIdentity<long>(

@@ -62,7 +62,9 @@ internal sealed partial class SweeperGrain(
         {
             // The record stays due, and the next sweep retries.
             SweepInstruments.Failed();
-            LogWakeFailed(exception, key);
+
+            // An overloaded silo refuses thousands, and says so itself.
+            if (exception is not RecordFaultException { Code: ActorsErrorCode.Overloaded }) LogWakeFailed(exception, key);
         }
         finally
         {

@@ -109,7 +109,7 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
         if (batch is null || _isBatchInFlight) return null;
 
         var events = keys.SelectMany(Rank).OrderBy(ranked => ranked.Rank).Take(batch.Max).Select(ranked => ranked.Pending).ToList();
-        var isFull = events.Count == batch.Max;
+        var isFull = events.Count == batch.Max || (events.Count > 0 && window.IsFullOfData);
         var hasBacklog = events.Exists(pending => pending.Node is null);
         var hasWaited = !mayGrow && events.Exists(pending => pending.BatchDue <= now);
         return isFull || hasBacklog || hasWaited ? new LaneAction.Deliver(events, DeliveryKind.Batch) : null;

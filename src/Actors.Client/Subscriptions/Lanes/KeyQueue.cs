@@ -6,7 +6,7 @@ namespace Actors.Subscriptions;
 /// The undelivered events of one key, in order: first its backlog, which the lane's position has passed, then its events in the window.
 /// Only the beginning of a backlog is in memory. The rest are ranges of the feed, which are read again.
 /// </summary>
-internal sealed class KeyQueue(string kind, string key, int loadedMax)
+internal sealed class KeyQueue(string kind, string key, int loadedMax, int loadedLengthMax)
 {
     private readonly Queue<PendingEvent> _loaded = [];
     private readonly List<FailedEvent> _ranges = [];
@@ -49,6 +49,8 @@ internal sealed class KeyQueue(string kind, string key, int loadedMax)
     /// <summary>The cursor after which the next event must be read; null if it is in memory.</summary>
     internal string? UnreadAfter => _loaded.Count == 0 && HasRanges ? _ranges[0].After : null;
 
+    private long LoadedLength => _loaded.Sum(pending => (long)pending.Length);
+
     internal bool IsDue(DateTimeOffset now) => !IsBusy && (Failure is null || Failure.RetryAt <= now);
 
     internal void Add(PendingEvent pending) => _ahead.Enqueue(pending);
@@ -84,7 +86,8 @@ internal sealed class KeyQueue(string kind, string key, int loadedMax)
     internal void Pass()
     {
         var passed = _ahead.Dequeue();
-        if (passed.IsInFlight || (!HasRanges && _loaded.Count < loadedMax))
+        var fits = !HasRanges && _loaded.Count < loadedMax && LoadedLength + passed.Length <= loadedLengthMax;
+        if (passed.IsInFlight || fits)
         {
             _loaded.Enqueue(passed);
         }
@@ -99,9 +102,21 @@ internal sealed class KeyQueue(string kind, string key, int loadedMax)
         }
     }
 
+    /// <summary>Forgets the data of a large backlog that waits for a retry. It is read again, as by a new owner of the lane.</summary>
+    internal void Unload()
+    {
+        if (LoadedLength <= loadedLengthMax) return;
+        var backlog = ToBacklog();
+        _loaded.Clear();
+        _ranges.Clear();
+        _ranges.Add(backlog);
+        _isLastRangeAdopted = true;
+    }
+
     /// <summary>Takes the selected events of a page that was read after <see cref="UnreadAfter"/>.</summary>
     internal void Load(FeedBatch page, EventSelection selection, long sequence)
     {
+        var length = 0L;
         foreach (var read in page.Events.Where(read => (read.Kind, read.Key) == Name))
         {
             var range = _ranges[0];
@@ -122,7 +137,8 @@ internal sealed class KeyQueue(string kind, string key, int loadedMax)
 
             var left = Math.Max(range.Undelivered - 1, 1);
             _ranges[0] = pending.ToBacklog() with { After = read.Cursor, Waiting = left, LastWaiting = range.LastId };
-            if (_loaded.Count >= loadedMax) return;
+            if (isSelected) length += pending.Length;
+            if (_loaded.Count >= loadedMax || length > loadedLengthMax) return;
         }
 
         var rest = _ranges[0];

@@ -236,6 +236,7 @@ internal sealed class LaneMachine
 
         // The cause of the failed batch is found.
         foreach (var waiting in key.Available) waiting.IsSuspect = false;
+        key.Unload();
         return failure;
     }
 

@@ -12,6 +12,7 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
     private readonly Dictionary<(string Kind, string Key), KeyQueue> _keys = [];
     private readonly HashSet<KeyQueue> _held = [];
     private long _sequence;
+    private long _length;
 
     internal Dictionary<(string Kind, string Key), KeyQueue>.ValueCollection Keys => _keys.Values;
 
@@ -28,7 +29,9 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
 
     internal bool IsCaughtUp => _events.Count == 0 && !HasMore;
 
-    internal bool IsFull => _events.Count >= limits.WindowMax;
+    internal bool IsFull => _events.Count >= limits.WindowMax || IsFullOfData;
+
+    internal bool IsFullOfData => _length >= limits.WindowLengthMax;
 
     /// <summary>The sequence of the latest event in the window that was delivered or has failed.</summary>
     internal long Settled { get; private set; }
@@ -54,6 +57,7 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
     internal void Reset(string position, IEnumerable<FailedEvent> backlogs)
     {
         _events.Clear();
+        _length = 0;
         End = position;
         HasMore = true;
         foreach (var key in Keys) key.Clear();
@@ -76,6 +80,7 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
                 BatchDue = now - age + (batch?.Within ?? TimeSpan.Zero),
             };
             pending.Node = _events.AddLast(pending);
+            _length += pending.Length;
             pending.Key.Add(pending);
             End = read.Cursor;
         }
@@ -88,7 +93,7 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
     internal void RemoveFirst(KeyQueue key)
     {
         Settle(key);
-        if (key.First?.Node is { } node) _events.Remove(node);
+        if (key.First is { Node: not null } first) Remove(first);
         key.RemoveFirst();
         Refile(key);
     }
@@ -113,11 +118,17 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
     {
         while (_events.First?.Value is { } first && CanPass(first, slowBefore))
         {
-            _events.RemoveFirst();
+            Remove(first);
             first.Node = null;
             first.Key.Pass();
             Refile(first.Key);
         }
+    }
+
+    private void Remove(PendingEvent pending)
+    {
+        _events.Remove(pending.Node!);
+        _length -= pending.Length;
     }
 
     private bool CanPass(PendingEvent first, long slowBefore)
@@ -130,7 +141,7 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
     private KeyQueue QueueOf(string kind, string key)
     {
         if (_keys.TryGetValue((kind, key), out var queue)) return queue;
-        return _keys[(kind, key)] = new KeyQueue(kind, key, Math.Max(limits.LoadedMax, batch?.Max ?? 0));
+        return _keys[(kind, key)] = new KeyQueue(kind, key, Math.Max(limits.LoadedMax, batch?.Max ?? 0), limits.LoadedLengthMax);
     }
 }
 
@@ -140,9 +151,13 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
 /// <param name="LoadedMax">Events of one backlog in memory, unless a batch is larger.</param>
 /// <param name="SlowMax">Keys that have a backlog without having failed.</param>
 /// <param name="FailedMax">Failed keys at which the lane tries no further ones.</param>
+/// <param name="WindowLengthMax">Characters of data in the window at which reading stops.</param>
+/// <param name="LoadedLengthMax">Characters of data that one backlog keeps while it waits.</param>
 internal sealed record LaneLimits(
     int InFlightMax = SubscriptionRules.ConcurrencyMax / SubscriptionRules.Lanes,
     int WindowMax = 1000,
     int LoadedMax = 100,
     int SlowMax = 32,
-    int FailedMax = SubscriptionRules.FailedMax);
+    int FailedMax = SubscriptionRules.FailedMax,
+    int WindowLengthMax = 1024 * 1024,
+    int LoadedLengthMax = 64 * 1024);

@@ -21,6 +21,9 @@ internal sealed class PendingEvent
     /// <summary>Its place in the window; null if the position has passed it.</summary>
     internal LinkedListNode<PendingEvent>? Node { get; set; }
 
+    /// <summary>The characters of its data.</summary>
+    internal int Length => Event.Data.Length;
+
     internal bool IsInFlight { get; set; }
 
     /// <summary>Whether it is delivered alone, because its batch has failed.</summary>

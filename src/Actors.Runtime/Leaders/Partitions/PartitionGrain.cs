@@ -17,6 +17,7 @@ internal sealed partial class PartitionGrain(
 
     public async Task<PartitionReply> HeartbeatAsync(MemberHeartbeat command, CancellationToken cancellationToken)
     {
+        if (!Cell.Image.Exists) RequireRoom();
         var by = CalledBy.Current;
         var reply = await AnswerAsync((image, now) => PartitionMachine.Heartbeat(image, command, now, _options, by));
         PartitionInstruments.Answered(reply);

@@ -1,0 +1,48 @@
+namespace Actors.Hosting;
+
+/// <summary>The heap of a process, as <see cref="MemoryGuard"/> sees it.</summary>
+internal interface IHeap
+{
+    /// <summary>The size at which allocations fail, in bytes.</summary>
+    long Limit { get; }
+
+    /// <summary>The bytes in use now, garbage included.</summary>
+    long Used { get; }
+
+    /// <summary>Removes recent garbage, which is cheap.</summary>
+    void CollectYoung();
+
+    /// <summary>Removes all garbage.</summary>
+    Task CollectAllAsync();
+}
+
+/// <summary>The heap of .NET's garbage collector.</summary>
+internal sealed class ManagedHeap : IHeap
+{
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
+
+    /// <summary><c>GCHeapHardLimit</c>, or 75 % of a container's memory limit, or the memory of the machine.</summary>
+    internal static long LimitOfProcess { get; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    public long Limit => LimitOfProcess;
+
+    public long Used => GC.GetTotalMemory(forceFullCollection: false);
+
+    public void CollectYoung() => GC.Collect(1);
+
+    public async Task CollectAllAsync()
+    {
+        // In the background: stopping all threads for a large heap would delay renewals, and the answers to other silos' probes.
+        var before = LastFullCollection();
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+        var started = TimeProvider.System.GetTimestamp();
+        while (LastFullCollection() == before && TimeProvider.System.GetElapsedTime(started) < WaitMax)
+        {
+            await Task.Delay(PollPeriod).ConfigureAwait(false);
+        }
+    }
+
+    private static long LastFullCollection()
+        => Math.Max(GC.GetGCMemoryInfo(GCKind.Background).Index, GC.GetGCMemoryInfo(GCKind.FullBlocking).Index);
+}

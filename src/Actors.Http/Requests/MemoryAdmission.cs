@@ -1,0 +1,56 @@
+using Actors.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Actors.Requests;
+
+/// <summary>Refuses requests while the process is short of memory, except those of essential endpoints.</summary>
+internal static class MemoryAdmission
+{
+    private const long ReadBuffersInHeap = 4096;
+    private const long ReadBufferMin = 64 * 1024;
+    private const long ReadBufferMax = 1024 * 1024;
+
+    /// <summary>Endpoint metadata: the endpoint keeps leases alive or shows operators what is wrong, and needs little memory.</summary>
+    internal static object Essential { get; } = new EssentialMark();
+
+    internal static void AddTo(IServiceCollection services)
+    {
+        MemoryGuard.AddTo(services);
+
+        // Kestrel reads up to 1 MB ahead on each connection, also of requests that will be refused. First, so that the host's setting wins.
+        var readBuffer = Math.Clamp(ManagedHeap.LimitOfProcess / ReadBuffersInHeap, ReadBufferMin, ReadBufferMax);
+        var sockets = new ConfigureOptions<SocketTransportOptions>(options => options.MaxReadBufferSize = readBuffer);
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<SocketTransportOptions>>(sockets));
+    }
+
+    /// <summary>Waits briefly if memory is being freed. Returns whether the request may go on.</summary>
+    internal static ValueTask<bool> AdmitAsync(HttpContext context, MemoryGuard memory)
+        => IsEssential(context) ? new(true) : memory.WaitForRoomAsync();
+
+    /// <summary>
+    /// An endpoint filter. Many small requests can ask for large replies, which stay in memory until their callers have read them. A read
+    /// has no effect, so it can still be refused when its reply is ready.
+    /// </summary>
+    internal static async ValueTask<object?> AdmitReplyAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
+    {
+        var context = invocation.HttpContext;
+        var reply = await next(invocation).ConfigureAwait(false);
+        if (!HttpMethods.IsGet(context.Request.Method) || context.Response.HasStarted || IsEssential(context)) return reply;
+        if (!context.RequestServices.GetRequiredService<MemoryGuard>().IsCritical) return reply;
+        context.Response.Headers.ETag = default;
+        throw new RefusedException(Refuse());
+    }
+
+    internal static Refusal Refuse()
+    {
+        MemoryGuard.CountRefusal();
+        return new Refusal(ActorsErrorCode.Overloaded, MemoryGuard.NoRoom).With("retryAfterSeconds", "1");
+    }
+
+    private static bool IsEssential(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<EssentialMark>() is not null;
+
+    private sealed class EssentialMark;
+}

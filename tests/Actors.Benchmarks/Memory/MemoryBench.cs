@@ -1,0 +1,63 @@
+using System.Diagnostics;
+using System.Globalization;
+using Actors.Tests.Support;
+
+namespace Actors.Benchmarks.Memory;
+
+/// <summary>Gives the built silo, with a heap of 256 MB, many times more records than fit into it.</summary>
+internal static class MemoryBench
+{
+    private const int HeapBytes = 256 * 1024 * 1024;
+
+    /// <param name="share">The share of the full numbers of records, from 0 to 1.</param>
+    /// <param name="cancellationToken">Ends the run.</param>
+    /// <returns>Whether there was no fault.</returns>
+    internal static async Task<bool> RunAsync(double share, CancellationToken cancellationToken)
+    {
+        Console.WriteLine("| store | work | per second | refused | faults | longest renewal gap, s | resident, MiB |");
+        Console.WriteLine("|---|---|--:|--:|--:|--:|--:|");
+        var isSound = await RunAsync("SQLite", [], share, cancellationToken);
+
+        await using var postgres = await PostgresServer.TryStartAsync(cancellationToken)
+            ?? throw new InvalidOperationException("PostgreSQL is not installed.");
+        Dictionary<string, string> settings = new()
+        {
+            ["Actors:Storage:Provider"] = "Postgres",
+            ["ConnectionStrings:actors-postgres"] = postgres.ConnectionString,
+        };
+        return await RunAsync("PostgreSQL", settings, share, cancellationToken) && isSound;
+    }
+
+    private static async Task<bool> RunAsync(string store, Dictionary<string, string> settings, double share, CancellationToken stopping)
+    {
+        settings["DOTNET_GCHeapHardLimit"] = $"0x{HeapBytes:x}";
+        await using var node = await NodeProcess.StartSiloAsync(settings, stopping);
+        (string Name, int Count, Func<MemoryLoad, int, Task> Run)[] phases =
+        [
+            ("small documents written", 1_000_000, (load, count) => load.PutDocumentsAsync(count, 100, stopping)),
+            ("documents of 100 KB written", 10_000, (load, count) => load.PutDocumentsAsync(count, 100_000, stopping)),
+            ("documents of 100 KB read", 10_000, (load, count) => load.GetDocumentsAsync(count, 100_000, stopping)),
+            ("sagas of three steps", 300_000, (load, count) => load.RunSagasAsync(count, stopping)),
+            ("locks used once", 100_000, (load, count) => load.UseLocksAsync(count, stopping)),
+        ];
+        foreach (var (name, fullCount, run) in phases)
+        {
+            var count = (int)(fullCount * share);
+            var load = new MemoryLoad(node.Http);
+            var started = Stopwatch.GetTimestamp();
+            await run(load, count);
+            var rate = count / Stopwatch.GetElapsedTime(started).TotalSeconds;
+            using var process = Process.GetProcessById(node.ProcessId);
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"| {store} | {count:N0} {name} | {rate:N0} | {load.Refused:N0} | {load.Faults.Count} "
+                    + $"| {load.RenewalGapMax.TotalSeconds:0.0} | {process.WorkingSet64 >> 20} |"));
+            if (load.Faults.Count == 0) continue;
+            Console.WriteLine(string.Join('\n', load.Faults.Take(5)));
+            Console.WriteLine(node.Output);
+            return false;
+        }
+
+        return true;
+    }
+}
