@@ -6,8 +6,9 @@ namespace Actors.Clustering;
 /// Wraps the membership table, and replaces exceptions of the database driver with <see cref="OrleansException"/>. The grain directory
 /// may read the table during a call to a grain, and the call then fails with the exception of that read. Orleans cannot send driver
 /// exceptions between silos: callers would get a missing codec error, which explains nothing and is not retried.
+/// It also drops the votes that <see cref="SlowSiloGrace"/> holds back.
 /// </summary>
-internal sealed class CallersMembershipTable(IMembershipTable table) : IMembershipTable
+internal sealed class CallersMembershipTable(IMembershipTable table, SlowSiloGrace? grace) : IMembershipTable
 {
     /// <summary>The key of the service that is the provider's own table. It throws the original exceptions.</summary>
     internal const string Provider = "provider";
@@ -19,7 +20,8 @@ internal sealed class CallersMembershipTable(IMembershipTable table) : IMembersh
         services.Remove(added);
         services.AddKeyedSingleton(Provider, (provider, _) => (IMembershipTable)(
             added.ImplementationFactory?.Invoke(provider) ?? ActivatorUtilities.CreateInstance(provider, added.ImplementationType!)));
-        services.AddSingleton<IMembershipTable>(provider => new CallersMembershipTable(provider.GetRequiredKeyedService<IMembershipTable>(Provider)));
+        services.AddSingleton<IMembershipTable>(provider => new CallersMembershipTable(
+            provider.GetRequiredKeyedService<IMembershipTable>(Provider), provider.GetService<SlowSiloGrace>()));
     }
 
     public Task<MembershipTableData> ReadAllAsync(CancellationToken cancellationToken) => ReadAsync(() => table.ReadAllAsync(cancellationToken));
@@ -39,8 +41,12 @@ internal sealed class CallersMembershipTable(IMembershipTable table) : IMembersh
     public Task<bool> InsertRowAsync(MembershipEntry entry, TableVersion tableVersion, CancellationToken cancellationToken)
         => table.InsertRowAsync(entry, tableVersion, cancellationToken);
 
-    public Task<bool> UpdateRowAsync(MembershipEntry entry, string etag, TableVersion tableVersion, CancellationToken cancellationToken)
-        => table.UpdateRowAsync(entry, etag, tableVersion, cancellationToken);
+    public async Task<bool> UpdateRowAsync(MembershipEntry entry, string etag, TableVersion tableVersion, CancellationToken cancellationToken)
+    {
+        // Orleans would retry a failed vote, also after the silo has recovered. After a success it reads the table, and learns nothing new.
+        if (grace is not null && await grace.SparesAsync(entry).ConfigureAwait(false)) return true;
+        return await table.UpdateRowAsync(entry, etag, tableVersion, cancellationToken).ConfigureAwait(false);
+    }
 
     public Task UpdateIAmAliveAsync(MembershipEntry entry, CancellationToken cancellationToken) => table.UpdateIAmAliveAsync(entry, cancellationToken);
 

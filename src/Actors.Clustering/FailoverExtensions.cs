@@ -1,3 +1,6 @@
+using Actors.Clustering;
+using Actors.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
 
 namespace Orleans.Hosting;
@@ -7,8 +10,10 @@ internal static class FailoverExtensions
 {
     internal static ISiloBuilder UseFastFailover(this ISiloBuilder silo)
     {
-        // Measured: a failover takes 0.6 s after a kill and 2.5 s after a freeze. With Orleans' defaults it takes 12 s and over a minute.
-        // The main reason is MaxProbeTimeout.
+        silo.Services.AddActorsOptions<FailoverOptions, FailoverOptionsValidator>("Actors:Clustering").AddSingleton<SlowSiloGrace>();
+
+        // With Orleans' defaults, a failover takes 12 s after a kill and over a minute after the loss of a machine, mainly because of
+        // MaxProbeTimeout. SlowSiloGrace keeps these short probes from ending silos that are only overloaded.
         silo.Configure<ClusterMembershipOptions>(options =>
         {
             options.ProbeTimeout = TimeSpan.FromSeconds(1);

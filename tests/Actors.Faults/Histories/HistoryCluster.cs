@@ -63,6 +63,9 @@ internal sealed class HistoryCluster : IAsyncDisposable
     private Dictionary<string, string> Settings(TcpProxy wire) => new()
     {
         ["Actors:Clustering:Provider"] = "Redis",
+
+        // The freezes are short, and must end with two activations of a grain.
+        ["Actors:Clustering:SlowSiloTimeout"] = "00:00:00",
         ["Actors:Storage:Provider"] = "Postgres",
         ["Actors:Locks:IdleRetention"] = $"{IdleNames.Retention}",
         ["Actors:Leaders:IdleRetention"] = $"{IdleNames.Retention}",

@@ -165,6 +165,9 @@ internal sealed class FaultCluster : IAsyncDisposable
     private Dictionary<string, string> Settings() => new()
     {
         ["Actors:Clustering:Provider"] = "Redis",
+
+        // The freezes are short, and must end with two activations of a grain.
+        ["Actors:Clustering:SlowSiloTimeout"] = "00:00:00",
         ["Actors:Storage:Provider"] = "Postgres",
         ["ConnectionStrings:actors-redis"] = Redis.ConnectionString,
         ["ConnectionStrings:actors-postgres"] = Database,
