@@ -7,9 +7,8 @@ using System.Text.Json;
 namespace Actors.Tests.Support;
 
 /// <summary>Gives a node more records than fit into its heap, while a lock with a short lease is held on it.</summary>
-public sealed class MemoryLoad(HttpClient http, int callers = 64)
+public sealed class MemoryLoad(HttpClient http, int callers = 64, int leaseSeconds = 5)
 {
-    private const int LeaseSeconds = 5;
     private const string Lock = "/v1/locks/memory-load";
 
     private static readonly TimeSpan RefusedMax = TimeSpan.FromSeconds(60);
@@ -23,7 +22,7 @@ public sealed class MemoryLoad(HttpClient http, int callers = 64)
     /// <summary>How many requests were answered with <c>overloaded</c>, and repeated.</summary>
     public long Refused => Interlocked.Read(ref _refused);
 
-    /// <summary>The longest time from sending one renewal to the answer to the next. The holder loses its lock at 5 s.</summary>
+    /// <summary>The longest time from sending one renewal to the answer to the next. The holder loses its lock at the lease's length.</summary>
     public TimeSpan RenewalGapMax { get; private set; }
 
     public Task PutDocumentsAsync(int count, int bytes, CancellationToken cancellationToken)
@@ -77,7 +76,7 @@ public sealed class MemoryLoad(HttpClient http, int callers = 64)
     private async Task RunAsync(int count, Func<int, Task> work, CancellationToken cancellationToken)
     {
         var sent = Stopwatch.GetTimestamp();
-        var request = $$"""{"owner":"load","ttlSeconds":{{LeaseSeconds}}}""";
+        var request = $$"""{"owner":"load","ttlSeconds":{{leaseSeconds}}}""";
         if (await SendAsync(HttpMethod.Post, $"{Lock}/leases", request, cancellationToken) is not { } grant) return;
 
         var next = -1;
@@ -95,7 +94,7 @@ public sealed class MemoryLoad(HttpClient http, int callers = 64)
     {
         while (!load.IsCompleted)
         {
-            await Task.WhenAny(load, Task.Delay(TimeSpan.FromSeconds(LeaseSeconds / 3.0), cancellationToken));
+            await Task.WhenAny(load, Task.Delay(TimeSpan.FromSeconds(leaseSeconds / 3.0), cancellationToken));
             var sending = Stopwatch.GetTimestamp();
             if (await SendAsync(HttpMethod.Put, lease, null, cancellationToken) is null) return;
             RenewalGapMax = TimeSpan.FromTicks(Math.Max(RenewalGapMax.Ticks, Stopwatch.GetElapsedTime(sent).Ticks));

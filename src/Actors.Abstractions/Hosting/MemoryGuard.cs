@@ -75,13 +75,14 @@ internal sealed partial class MemoryGuard : IDisposable
     }
 
     /// <summary>Waits briefly while memory is being freed, so that callers do not notice a peak. Returns whether new work fits.</summary>
-    internal ValueTask<bool> WaitForRoomAsync() => CheckRoom() ? new(true) : new(WaitForReliefAsync());
+    /// <param name="waited">How long the work has waited already.</param>
+    internal ValueTask<bool> WaitForRoomAsync(TimeSpan waited = default) => CheckRoom() ? new(true) : new(WaitForReliefAsync(waited));
 
     public void Dispose() => _disposed.Cancel();
 
-    private async Task<bool> WaitForReliefAsync()
+    private async Task<bool> WaitForReliefAsync(TimeSpan waited)
     {
-        var deadline = _clock.Elapsed + Patience;
+        var deadline = _clock.Elapsed + Patience - waited;
         while (!CheckRoom())
         {
             var remaining = deadline - _clock.Elapsed;

@@ -50,7 +50,7 @@ internal static class MemoryAdmission
         return new Refusal(ActorsErrorCode.Overloaded, MemoryGuard.NoRoom).With("retryAfterSeconds", "1");
     }
 
-    private static bool IsEssential(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<EssentialMark>() is not null;
+    internal static bool IsEssential(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<EssentialMark>() is not null;
 
     private sealed class EssentialMark;
 }

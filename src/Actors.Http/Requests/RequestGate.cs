@@ -6,33 +6,44 @@ namespace Actors.Requests;
 
 /// <summary>
 /// Counts concurrent requests, and refuses those above the limits before their bodies are read. It has no queue, because a queue in
-/// front of an overloaded process only delays every response.
+/// front of an overloaded process only delays every response. Essential requests are counted apart, so that others cannot keep a lease
+/// from being renewed.
 /// </summary>
 internal sealed class RequestGate(IOptions<ActorsHttpOptions> options)
 {
     private readonly Room _requests = new(options.Value.RequestsMax);
+    private readonly Room _essential = new(options.Value.RequestsMax);
     private readonly Room _waits = new(options.Value.WaitsMax);
     private readonly long _bytesMax = options.Value.BodyBytesMax;
     private long _bytes;
+    private long _essentialBytes;
 
     /// <summary>The number of concurrent requests, including those that wait.</summary>
-    internal int Count => _requests.Count + _waits.Count;
+    internal int Count => _requests.Count + _essential.Count + _waits.Count;
 
     /// <summary>Admits a request and returns null, or refuses it. Call <see cref="Leave"/> when an admitted request has ended.</summary>
     internal Refusal? TryEnter(in RequestLoad load)
     {
-        var room = load.Waits ? _waits : _requests;
-        if (room.TryEnter(load) is { } full) return Refuse(load, full);
-        if (Interlocked.Add(ref _bytes, load.BodyBytes) <= _bytesMax || load.BodyBytes == 0) return null;
+        if (RoomOf(load).TryEnter(load) is { } full) return Refuse(load, full);
+        if (AddBytes(load, load.BodyBytes) <= _bytesMax || load.BodyBytes == 0) return null;
         Leave(load);
         return Refuse(load, "bytes");
     }
 
     internal void Leave(in RequestLoad load)
     {
-        Interlocked.Add(ref _bytes, -load.BodyBytes);
-        (load.Waits ? _waits : _requests).Leave(load);
+        AddBytes(load, -load.BodyBytes);
+        RoomOf(load).Leave(load);
     }
+
+    private long AddBytes(in RequestLoad load, long bytes) => Interlocked.Add(ref load.IsEssential ? ref _essentialBytes : ref _bytes, bytes);
+
+    private Room RoomOf(in RequestLoad load) => load switch
+    {
+        { Waits: true } => _waits,
+        { IsEssential: true } => _essential,
+        _ => _requests,
+    };
 
     private static Refusal Refuse(in RequestLoad load, string full)
     {

@@ -17,6 +17,9 @@ internal readonly record struct RequestLoad(bool Waits, string Key, long BodyByt
     // Most bodies are much smaller, and their number is limited too.
     private const long UnknownBytes = 64 * 1024;
 
+    /// <inheritdoc cref="MemoryAdmission.Essential"/>
+    internal bool IsEssential { get; init; }
+
     /// <summary>Endpoint metadata: the endpoint returns an event stream.</summary>
     internal static object Streams { get; } = new StreamMark();
 
@@ -28,7 +31,10 @@ internal readonly record struct RequestLoad(bool Waits, string Key, long BodyByt
             RequestHeaders.Waits(request) || context.GetEndpoint()?.Metadata.GetMetadata<StreamMark>() is not null,
             KeyOf(request.Path.Value ?? ""),
             hasBody ? Math.Min(request.ContentLength ?? UnknownBytes, JsonBody.BytesMax) : 0,
-            Caller.Of(context) is var caller && caller != Caller.Anyone ? caller.Name : null);
+            Caller.Of(context) is var caller && caller != Caller.Anyone ? caller.Name : null)
+        {
+            IsEssential = MemoryAdmission.IsEssential(context),
+        };
     }
 
     private static string KeyOf(string path)

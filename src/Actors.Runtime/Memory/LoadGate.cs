@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Actors.Hosting;
 
 namespace Actors.Memory;
@@ -22,10 +23,11 @@ internal sealed class LoadGate(MemoryGuard memory, IHeap heap) : IDisposable
     internal async Task<bool> TryLoadAsync(Func<CancellationToken, Task> load, CancellationToken cancellationToken)
     {
         Task loading;
+        var started = Stopwatch.GetTimestamp();
         await _places.WaitAsync(cancellationToken);
         try
         {
-            if (!await memory.WaitForRoomAsync()) return false;
+            if (!await memory.WaitForRoomAsync(Stopwatch.GetElapsedTime(started))) return false;
             loading = load(cancellationToken);
             await loading.WaitAsync(PlaceMax, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);

@@ -22,6 +22,16 @@ public sealed class RequestGateKeyTests
     }
 
     [Fact]
+    public void Writers_that_take_all_places_and_bytes_keep_no_lease_from_being_renewed()
+    {
+        var bytes = new ActorsHttpOptions().BodyBytesMax / 4;
+        for (var i = 0; i < 4; i++) Assert.Null(_gate.TryEnter(Load($"document-{i}") with { BodyBytes = bytes }));
+
+        Assert.NotNull(_gate.TryEnter(Load("document-5")));
+        Assert.Null(_gate.TryEnter(Load("lock") with { BodyBytes = 100, IsEssential = true }));
+    }
+
+    [Fact]
     public void API6_one_caller_gets_half_of_the_places()
     {
         var (a, b, c) = (Load("a") with { By = "greedy" }, Load("b") with { By = "greedy" }, Load("c") with { By = "greedy" });

@@ -40,6 +40,17 @@ public sealed class RecentEventsTests
     }
 
     [Fact]
+    public void A_page_from_memory_ends_when_its_data_is_large()
+    {
+        var recent = new RecentEvents(default);
+        recent.Add([.. Enumerable.Range(1, 20).Select(row => Event(row, "lock", "a", "put"))]);
+
+        var page = recent.TryRead(default, new FeedFilter { MayLag = true }, 1000)!;
+
+        Assert.Equal((6, 6, true), (page.Events.Count, page.Next.Row, page.More));
+    }
+
+    [Fact]
     public void An_event_wakes_only_the_readers_that_select_it()
     {
         var recent = new RecentEvents(default);

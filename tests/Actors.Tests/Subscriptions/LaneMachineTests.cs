@@ -88,6 +88,32 @@ public sealed class LaneMachineTests
         Assert.Null(_world.Lane.IdleAt);
     }
 
+    [Fact]
+    public void A_window_that_is_full_of_data_reads_no_more_and_sends_its_batch_without_waiting()
+    {
+        var world = new LaneWorld(new LaneLimits(WindowLengthMax: 40), new BatchLimits(1000, TimeSpan.FromHours(1)));
+        for (var i = 0; i < 100; i++) world.Commit($"key-{i}");
+
+        world.Run(seconds: 1, _ => null);
+
+        Assert.Equal(20, Assert.Single(world.InFlight).Events.Count);
+        Assert.Empty(world.Reads);
+    }
+
+    [Fact]
+    public void A_large_event_that_has_failed_is_read_again_for_its_retry()
+    {
+        var world = new LaneWorld(new LaneLimits(LoadedLengthMax: 1));
+        world.Commit("large");
+        world.Run(seconds: 10, _ => new DeliveryOutcome.Failed("500"));
+        world.Feed[0] = world.Feed[0] with { Data = "\"again\"" };
+
+        world.Act(SubscriptionVerb.Retry);
+        world.Run(seconds: 3, _ => null);
+
+        Assert.Equal("\"again\"", Assert.Single(Assert.Single(world.InFlight).Events).Data);
+    }
+
     private void Commit(string key, int count)
     {
         for (var i = 0; i < count; i++) _world.Commit(key);

@@ -35,7 +35,11 @@ public sealed class LaneModelTests
         {
             _random = new Random(seed);
             _hasEditsAndCrashes = hasEditsAndCrashes;
-            _world = new LaneWorld(new LaneLimits(InFlightMax: 3, WindowMax: 8, LoadedMax: 2, SlowMax: 2, FailedMax: 3), SomeBatch());
+            var limits = new LaneLimits(InFlightMax: 3, WindowMax: 8, LoadedMax: 2, SlowMax: 2, FailedMax: 3);
+
+            // The data of each event has two characters.
+            if (seed % 2 == 1) limits = limits with { WindowLengthMax = 10, LoadedLengthMax = seed % 4 };
+            _world = new LaneWorld(limits, SomeBatch());
         }
 
         internal void Check()
