@@ -1,27 +1,35 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Actors.Input;
 
 namespace Actors;
 
 /// <summary>Explains invalid JSON in terms of its members and types, because the caller may not use .NET.</summary>
 public static class JsonErrors
 {
+    private const string OtherKind = "value";
+
     /// <summary>Explains why a text could not be read as <typeparamref name="T"/>.</summary>
     /// <param name="what">What the text is, such as "body of the command 'restock'".</param>
     /// <param name="json">The text.</param>
     /// <param name="exception">What reading it has thrown.</param>
-    public static string Explain<T>(string what, string json, JsonException exception)
+    public static string Explain<T>(string what, string json, JsonException exception) => Explain(typeof(T), what, json, exception);
+
+    /// <inheritdoc cref="Explain{T}"/>
+    internal static string Explain(Type type, string what, string json, JsonException exception)
     {
         ArgumentNullException.ThrowIfNull(exception);
         if (exception is HiddenSecretException) return $"The value at {exception.Path} is invalid. {exception.Message}";
         try
         {
             using var document = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = ActorsJson.DepthMax, AllowDuplicateProperties = false });
-            return ExplainMembers(what, document.RootElement, ActorsJson.Options.GetTypeInfo(typeof(T)), exception.Path);
+            return ExplainMembers(what, document.RootElement, ActorsJson.Options.GetTypeInfo(type), exception.Path);
         }
-        catch (JsonException)
+        catch (Exception invalid) when (invalid is JsonException or InvalidOperationException or ArgumentException)
         {
-            return $"The {what} is not valid JSON. It can have at most {ActorsJson.DepthMax} levels and no repeated members.";
+            // The last two are thrown for half of a surrogate pair.
+            var sentence = $"The {what} is not valid JSON.";
+            return JsonInput.TryRead(json, out _, out var fault) ? sentence : $"{sentence} {fault}";
         }
     }
 
@@ -37,22 +45,26 @@ public static class JsonErrors
             exception.Path, exception.LineNumber, exception.BytePositionInLine, exception);
     }
 
+    /// <summary>Returns a sentence that names the type of a member; empty if JSON has no name for it.</summary>
+    internal static string Expect(JsonPropertyInfo? member)
+        => member is null || KindOf(member) == OtherKind ? "" : $" Expected: {KindOf(member)}.";
+
     private static string ExplainMembers(string what, JsonElement body, JsonTypeInfo type, string? path)
     {
-        var members = type.Properties.Select(member => member.Name).ToList();
-        var expected = $"Allowed members: {string.Join(", ", type.Properties.Select(Describe))}.";
+        var mismatch = JsonMismatch.Find(body, type, path);
+        var expected = $"Allowed members{mismatch.Within}: {string.Join(", ", mismatch.Type.Properties.Select(Describe))}.";
         if (body.ValueKind != JsonValueKind.Object) return $"The {what} is not a JSON object. {expected}";
-        var present = body.EnumerateObject().Select(member => member.Name).ToList();
-        if (present.Find(member => !members.Contains(member)) is { } unknown) return $"The member '{unknown}' is unknown. {expected}";
-        var missing = type.Properties.Where(member => member.IsRequired && !present.Contains(member.Name)).Select(member => $"'{member.Name}'").ToList();
-        if (missing.Count > 0) return $"The {what} lacks {string.Join(", ", missing)}. {expected}";
+        if (mismatch.FindUnknown() is { } unknown) return $"The member '{unknown.Name}' is unknown. {expected}";
+        if (mismatch.FindMissing() is [_, ..] missing) return $"The {what} lacks {string.Join(", ", missing)}{mismatch.Within}. {expected}";
         return $"The value at {path ?? "$"} is invalid. {expected}";
     }
 
-    private static string Describe(JsonPropertyInfo member)
+    private static string Describe(JsonPropertyInfo member) => $"{member.Name}{(member.IsRequired ? "" : "?")}: {KindOf(member)}";
+
+    private static string KindOf(JsonPropertyInfo member)
     {
         var type = Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType;
-        var kind = Type.GetTypeCode(type) switch
+        return Type.GetTypeCode(type) switch
         {
             _ when type.IsEnum => string.Join(" | ", Enum.GetValues(type).Cast<Enum>().Select(WireNames.Of)),
             TypeCode.Int16 => "16-bit integer",
@@ -64,8 +76,7 @@ public static class JsonErrors
             TypeCode.DateTime => "date-time",
             _ when type == typeof(DateTimeOffset) => "date-time",
             _ when type == typeof(JsonElement) => "any value",
-            _ => "value",
+            _ => OtherKind,
         };
-        return $"{member.Name}{(member.IsRequired ? "" : "?")}: {kind}";
     }
 }

@@ -16,7 +16,8 @@ internal static class OpenApiTransformers
 {
     private static readonly Lazy<Dictionary<string, XElement>> Docs = new(() => new[] { typeof(Problems), typeof(Refusal) }
         .SelectMany(type => XDocument.Load(Path.ChangeExtension(type.Assembly.Location, ".xml")).Descendants("member"))
-        .Where(member => member.Attribute("name")!.Value.StartsWith("T:", StringComparison.Ordinal) && member.Element("summary") is not null)
+        .Where(member => member.Attribute("name")!.Value.StartsWith("T:Actors.", StringComparison.Ordinal))
+        .Where(member => member.Element("summary") is not null)
         .ToDictionary(member => member.Attribute("name")!.Value[2..]));
 
     private static readonly ConcurrentDictionary<string, Type> Types = new();
