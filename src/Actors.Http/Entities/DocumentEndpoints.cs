@@ -42,6 +42,7 @@ internal static class DocumentEndpoints
     private static async Task<Ok<DocumentBody>> PatchAsync(
         HttpContext http, ActorsClient actors, string type, string id, EntityWrite write, AnyBody patch)
     {
+        JsonMediaTypes.RefuseJsonPatch(http.Request, patch.Json);
         var executed = await ExecuteAsync(http, actors, type, id, write, "patch", $"{{\"value\":{patch.Json}}}").ConfigureAwait(false);
         return TypedResults.Ok(new DocumentBody(type, id, executed.Version));
     }

@@ -1,8 +1,10 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using System.Reflection;
+using System.Runtime.InteropServices;
 using System.Text.Json;
-using System.Text.Unicode;
 using Actors.Compatibility;
+using Actors.Input;
 using Actors.Leases;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -27,12 +29,12 @@ internal static class JsonBody
         var text = await ReadTextAsync(request).ConfigureAwait(false);
         try
         {
-            return JsonSerializer.Deserialize<T>(text.Span, Options) ?? throw Invalid($"The body is null. {Allowed<T>()}", request);
+            return WholeNumbers.Deserialize<T>(text, Options) ?? throw new JsonException();
         }
         catch (JsonException exception)
         {
             // The serializer's own sentence names .NET types.
-            throw Invalid($"{Explain<T>(exception.Path ?? "$")} {Allowed<T>()}", request);
+            throw Invalid(Explain<T>(text, exception.Path ?? "$"), request);
         }
     }
 
@@ -62,69 +64,37 @@ internal static class JsonBody
     // Checks first that the body is JSON at all: "not JSON" and "the wrong JSON" are different errors.
     private static async Task<ReadOnlyMemory<byte>> ReadTextAsync(HttpRequest request)
     {
-        if (!request.HasJsonContentType())
-        {
-            throw new RefusedException(
-                new Refusal(ActorsErrorCode.NotSupported, "The body must be JSON. Send the header 'Content-Type: application/json'."),
-                StatusCodes.Status415UnsupportedMediaType);
-        }
-
+        var charset = JsonMediaTypes.Check(request);
         var bytes = await ReadBytesAsync(request).ConfigureAwait(false);
-        try
+        if (!JsonInput.TryRead(bytes, charset, out var json, out var fault))
         {
-            if (!IsUnicode(bytes.Span))
-            {
-                throw new RefusedException(new Refusal(
-                    ActorsErrorCode.MalformedJson, "The body contains invalid Unicode text: bytes that are not UTF-8, or half of a surrogate pair, such as \\ud800."));
-            }
+            throw new RefusedException(new Refusal(ActorsErrorCode.MalformedJson, $"The body is not valid JSON. {fault}"));
+        }
 
-            using var document = JsonDocument.Parse(
-                bytes, new JsonDocumentOptions { MaxDepth = ActorsJson.DepthMax, AllowDuplicateProperties = false });
-            return bytes;
-        }
-        catch (JsonException exception)
-        {
-            throw new RefusedException(new Refusal(
-                ActorsErrorCode.MalformedJson,
-                $"The body is not valid JSON: {Explain(exception)} At most {ActorsJson.DepthMax} levels are allowed, and no repeated members."));
-        }
+        // Text in another encoding can be longer in UTF-8.
+        return json.Length > BytesMax ? throw TooLarge() : json;
     }
 
-    /// <summary>
-    /// Whether every name and value is valid text. The parser does not check that, so half a surrogate pair would fail later, or be stored as
-    /// another character.
-    /// </summary>
-    private static bool IsUnicode(ReadOnlySpan<byte> json)
-    {
-        if (!Utf8.IsValid(json)) return false;
-        if (json.IndexOf("\\u"u8) < 0) return true;
-        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = ActorsJson.DepthMax });
-        try
-        {
-            while (reader.Read())
-            {
-                if (reader.ValueIsEscaped) reader.GetString();
-            }
-
-            return true;
-        }
-        catch (InvalidOperationException)
-        {
-            return false;
-        }
-    }
-
+    /// <summary>The server's pooled buffers hold a small body. Memory is allocated only for bytes that have arrived.</summary>
     private static async Task<ReadOnlyMemory<byte>> ReadBytesAsync(HttpRequest request)
     {
         if (request.ContentLength > BytesMax) throw TooLarge();
-        using var buffer = new MemoryStream((int)(request.ContentLength ?? 1024));
-        var chunk = new byte[16 * 1024];
+
+        var body = new ArrayBufferWriter<byte>();
         while (true)
         {
-            var read = await request.Body.ReadAsync(chunk, request.HttpContext.RequestAborted).ConfigureAwait(false);
-            if (read == 0) return buffer.ToArray();
-            buffer.Write(chunk, 0, read);
-            if (buffer.Length > BytesMax) throw TooLarge();
+            var read = await request.BodyReader.ReadAsync(request.HttpContext.RequestAborted).ConfigureAwait(false);
+            var length = read.Buffer.Length;
+            var fits = body.WrittenCount + length <= BytesMax;
+            if (fits && length > 0)
+            {
+                read.Buffer.CopyTo(body.GetSpan((int)length));
+                body.Advance((int)length);
+            }
+
+            request.BodyReader.AdvanceTo(read.Buffer.End);
+            if (!fits) throw TooLarge();
+            if (read.IsCompleted) return body.WrittenMemory;
         }
     }
 
@@ -134,28 +104,28 @@ internal static class JsonBody
     private static RefusedException Invalid(string wrong, HttpRequest request) => RequestHeaders.Refuse(
         $"The body of {request.Method} {request.Path.Value} is not valid. {wrong} The schema is at /openapi/v1.json.");
 
-    private static string Explain<T>(string path)
+    private static string Explain<T>(ReadOnlyMemory<byte> json, string path)
     {
-        var member = ActorsJson.Options.GetTypeInfo(typeof(T)).Properties.FirstOrDefault(member => path == $"$.{member.Name}");
-        var type = member is null ? null : Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType;
-        return type is { IsEnum: true }
-            ? $"Unknown {member!.Name}. Use {WireWords.Of(type)}."
-            : $"The value at '{path}' has the wrong type or is unknown, or a required member is missing.";
+        using var document = JsonDocument.Parse(json);
+        var mismatch = JsonMismatch.Find(document.RootElement, ActorsJson.Options.GetTypeInfo(typeof(T)), path);
+        var (culprit, cause) = FindCause(mismatch, path);
+        json.Span.Overlaps(JsonMarshal.GetRawUtf8Value(culprit), out var offset);
+        var members = mismatch.Type.Properties.Select(member => member.IsRequired ? $"{member.Name} (required)" : member.Name);
+        var allowed = string.Join(", ", members.DefaultIfEmpty("none"));
+        return $"Line {TextPosition.After(json.Span[..offset]).Line}: {cause} Allowed members{mismatch.Within}: {allowed}.";
     }
 
-    private static string Allowed<T>()
+    private static (JsonElement Culprit, string Cause) FindCause(JsonMismatch mismatch, string path)
     {
-        var members = ActorsJson.Options.GetTypeInfo(typeof(T)).Properties.Select(member => member.IsRequired ? $"{member.Name} (required)" : member.Name);
-        return $"Allowed members: {string.Join(", ", members)}.";
-    }
+        if (mismatch.Value.ValueKind != JsonValueKind.Object) return (mismatch.Value, "The body is not a JSON object.");
+        if (mismatch.FindUnknown() is { } unknown) return (unknown.Value, $"The member '{mismatch.Path}.{unknown.Name}' is unknown.");
+        if (mismatch.FindMissing() is [_, ..] missing) return (mismatch.Value, $"The object lacks {string.Join(", ", missing)}.");
 
-    private static string Explain(JsonException exception)
-    {
-        // The reader's own sentence, without the path that it repeats at its end.
-        var message = exception.Message;
-        var path = message.IndexOf(" Path:", StringComparison.Ordinal);
-        var sentence = path > 0 ? message[..path] : message;
-        return string.IsNullOrEmpty(exception.Path) ? sentence : $"at {exception.Path}: {sentence}";
+        var declared = mismatch.Member?.PropertyType ?? typeof(object);
+        var type = Nullable.GetUnderlyingType(declared) ?? declared;
+        return type.IsEnum
+            ? (mismatch.Culprit, $"Unknown {mismatch.Member!.Name}. Use {WireWords.Of(type)}.")
+            : (mismatch.Culprit, $"The value at '{path}' has the wrong type or is out of range.{JsonErrors.Expect(mismatch.Member)}");
     }
 }
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 using Actors.Compatibility;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -9,7 +10,7 @@ namespace Actors.Requests;
 /// <summary>
 /// Writes the replies of the API with its own serializer options. Those of the application belong to the application's endpoints.
 /// </summary>
-internal static class JsonReplies
+internal static partial class JsonReplies
 {
     internal static JsonSerializerOptions Options { get; } = Create();
 
@@ -34,7 +35,7 @@ internal static class JsonReplies
 
     /// <summary>The path of the request. <see cref="PathString"/> would not escape a '%' in a name that looks like an escape.</summary>
     internal static string PathOf(HttpRequest request)
-        => $"{request.PathBase}{string.Join('/', request.Path.Value!.Split('/').Select(Uri.EscapeDataString))}";
+        => $"{PrefixOf(request)}{string.Join('/', request.Path.Value!.Split('/').Select(Uri.EscapeDataString))}";
 
     internal static void Configure(JsonSerializerOptions json)
     {
@@ -45,6 +46,24 @@ internal static class JsonReplies
         json.RespectRequiredConstructorParameters = true;
         json.Converters.Add(new JsonStringEnumConverter(WireNames.Policy, allowIntegerValues: false));
     }
+
+    /// <summary>
+    /// The sub-path of the application, else the one that a proxy has removed. A relative address would need neither, but clients resolve
+    /// the address against their base address.
+    /// </summary>
+    private static string PrefixOf(HttpRequest request)
+    {
+        if (request.PathBase.HasValue) return request.PathBase.ToUriComponent();
+
+        // Each of several proxies adds its own.
+        var parts = request.Headers.GetCommaSeparatedValues("X-Forwarded-Prefix").Select(part => part.TrimEnd('/'));
+        var prefix = string.Concat(parts);
+        return SubPath().IsMatch(prefix) ? prefix : "";
+    }
+
+    // No empty segment and no backslash: the address must stay on this host.
+    [GeneratedRegex(@"^(/[A-Za-z0-9._~%-]+)+\z")]
+    private static partial Regex SubPath();
 
     private static JsonSerializerOptions Create()
     {

@@ -13,7 +13,10 @@ internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEndin
 
     public async Task<FeedBatch> ReadAsync(ReadFeed request, CancellationToken cancellationToken)
     {
-        if (await FeedStarts.ResolveAsync(store, request.After, cancellationToken) is not { } cursor) return new FeedBatch([], "", FeedStarts.Invalid);
+        if (await FeedStarts.ResolveAsync(store, request.After, cancellationToken) is not { } cursor)
+        {
+            return new FeedBatch([], "", FeedStarts.Refuse(request.After));
+        }
 
         var filter = new FeedFilter(request.Kind, request.Prefix)
         {
