@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Actors.Input;
 
 namespace Actors.Sagas.Definitions;
 
@@ -55,6 +56,7 @@ internal sealed class DeclaredMembers(DefinitionPart declaration)
             (Secret, JsonValueKind.String) when plain.ValueEquals(SecretJson.Hidden) => throw new HiddenSecretException(),
             (Secret, JsonValueKind.String) => new JsonObject { [SecretJson.Member] = plain.GetString() },
             ("integer", JsonValueKind.Number) when plain.TryGetInt64(out _) => value,
+            ("integer", JsonValueKind.Number) when WholeNumbers.Read(plain) is { } whole => whole,
             ("number", JsonValueKind.Number) when plain.TryGetDecimal(out _) => value,
             ("string", JsonValueKind.String) or ("boolean", JsonValueKind.True or JsonValueKind.False) => value,
             ("object", JsonValueKind.Object) or ("array", JsonValueKind.Array) => value,

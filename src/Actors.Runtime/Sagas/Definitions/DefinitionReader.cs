@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text.Json;
+using Actors.Input;
 using Actors.Records;
 using static Actors.Sagas.SagaRules;
 
@@ -19,7 +20,7 @@ internal sealed class DefinitionReader
     {
         if (document.Length > LengthMax) throw new DefinitionException("", $"The definition has {document.Length} characters. Use at most {LengthMax}, and at most {StepsMax} steps.");
         var root = new DefinitionPart(Parse(document), "");
-        root.Allow("input", "steps", "deadlineSeconds", "retentionDays");
+        AllowDescribed(root, "input", "steps", "deadlineSeconds", "retentionDays");
         var input = new DeclaredMembers(root.Require("input"));
         var reader = new DefinitionReader();
         reader.ReadSteps(root.Require("steps"), new PlaceholderScope(input, ImmutableDictionary<string, DeclaredMembers?>.Empty), default);
@@ -36,15 +37,13 @@ internal sealed class DefinitionReader
     /// <exception cref="DefinitionException">The text is no JSON that every reader accepts.</exception>
     internal static JsonElement Parse(string json)
     {
-        try
+        if (!JsonInput.TryRead(json, out var text, out var fault))
         {
-            // Reading refuses repeated members, and writing refuses half a surrogate pair.
-            return JsonSerializer.SerializeToElement(ActorsJson.Read<JsonElement>(json), ActorsJson.Options);
+            throw new DefinitionException("", $"The text is not valid JSON. {fault}");
         }
-        catch (Exception exception) when (exception is JsonException or InvalidOperationException or ArgumentException)
-        {
-            throw new DefinitionException("", $"The text is not valid JSON. It can have at most {ActorsJson.DepthMax} levels and no repeated members.");
-        }
+
+        // Writing gives names and strings one spelling, whichever escapes they had.
+        return JsonSerializer.SerializeToElement(JsonElement.Parse(text.Span), ActorsJson.Options);
     }
 
     /// <summary>Returns what the steps after these can refer to.</summary>
@@ -58,7 +57,7 @@ internal sealed class DefinitionReader
             if (!_names.Add(name)) throw part.Require("name").Fault($"The name '{name}' is taken. Give each step its own name.");
             if (part["parallel"] is { } group)
             {
-                part.Allow("name", "parallel");
+                AllowDescribed(part, "name", "parallel");
                 if (place.Group is not null) throw part.Fault($"The group is inside of the group '{place.Group}'. Add its steps to that group.");
                 after = ReadSteps(group, after, place with { Group = name });
                 continue;
@@ -75,6 +74,13 @@ internal sealed class DefinitionReader
         return after;
     }
 
+    /// <summary>JSON has no comments, so the document and each step can have a description for their readers.</summary>
+    private static void AllowDescribed(DefinitionPart part, params string[] names)
+    {
+        part.Allow([.. names, "description"]);
+        if (part["description"] is { Value.ValueKind: not JsonValueKind.String } wrong) throw wrong.Fault("The value must be a string.");
+    }
+
     private void Add(DefinitionPart part, JsonStep step)
     {
         var afterPivot = _steps.Exists(one => one.Plan.Class == SagaStepClass.Pivot);
@@ -86,18 +92,18 @@ internal sealed class DefinitionReader
     {
         if (part["when"] is { } condition)
         {
-            part.Allow("name", "when", "then", "otherwise");
+            AllowDescribed(part, "name", "when", "then", "otherwise");
             return new JsonStep(SagaPlanStep.Create(name, SagaStepClass.Condition) with { Do = SagaCommand.ConditionKind }, new ConditionCall(condition, scope));
         }
 
         if (part["signal"] is { } signal)
         {
-            part.Allow("name", "signal", "timeoutSeconds");
+            AllowDescribed(part, "name", "signal", "timeoutSeconds");
             return new JsonStep(Wait(SagaCommand.SignalKind, part.Require("timeoutSeconds")), Signal: new DeclaredMembers(signal));
         }
 
         if (part["delaySeconds"] is not { } delay) return ReadCalls(part, name, scope);
-        part.Allow("name", "delaySeconds");
+        AllowDescribed(part, "name", "delaySeconds");
         return new JsonStep(Wait(SagaCommand.DelayKind, delay));
 
         SagaPlanStep Wait(string kind, DefinitionPart time) => SagaPlanStep.Create(name, SagaStepClass.Wait) with { Do = kind, Timeout = time.Seconds(WaitMin, WaitMax) };
@@ -106,7 +112,7 @@ internal sealed class DefinitionReader
     private static JsonStep ReadCalls(DefinitionPart part, string name, PlaceholderScope scope)
     {
         if ((part["do"] ?? part["undo"]) is null) throw part.Fault("The step does nothing. Add one of: do, parallel, when, signal, delaySeconds.");
-        part.Allow("name", "class", "do", "undo", "timeoutSeconds", "retry", "undoRetry");
+        AllowDescribed(part, "name", "class", "do", "undo", "timeoutSeconds", "retry", "undoRetry");
         var word = part["class"]?.OneOf("compensatable", "pivot", "retriable", "query", "compensation");
         if (word is null && part["undo"] is null) throw part.Fault("The step has no 'undo'. Add one, or add the 'class' pivot, retriable or query.");
         var plan = SagaPlanStep.Create(name, word is null ? SagaStepClass.Compensatable : Enum.Parse<SagaStepClass>(word, ignoreCase: true));

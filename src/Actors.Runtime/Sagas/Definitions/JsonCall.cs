@@ -177,7 +177,11 @@ internal sealed class ConditionCall : JsonCall
 
     private static bool AreEqual(string left, string right) => CanonicalJson.Write(left).SequenceEqual(CanonicalJson.Write(right));
 
-    private decimal Number(string json) => JsonElement.Parse(SecretJson.Reveal(json)) is { ValueKind: JsonValueKind.Number } value && value.TryGetDecimal(out var number)
-        ? number
-        : throw _part.Fault($"'{_comparison}' compares numbers, but one of the values is none.");
+    private decimal Number(string json)
+    {
+        // A placeholder inside of a value adds its levels to those of the value.
+        var value = JsonElement.Parse(SecretJson.Reveal(json), new JsonDocumentOptions { MaxDepth = int.MaxValue });
+        if (value.ValueKind == JsonValueKind.Number && value.TryGetDecimal(out var number)) return number;
+        throw _part.Fault($"'{_comparison}' compares numbers, but one of the values is none.");
+    }
 }
