@@ -46,7 +46,7 @@ internal static class CompletionCommand
         {
             var line = parsed.GetValue(text)!;
             var isOption = line.Split(' ')[^1].StartsWith('-');
-            var items = root.Parse(line).GetCompletions(line.Length).Select(item => item.Label);
+            var items = root.Parse(line, Root.Syntax).GetCompletions(line.Length).Select(item => item.Label);
             foreach (var item in items.Where(item => item.StartsWith('-') == isOption && !item.StartsWith('/'))) Console.WriteLine(item);
         });
         return command;

@@ -21,17 +21,33 @@ internal static class DevCommand
                 throw new UsageException($"The library {Sqlite} is missing. Copy its file from where 'actors' was published into the same folder.");
             }
 
+            if (parsed.GetValue(port) is < 0 or > ushort.MaxValue) throw new UsageException($"--port must be from 0 to {ushort.MaxValue}.");
+            if (string.IsNullOrWhiteSpace(parsed.GetValue(data))) throw new UsageException("--data is empty. Use the path of a folder.");
+
             var folder = Path.GetFullPath(parsed.GetValue(data)!);
-            var builder = WebApplication.CreateBuilder(
-            [
-                $"--Actors:Http:Urls=http://127.0.0.1:{parsed.GetValue(port)}",
-                $"--Actors:Data={folder}",
-                "--Logging:LogLevel:Default=Warning",
-            ]);
+            var builder = CreateBuilder(parsed.GetValue(port), folder);
             builder.AddActorsServer();
             Messages.Write($"The data is in {folder}. Open the address in a browser to see the console. Ctrl+C stops the server.");
             return builder.RunActorsAsync();
         });
         return dev;
+    }
+
+    private static WebApplicationBuilder CreateBuilder(int port, string folder)
+    {
+        try
+        {
+            return WebApplication.CreateBuilder(
+            [
+                $"--Actors:Http:Urls=http://127.0.0.1:{port}",
+                $"--Actors:Data={folder}",
+                "--Logging:LogLevel:Default=Warning",
+            ]);
+        }
+        catch (InvalidDataException fault)
+        {
+            // It names the settings file of the current folder.
+            throw new UsageException($"{fault.Message} Fix its JSON, or start in another folder.");
+        }
     }
 }

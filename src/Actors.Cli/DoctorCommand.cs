@@ -38,13 +38,22 @@ internal static class DoctorCommand
 
     private static async Task ExamineAsync(ApiClient api, Action<bool, string, string?> add, CancellationToken cancellationToken)
     {
-        var overview = (await api.SendAsync(new ApiRequest(HttpMethod.Get, "/overview"), cancellationToken).ConfigureAwait(false)).With("at");
-        add(true, $"The server at {api.Url} answers.", null);
-        var clock = (TimeProvider.System.GetUtcNow() - overview["at"]!.GetValue<DateTimeOffset>()).Duration();
+        var answer = await api.SendAsync(new ApiRequest(HttpMethod.Get, "/overview"), cancellationToken).ConfigureAwait(false);
+        var overview = answer.With("at");
+        add(true, $"The server at {api.Address} answers.", null);
+
+        // The overview is cached, so its time is not the server's clock.
+        var clock = (TimeProvider.System.GetUtcNow() - answer.Date)?.Duration();
         if (clock > ClockMax)
         {
-            add(false, $"This machine's clock and the server's differ by {clock.TotalSeconds:0} seconds.", "Synchronize them. Locks stay safe, but times are shown wrong.");
+            add(
+                false,
+                $"This machine's clock and the server's differ by {clock.Value.TotalSeconds:0} seconds.",
+                "Synchronize them. Locks stay safe, but times are shown wrong.");
         }
+
+        var age = answer.Date - overview["at"]!.GetValue<DateTimeOffset>();
+        if (age > ClockMax) add(true, $"The following findings are {age.Value.TotalSeconds:0} seconds old.", null);
 
         foreach (var (status, count) in overview["silos"]!.AsObject())
         {
@@ -56,7 +65,7 @@ internal static class DoctorCommand
             add(
                 false,
                 $"{saga["count"]} sagas '{saga["definition"]}' are stuck at '{saga["step"]}': {saga["error"]?["detail"] ?? saga["error"]?["code"]}",
-                $"Mend the cause, then: actors saga retry {saga["definition"]} {saga["id"]}");
+                $"Fix the cause, then: {Shell.Command("actors saga retry", $"{saga["definition"]}", $"{saga["id"]}")}");
         }
 
         foreach (var role in overview["vacantRoles"]!.AsArray()) add(false, $"Nobody leads the role '{role!["role"]}'.", "Start a candidate for it.");
@@ -75,15 +84,16 @@ internal static class DoctorCommand
 
     private static (string Finding, string Advice) Explain(JsonNode subscription)
     {
-        var name = subscription["name"];
         var status = subscription["status"]!.ToString();
         var deadLetters = subscription["deadLetters"]!.GetValue<int>();
-        if (status == "stopped") return ("has stopped", $"Choose where it continues: actors subscription seek {name}");
-        if (deadLetters > 0) return ($"has dead letters: {deadLetters}", $"Fix the cause, then: actors subscription retry {name}");
+        if (status == "stopped") return ("has stopped", $"Choose where it continues: {Command("seek")}");
+        if (deadLetters > 0) return ($"has dead letters: {deadLetters}", $"Fix the cause, then: {Command("retry")}");
 
         var waiting = $"has undelivered events since {subscription["since"]!.GetValue<DateTimeOffset>():u}";
         return status == "paused"
-            ? ($"is paused and {waiting}", $"To continue: actors subscription resume {name}")
-            : (waiting, $"Check its subscriber or destination: actors subscription get {name}");
+            ? ($"is paused and {waiting}", $"To continue: {Command("resume")}")
+            : (waiting, $"Check its subscriber or destination: {Command("get")}");
+
+        string Command(string verb) => Shell.Command($"actors subscription {verb}", $"{subscription["name"]}");
     }
 }

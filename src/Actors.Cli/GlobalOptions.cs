@@ -34,7 +34,8 @@ internal sealed class GlobalOptions
 
     internal bool Json(ParseResult parsed) => parsed.GetValue(_output) == "json";
 
-    internal ApiClient Client(ParseResult parsed) => new(Servers.Find(parsed.GetValue(_server)), Curl(parsed));
+    internal ApiClient Client(ParseResult parsed)
+        => new(Servers.Find(parsed.GetValue(_server)), CallerToken.FromEnvironment(), Curl(parsed));
 }
 
 /// <summary>The command line or a setting is wrong.</summary>

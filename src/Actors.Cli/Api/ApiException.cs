@@ -22,7 +22,7 @@ internal sealed class ApiException : Exception
     /// <summary>The problem document, with facts such as 'holder'.</summary>
     internal JsonObject Problem { get; private init; } = [];
 
-    internal static ApiException From(int status, byte[] body, Uri url)
+    internal static ApiException From(int status, byte[] body, string url)
     {
         JsonObject? problem = null;
         try
@@ -40,20 +40,20 @@ internal sealed class ApiException : Exception
             return new ApiException($"{url} answered {status}, and did not say why. {hint}", ExitCodes.Of(status)) { Retryable = status >= 500, OutcomeUnknown = status >= 500 };
         }
 
-        var help = status == 401 ? $" Set {ApiClient.TokenVariable} to a valid token." : "";
+        var help = status == 401 ? $" Set {CallerToken.Variable} to a valid token." : "";
         return new ApiException($"{problem["detail"] ?? problem["title"]} ({code}){help}", ExitCodes.Of(status))
         {
             Code = code.ToString(),
-            Retryable = problem["retryable"]?.GetValue<bool>() == true,
+            Retryable = problem["retryable"]?.GetValueKind() == JsonValueKind.True,
             OutcomeUnknown = status >= 500,
             Problem = problem,
         };
     }
 
-    internal static ApiException NotTheApi(Uri url)
+    internal static ApiException NotTheApi(string url)
         => new($"{url} did not answer as an Actors server does. Set --server or ACTORS_URL to the address of one.", ExitCodes.Unavailable);
 
-    internal static ApiException Unreachable(Uri url, Exception exception)
+    internal static ApiException Unreachable(string url, Exception exception)
     {
         var cause = exception is OperationCanceledException ? "no answer in time" : exception.GetBaseException().Message.TrimEnd('.');
         var help = exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }

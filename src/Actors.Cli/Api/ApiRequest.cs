@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Actors.Cli.Output;
 
 namespace Actors.Cli.Api;
 
@@ -13,9 +14,12 @@ internal sealed record ApiRequest(HttpMethod Method, string Path, JsonNode? Body
     internal IReadOnlyDictionary<string, string> Headers { get; init; } = new Dictionary<string, string>();
 
     /// <summary>Joins the parts of a path below /v1, and escapes them.</summary>
-    internal static string PathOf(params IEnumerable<string> parts) => string.Concat(parts.Select(part => part is "." or ".."
-        ? throw new UsageException($"'{part}' cannot be a name: it has another meaning in the path of a URL.")
-        : $"/{Uri.EscapeDataString(part)}"));
+    internal static string PathOf(params IEnumerable<string> parts) => string.Concat(parts.Select(part => part switch
+    {
+        "" => throw new UsageException("A name is empty. Check the variables in the command line."),
+        "." or ".." => throw new UsageException($"'{part}' cannot be a name: it has another meaning in the path of a URL."),
+        _ => $"/{Uri.EscapeDataString(part)}",
+    }));
 
     /// <summary>The request with one more parameter in its query; the same one if there is no value.</summary>
     internal ApiRequest With(string parameter, string? value)
@@ -25,19 +29,20 @@ internal sealed record ApiRequest(HttpMethod Method, string Path, JsonNode? Body
     internal ApiRequest WithHeader(string name, string value) => this with { Headers = new Dictionary<string, string>(Headers) { [name] = value } };
 
     /// <summary>The same request as a command for a shell.</summary>
-    internal string ToCurl(Uri url)
+    internal string ToCurl(Uri url, CallerToken token)
     {
         var line = new StringBuilder("curl -sS");
         if (Headers.ContainsKey("Accept")) line.Append('N');
         if (Method != HttpMethod.Get && (Method != HttpMethod.Post || Body is null)) line.Append(" -X ").Append(Method);
-        line.Append(' ').Append(Quote(new Uri(url, $"v1{Path}").AbsoluteUri));
-        foreach (var (name, value) in Headers) line.Append(" -H ").Append(Quote($"{name}: {value}"));
+        var address = new Uri(url, $"v1{Path}").GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped);
+        line.Append(' ').Append(Shell.Quote(address));
+        foreach (var (name, value) in Headers) line.Append(" -H ").Append(Shell.Quote($"{name}: {value}"));
 
-        // The token itself would stay in the shell's history.
-        if (Environment.GetEnvironmentVariable(ApiClient.TokenVariable) is { Length: > 0 }) line.Append($" -H \"Authorization: Bearer ${ApiClient.TokenVariable}\"");
-        if (Body is not null) line.Append(" --json ").Append(Quote(Body.ToJsonString(Output.Cell.Line)));
+        // With a user name only, curl asks for the password.
+        var user = Uri.UnescapeDataString(url.UserInfo.Split(':')[0]);
+        if (token.Expression is { } bearer) line.Append(" -H \"Authorization: Bearer ").Append(bearer).Append('"');
+        else if (user.Length > 0) line.Append(" -u ").Append(Shell.Quote(user));
+        if (Body is not null) line.Append(" --json ").Append(Shell.Quote(Body.ToJsonString(Cell.Line)));
         return line.ToString();
-
-        static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
     }
 }

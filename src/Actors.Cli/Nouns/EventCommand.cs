@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text;
 using System.Text.Json.Nodes;
 using Actors.Cli.Api;
 using Actors.Cli.Output;
@@ -25,7 +26,7 @@ internal static class EventCommand
             new("--kind") { Description = "Only events of this kind: lock, role, entity/TYPE or saga/DEFINITION." },
             new("--prefix") { Description = "Only events of things whose name begins with this." },
             new("--type") { Description = "Only events of this type, such as saga-completed. audit: what operators do." },
-            new("--after") { Description = "Only events after this one: the member 'cursor' of an event in JSON." },
+            new("--after") { Description = "Only events after a time, or after the 'cursor' of an event in JSON." },
         ];
         var command = new Command(name, description);
         foreach (var filter in filters) command.Options.Add(filter);
@@ -49,11 +50,14 @@ internal static class EventCommand
             {
                 var from = last is null ? request : request.WithHeader("Last-Event-ID", last);
                 using var response = await api.StartAsync(from, cancellationToken).ConfigureAwait(false);
+                var isStream = response.Content.Headers.ContentType?.MediaType == "text/event-stream";
+                if (!isStream && last is null) throw ApiException.NotTheApi(api.Address);
+
                 using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false));
                 JsonNode? data = null;
                 while (await lines.ReadLineAsync(cancellationToken).ConfigureAwait(false) is { } line)
                 {
-                    if (line.StartsWith("data: ", StringComparison.Ordinal)) data = JsonNode.Parse(line[6..]);
+                    if (line.StartsWith("data: ", StringComparison.Ordinal)) data = api.Parse(Encoding.UTF8.GetBytes(line[6..]));
                     if (!line.StartsWith("id: ", StringComparison.Ordinal)) continue;
                     last = line[4..];
 
@@ -68,6 +72,10 @@ internal static class EventCommand
             catch (Exception fault) when (last is not null && fault is IOException or HttpRequestException or ApiException { Retryable: true })
             {
                 Messages.Write("The server has ended the stream. Continuing when it answers.");
+            }
+            catch (IOException fault)
+            {
+                throw ApiException.Unreachable(api.Address, fault);
             }
 
             await Task.Delay(Pause, cancellationToken).ConfigureAwait(false);

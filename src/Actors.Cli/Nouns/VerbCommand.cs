@@ -1,8 +1,8 @@
 using System.CommandLine;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Actors.Cli.Api;
+using Actors.Cli.Input;
 using Actors.Cli.Output;
 
 namespace Actors.Cli.Nouns;
@@ -21,7 +21,7 @@ internal sealed partial class VerbCommand
     private readonly List<(Part Part, Option<string?> Option)> _options;
     private readonly Argument<string?> _json = new("JSON")
     {
-        Description = "The JSON to send. '-' reads it from standard input. [default: {}]",
+        Description = "The JSON to send, its file, or '-' for standard input. [default: {}]",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -32,10 +32,6 @@ internal sealed partial class VerbCommand
         (_global, _noun, _verb) = (global, noun, verb);
         _arguments = [.. Placeholders().Matches(verb.Path).Select(match => Completion.Argument(global, noun, match.Groups[1].Value))];
         _options = [.. verb.Options.Select(part => (part, ToOption(part)))];
-        _limit.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<int>() < 1) result.AddError("--limit must be at least 1.");
-        });
     }
 
     internal static Command Create(GlobalOptions global, Noun noun, Verb verb)
@@ -64,6 +60,8 @@ internal sealed partial class VerbCommand
 
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
+        if (_verb.Name == "list" && parsed.GetValue(_limit) < 1) throw new UsageException("--limit must be at least 1.");
+
         var api = _global.Client(parsed);
         var request = await CreateAsync(parsed, api, cancellationToken).ConfigureAwait(false);
         var printer = new Printer(_global.Json(parsed));
@@ -129,15 +127,14 @@ internal sealed partial class VerbCommand
             if (value is null) continue;
             var member = part.Member ?? part.Option;
             if (part.Place == Place.Query) request = request.With(member, value);
-            else if (part.Place == Place.IfMatch) request = request.WithHeader("If-Match", $"\"{value}\"");
+            else if (part.Place == Place.IfMatch) request = request.WithHeader("If-Match", ToTag(part, value));
             else if (part.Place == Place.Words) body[member] = new JsonArray([.. value.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(word => (JsonNode)word)]);
-            else body[member] = part.Place == Place.Text ? value : Parse(value, $"value of --{part.Option}");
+            else body[member] = part.Place == Place.Text ? value : JsonArgument.ReadNumber(part.Option, value);
         }
 
         if (_verb.Json is { } place)
         {
-            var text = parsed.GetValue(_json) ?? "{}";
-            var json = Parse(text == "-" ? await Console.In.ReadToEndAsync(cancellationToken).ConfigureAwait(false) : text, "argument JSON");
+            var json = JsonArgument.Read(parsed.GetValue(_json));
             if (place.Length == 0) return request with { Body = json };
             body[place] = json;
         }
@@ -152,17 +149,9 @@ internal sealed partial class VerbCommand
         _ => throw new UsageException($"Several hold this {_noun.Name}. Choose one with --{part.Option}: see 'actors {_noun.Name} get'."),
     };
 
-    private static JsonNode? Parse(string text, string what)
-    {
-        try
-        {
-            return JsonNode.Parse(text);
-        }
-        catch (JsonException fault)
-        {
-            throw new UsageException($"The {what} is not valid: {fault.Message}");
-        }
-    }
+    private static string ToTag(Part part, string value) => value.AsSpan().Trim().ContainsAnyExceptInRange(' ', '~')
+        ? throw new UsageException($"The value of --{part.Option} is not valid. Use a number, such as 7.")
+        : $"\"{value.Trim()}\"";
 
     [GeneratedRegex(@"\{([A-Z]+)\}")]
     private static partial Regex Placeholders();

@@ -9,8 +9,12 @@ namespace Actors.Cli.Output;
 /// <summary>Values as people read them.</summary>
 internal static class Cell
 {
+    /// <summary>Requests and answers wrap users' values, which can have the full depth themselves.</summary>
+    internal const int DepthMax = 2 * ActorsJson.DepthMax;
+
     /// <summary>Readable JSON. What a terminal could take for a command stays escaped.</summary>
-    internal static readonly JsonSerializerOptions Line = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    internal static readonly JsonSerializerOptions Line =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = DepthMax };
 
     internal static readonly JsonSerializerOptions Block = new(Line) { WriteIndented = true };
 

@@ -41,7 +41,7 @@ internal sealed class Printer(bool json, Times times = Times.Relative, params in
         foreach (var (name, value) in members)
         {
             if (value is null or JsonArray { Count: 0 } or JsonObject { Count: 0 }) continue;
-            if (value is JsonArray { } items && items[0] is JsonObject) blocks.Add((name, TableOf(items)));
+            if (value is JsonArray { } items && items[0] is JsonObject && ColumnsOf(items).Count > 0) blocks.Add((name, TableOf(items)));
             else if (value is not JsonObject) AddField(name, Cell.Of([value], Times.Both));
             else if (value.ToJsonString(Cell.Line) is { Length: <= InlineMax } line) AddField(name, Cell.Clean(line));
             else blocks.Add((name, new Text(string.Join('\n', value.ToJsonString(Cell.Block).Split('\n').Select(Cell.Clean)))));
@@ -79,10 +79,15 @@ internal sealed class Printer(bool json, Times times = Times.Relative, params in
         Render(table);
     }
 
-    private static Table TableOf(JsonArray items)
+    private static List<string> ColumnsOf(JsonArray items)
     {
         var members = items.OfType<JsonObject>().SelectMany(item => item).Where(member => member.Value is not (null or JsonObject { Count: 0 }));
-        var names = members.Select(member => member.Key).Distinct().ToList();
+        return [.. members.Select(member => member.Key).Distinct()];
+    }
+
+    private static Table TableOf(JsonArray items)
+    {
+        var names = ColumnsOf(items);
         var table = Create(names);
         foreach (var item in items) table.AddRow(names.Select(name => new Text(Cell.Of(Members.Of(item, name), Times.Relative))));
         return table;

@@ -1,0 +1,70 @@
+using Actors.Tests.Requests;
+
+namespace Actors.Tests.Cli;
+
+/// <summary>What scripts give to the <c>actors</c> command arrives unchanged, or is refused.</summary>
+public sealed class CommandInputTests(HttpNode node) : IClassFixture<HttpNode>, IDisposable
+{
+    private const string Warning =
+        "actors: Standard input is not read. Add the argument '-' to send it, or '{}' to send an empty object.\n";
+
+    private readonly Script _script = new();
+
+    public void Dispose() => _script.Dispose();
+
+    [Theory]
+    [InlineData("""printf '\xef\xbb\xbf{"value":"Müller"}' > in.json; put in.json""")]
+    [InlineData("""printf '{"value":"Müller"}' | iconv -f utf-8 -t utf-16 > in.json; put @in.json""")]
+    [InlineData("""printf '{"value":"Müller"}' | put -""")]
+    [InlineData("""put '{"value":"Müller"}'""")]
+    public async Task Text_passes_through_under_a_locale_that_is_not_UTF8(string put)
+    {
+        var output = await RunAsync($$"""
+            export LC_ALL=en_US.ISO-8859-1 2>/dev/null
+            put() { actors entity send document {{Guid.NewGuid():N}} put "$1" --curl; }
+            {{put}}
+            """);
+        Assert.EndsWith("--json '{\"value\":\"Müller\"}'\n", output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("""printf '{"value":"M\xfcller"}' | actors entity send document d put -""", "Line 1 has bytes that are not UTF-8", 2)]
+    [InlineData("""actors entity send document d put $'{"value":"M\xfcller"}'""", "Argument 6 is not UTF-8", 2)]
+    [InlineData("actors entity send document d put @/dev/zero", "is too large", 2)]
+    [InlineData("""echo '{"a":1}' > in.json; actors entity send counter c get < in.json""", "Add the argument '-'", 2)]
+    [InlineData("""echo '{"a":1}' > in.json; sh -c 'actors entity send counter c get < in.json; exit $?'""", "Add the argument '-'", 2)]
+    [InlineData("""{ sleep 1; echo '{"a":1}'; } | actors entity send counter c get""", "Add the argument '-'", 2)]
+    [InlineData("actors lock run a --ttl soon -- true", "'soon' is not a ", 125)]
+    [InlineData("actors lock list -o xml", "Must be one of: 'table' 'json'", 2)]
+    [InlineData("actors lock 2>/dev/full --no", "", 2)]
+    [InlineData("actors lock run a --wait 2000h -- true", "--wait must be at most 49 days", 125)]
+    [InlineData("mkdir settings/actors; echo null > settings/actors/servers.json; actors server list", "Fix or delete the file", 2)]
+    [InlineData("echo '{' > appsettings.json; actors dev --port 0", "appsettings.json", 2)]
+    public async Task A_mistake_is_refused_with_its_cause(string command, string cause, int code)
+    {
+        var output = await RunAsync($"{command}; echo \"exit $?\"");
+        Assert.Contains(cause, output, StringComparison.Ordinal);
+        Assert.EndsWith($"exit {code}\n", output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(@"printf 'a\nb\n' | while read -r id; do actors entity send counter $id get; done", "value  0\nvalue  0\n")]
+    [InlineData(@"printf '{}\n{}\n' > all; while read -r _; do actors entity send counter a get; done < all", "value  0\nvalue  0\n")]
+    [InlineData("mkfifo open; exec 0<>open; actors entity send counter a get; true", Warning + "value  0\n")]
+    [InlineData("actors entity send counter a get <&-; actors entity send counter a get 0>/dev/null", "value  0\nvalue  0\n")]
+    [InlineData("echo '{}' | { actors entity send counter a get; cat; }", Warning + "value  0\n{}\n")]
+    public async Task Input_that_the_command_has_inherited_is_left_alone(string script, string expected)
+        => Assert.Equal(expected, await RunAsync(script));
+
+    [Fact]
+    public async Task A_value_of_the_full_depth_is_sent_and_shown()
+    {
+        var deep = new string('[', 63) + new string(']', 63);
+        var output = await RunAsync($$"""
+            actors entity send document deep put '{"value":{{deep}}}' > /dev/null && actors entity list document --prefix deep -o json
+            """);
+        Assert.Contains(deep, string.Concat(output.Where(character => !char.IsWhiteSpace(character))), StringComparison.Ordinal);
+    }
+
+    private Task<string> RunAsync(string script) => _script.RunAsync(node.Host.Http.BaseAddress!, script);
+}
