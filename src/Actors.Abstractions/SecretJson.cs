@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Actors.Input;
 
 namespace Actors;
 
@@ -42,11 +43,11 @@ public static class SecretJson
         ArgumentNullException.ThrowIfNull(json);
         try
         {
-            return JsonSerializer.Deserialize(json, type, options);
+            return WholeNumbers.Deserialize(json, type, options);
         }
         catch (JsonException) when (json.Contains(Member, StringComparison.Ordinal))
         {
-            return JsonSerializer.Deserialize(Reveal(json), type, options);
+            return WholeNumbers.Deserialize(Reveal(json), type, options);
         }
     }
 

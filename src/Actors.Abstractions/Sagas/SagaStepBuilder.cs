@@ -34,8 +34,16 @@ public sealed class SagaStepBuilder<TInput>
     /// <exception cref="JsonException">The payload does not match its type.</exception>
     internal string ReadSignal(string json)
     {
-        var payload = SecretJson.Read(json, _signal!, ActorsJson.Options) ?? throw new JsonException("The value must not be null.");
-        return JsonSerializer.Serialize(payload, _signal!, ActorsJson.Options);
+        try
+        {
+            var payload = SecretJson.Read(json, _signal!, ActorsJson.Options) ?? throw new JsonException("The value must not be null.");
+            return JsonSerializer.Serialize(payload, _signal!, ActorsJson.Options);
+        }
+        catch (JsonException exception)
+        {
+            // The serializer's own sentence names .NET types.
+            throw new JsonException(JsonErrors.Explain(_signal!, "payload", json, exception), exception);
+        }
     }
 
     /// <summary>Sets the step's command.</summary>

@@ -48,8 +48,8 @@ public sealed class ActorsHttpOptions
     public int WaitsMax { get; set; } = 5000;
 
     /// <summary>
-    /// The most bytes in the bodies of all concurrent requests. A body of unknown length counts as 64 kB. More are refused in the same way.
-    /// 2 MB to 64 GB. Default: 64 MB, or a 32nd of the heap's limit if that is less.
+    /// The most bytes in the bodies of all concurrent requests. A body of unknown length counts as at least 64 kB. More are refused in
+    /// the same way. 2 MB to 64 GB. Default: 64 MB, or a 32nd of the heap's limit if that is less.
     /// </summary>
     public long BodyBytesMax { get; set; } = Math.Clamp(ManagedHeap.LimitOfProcess / 32, 2 * 1024 * 1024, 64 * 1024 * 1024);
 

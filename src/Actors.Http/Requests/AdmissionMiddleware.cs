@@ -27,6 +27,8 @@ internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate
             return;
         }
 
+        var allowance = load.BodyBytes > 0 && context.Request.ContentLength is null ? new BodyAllowance(gate, load) : null;
+        if (allowance is not null) context.Features.Set(allowance);
         try
         {
             if (!await drain.HasStartedAsync(StartWait, context.RequestAborted).ConfigureAwait(false))
@@ -45,7 +47,7 @@ internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate
         }
         finally
         {
-            gate.Leave(load);
+            gate.Leave(allowance?.Load ?? load);
         }
     }
 

@@ -94,6 +94,7 @@ internal static class JsonBody
 
             request.BodyReader.AdvanceTo(read.Buffer.End);
             if (!fits) throw TooLarge();
+            request.HttpContext.Features.Get<BodyAllowance>()?.Cover(body.WrittenCount);
             if (read.IsCompleted) return body.WrittenMemory;
         }
     }

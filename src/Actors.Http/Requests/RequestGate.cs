@@ -30,6 +30,14 @@ internal sealed class RequestGate(IOptions<ActorsHttpOptions> options)
         return Refuse(load, "bytes");
     }
 
+    /// <summary>Admits more bytes of an admitted request and returns null, or refuses them.</summary>
+    internal Refusal? TryGrow(in RequestLoad load, long bytes)
+    {
+        if (AddBytes(load, bytes) <= _bytesMax) return null;
+        AddBytes(load, -bytes);
+        return Refuse(load, "bytes");
+    }
+
     internal void Leave(in RequestLoad load)
     {
         AddBytes(load, -load.BodyBytes);

@@ -7,7 +7,7 @@ namespace Actors.Feed;
 
 /// <summary>Reads events on the silo that received the call.</summary>
 [StatelessWorker(maxLocalWorkers: 64), Reentrant, GrainType(GrainTypes.Feed)]
-internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEnding ending) : Grain, IFeedGrain
+internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEnding ending, MemoryGuard memory) : Grain, IFeedGrain
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
@@ -29,6 +29,7 @@ internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEndin
         var started = time.GetTimestamp();
         while (true)
         {
+            if (!await memory.WaitForRoomAsync()) throw RecordFaults.NoMemory();
             var read = await store.AskAsync(one => one.ReadFeedAsync(cursor, filter, limit, cancellationToken));
             if (read.Gone)
             {

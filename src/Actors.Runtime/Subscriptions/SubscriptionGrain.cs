@@ -109,7 +109,7 @@ internal sealed class SubscriptionGrain(IRecordStore store, TimeProvider time, R
         var cursor = from?.Length == 0
             ? await store.AskAsync(one => one.FeedStartAsync(new FeedStart(DateTimeOffset.UnixEpoch), cancellationToken))
             : await FeedStarts.ResolveAsync(store, from, cancellationToken);
-        if (cursor is null) return ("", FeedStarts.Invalid);
+        if (cursor is null) return ("", FeedStarts.Refuse(from));
         var first = await store.AskAsync(one => one.ReadFeedAsync(cursor, new FeedFilter(), limit: 1, cancellationToken));
         return (cursor.ToString(), first.Gone ? new Refusal(ActorsErrorCode.CursorExpired, "Events after this cursor were deleted. Choose a later one.") : null);
     }

@@ -83,6 +83,24 @@ public sealed class RequestGateTests : IAsyncLifetime
         Assert.Equal(HttpStatusCode.Created, (await PutAsync("c", 900_000)).StatusCode);
     }
 
+    [Fact]
+    public async Task A_body_of_unknown_length_counts_with_the_bytes_that_arrive()
+    {
+        await Task.WhenAll(PutAsync("a", 1), PutAsync("b", 1));
+        await UnderWayAsync(0);
+        _database.Hold();
+        var large = new[] { PutAsync("a", 900_000), PutAsync("b", 900_000) };
+        await UnderWayAsync(2);
+        var chunked = new { text = new string('x', 900_000) };
+
+        await RefusedAsync(_host.Http.PutAsJsonAsync("/v1/entities/document/c", chunked, Cancel));
+
+        _database.LetGo();
+        await Task.WhenAll(large);
+        await UnderWayAsync(0);
+        for (var i = 0; i < 3; i++) (await _host.Http.PutAsJsonAsync("/v1/entities/document/c", chunked, Cancel)).EnsureSuccessStatusCode();
+    }
+
     private Task<HttpResponseMessage> AddAsync(string key) => _host.Http.PostAsJsonAsync($"/v1/entities/counter/{key}/commands/add", new { amount = 1 }, Cancel);
 
     private Task<HttpResponseMessage> PutAsync(string key, int length)
