@@ -13,11 +13,12 @@ internal static class StorageWiring
     internal static void AddStorage(this IServiceCollection services, IConfiguration configuration)
     {
         var clustering = services.GetClusteringOptions();
-        var options = Read(configuration, clustering);
+        var settings = new SettingsSection("Actors", configuration);
+        var options = Read(settings, configuration, clustering);
         services.AddOptions<StorageOptions>().ValidateOnStart();
-        services.AddSingleton<IValidateOptions<StorageOptions>>(Check(configuration, clustering, options));
-        services.AddSingleton<IValidateOptions<StorageOptions>>(
-            new EarlySettings<StorageOptions>(configuration, "Actors:Data", "Actors:Storage:Provider", "Actors:Storage:Databases:0"));
+        services.AddSingleton<IValidateOptions<StorageOptions>>(Check(settings.Check, configuration, clustering, options));
+        services.AddSingleton<IValidateOptions<StorageOptions>>(new EarlySettings<StorageOptions>(
+            configuration, "Actors:Data", "Actors:Storage:Provider", "Actors:Storage:Databases", "Actors:Storage:Databases:0"));
         var actors = new ActorsBuilder(services);
         switch (options.Provider)
         {
@@ -42,10 +43,10 @@ internal static class StorageWiring
         postgres.AllowOtherCluster = options.AllowOtherCluster;
     }
 
-    private static StorageOptions Read(IConfiguration configuration, ClusteringOptions clustering)
+    private static StorageOptions Read(SettingsSection settings, IConfiguration configuration, ClusteringOptions clustering)
     {
         var embedded = clustering.Provider == ClusteringProvider.Embedded;
-        var databases = configuration.GetSection("Actors:Storage:Databases").GetChildren().Select(child => child.Value ?? "").ToList();
+        var databases = settings.Get<List<string>>("Storage:Databases", []);
         if (databases.Count == 0 && configuration.GetConnectionString("actors-postgres") is { Length: > 0 } single) databases.Add(single);
         return new StorageOptions
         {
@@ -62,11 +63,11 @@ internal static class StorageWiring
         };
     }
 
-    private static Checked Check(IConfiguration configuration, ClusteringOptions clustering, StorageOptions options)
+    private static Checked Check(SettingsCheck check, IConfiguration configuration, ClusteringOptions clustering, StorageOptions options)
     {
         var embedded = clustering.Provider == ClusteringProvider.Embedded;
         var allowed = options.Provider is StorageProvider.Postgres || (embedded && options.Provider is StorageProvider.Sqlite or StorageProvider.Memory);
-        return new Checked(new SettingsCheck("Actors")
+        return new Checked(check
             .Require(
                 "Storage:Provider",
                 configuration["Actors:Storage:Provider"] ?? options.Provider.ToString(),

@@ -11,45 +11,34 @@ namespace Actors.Hosting;
 internal sealed class SettingsReader<TOptions>(string section, IConfiguration configuration) : IConfigureOptions<TOptions>, IValidateOptions<TOptions>
     where TOptions : class
 {
-    public void Configure(TOptions options) => Read(options, "", new SettingsCheck(section));
+    public void Configure(TOptions options) => Read(options, "", new SettingsSection(section, configuration));
 
     public ValidateOptionsResult Validate(string? name, TOptions options)
     {
-        var check = new SettingsCheck(section);
-        Read(Activator.CreateInstance<TOptions>(), "", check);
-        return check.Result();
+        var settings = new SettingsSection(section, configuration);
+        Read(Activator.CreateInstance<TOptions>(), "", settings);
+        return settings.Check.Result();
     }
 
-    private void Read(object options, string path, SettingsCheck check)
+    private static void Read(object options, string path, SettingsSection settings)
     {
         foreach (var property in options.GetType().GetProperties())
         {
             var key = path + property.Name;
-            var setting = configuration.GetSection($"{section}:{key}");
             if (property.GetValue(options) is IDictionary entries and not IDictionary<string, string>)
             {
-                foreach (var child in setting.GetChildren())
+                var type = property.PropertyType.GenericTypeArguments[1];
+                foreach (var name in settings.GetNames(key, "NAME"))
                 {
-                    entries[child.Key] = Activator.CreateInstance(property.PropertyType.GenericTypeArguments[1])!;
-                    Read(entries[child.Key]!, $"{key}:{child.Key}:", check);
+                    settings.RequireSection($"{key}:{name}", type);
+                    entries[name] = Activator.CreateInstance(type)!;
+                    Read(entries[name]!, $"{key}:{name}:", settings);
                 }
-
-                continue;
             }
-
-            try
+            else if (settings.Get(key, property.PropertyType) is { } value)
             {
-                if (setting.Get(property.PropertyType) is { } value) property.SetValue(options, value);
-            }
-            catch (InvalidOperationException)
-            {
-                check.Require(key, setting.Value, false, Allowed(Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType));
+                property.SetValue(options, value);
             }
         }
     }
-
-    private static string Allowed(Type type) => type == typeof(bool) ? "Use true or false."
-        : type.IsEnum ? $"Use one of these: {string.Join(", ", Enum.GetNames(type).Skip(1))}."
-        : type == typeof(TimeSpan) ? "Use a duration, such as 00:00:05."
-        : "Use a number.";
 }

@@ -33,6 +33,9 @@ internal sealed class AskedSettings : ConfigurationProvider, IConfigurationSourc
         ];
     }
 
+    /// <summary>Returns a name without its separators and in upper case, so that its spellings can be compared.</summary>
+    internal static string Letters(string name) => string.Concat(name.Where(char.IsAsciiLetterOrDigit)).ToUpperInvariant();
+
     private static IEnumerable<string> Settings(IConfigurationProvider provider, string path)
     {
         foreach (var child in provider.GetChildKeys([], path).Distinct(StringComparer.OrdinalIgnoreCase))

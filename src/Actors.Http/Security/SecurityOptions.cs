@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Actors.Hosting;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
@@ -29,7 +30,7 @@ public sealed class SecurityOptions
     internal string ReadOwnerToken() => File.ReadAllText(OwnerTokenFile!).Trim();
 }
 
-internal sealed class SecurityOptionsValidator : IValidateOptions<SecurityOptions>
+internal sealed class SecurityOptionsValidator(IConfiguration configuration) : IValidateOptions<SecurityOptions>
 {
     private const string Create = "Create one with 'openssl rand -hex 32 > owner.token'.";
 
@@ -44,7 +45,14 @@ internal sealed class SecurityOptionsValidator : IValidateOptions<SecurityOption
         }
 
         CheckGrants(check, "Certificates", options.Certificates.Grants);
-        return check.Result();
+        var all = new ValidateOptionsResultBuilder();
+        all.AddResult(check.Result());
+        if (!options.IsOn)
+        {
+            foreach (var misspelt in MisspeltSecuritySettings.Find(configuration)) all.AddError(misspelt);
+        }
+
+        return all.Build();
     }
 
     private static bool HasCertificates(string file)
@@ -55,7 +63,7 @@ internal sealed class SecurityOptionsValidator : IValidateOptions<SecurityOption
             found.ImportFromPemFile(file);
             return found.Count > 0;
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
             return false;
         }
