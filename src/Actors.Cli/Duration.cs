@@ -1,12 +1,15 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Actors.Input;
 
 namespace Actors.Cli;
 
-/// <summary>Times on the command line: <c>500ms</c>, <c>30s</c>, <c>10m</c>, <c>2h</c>, or a number of seconds.</summary>
+/// <summary>Times on the command line: <c>500ms</c>, <c>30s</c>, <c>1m30s</c>, <c>7d</c>, or a number of seconds.</summary>
 internal static class Duration
 {
+    private static readonly TimeSpan Max = TimeSpan.FromHours(1_000_000);
+
     internal static Option<TimeSpan?> Option(string name, string description)
         => new(name) { Description = description, HelpName = "TIME", CustomParser = Parse };
 
@@ -22,17 +25,17 @@ internal static class Duration
     private static TimeSpan? Parse(ArgumentResult result)
     {
         var text = result.Tokens[0].Value;
-        var number = text.TrimEnd('m', 's', 'h');
-        TimeSpan? unit = text[number.Length..] switch
+        try
         {
-            "ms" => TimeSpan.FromMilliseconds(1),
-            "s" or "" => TimeSpan.FromSeconds(1),
-            "m" => TimeSpan.FromMinutes(1),
-            "h" => TimeSpan.FromHours(1),
-            _ => null,
-        };
-        if (unit is { } one && double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count) && count < 1_000_000) return one * count;
-        result.AddError($"'{text}' is not a time. Use a number with a unit, such as 500ms, 30s, 10m or 2h.");
+            var duration = DurationText.Parse(text, defaultUnit: TimeSpan.FromSeconds(1));
+            if (duration < Max) return duration;
+            result.AddError($"'{text}' is too long. Use less than {Max.Days} days.");
+        }
+        catch (FormatException fault)
+        {
+            result.AddError($"'{text}' is not a time. {fault.Message}");
+        }
+
         return null;
     }
 }
