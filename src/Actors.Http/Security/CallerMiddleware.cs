@@ -20,12 +20,16 @@ internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, Ca
         context.Response.Headers.CacheControl = "no-store";
         context.Response.Headers.XContentTypeOptions = "nosniff";
         var token = TokenOf(context.Request);
-        if (await FindAsync(context, token, context.RequestAborted).ConfigureAwait(false) is not { } caller)
+        var check = await AuthenticateAsync(context, token, context.RequestAborted).ConfigureAwait(false);
+        if (check is not TokenCheck.Accepted { Caller: var caller })
         {
+            // For the line in the log, which CallerRefusals writes.
+            context.Features.Set(check as TokenCheck.Refused);
             context.Response.Headers.WWWAuthenticate = "Bearer";
-            await Problems.WriteAsync(context, new Refusal(ActorsErrorCode.NotAuthenticated, token is null
+            var detail = token is null
                 ? "The request has no token. Send it as 'Authorization: Bearer act_...'."
-                : "The token is not valid: it is misspelt, has expired or was revoked.")).ConfigureAwait(false);
+                : "The token is not valid: it is misspelt, has expired, was revoked, or is not for this server. Its log says which.";
+            await Problems.WriteAsync(context, new Refusal(ActorsErrorCode.NotAuthenticated, detail)).ConfigureAwait(false);
             return;
         }
 
@@ -43,8 +47,11 @@ internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, Ca
     }
 
     /// <summary>A token counts more than the certificate of the connection, which can be that of a proxy.</summary>
-    private Task<Caller?> FindAsync(HttpContext context, string? token, CancellationToken cancellationToken)
-        => token is null ? Task.FromResult(certificates.Find(context.Connection.ClientCertificate)) : callers.FindAsync(token, cancellationToken);
+    private async Task<TokenCheck?> AuthenticateAsync(HttpContext context, string? token, CancellationToken cancellationToken)
+    {
+        if (token is not null) return await callers.AuthenticateAsync(token, cancellationToken).ConfigureAwait(false);
+        return certificates.Find(context.Connection.ClientCertificate) is { } caller ? new TokenCheck.Accepted(caller) : null;
+    }
 
     /// <summary>Ends a stream or a long poll when its caller's token or certificate has ended.</summary>
     private async Task WatchAsync(HttpContext context, string? token)
@@ -55,7 +62,7 @@ internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, Ca
         {
             try
             {
-                if (await FindAsync(context, token, ended.Token).ConfigureAwait(false) is null) context.Abort();
+                if (await AuthenticateAsync(context, token, ended.Token).ConfigureAwait(false) is not TokenCheck.Accepted) context.Abort();
             }
             catch (Exception exception) when (exception is ActorsException or OperationCanceledException)
             {

@@ -23,7 +23,9 @@ internal sealed partial class CallerRefusals(ILogger<CallerRefusals> logger) : I
         RequestInstruments.Refused(reason);
         using var line = _lines.AttemptAcquire(reason);
         if (!line.IsAcquired) return;
-        LogRefused(context.Request.Method, Line(context.Request.Path.Value ?? ""), Line(Caller.Of(context).Name), $"{context.Connection.RemoteIpAddress}", Line(refusal.Detail));
+        var detail = context.Features.Get<TokenCheck.Refused>() is { } token ? $"The token is not valid. {token.Rule}" : refusal.Detail;
+        var (path, caller) = (Line(context.Request.Path.Value ?? ""), Line(Caller.Of(context).Name));
+        LogRefused(context.Request.Method, path, caller, $"{context.Connection.RemoteIpAddress}", Line(detail));
     }
 
     public void Dispose() => _lines.Dispose();

@@ -38,7 +38,7 @@ internal sealed class Callers : IDisposable
 
     public Callers(IOptions<SecurityOptions> options, ActorsClient actors, TimeProvider time, ILogger<Callers> logger)
     {
-        (_actors, _time, _issuers, AreChecked) = (actors, time, new Issuers(options, logger), options.Value.IsOn);
+        (_actors, _time, _issuers, AreChecked) = (actors, time, new Issuers(options, time, logger), options.Value.IsOn);
         if (options.Value.OwnerTokenFile is not null) _owner = SHA256.HashData(Encoding.UTF8.GetBytes(options.Value.ReadOwnerToken()));
     }
 
@@ -48,15 +48,20 @@ internal sealed class Callers : IDisposable
     /// <summary>Returns whose token it is, or null if it is nobody's.</summary>
     /// <exception cref="ActorsException">It cannot be checked at the moment.</exception>
     internal async Task<Caller?> FindAsync(string token, CancellationToken cancellationToken)
+        => (await AuthenticateAsync(token, cancellationToken).ConfigureAwait(false) as TokenCheck.Accepted)?.Caller;
+
+    /// <summary>Returns whose token it is, or why it is nobody's.</summary>
+    /// <exception cref="ActorsException">It cannot be checked at the moment.</exception>
+    internal async Task<TokenCheck> AuthenticateAsync(string token, CancellationToken cancellationToken)
     {
-        Caller? caller = null;
+        TokenCheck? result = null;
         try
         {
-            return caller = await IdentifyAsync(token, cancellationToken).ConfigureAwait(false);
+            return result = await IdentifyAsync(token, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
-            if (caller is null)
+            if (result is not TokenCheck.Accepted)
             {
                 // A connection that waits for its refusal costs nothing. One that gets it at once sends the next guess.
                 using var prompt = _promptRefusals.AttemptAcquire();
@@ -65,16 +70,22 @@ internal sealed class Callers : IDisposable
         }
     }
 
-    private async Task<Caller?> IdentifyAsync(string token, CancellationToken cancellationToken)
+    private async Task<TokenCheck> IdentifyAsync(string token, CancellationToken cancellationToken)
     {
         var digest = SHA256.HashData(Encoding.UTF8.GetBytes(token));
-        if (_owner is not null && CryptographicOperations.FixedTimeEquals(digest, _owner)) return new Caller(Owner, Right.Everything);
-        if (IdOf(token) is not { } id) return await _issuers.FindAsync(token).ConfigureAwait(false);
+        if (_owner is not null && CryptographicOperations.FixedTimeEquals(digest, _owner))
+        {
+            return new TokenCheck.Accepted(new Caller(Owner, Right.Everything));
+        }
+
+        if (IdOf(token) is not { } id) return await _issuers.CheckAsync(token, cancellationToken).ConfigureAwait(false);
         var text = Convert.ToHexStringLower(digest);
         if (_known.Count >= KnownMax) _known.Clear();
         var check = _known.AddOrUpdate(text, _ => Start(isNew: true), (_, old) => _time.GetElapsedTime(old.Since) < Memory ? old : Start(isNew: false));
         var caller = await check.Result.Value.WaitAsync(cancellationToken).ConfigureAwait(false);
-        return caller?.ExpiresAt > _time.GetUtcNow() ? caller : null;
+        if (caller is null) return new TokenCheck.Refused("It is misspelt, or it or a token that created it was revoked or has expired.");
+        if (caller.ExpiresAt > _time.GetUtcNow()) return new TokenCheck.Accepted(caller);
+        return new TokenCheck.Refused($"It expired at {caller.ExpiresAt:u}.");
 
         Check Start(bool isNew) => new(new(() => CheckAsync(id, text, isNew)), _time.GetTimestamp());
     }

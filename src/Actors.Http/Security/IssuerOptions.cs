@@ -21,8 +21,11 @@ public sealed class IssuerOptions
     /// <summary>A file with a token that discovery needs, such as that of a service account of Kubernetes. Default: null, it needs none.</summary>
     public string? TokenFile { get; set; }
 
-    /// <summary>The longest lifetime of a token, 1 minute to 366 days. Default: 1 day.</summary>
-    public TimeSpan LifetimeMax { get; set; } = TimeSpan.FromDays(1);
+    /// <summary>
+    /// The longest lifetime of a token, 1 minute to 366 days. A token can be dated back by 5 more minutes.
+    /// Default: 24 hours and 10 minutes, which allows the tokens of Microsoft Entra's managed identities.
+    /// </summary>
+    public TimeSpan LifetimeMax { get; set; } = TimeSpan.FromHours(24, 10);
 
     /// <summary>Rights of callers whose tokens have none in the claims <c>scope</c>, <c>scp</c> or <c>roles</c>. Default: none.</summary>
     public IReadOnlyList<GrantOptions> Grants { get; set; } = [];

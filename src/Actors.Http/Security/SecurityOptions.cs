@@ -39,6 +39,11 @@ internal sealed class SecurityOptionsValidator(IConfiguration configuration) : I
         var check = new SettingsCheck("Actors:Security");
         if (options.OwnerTokenFile is { } file && Fault(options) is { } fault) check.Require(nameof(options.OwnerTokenFile), file, false, fault);
         for (var i = 0; i < options.Issuers.Count; i++) Check(check, $"Issuers:{i}", options.Issuers[i]);
+        foreach (var twice in options.Issuers.CountBy(issuer => issuer.Issuer).Where(issuer => issuer is { Key.Length: > 0, Value: > 1 }))
+        {
+            check.Require(nameof(options.Issuers), twice.Key, false, "This issuer is listed more than once. List it once.");
+        }
+
         if (options.Certificates.AuthoritiesFile is { } authorities)
         {
             check.Require("Certificates:AuthoritiesFile", authorities, HasCertificates(authorities), "The file must contain one or more certificates in PEM format.");
@@ -63,7 +68,8 @@ internal sealed class SecurityOptionsValidator(IConfiguration configuration) : I
             found.ImportFromPemFile(file);
             return found.Count > 0;
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        catch (Exception exception)
+            when (exception is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
             return false;
         }

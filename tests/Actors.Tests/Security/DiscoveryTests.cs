@@ -6,6 +6,8 @@ using Actors.Tests.Requests;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Tokens;
 
@@ -20,6 +22,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     private readonly List<ECDsaSecurityKey> _keys = [NewKey("one")];
     private WebApplication? _issuer;
     private int _fetches;
+    private RequestDelegate? _outage;
 
     private string Issuer => _issuer!.Urls.Single();
 
@@ -38,6 +41,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
         builder.Logging.ClearProviders();
         builder.WebHost.UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.UseHttps(certificate)));
         _issuer = builder.Build();
+        _issuer.Use((context, next) => (_outage ?? next)(context));
         _issuer.Use((context, next) => context.Request.Headers.Authorization == $"Bearer {Credential}" ? next(context) : Task.FromResult(context.Response.StatusCode = 401));
         _issuer.MapGet("/.well-known/openid-configuration", () => new { issuer = Issuer, jwks_uri = $"{Issuer}/keys" });
         _issuer.MapGet("/keys", () => new { fetch = Interlocked.Increment(ref _fetches), keys = _keys.Select(JsonWebKeyConverter.ConvertFromECDsaSecurityKey).Select(one => new { kty = one.Kty, kid = one.Kid, crv = one.Crv, x = one.X, y = one.Y }) });
@@ -46,7 +50,8 @@ public sealed class DiscoveryTests : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        await _issuer!.DisposeAsync();
+        await _issuer!.StopAsync();
+        await _issuer.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
     }
 
@@ -59,7 +64,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
         Assert.Equal(200, await ListLocksAsync("roles", new[] { "Reader", "locks:see:*" }));
         Assert.Equal(403, await ListLocksAsync("groups", "locks:see:*"));
         _keys.Insert(0, NewKey("two"));
-        await Eventually.HoldsAsync(async () => await ListLocksAsync("scope", "locks:see:*") == 200);
+        Assert.Equal(200, await ListLocksAsync("scope", "locks:see:*"));
 
         async Task<int> ListLocksAsync(string claim, object value)
         {
@@ -86,11 +91,63 @@ public sealed class DiscoveryTests : IAsyncLifetime
         Assert.InRange(_fetches, 1, 5);
     }
 
+    [Fact]
+    public async Task A_withdrawn_key_is_refused_after_five_minutes()
+    {
+        await using var host = await StartAsync();
+        var token = Token(_keys[0]);
+        Assert.Equal(200, await StatusAsync(host, token));
+        _keys[0] = NewKey("two");
+        await host.AdvanceAsync(TimeSpan.FromMinutes(5));
+        Assert.Equal(401, await StatusAsync(host, token));
+    }
+
+    [Fact]
+    public async Task Keys_are_not_read_without_TLS()
+    {
+        _outage = context => context.Response.WriteAsJsonAsync(
+            new { issuer = Issuer, jwks_uri = Issuer.Replace("https:", "http:", StringComparison.Ordinal) });
+        await using var host = await StartAsync();
+        Assert.Equal(503, await StatusAsync(host, Token(_keys[0])));
+        var log = host.Services.GetFakeLogCollector().GetSnapshot();
+        Assert.Contains(log, line => line.Message.Contains("is not an https:// address", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("silence")]
+    [InlineData("<html>")]
+    public async Task Known_keys_work_while_the_issuer_fails(string answer)
+    {
+        await using var host = await StartAsync();
+        Assert.Equal(200, await StatusAsync(host, Token(_keys[0])));
+        _outage = context => answer == "silence" ? StaySilent(context) : context.Response.WriteAsync(answer);
+        await host.AdvanceAsync(TimeSpan.FromMinutes(5));
+        Assert.Equal(200, await StatusAsync(host, Token(_keys[0])));
+        Assert.Equal(401, await StatusAsync(host, Token(NewKey("unknown"))));
+    }
+
+    [Fact]
+    public async Task An_issuer_that_has_never_answered_gives_503_and_no_endless_wait()
+    {
+        _outage = StaySilent;
+        await using var host = await StartAsync();
+        var status = StatusAsync(host, Token(_keys[0]));
+        await Eventually.StepAsync(() => status.IsCompleted, () => host.AdvanceAsync(TimeSpan.FromSeconds(5)));
+        Assert.Equal(503, await status);
+
+        _outage = null;
+        await Eventually.StepAsync(
+            async () => await StatusAsync(host, Token(_keys[0])) == 200, () => host.AdvanceAsync(TimeSpan.FromSeconds(30)));
+    }
+
+    private Task StaySilent(HttpContext context) => Task.Delay(TimeSpan.FromMinutes(5), _issuer!.Lifetime.ApplicationStopping);
+
     private Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(silo: silo =>
     {
         silo.Configuration["Actors:Security:Issuers:0:Issuer"] = Issuer;
         silo.Configuration["Actors:Security:Issuers:0:AuthoritiesFile"] = PathOf("ca.crt");
         silo.Configuration["Actors:Security:Issuers:0:TokenFile"] = PathOf("token");
+        silo.Services.AddFakeLogging();
     });
 
     private string Token(ECDsaSecurityKey key) => TestTokens.Create(new SigningCredentials(key, SecurityAlgorithms.EcdsaSha256), Issuer, "actors", claims: [("sub", "orders")]);

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
+using Actors.Security;
 using Actors.Testing;
 using Actors.Tests.Requests;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 
@@ -18,6 +20,9 @@ public sealed class IssuerNode : IAsyncLifetime
 
     internal RsaSecurityKey ShortKey { get; } = TestTokens.NewKey("short", bits: 1024);
 
+    internal string LastRefusal
+        => _host!.Services.GetFakeLogCollector().GetSnapshot().Last(line => line.Category == typeof(CallerRefusals).FullName).Message;
+
     public async ValueTask InitializeAsync()
     {
         // As Kubernetes mounts it. Windows lets only privileged users create links.
@@ -29,6 +34,7 @@ public sealed class IssuerNode : IAsyncLifetime
             silo.Configuration["Actors:Security:Issuers:0:KeysFile"] = keysFile;
             silo.Configuration["Actors:Security:Issuers:0:Grants:0:To"] = "reports";
             silo.Configuration["Actors:Security:Issuers:0:Grants:0:Can:0"] = "locks:see:*";
+            silo.Services.AddFakeLogging();
         });
     }
 
@@ -90,7 +96,8 @@ public sealed class IssuerTests(IssuerNode node) : IClassFixture<IssuerNode>
         { "3.10 the key itself in the token", WithOwnKey },
         { "3.12 an ID token, whose audience is a client", node => Token(node, audience: "web-shop", scope: "openid") },
         { "3.12 a token that a service has signed", node => Token(node, issuer: "orders", with: TestTokens.Rs256(TestTokens.NewKey("one"))) },
-        { "a token without a beginning", node => Without(node, "iat", "nbf") },
+        { "a token without a beginning for longer than allowed", node => Without(node, Token(node, to: 60 * 25), "iat", "nbf") },
+        { "the last minutes of a token for a year", node => Token(node, from: -60 * 24 * 365) },
         { "an unknown critical header", node => Token(node, header: ("crit", new[] { "exp2" })) },
         { "an expired token", node => Token(node, from: -120, to: -60) },
         { "a token for later", node => Token(node, from: 60, to: 120) },
@@ -104,6 +111,44 @@ public sealed class IssuerTests(IssuerNode node) : IClassFixture<IssuerNode>
     [Theory]
     [MemberData(nameof(Attacks), DisableDiscoveryEnumeration = true)]
     public async Task An_attack_does_not_get_in(string attack, Func<IssuerNode, string> forge) => Assert.True(await node.ListLocksAsync(forge(node)) == 401, attack);
+
+    public static TheoryData<string, Func<IssuerNode, string>> RealTokens => new()
+    {
+        { "a managed identity of Entra", node => Token(node, from: -5, to: 60 * 24) },
+        { "24 hours and 5 minutes from now", node => Token(node, to: (60 * 24) + 5) },
+        { "no 'kid'", node => Token(node, with: TestTokens.Rs256(new RsaSecurityKey(node.Key.Rsa.ExportParameters(true)))) },
+        { "no 'iat' and no 'nbf'", node => Without(node, Token(node), "iat", "nbf") },
+    };
+
+    public static TheoryData<string, Func<IssuerNode, string>> Rules => new()
+    {
+        { "Its audience is 'billing', not 'actors'", node => Token(node, audience: "billing") },
+        { "Its issuer 'https://other.example.com' is not in", node => Token(node, issuer: "https://other.example.com") },
+        { "LifetimeMax", node => Token(node, to: 60 * 25) },
+        { "It expired", node => Token(node, from: -120, to: -60) },
+        { "It is not valid yet", node => Token(node, from: 60, to: 120) },
+        { "It has no 'exp'", node => Token(node, to: null) },
+        { "Its 'sub'", node => Without(node, "sub") },
+        { "Its algorithm is 'RS512'", node => Token(node, with: new SigningCredentials(node.Key, SecurityAlgorithms.RsaSha512)) },
+        { "fewer than 2048 bits", node => Token(node, with: TestTokens.Rs256(node.ShortKey)) },
+        { "no key with the id 'new'", node => Token(node, with: TestTokens.Rs256(TestTokens.NewKey("new"))) },
+        { "Its signature", node => Token(node, with: TestTokens.Rs256(TestTokens.NewKey(node.Key.KeyId))) },
+    };
+
+    [Theory]
+    [MemberData(nameof(RealTokens), DisableDiscoveryEnumeration = true)]
+    public async Task A_token_as_real_issuers_make_it_is_accepted(string kind, Func<IssuerNode, string> create)
+        => Assert.True(await node.ListLocksAsync(create(node)) == 200, kind);
+
+    [Theory]
+    [MemberData(nameof(Rules), DisableDiscoveryEnumeration = true)]
+    public async Task The_log_names_the_rule_that_refused_a_token_but_not_the_token(string rule, Func<IssuerNode, string> create)
+    {
+        var token = create(node);
+        Assert.Equal(401, await node.ListLocksAsync(token));
+        Assert.Contains(rule, node.LastRefusal, StringComparison.Ordinal);
+        Assert.All(token.Split('.'), part => Assert.DoesNotContain(part, node.LastRefusal, StringComparison.Ordinal));
+    }
 
     [Fact]
     public async Task A_file_without_keys_stops_the_start()
@@ -140,9 +185,11 @@ public sealed class IssuerTests(IssuerNode node) : IClassFixture<IssuerNode>
     private static string Unsigned(IssuerNode node, string algorithm)
         => $"{Base64UrlEncoder.Encode($$"""{"alg":"{{algorithm}}","kid":"{{node.Key.KeyId}}"}""")}.{Token(node).Split('.')[1]}.";
 
-    private static string Without(IssuerNode node, params string[] claims)
+    private static string Without(IssuerNode node, string claim) => Without(node, Token(node), [claim]);
+
+    private static string Without(IssuerNode node, string token, params string[] claims)
     {
-        var body = JsonNode.Parse(Base64UrlEncoder.Decode(Token(node).Split('.')[1]))!.AsObject();
+        var body = JsonNode.Parse(Base64UrlEncoder.Decode(token.Split('.')[1]))!.AsObject();
         foreach (var claim in claims) Assert.True(body.Remove(claim));
         return new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(body.ToJsonString(), TestTokens.Rs256(node.Key));
     }
