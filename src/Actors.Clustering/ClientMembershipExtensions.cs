@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
-using StackExchange.Redis;
 
 namespace Orleans.Hosting;
 
@@ -40,7 +39,7 @@ internal static class ClientMembershipExtensions
         switch (clustering.Provider)
         {
             case ClusteringProvider.Redis when clustering.Redis is { } redis:
-                client.UseRedisClustering(options => options.ConfigurationOptions = ConfigurationOptions.Parse(redis));
+                client.UseRedisClustering(options => options.ConfigurationOptions = RedisAddress.ReadOrEmpty(redis));
                 client.UseConnectionRetryFilter<SiloRetryFilter>();
                 break;
             case ClusteringProvider.Postgres:

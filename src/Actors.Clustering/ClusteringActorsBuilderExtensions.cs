@@ -8,7 +8,7 @@ public static class ClusteringActorsBuilderExtensions
 {
     /// <summary>Keeps the membership of the cluster in Redis.</summary>
     /// <param name="actors">The builder.</param>
-    /// <param name="connectionString">A StackExchange.Redis connection string.</param>
+    /// <param name="connectionString">A StackExchange.Redis connection string, or a <c>redis://</c> or <c>rediss://</c> URL.</param>
     /// <example>
     /// <code>
     /// builder.AddActorsServer(actors => actors.UseRedisClustering("redis:6379").UsePostgres("Host=db;Username=app;Password=secret;Database=app"));
@@ -22,7 +22,7 @@ public static class ClusteringActorsBuilderExtensions
 
     /// <summary>Keeps the membership of the cluster in PostgreSQL, in the schema <c>actors_membership</c>.</summary>
     /// <param name="actors">The builder.</param>
-    /// <param name="connectionString">An Npgsql connection string.</param>
+    /// <param name="connectionString">An Npgsql or libpq connection string, or a <c>postgres://</c> URL.</param>
     /// <example>
     /// <code>
     /// builder.AddActorsClient(actors => actors.UsePostgresClustering("Host=db;Username=app;Password=secret;Database=app"));

@@ -1,9 +1,7 @@
-using System.Globalization;
 using Actors.Hosting;
+using Actors.Storage.Postgres;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
-using Npgsql;
-using StackExchange.Redis;
 
 namespace Actors.Clustering;
 
@@ -60,7 +58,6 @@ internal sealed class ClusteringOptionsValidator(ClusteringProvider[] allowed, I
 {
     public ValidateOptionsResult Validate(string? name, ClusteringOptions options)
     {
-        var timeout = configuration["Actors:Clustering:StartTimeout"];
         var unsafely = configuration["Actors:Clustering:AllowUnsafe"];
         var all = new ValidateOptionsResultBuilder();
         all.AddResult(
@@ -76,49 +73,39 @@ internal sealed class ClusteringOptionsValidator(ClusteringProvider[] allowed, I
                 .Require("ServiceId", options.ServiceId, options.ServiceId is { Length: > 0 and <= 100 }, "Use 1 to 100 characters.")
                 .Require(
                     "Clustering:StartTimeout",
-                    timeout,
-                    (timeout is null || TimeSpan.TryParse(timeout, CultureInfo.InvariantCulture, out _))
-                        && options.StartTimeout >= TimeSpan.Zero && options.StartTimeout <= TimeSpan.FromHours(1),
-                    "Use a duration from 00:00:00 to 01:00:00.")
+                    configuration["Actors:Clustering:StartTimeout"] ?? options.StartTimeout.ToString(),
+                    options.StartTimeout >= TimeSpan.Zero && options.StartTimeout <= TimeSpan.FromHours(1),
+                    "Use a duration from 0s to 1h.")
                 .Require("Clustering:AllowUnsafe", unsafely, unsafely is null || bool.TryParse(unsafely, out _), "Use true or false.")
                 .Result());
-        all.AddResult(Connection(options, ClusteringProvider.Redis, "actors-redis", options.Redis, IsRedis, "addresses and options separated by ',', such as 127.0.0.1:6379,password=secret"));
-        all.AddResult(Connection(options, ClusteringProvider.Postgres, "actors-postgres", options.Postgres, IsPostgres, "settings separated by ';', such as Host=db;Username=actors;Password=secret;Database=actors"));
+        all.AddResult(Connection(
+            options, ClusteringProvider.Redis, "actors-redis", options.Redis, RedisAddress.Read, RedisAddress.Allowed));
+        all.AddResult(Connection(
+            options, ClusteringProvider.Postgres, "actors-postgres", options.Postgres, PostgresAddress.Read, PostgresAddress.Allowed));
         return all.Build();
     }
 
+    /// <summary>Requires an address that <paramref name="read"/> accepts. It may contain a password, so it is not shown.</summary>
+    internal static SettingsCheck RequireAddress(SettingsCheck check, string key, string address, Func<string, object> read, string allowed)
+    {
+        try
+        {
+            read(address);
+            return check;
+        }
+        catch (FormatException fault)
+        {
+            return check.Require(key, "...", false, $"It is not a valid connection string. {fault.Message} {allowed}");
+        }
+    }
+
     private static ValidateOptionsResult Connection(
-        ClusteringOptions options, ClusteringProvider provider, string name, string? value, Func<string, bool> isReadable, string form)
+        ClusteringOptions options, ClusteringProvider provider, string name, string? value, Func<string, object> read, string allowed)
     {
         if (options.Provider != provider) return ValidateOptionsResult.Success;
         var check = new SettingsCheck("ConnectionStrings");
         return string.IsNullOrWhiteSpace(value)
-            ? check.Require(name, "", false, $"It is required when Actors:Clustering:Provider is {provider}. Use {form}.").Result()
-            // The value may contain a password, so it is not shown.
-            : check.Require(name, "...", isReadable(value), $"It is not a valid connection string. Use {form}.").Result();
-    }
-
-    private static bool IsRedis(string redis)
-    {
-        try
-        {
-            return ConfigurationOptions.Parse(redis).EndPoints.Count > 0;
-        }
-        catch (ArgumentException)
-        {
-            return false;
-        }
-    }
-
-    private static bool IsPostgres(string postgres)
-    {
-        try
-        {
-            return !string.IsNullOrEmpty(new NpgsqlConnectionStringBuilder(postgres).Host);
-        }
-        catch (ArgumentException)
-        {
-            return false;
-        }
+            ? check.Require(name, "", false, $"It is required when Actors:Clustering:Provider is {provider}. {allowed}").Result()
+            : RequireAddress(check, name, value, read, allowed).Result();
     }
 }

@@ -12,7 +12,7 @@ internal sealed class PostgresMembership : IAsyncDisposable
 
     public PostgresMembership(IOptions<ClusteringOptions> options)
     {
-        var builder = new NpgsqlDataSourceBuilder(options.Value.Postgres);
+        var builder = new NpgsqlDataSourceBuilder(PostgresAddress.Read(options.Value.Postgres!));
         var text = builder.ConnectionStringBuilder;
         text.SearchPath = PostgresMembershipSchema.Name;
         text.ApplicationName = "actors-membership";

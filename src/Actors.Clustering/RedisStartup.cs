@@ -90,11 +90,11 @@ internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, 
         }
     }
 
-    private string Place => string.Join(", ", _redis.EndPoints.Select(RedisFaults.Text));
+    private string Place => RedisAddress.Place(options.Value.Redis!);
 
     private static ConfigurationOptions Configure(string redis)
     {
-        var options = ConfigurationOptions.Parse(redis);
+        var options = RedisAddress.Read(redis);
         // The client tries once and throws, because ConnectAsync does the retries.
         options.AbortOnConnectFail = true;
         options.ConnectRetry = 1;

@@ -1,7 +1,6 @@
 using Actors.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using StackExchange.Redis;
 
 namespace Actors.Clustering;
 
@@ -28,7 +27,7 @@ internal sealed partial class SiloRetryFilter(
     }
 
     private string? Explain(Exception exception) => options.Value.Provider == ClusteringProvider.Redis
-        ? RedisFaults.Explain(exception, string.Join(", ", ConfigurationOptions.Parse(options.Value.Redis!).EndPoints.Select(RedisFaults.Text)))
+        ? RedisFaults.Explain(exception, RedisAddress.Place(options.Value.Redis!))
         : postgres?.Explain(exception);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The client is waiting for its cluster. {Reason} The error is: {Error}")]

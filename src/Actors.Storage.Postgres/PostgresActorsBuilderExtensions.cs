@@ -13,7 +13,7 @@ public static class PostgresActorsBuilderExtensions
     /// state over several databases, call this once for each, in the same order in every silo.
     /// </summary>
     /// <param name="actors">The builder.</param>
-    /// <param name="connectionString">An Npgsql connection string.</param>
+    /// <param name="connectionString">An Npgsql or libpq connection string, or a <c>postgres://</c> URL.</param>
     /// <param name="configure">Changes other options.</param>
     /// <example>
     /// <code>

@@ -46,6 +46,21 @@ internal sealed class PostgresSources : IAsyncDisposable
 
     internal static string Milliseconds(TimeSpan time) => time.TotalMilliseconds.ToString("0", CultureInfo.InvariantCulture);
 
+    /// <summary>Returns an address in any of its forms as a connection string of Npgsql.</summary>
+    /// <exception cref="ActorsSetupException">It is invalid.</exception>
+    internal static string ReadAddress(string text)
+    {
+        try
+        {
+            return PostgresAddress.Read(text);
+        }
+        catch (FormatException fault)
+        {
+            throw new ActorsSetupException(
+                $"The connection string of PostgreSQL is invalid. {fault.Message} {PostgresAddress.Allowed}", fault);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await Commits.DisposeAsync().ConfigureAwait(false);
@@ -56,16 +71,7 @@ internal sealed class PostgresSources : IAsyncDisposable
 
     private static NpgsqlDataSource Build(PostgresStorageOptions options, int connections, TimeSpan commandTimeout, string more, string? name = null)
     {
-        NpgsqlSlimDataSourceBuilder builder;
-        try
-        {
-            builder = new NpgsqlSlimDataSourceBuilder(options.ConnectionString);
-        }
-        catch (ArgumentException exception)
-        {
-            throw new ActorsSetupException($"The connection string of PostgreSQL is invalid: {exception.Message}", exception);
-        }
-
+        var builder = new NpgsqlSlimDataSourceBuilder(ReadAddress(options.ConnectionString));
         var text = builder.ConnectionStringBuilder;
         text.Options = $"{text.Options} {Plans} {Transactions} {more}".Trim();
         text.ApplicationName = name ?? text.ApplicationName ?? "actors";

@@ -6,8 +6,8 @@ namespace Actors.Storage.Postgres;
 public sealed class PostgresStorageOptions
 {
     /// <summary>
-    /// An Npgsql connection string. Its pool sizes and command timeout are replaced by the options here, and connections for commits
-    /// have the application name "actors-commits". Default: none; it is required.
+    /// An Npgsql or libpq connection string, or a <c>postgres://</c> URL. Its pool sizes and command timeout are replaced by the options
+    /// here, and connections for commits have the application name "actors-commits". Default: none; it is required.
     /// </summary>
     public string ConnectionString { get; set; } = "";
 
