@@ -1,6 +1,7 @@
 using OpenTelemetry.Metrics;
 
-var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
+var start = new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory };
+if (!ActorsApplication.TryCreateBuilder(start, out var builder)) return ActorsApplication.CannotStart;
 builder.AddActorsClient();
 builder.AddActorsHttp();
 builder.AddActorsTelemetry().WithMetrics(metrics => metrics.AddPrometheusExporter());

@@ -1,7 +1,8 @@
 using OpenTelemetry.Metrics;
 using Shop;
 
-var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
+var start = new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory };
+if (!ActorsApplication.TryCreateBuilder(start, out var builder)) return ActorsApplication.CannotStart;
 builder.AddActorsServer(actors => actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly));
 builder.Services.AddSubscriber<SalesCounter>("count-sales", options => options.On<Order, OrderConfirmed>().FromOldest());
 builder.UseOrleans(silo => silo.AddActorsStreams("actors", options => options.On("entity/order").FromOldest()));

@@ -1,4 +1,4 @@
-using System.Globalization;
+using Actors.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -23,21 +23,35 @@ internal static class ClusteringOptionsExtensions
             "Actors:ServiceId",
             "ConnectionStrings:actors-redis",
             "ConnectionStrings:actors-postgres"));
+        SettingsWarnings.AddCheck<ClusteringOptions>(services, Check);
         return services.AddSingleton<IValidateOptions<ClusteringOptions>>(new ClusteringOptionsValidator(allowed, configuration));
 
         void Bind(ClusteringOptions bound)
         {
             var section = configuration.GetSection("Actors:Clustering");
-            bound.Provider = section["Provider"] is { } word
-                ? Enum.TryParse<ClusteringProvider>(word, ignoreCase: true, out var provider) ? provider : ClusteringProvider.Unknown
-                : bound.Provider;
+            if (section["Provider"] is { } word) bound.Provider = SettingsText.ReadChoice<ClusteringProvider>(word);
             bound.ClusterId = configuration["Actors:ClusterId"] ?? bound.ClusterId;
             bound.ServiceId = configuration["Actors:ServiceId"] ?? bound.ServiceId;
             bound.Redis = configuration.GetConnectionString("actors-redis");
             bound.Postgres = configuration.GetConnectionString("actors-postgres");
+            bound.StartTimeout = new SettingsSection(section.Path, configuration).Get(nameof(bound.StartTimeout), bound.StartTimeout);
+
             // The validator checks the original text, and refuses values that cannot be parsed.
-            if (TimeSpan.TryParse(section["StartTimeout"], CultureInfo.InvariantCulture, out var timeout)) bound.StartTimeout = timeout;
             if (bool.TryParse(section["AllowUnsafe"], out var unsafely)) bound.AllowUnsafe = unsafely;
+        }
+
+        SettingsSection Check(ClusteringOptions options)
+        {
+            var settings = new SettingsSection("Actors:Clustering", configuration);
+            settings.Get(nameof(options.StartTimeout), options.StartTimeout);
+            if (options is { Provider: ClusteringProvider.Embedded, Redis.Length: > 0 })
+            {
+                settings.Warnings.Add(
+                    "ConnectionStrings:actors-redis has no effect, because this is a single node. "
+                    + "To join a cluster, set Actors:Clustering:Provider (Actors__Clustering__Provider) to Redis.");
+            }
+
+            return settings;
         }
     }
 
@@ -58,5 +72,5 @@ internal static class ClusteringOptionsExtensions
     }
 
     /// <summary>Whether traces are exported. If so, Orleans must propagate the trace context with its messages.</summary>
-    internal static bool IsTraced(this IConfiguration configuration) => !string.IsNullOrEmpty(configuration["OTEL_EXPORTER_OTLP_ENDPOINT"]);
+    internal static bool IsTraced(this IConfiguration configuration) => OtlpSignal.Traces(configuration).IsExported;
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using Actors.Hosting;
 using Actors.Security;
@@ -30,6 +29,9 @@ public sealed class SiloEndpointOptions
     /// then read and change everything. Set this only in a private network. Default: false.
     /// </summary>
     public bool AllowPlain { get; set; }
+
+    /// <summary>Returns null for text that is no port. The validator refuses it.</summary>
+    internal static int? ReadPort(string? word) => SettingsText.ReadWhole(word) is >= 1 and <= 65535 and var port ? (int)port : null;
 
     internal IPEndPoint Advertised(int port) => new(IPAddress.Parse(Address), port);
 
@@ -84,6 +86,5 @@ internal sealed class SiloEndpointOptionsValidator(IConfiguration configuration,
     // The original text, because a value that is not a number is not bound.
     private string? Word(string key) => configuration[$"Actors:Silo:{key}"];
 
-    private static bool IsPort(string? word)
-        => word is null || (int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port is >= 1 and <= 65535);
+    private static bool IsPort(string? word) => word is null || SiloEndpointOptions.ReadPort(word) is not null;
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Actors.Clustering;
@@ -9,7 +8,6 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
-using StackExchange.Redis;
 
 namespace Orleans.Hosting;
 
@@ -37,7 +35,7 @@ internal static class SiloMembershipExtensions
         switch (clustering.Provider)
         {
             case ClusteringProvider.Redis when clustering.Redis is { } redis:
-                silo.UseRedisClustering(options => options.ConfigurationOptions = ConfigurationOptions.Parse(redis));
+                silo.UseRedisClustering(options => options.ConfigurationOptions = RedisAddress.ReadOrEmpty(redis));
                 silo.Services.AddHostedService<RedisStartup>();
                 break;
             case ClusteringProvider.Postgres:
@@ -80,12 +78,9 @@ internal static class SiloMembershipExtensions
         var section = configuration.GetSection("Actors:Silo");
         options.Address = section["Address"] ?? options.Address;
         options.ListenAddress = section["ListenAddress"];
-        options.Port = Port(section["Port"]);
-        options.GatewayPort = Port(section["GatewayPort"]);
+        options.Port = SiloEndpointOptions.ReadPort(section["Port"]);
+        options.GatewayPort = SiloEndpointOptions.ReadPort(section["GatewayPort"]);
         options.AllowPlain = bool.TryParse(section["AllowPlain"], out var allowed) && allowed;
-
-        // The validator refuses values that cannot be parsed.
-        static int? Port(string? word) => int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port is >= 1 and <= 65535 ? port : null;
     }
 
     private static (int Silo, int Gateway) FreePorts()

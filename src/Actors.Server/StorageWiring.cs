@@ -1,4 +1,3 @@
-using System.Globalization;
 using Actors.Clustering;
 using Actors.Storage.Postgres;
 using Microsoft.Extensions.Configuration;
@@ -15,8 +14,10 @@ internal static class StorageWiring
         var clustering = services.GetClusteringOptions();
         var settings = new SettingsSection("Actors", configuration);
         var options = Read(settings, configuration, clustering);
-        services.AddOptions<StorageOptions>().ValidateOnStart();
-        services.AddSingleton<IValidateOptions<StorageOptions>>(Check(settings.Check, configuration, clustering, options));
+        Check(settings.Check, configuration, clustering, options);
+        var addresses = CheckAddresses(configuration, options);
+        SettingsWarnings.AddCheck<StorageOptions>(services, _ => settings);
+        SettingsWarnings.AddCheck<StorageOptions>(services, _ => addresses);
         services.AddSingleton<IValidateOptions<StorageOptions>>(new EarlySettings<StorageOptions>(
             configuration, "Actors:Data", "Actors:Storage:Provider", "Actors:Storage:Databases", "Actors:Storage:Databases:0"));
         var actors = new ActorsBuilder(services);
@@ -25,7 +26,7 @@ internal static class StorageWiring
             case StorageProvider.Sqlite:
                 actors.UseSqlite(Path.Combine(options.Data, "actors.db"));
                 break;
-            case StorageProvider.Postgres when options.Databases.Count > 0:
+            case StorageProvider.Postgres when options.Databases.Count > 0 && addresses.Check.Result().Succeeded:
                 foreach (var database in options.Databases) actors.UsePostgres(database, postgres => Configure(postgres, options, clustering));
                 break;
             default:
@@ -48,26 +49,24 @@ internal static class StorageWiring
         var embedded = clustering.Provider == ClusteringProvider.Embedded;
         var databases = settings.Get<List<string>>("Storage:Databases", []);
         if (databases.Count == 0 && configuration.GetConnectionString("actors-postgres") is { Length: > 0 } single) databases.Add(single);
+        var usual = embedded ? StorageProvider.Sqlite : StorageProvider.Postgres;
         return new StorageOptions
         {
             Data = configuration["Actors:Data"] ?? "data",
-            Provider = configuration["Actors:Storage:Provider"] is { } word
-                ? Enum.TryParse<StorageProvider>(word, ignoreCase: true, out var provider) ? provider : StorageProvider.Unknown
-                : embedded ? StorageProvider.Sqlite : StorageProvider.Postgres,
+            Provider = configuration["Actors:Storage:Provider"] is { } word ? SettingsText.ReadChoice<StorageProvider>(word) : usual,
             Databases = databases,
-            StartTimeout = TimeSpan.TryParse(configuration["Actors:Storage:StartTimeout"], CultureInfo.InvariantCulture, out var timeout)
-                ? timeout
-                : new StorageOptions().StartTimeout,
+            StartTimeout = settings.Get("Storage:StartTimeout", new StorageOptions().StartTimeout),
             AllowUnsafe = bool.TryParse(configuration["Actors:Storage:AllowUnsafe"], out var unsafely) && unsafely,
             AllowOtherCluster = bool.TryParse(configuration["Actors:Storage:AllowOtherCluster"], out var other) && other,
         };
     }
 
-    private static Checked Check(SettingsCheck check, IConfiguration configuration, ClusteringOptions clustering, StorageOptions options)
+    private static void Check(SettingsCheck check, IConfiguration configuration, ClusteringOptions clustering, StorageOptions options)
     {
         var embedded = clustering.Provider == ClusteringProvider.Embedded;
         var allowed = options.Provider is StorageProvider.Postgres || (embedded && options.Provider is StorageProvider.Sqlite or StorageProvider.Memory);
-        return new Checked(check
+        var isTimeoutValid = options.StartTimeout >= TimeSpan.Zero && options.StartTimeout <= TimeSpan.FromHours(1);
+        check
             .Require(
                 "Storage:Provider",
                 configuration["Actors:Storage:Provider"] ?? options.Provider.ToString(),
@@ -80,19 +79,37 @@ internal static class StorageWiring
                 options.Provider != StorageProvider.Postgres || options.Databases is { Count: > 0 and <= 1024 },
                 "PostgreSQL needs a connection string. Set ConnectionStrings:actors-postgres (ConnectionStrings__actors-postgres), "
                 + "or list 1 to 1,024 databases here.")
-            .Require("Storage:StartTimeout", configuration["Actors:Storage:StartTimeout"], IsTime("StartTimeout"), "Use a duration from 00:00:00 to 01:00:00.")
+            .Require("Storage:StartTimeout", configuration["Actors:Storage:StartTimeout"], isTimeoutValid, "Use a duration from 0s to 1h.")
             .Require("Storage:AllowUnsafe", configuration["Actors:Storage:AllowUnsafe"], IsTruth("AllowUnsafe"), "Use true or false.")
-            .Require("Storage:AllowOtherCluster", configuration["Actors:Storage:AllowOtherCluster"], IsTruth("AllowOtherCluster"), "Use true or false.")
-            .Result());
-
-        bool IsTime(string key) => configuration[$"Actors:Storage:{key}"] is not { } word
-            || (TimeSpan.TryParse(word, CultureInfo.InvariantCulture, out var time) && time >= TimeSpan.Zero && time <= TimeSpan.FromHours(1));
+            .Require(
+                "Storage:AllowOtherCluster",
+                configuration["Actors:Storage:AllowOtherCluster"],
+                IsTruth("AllowOtherCluster"),
+                "Use true or false.");
 
         bool IsTruth(string key) => configuration[$"Actors:Storage:{key}"] is not { } word || bool.TryParse(word, out _);
     }
 
-    private sealed class Checked(ValidateOptionsResult result) : IValidateOptions<StorageOptions>
+    /// <summary>Refuses invalid addresses of PostgreSQL, and warns if there are some although the state is kept elsewhere.</summary>
+    private static SettingsSection CheckAddresses(IConfiguration configuration, StorageOptions options)
     {
-        public ValidateOptionsResult Validate(string? name, StorageOptions options) => result;
+        var list = configuration.GetSection("Actors:Storage:Databases");
+        var keys = list.GetChildren().Where(item => item.Value is not null).Select(item => $"Databases:{item.Key}").ToList();
+        var (section, name) = keys.Count > 0 ? ("Actors:Storage", "Databases") : ("ConnectionStrings", "actors-postgres");
+        var settings = new SettingsSection(section, configuration);
+        if (options is { Provider: StorageProvider.Sqlite or StorageProvider.Memory, Databases.Count: > 0 })
+        {
+            settings.Warnings.Add(
+                $"{section}:{name} has no effect, because the storage provider is {options.Provider}. "
+                + "To keep the state in PostgreSQL, set Actors:Storage:Provider (Actors__Storage__Provider) to Postgres.");
+        }
+
+        if (options.Provider != StorageProvider.Postgres) return settings;
+        foreach (var (key, address) in keys.DefaultIfEmpty(name).Zip(options.Databases))
+        {
+            ClusteringOptionsValidator.RequireAddress(settings.Check, key, address, PostgresAddress.Read, PostgresAddress.Allowed);
+        }
+
+        return settings;
     }
 }

@@ -25,12 +25,14 @@ public static class ActorsOptionsExtensions
     {
         // Each package adds options, so this is the first common code that runs.
         PackageVersions.Check(typeof(TOptions).Assembly);
+        services.TryAddSingleton<SettingsWarnings>();
         services.AddOptions<TOptions>().ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IConfigureOptions<TOptions>, SettingsReader<TOptions>>(Read));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<TOptions>, SettingsReader<TOptions>>(Read));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<TOptions>, TValidator>());
         return services;
 
-        SettingsReader<TOptions> Read(IServiceProvider provider) => new(section, provider.GetRequiredService<IConfiguration>());
+        SettingsReader<TOptions> Read(IServiceProvider provider)
+            => new(section, provider.GetRequiredService<IConfiguration>(), provider.GetRequiredService<SettingsWarnings>());
     }
 }

@@ -40,6 +40,9 @@ public static class SettingsFiles
     /// <summary>Whether a setting is the path of a file with the value of another one.</summary>
     public static bool IsPath(string key) => key is not null && key.EndsWith(Suffix, StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>Whether a setting is an environment variable that names a file. In other sources, the suffix has no effect.</summary>
+    internal static bool NamesFile(string key) => IsPath(key) && Find(key[..^Suffix.Length]) is not null;
+
     /// <summary>Returns the variable that names the file with a setting, and the file; null if the setting is not from a file.</summary>
     internal static (string Variable, string Path)? Find(string key) => Variables().Where(file => string.Equals(file.Key, key, StringComparison.OrdinalIgnoreCase))
         .Select(file => ((string, string)?)(file.Variable, file.Path)).FirstOrDefault();

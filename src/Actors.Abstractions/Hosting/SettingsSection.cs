@@ -1,5 +1,7 @@
 using System.ComponentModel;
+using System.Globalization;
 using System.Reflection;
+using Actors.Input;
 using Microsoft.Extensions.Configuration;
 
 namespace Actors.Hosting;
@@ -16,6 +18,9 @@ internal sealed class SettingsSection(string section, IConfiguration configurati
     private readonly Dictionary<string, string?> _readable = new(StringComparer.OrdinalIgnoreCase);
 
     internal SettingsCheck Check { get; } = new(section);
+
+    /// <summary>Settings that are accepted, but may not have the effect that was meant.</summary>
+    internal List<string> Warnings { get; } = [];
 
     /// <summary>Returns a setting, or <paramref name="fallback"/> if it is missing or cannot be read.</summary>
     internal T Get<T>(string key, T fallback) => Get(key, typeof(T)) is T value ? value : fallback;
@@ -88,22 +93,42 @@ internal sealed class SettingsSection(string section, IConfiguration configurati
             return;
         }
 
-        try
+        if (type == typeof(TimeSpan) || (type == typeof(TimeSpan?) && text.Length > 0))
         {
-            setting.Get(type);
-            _readable[key] = text;
+            if (ReadDuration(key, text) is { } duration) _readable[key] = duration.ToString();
         }
-        catch (InvalidOperationException)
+        else if (SettingsText.Normalize(text, type) is { } readable)
         {
-            Check.Require(key, text, false, Allowed(Nullable.GetUnderlyingType(type) ?? type));
+            _readable[key] = readable;
+        }
+        else
+        {
+            Check.Require(key, text, false, SettingsText.Allowed(type));
         }
     }
 
-    private static string Allowed(Type type)
+    private TimeSpan? ReadDuration(string key, string text)
     {
-        if (type == typeof(bool)) return "Use true or false.";
-        if (type.IsEnum) return $"Use one of these: {string.Join(", ", Enum.GetNames(type).Skip(1))}.";
-        return type == typeof(TimeSpan) ? "Use a duration, such as 00:00:05." : "Use a number.";
+        try
+        {
+            return DurationText.Parse(text);
+        }
+        catch (FormatException fault)
+        {
+            // Earlier releases read all that .NET reads, such as 300 as 300 days. Such a value keeps its meaning.
+            if (!TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var duration))
+            {
+                Check.Require(key, text, false, fault.Message);
+                return null;
+            }
+
+            if (duration > TimeSpan.Zero)
+            {
+                Warnings.Add($"{section}:{key} is '{text}', which is read as {DurationText.Format(duration)}. {fault.Message}");
+            }
+
+            return duration;
+        }
     }
 
     private void CopyItems(string key, Type item)

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Actors.Hosting;
 using Microsoft.AspNetCore.Connections;
@@ -19,6 +20,37 @@ public static class ActorsApplication
 
     private const int SpareConnections = 4096;
     private const string HostCategory = "Microsoft.Extensions.Hosting.Internal.Host";
+
+    /// <summary>
+    /// Calls <c>WebApplication.CreateBuilder</c>, which throws if a file such as <c>appsettings.json</c> has a syntax error. In that
+    /// case this method writes one line to standard error and returns false.
+    /// </summary>
+    /// <param name="options">The options of the application.</param>
+    /// <param name="builder">The builder, or null if the settings cannot be read.</param>
+    /// <example>
+    /// <code>
+    /// if (!ActorsApplication.TryCreateBuilder(new() { Args = args }, out var builder)) return ActorsApplication.CannotStart;
+    /// builder.AddActorsServer();
+    /// return await builder.RunActorsAsync();
+    /// </code>
+    /// </example>
+    public static bool TryCreateBuilder(WebApplicationOptions options, [NotNullWhen(true)] out WebApplicationBuilder? builder)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        try
+        {
+            builder = WebApplication.CreateBuilder(options);
+        }
+        catch (Exception exception) when (SettingsSources.Explain(exception) is { } fault)
+        {
+            Console.Error.WriteLine(fault);
+            builder = null;
+            return false;
+        }
+
+        SettingsSources.WarnOfUnreadFile(builder, Environment.CurrentDirectory);
+        return true;
+    }
 
     /// <summary>
     /// Builds the application, maps the HTTP API and runs until the process stops. Returns the exit code: 0, or <see cref="CannotStart"/> after
@@ -54,7 +86,7 @@ public static class ActorsApplication
             await application.WaitForShutdownAsync().ConfigureAwait(false);
             return 0;
         }
-        catch (Exception exception) when (Faults(exception) is { Count: > 0 } faults)
+        catch (Exception exception) when (Explain(exception) is { Count: > 0 } faults)
         {
             foreach (var fault in faults) await Console.Error.WriteLineAsync(fault).ConfigureAwait(false);
             return CannotStart;
@@ -63,6 +95,13 @@ public static class ActorsApplication
         {
             // The process was stopped during its start.
             return 0;
+        }
+
+        List<string> Explain(Exception exception)
+        {
+            var faults = Faults(exception);
+            if (faults.Count > 0 || started.IsCancellationRequested) return faults;
+            return FrameworkSettings.Explain(exception, builder.Configuration);
         }
     }
 

@@ -10,7 +10,7 @@ internal static class ActorsLogging
     internal static void AddActorsLogging(this WebApplicationBuilder builder)
     {
         builder.Services.AddActorsOptions<ActorsLoggingOptions, ActorsLoggingOptionsValidator>("Actors:Logging");
-        if (builder.Configuration["Actors:Logging:Format"] != ActorsLoggingOptions.Json) return;
+        if (!ActorsLoggingOptions.Is(builder.Configuration["Actors:Logging:Format"], ActorsLoggingOptions.Json)) return;
         builder.Logging.Configure(logging => logging.ActivityTrackingOptions = ActivityTrackingOptions.TraceId | ActivityTrackingOptions.SpanId);
         builder.Logging.AddJsonConsole(console =>
         {
@@ -33,11 +33,15 @@ public sealed class ActorsLoggingOptions
     /// Default: Text.
     /// </summary>
     public string Format { get; set; } = Text;
+
+    internal bool IsValid => Is(Format, Text) || Is(Format, Json);
+
+    internal static bool Is(string? text, string format) => format.Equals(text?.Trim(), StringComparison.OrdinalIgnoreCase);
 }
 
 internal sealed class ActorsLoggingOptionsValidator : IValidateOptions<ActorsLoggingOptions>
 {
     public ValidateOptionsResult Validate(string? name, ActorsLoggingOptions options) => new SettingsCheck("Actors:Logging")
-        .Require("Format", options.Format, options.Format is ActorsLoggingOptions.Text or ActorsLoggingOptions.Json, "Use Text or Json.")
+        .Require("Format", options.Format, options.IsValid, "Use Text or Json.")
         .Result();
 }

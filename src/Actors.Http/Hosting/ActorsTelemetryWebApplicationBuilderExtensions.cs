@@ -15,8 +15,8 @@ public static class ActorsTelemetryWebApplicationBuilderExtensions
 {
     /// <summary>
     /// Collects the metrics of Actors, Orleans, ASP.NET Core and .NET. If the standard variable <c>OTEL_EXPORTER_OTLP_ENDPOINT</c> is set, they are
-    /// exported there, together with traces of HTTP requests, grain calls and commits. The service's name is that of the application, or
-    /// <c>OTEL_SERVICE_NAME</c>.
+    /// exported there, together with traces of HTTP requests, grain calls and commits. The variables for a single signal, such as
+    /// <c>OTEL_EXPORTER_OTLP_TRACES_ENDPOINT</c>, work too. The service's name is that of the application, or <c>OTEL_SERVICE_NAME</c>.
     /// </summary>
     /// <remarks>
     /// An application that already configures OpenTelemetry does not need this, and cannot use it together with <c>UseOtlpExporter</c>, which the
@@ -34,24 +34,25 @@ public static class ActorsTelemetryWebApplicationBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         var configuration = builder.Configuration;
-        var traced = ClusteringOptionsExtensions.IsTraced(configuration);
+        var (traceSignal, metricSignal) = (OtlpSignal.Traces(configuration), OtlpSignal.Metrics(configuration));
+        var (exportTraces, exportMetrics) = (OtlpExport.Read(traceSignal, Warn), OtlpExport.Read(metricSignal, Warn));
         var telemetry = builder.Services.AddOpenTelemetry()
             .ConfigureResource(resource => resource.AddService(builder.Environment.ApplicationName).AddEnvironmentVariableDetector())
             .WithMetrics(metrics =>
             {
                 metrics.AddMeter("Actors.*", "Microsoft.Orleans").AddAspNetCoreInstrumentation().AddRuntimeInstrumentation();
-                if (traced && configuration["OTEL_METRICS_EXPORTER"] != "none") metrics.AddOtlpExporter();
+                if (metricSignal.IsExported) metrics.AddOtlpExporter(exportMetrics);
             });
-        return !traced ? telemetry : telemetry.WithTracing(traces =>
+        return !traceSignal.IsExported ? telemetry : telemetry.WithTracing(traces =>
         {
             // The source of the Orleans runtime is omitted: it has many spans, and none of them helps to understand a request.
             traces.AddSource("Actors.*", "Microsoft.Orleans.Application");
             traces.AddAspNetCoreInstrumentation(http => http.Filter = context => !IsProbe(context.Request.Path));
-
-            // The standard variable takes precedence over our sampler.
-            if (string.IsNullOrEmpty(configuration["OTEL_TRACES_SAMPLER"])) traces.SetSampler(new ParentBasedSampler(new RequestSampler()));
-            traces.AddOtlpExporter();
+            traces.SetSampler(RequestSampler.Create(configuration, Warn));
+            traces.AddOtlpExporter(exportTraces);
         });
+
+        void Warn(string warning) => SettingsWarnings.Add(builder.Services, warning);
     }
 
     private static bool IsProbe(PathString path) => path == "/livez" || path == "/readyz" || path == "/metrics";

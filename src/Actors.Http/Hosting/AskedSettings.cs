@@ -4,47 +4,69 @@ using Microsoft.Extensions.Configuration;
 namespace Actors.Hosting;
 
 /// <summary>
-/// Records every setting under <c>Actors</c> that the process reads, so that no separate list of settings is needed. It has no values
+/// Records every setting of Actors that the process reads, so that no separate list of settings is needed. It has no values
 /// itself. Configuration asks the source that was added last first, so this one sees every key.
 /// </summary>
 internal sealed class AskedSettings : ConfigurationProvider, IConfigurationSource
 {
-    private const string Section = "Actors:";
     private readonly ConcurrentDictionary<string, bool> _asked = new(StringComparer.OrdinalIgnoreCase);
 
     public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
 
     public override bool TryGet(string key, out string? value)
     {
-        if (key.StartsWith(Section, StringComparison.OrdinalIgnoreCase)) _asked.TryAdd(key, true);
+        if (IsOurs(key)) _asked.TryAdd(key, true);
         return base.TryGet(key, out value);
     }
 
     /// <summary>Returns the settings that have a value but were never read, each with the most similar known setting.</summary>
-    internal IReadOnlyList<(string Setting, string Nearest)> FindUnknown(IConfigurationRoot configuration)
-    {
-        // Sources that were added later are asked first, so reads of their settings are not recorded here.
-        var before = configuration.Providers.TakeWhile(provider => provider != this);
-        return
-        [
-            .. before.SelectMany(provider => Settings(provider, "Actors")).Distinct(StringComparer.OrdinalIgnoreCase)
-                .Where(setting => !_asked.ContainsKey(setting) && !SettingsFiles.IsPath(setting))
-                .Select(setting => (setting, _asked.Keys.MinBy(known => Distance(known.ToUpperInvariant(), setting.ToUpperInvariant())) ?? "")),
-        ];
-    }
+    internal IReadOnlyList<(string Setting, string Nearest)> FindUnknown(IConfigurationRoot configuration) =>
+    [
+        .. Given(configuration).Where(setting => IsUnknown(setting.Key, setting.Value, configuration))
+            .Select(setting => setting.Key).Distinct(StringComparer.OrdinalIgnoreCase)
+            .Select(key => (key, _asked.Keys.MinBy(known => Distance(Letters(known), Letters(key))) ?? "")),
+    ];
+
+    /// <summary>Returns the settings with characters that were lost when their file was read as UTF-8.</summary>
+    internal IEnumerable<string> FindGarbled(IConfigurationRoot configuration) => Given(configuration)
+        .Where(setting => IsOurs(setting.Key) && setting.Value.Contains('\uFFFD', StringComparison.Ordinal))
+        .Select(setting => setting.Key).Distinct(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns a name without its separators and in upper case, so that its spellings can be compared.</summary>
     internal static string Letters(string name) => string.Concat(name.Where(char.IsAsciiLetterOrDigit)).ToUpperInvariant();
 
-    private static IEnumerable<string> Settings(IConfigurationProvider provider, string path)
-    {
-        foreach (var child in provider.GetChildKeys([], path).Distinct(StringComparer.OrdinalIgnoreCase))
-        {
-            var key = ConfigurationPath.Combine(path, child);
+    private static bool IsOurs(string key) => key.StartsWith("Actors:", StringComparison.OrdinalIgnoreCase)
+        || key.StartsWith("ConnectionStrings:actors-", StringComparison.OrdinalIgnoreCase);
 
-            // WebApplicationFactory passes an empty value for every section.
-            if (provider.TryGet(key, out var value) && !string.IsNullOrEmpty(value)) yield return key;
-            foreach (var below in Settings(provider, key)) yield return below;
+    private bool IsUnknown(string key, string value, IConfiguration configuration)
+    {
+        if (_asked.ContainsKey(key) || SettingsFiles.NamesFile(key)) return false;
+        if (key.StartsWith("Actors:", StringComparison.OrdinalIgnoreCase)) return true;
+        if (key.StartsWith("Actors__", StringComparison.OrdinalIgnoreCase)) return true;
+
+        // Kubernetes gives each pod variables such as ACTORS_SILO_PORT=tcp://..., for a service with the name actors-silo.
+        if (value.StartsWith("tcp://", StringComparison.Ordinal)) return false;
+
+        // Other names belong to other programs, unless they are one of ours with other separators.
+        return _asked.Keys.Any(known => Letters(known) == Letters(key) && configuration[known] is null);
+    }
+
+    // Sources that were added later are asked first, so reads of their settings are not recorded here.
+    private IEnumerable<(string Key, string Value)> Given(IConfigurationRoot configuration)
+        => from provider in configuration.Providers.TakeWhile(provider => provider != this)
+           from root in provider.GetChildKeys([], null).Distinct(StringComparer.OrdinalIgnoreCase)
+           where root.StartsWith("Actors", StringComparison.OrdinalIgnoreCase)
+               || root.StartsWith("ConnectionStrings", StringComparison.OrdinalIgnoreCase)
+           from setting in Settings(provider, root)
+           select setting;
+
+    private static IEnumerable<(string Key, string Value)> Settings(IConfigurationProvider provider, string key)
+    {
+        // WebApplicationFactory passes an empty value for every section.
+        if (provider.TryGet(key, out var value) && !string.IsNullOrEmpty(value)) yield return (key, value);
+        foreach (var child in provider.GetChildKeys([], key).Distinct(StringComparer.OrdinalIgnoreCase))
+        {
+            foreach (var below in Settings(provider, ConfigurationPath.Combine(key, child))) yield return below;
         }
     }
 

@@ -1,3 +1,6 @@
+using System.Diagnostics;
+using System.Globalization;
+using Microsoft.Extensions.Configuration;
 using OpenTelemetry.Trace;
 
 namespace Actors.Hosting;
@@ -5,10 +8,43 @@ namespace Actors.Hosting;
 /// <summary>
 /// Starts traces only for HTTP requests. Traces of background work, such as sweeps and renewals, would far outnumber them.
 /// </summary>
-internal sealed class RequestSampler : Sampler
+/// <param name="chosen">Chooses among the requests.</param>
+internal sealed class RequestSampler(Sampler chosen) : Sampler
 {
     private const string Request = "Microsoft.AspNetCore.Hosting.HttpRequestIn";
 
+    /// <summary>Creates the sampler that the standard variables describe. Invalid ones are reported and ignored.</summary>
+    internal static RequestSampler Create(IConfiguration configuration, Action<string> warn)
+    {
+        var name = configuration["OTEL_TRACES_SAMPLER"]?.Trim().ToLowerInvariant();
+        Sampler? chosen = name switch
+        {
+            null or "" or "parentbased_always_on" => new ParentBasedSampler(new AlwaysOnSampler()),
+            "parentbased_always_off" => new ParentBasedSampler(new AlwaysOffSampler()),
+            "parentbased_traceidratio" => new ParentBasedSampler(ByRatio(configuration, warn)),
+            "always_on" => new AlwaysOnSampler(),
+            "always_off" => new AlwaysOffSampler(),
+            "traceidratio" => ByRatio(configuration, warn),
+            _ => null,
+        };
+        if (chosen is not null) return new RequestSampler(chosen);
+        warn($"OTEL_TRACES_SAMPLER is '{name}', and is ignored. Use always_on, always_off or traceidratio, also after 'parentbased_'.");
+        return new RequestSampler(new ParentBasedSampler(new AlwaysOnSampler()));
+    }
+
     public override SamplingResult ShouldSample(in SamplingParameters samplingParameters)
-        => new(samplingParameters.Name == Request ? SamplingDecision.RecordAndSample : SamplingDecision.Drop);
+    {
+        var isInTrace = samplingParameters.ParentContext.TraceFlags.HasFlag(ActivityTraceFlags.Recorded);
+        if (samplingParameters.Name == Request || isInTrace) return chosen.ShouldSample(samplingParameters);
+        return new SamplingResult(SamplingDecision.Drop);
+    }
+
+    private static TraceIdRatioBasedSampler ByRatio(IConfiguration configuration, Action<string> warn)
+    {
+        if (configuration["OTEL_TRACES_SAMPLER_ARG"] is not { Length: > 0 } text) return new(1);
+        var isNumber = double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var ratio);
+        if (isNumber && ratio is >= 0 and <= 1) return new(ratio);
+        warn($"OTEL_TRACES_SAMPLER_ARG is '{text}', and is ignored. Use a number from 0 to 1, such as 0.1.");
+        return new(1);
+    }
 }

@@ -11,9 +11,13 @@ internal sealed partial class UnknownSettings(AskedSettings asked, IConfiguratio
     {
         foreach (var (setting, nearest) in asked.FindUnknown(configuration))
         {
-            LogUnknown(setting, nearest, nearest.Replace(":", "__", StringComparison.Ordinal));
+            var variable = nearest.Replace(":", "__", StringComparison.Ordinal);
+            if (SettingsFiles.IsPath(setting)) LogNoVariable(setting, "The suffix _FILE");
+            else if (setting.Equals(variable, StringComparison.OrdinalIgnoreCase)) LogNoVariable(setting, $"Write {nearest}: '__' for ':'");
+            else LogUnknown(setting, nearest, variable);
         }
 
+        foreach (var setting in asked.FindGarbled(configuration)) LogGarbled(setting);
         return Task.CompletedTask;
     }
 
@@ -21,4 +25,10 @@ internal sealed partial class UnknownSettings(AskedSettings asked, IConfiguratio
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Unknown setting {Setting}. It has no effect. Did you mean {Nearest} ({Variable})?")]
     private partial void LogUnknown(string setting, string nearest, string variable);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Setting} has no effect. {Spelling} works only in environment variables.")]
+    private partial void LogNoVariable(string setting, string spelling);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The setting {Setting} has characters that cannot be read. Save its file as UTF-8.")]
+    private partial void LogGarbled(string setting);
 }

@@ -12,11 +12,11 @@ internal static class MisspeltSecuritySettings
         [$"{Section}:OwnerTokenFile", $"{Section}:Issuers", $"{Section}:Certificates:AuthoritiesFile", $"{Section}:Certificates:Grants"];
 
     /// <summary>Returns a message for each.</summary>
+    /// <remarks>The name is checked first, because a setting whose value was read no longer counts as unknown.</remarks>
     internal static IEnumerable<string> Find(IConfiguration configuration)
         => from root in configuration.GetChildren()
            where root.Key.StartsWith("Actors", StringComparison.OrdinalIgnoreCase)
            from setting in Flatten(root)
-           // The name is checked first, because a setting whose value was read no longer counts as unknown.
            where IsMisspelt(setting.Path) && !string.IsNullOrEmpty(setting.Value)
            select $"Unknown setting {setting.Path}. Callers would need no token. Remove it, or use {Section}:OwnerTokenFile, "
                + $"{Section}:Issuers:0:Issuer or {CallerCertificates.AuthoritiesKey}. Only environment variables have '__' for ':'.";

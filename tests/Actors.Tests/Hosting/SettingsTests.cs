@@ -24,11 +24,11 @@ public sealed class SettingsTests
         IReadOnlyList<Exception> all = refused is AggregateException many ? many.Flatten().InnerExceptions : [refused];
         Assert.Equal(
             [
-                "Actors:Entities:Types:document:Ttl is 'later'. Use a duration, such as 00:00:05.",
+                "Actors:Entities:Types:document:Ttl is 'later'. Use a duration such as 500ms, 30s, 1m30s, 24h or 7d.",
                 "Actors:Http:AllowUnauthenticated is 'perhaps'. Use true or false.",
                 "Actors:Http:DrainSeconds is '-3'. Use a value from 0 to 60.",
                 "Actors:Http:RequestsMax is 'abc'. Use a number.",
-                "Actors:Locks:IdleRetention is 'soon'. Use a duration, such as 00:00:05.",
+                "Actors:Locks:IdleRetention is 'soon'. Use a duration such as 500ms, 30s, 1m30s, 24h or 7d.",
             ],
             all.Cast<OptionsValidationException>().SelectMany(one => one.Failures).Select(line => line.Split(" The environment")[0]).Order(StringComparer.Ordinal));
     }

@@ -1,0 +1,71 @@
+using System.Text;
+using Actors.Hosting;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Actors.Tests.Hosting;
+
+/// <summary>appsettings.json as people and editors save it.</summary>
+public sealed class SettingsSourcesTests : IDisposable
+{
+    private const string Valid = """{ "Actors": { "ClusterId": "Müller", /* why */ }, }""";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
+
+    private string SettingsFile => Path.Combine(_folder, "appsettings.json");
+
+    private WebApplicationOptions Start => new() { ContentRootPath = _folder, Args = ["--hostBuilder:reloadConfigOnChange=false"] };
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    public void A_file_with_a_byte_order_mark_is_read(string encoding)
+    {
+        File.WriteAllText(SettingsFile, Valid, Encoding.GetEncoding(encoding));
+        Assert.True(ActorsApplication.TryCreateBuilder(Start, out var builder));
+        Assert.Equal("Müller", builder.Configuration["Actors:ClusterId"]);
+    }
+
+    [Theory]
+    [InlineData("", "line 1")]
+    [InlineData("{\n\"Actors\": {\n\"Data\": \"C:\\data\" } }", "line 3")]
+    [InlineData("{ \"Key\": tcanary }", "line 1")]
+    [InlineData("{\0}\0", "UTF-8")]
+    [InlineData("[]", "must be an object")]
+    [InlineData("{ \"Key\": 1, \"key\": 2 }", "duplicate key")]
+    public void A_syntax_error_is_one_line_with_the_file_and_without_its_content(string text, string cause)
+    {
+        File.WriteAllText(SettingsFile, text);
+        Assert.False(ActorsApplication.TryCreateBuilder(Start, out _));
+        var line = SettingsSources.Explain(Assert.ThrowsAny<Exception>(() => WebApplication.CreateBuilder(Start)))!;
+        Assert.Contains(SettingsFile, line, StringComparison.Ordinal);
+        Assert.Contains(cause, line, StringComparison.Ordinal);
+        Assert.DoesNotMatch("\n|canary", line);
+    }
+
+    [Fact]
+    public void An_invalid_argument_is_no_unhandled_exception()
+        => Assert.False(ActorsApplication.TryCreateBuilder(new() { ContentRootPath = _folder, Args = ["-Actors:Data=data"] }, out _));
+
+    [Theory]
+    [InlineData(Valid, 1)]
+    [InlineData("{}", 0)]
+    public async Task A_file_in_the_working_directory_gets_a_warning_unless_it_is_a_copy(string text, int warnings)
+    {
+        var working = Directory.CreateDirectory(Path.Combine(_folder, "working")).FullName;
+        File.WriteAllText(SettingsFile, "{}");
+        File.WriteAllText(Path.Combine(working, "appsettings.json"), text);
+        var builder = WebApplication.CreateBuilder(Start);
+        builder.Logging.ClearProviders().AddFakeLogging();
+        SettingsSources.WarnOfUnreadFile(builder, working);
+        await using var application = builder.Build();
+        application.Services.GetService<IStartupValidator>()?.Validate();
+        var log = application.Services.GetFakeLogCollector().GetSnapshot();
+        Assert.Equal(warnings, log.Count(line => line.Message.Contains("is not read", StringComparison.Ordinal)));
+    }
+}
