@@ -157,18 +157,25 @@ internal sealed class CommitPipeline
     private NpgsqlBatchCommand Write()
     {
         var deletes = _deletes.Count > 0;
+
+        // One write can replace a saga that has expired with a new one.
+        var starts = HasStarts(_updates);
+        var (deleteArray, deleteColumn) = deletes ? (", $10", ", deletes") : ("", "");
+        var (startArray, startColumn) = starts ? ($", ${10 + Convert.ToInt32(deletes)}", ", start") : ("", "");
+        var setStart = starts ? $"start = case i.start when {StartQuery.Unknown} then r.start else i.start end," : "";
         var command = Sql.Command(
             $"""
-            update actors.record r set version = i.version, updated_at = now(),
+            update actors.record r set version = i.version, updated_at = now(), {setStart}
                 state = {Keeping("state", "i.state")}, status = {Keeping("status", "i.status")}, tags = {Keeping("tags", "i.tags::text[]")},
                 due_at = {Keeping("due_at", $"case i.due when {Due.Keep} then r.due_at else {Due.Instant} end")}
-            from unnest($1, $2, $3, $4, $5, $6, $7, $8, $9{(deletes ? ", $10" : "")}) with ordinality
-                as i (kind, key, expected, version, state, status, tags, due, receipts{(deletes ? ", deletes" : "")}, ord)
+            from unnest($1, $2, $3, $4, $5, $6, $7, $8, $9{deleteArray}{startArray}) with ordinality
+                as i (kind, key, expected, version, state, status, tags, due, receipts{deleteColumn}{startColumn}, ord)
             where {SameRow} and r.version = i.expected and {NoReceipt}
             returning i.ord
             """,
             Columns(_updates));
         if (deletes) command.Parameters.Add(Sql.Flags([.. _updates.Select(i => _writes[i].Action == WriteAction.Delete)]));
+        if (starts) command.Parameters.Add(Starts(_updates));
         return command;
 
         string Keeping(string column, string value) => deletes ? $"case when i.deletes then r.{column} else {value} end" : value;
@@ -176,12 +183,14 @@ internal sealed class CommitPipeline
 
     private NpgsqlBatchCommand Insert()
     {
+        var starts = HasStarts(_inserts);
+        var (array, column, value) = starts ? (", $11", ", start", ", i.start") : ("", "", "");
         var command = Sql.Command(
             $$"""
-            insert into actors.record (kind, key, slot, version, state, status, tags, due_at, updated_at)
-            select i.kind, i.key, i.slot, i.version, i.state, i.status, i.tags::text[], {{Due.Instant}}, now()
-            from unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) with ordinality
-                as i (kind, key, expected, version, state, status, tags, due, receipts, slot, ord)
+            insert into actors.record (kind, key, slot, version, state, status, tags, due_at, updated_at{{column}})
+            select i.kind, i.key, i.slot, i.version, i.state, i.status, i.tags::text[], {{Due.Instant}}, now(){{value}}
+            from unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10{{array}}) with ordinality
+                as i (kind, key, expected, version, state, status, tags, due, receipts, slot{{column}}, ord)
             where (select f.floor from actors.slot_floor f where f.kind = i.kind and f.slot = i.slot) <= i.expected and {{NoReceipt}}
             order by i.ord
             on conflict (kind, key) do nothing
@@ -189,8 +198,14 @@ internal sealed class CommitPipeline
             """,
             Columns(_inserts));
         command.Parameters.Add(Sql.Shorts([.. _inserts.Select(i => _writes[i].Key.Slot)]));
+        if (starts) command.Parameters.Add(Starts(_inserts));
         return command;
     }
+
+    // Without a start, the statement also works in a database that does not have the column yet.
+    private bool HasStarts(List<int> places) => places.Exists(i => _writes[i].Start != StartQuery.Unknown);
+
+    private NpgsqlParameter Starts(List<int> places) => Sql.Longs([.. places.Select(i => _writes[i].Start)]);
 
     private NpgsqlBatchCommand Delete() => Sql.Command(
         $"""

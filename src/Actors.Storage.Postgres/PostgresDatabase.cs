@@ -15,6 +15,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IVersionedDatabase
     private readonly PostgresStart _start;
     private readonly PostgresStorageOptions _options;
     private readonly PostgresFeed _feed;
+    private readonly ListIndexBuilder _indexes;
     private readonly ILogger _logger;
 
     /// <param name="options">The options.</param>
@@ -34,6 +35,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IVersionedDatabase
             _logger);
         _options = options;
         _feed = new PostgresFeed(_sources.Reads, options.HalfSentAge);
+        _indexes = new ListIndexBuilder(_sources.Start, options, _logger);
         Lanes = options.Lanes;
     }
 
@@ -41,10 +43,12 @@ public sealed class PostgresDatabase : IRecordDatabase, IVersionedDatabase
 
     public string Id { get; private set; } = "";
 
+    IStartIndex? IRecordDatabase.Starts => _indexes.IsComplete ? new PostgresStartIndex(_sources.Lists) : null;
+
     public async Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
     {
         await _start.RunAsync(MigrateAsync, cancellationToken).ConfigureAwait(false);
-        _sources.Start.Clear();
+        await _indexes.StartAsync(cancellationToken).ConfigureAwait(false);
 
         async Task MigrateAsync(NpgsqlConnection connection, CancellationToken cancel)
             => Id = await PostgresSchema.MigrateAsync(connection, slots, _options, _logger, cancel).ConfigureAwait(false);
@@ -56,7 +60,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IVersionedDatabase
     public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
     {
         ArgumentNullException.ThrowIfNull(writes);
-        return _commits.CommitAsync(writes);
+        return _commits.CommitAsync(_indexes.HasColumn ? writes : [.. writes.Select(write => write with { Start = StartQuery.Unknown })]);
     }
 
     public async Task<IReadOnlyList<RecordSnapshot>> ReadAsync(IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
@@ -69,16 +73,16 @@ public sealed class PostgresDatabase : IRecordDatabase, IVersionedDatabase
         => PostgresReader.ScanDueAsync(_sources.Reads, slots, limit, cancellationToken);
 
     public Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken)
-        => PostgresListing.ListAsync(_sources.Lists, query, cancellationToken);
+        => PostgresListing.ListAsync(_sources.Lists, query, _indexes.IsComplete, cancellationToken);
 
     public Task<IReadOnlyList<string>> ListKindsAsync(string prefix, CancellationToken cancellationToken)
         => PostgresListing.KindsAsync(_sources.Lists, prefix, cancellationToken);
 
     public Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken)
-        => PostgresListing.CountAsync(_sources.Lists, query, cancellationToken);
+        => PostgresListing.CountAsync(_sources.Lists, query, _indexes.IsComplete, cancellationToken);
 
     public Task<IReadOnlyList<StatusCount>> CountByStatusAsync(RecordQuery query, CancellationToken cancellationToken)
-        => PostgresListing.CountByStatusAsync(_sources.Lists, query, cancellationToken);
+        => PostgresListing.CountByStatusAsync(_sources.Lists, query, _indexes.IsComplete, cancellationToken);
 
     public Task<FeedPage> ReadFeedAsync(FeedPosition after, FeedFilter filter, int limit, CancellationToken cancellationToken)
         => _feed.ReadAsync(after, filter, limit, cancellationToken);
@@ -113,6 +117,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IVersionedDatabase
 
     public async ValueTask DisposeAsync()
     {
+        await _indexes.DisposeAsync().ConfigureAwait(false);
         await _commits.DisposeAsync().ConfigureAwait(false);
         await _sources.DisposeAsync().ConfigureAwait(false);
     }

@@ -8,38 +8,45 @@ internal sealed class PostgresListing
 {
     private readonly StringBuilder _where = new();
     private readonly List<NpgsqlParameter> _parameters = [];
+    private readonly string _from = "actors.record r";
+    private readonly string _key = "r";
+    private readonly bool _sorts;
 
-    private PostgresListing(RecordQuery query)
+    private PostgresListing(RecordQuery query, bool hasTagTable)
     {
+        if (hasTagTable && ListIndexSchema.Lists(query))
+        {
+            // The table has the order of the listing. It can have entries that are out of date, so the record decides.
+            _from = "actors.record_tag t cross join lateral (select * from actors.record r where r.kind = t.kind and r.key = t.key limit 1) r";
+            _key = "t";
+            And($"t.tag = {Text(query.Tag!)} and t.tag = any (r.tags)");
+        }
+        else if (query.Tag is { } tag)
+        {
+            _sorts = true;
+            And($"r.tags <> '{{}}' and r.tags @> array[{Text(tag)}]");
+        }
+
         if (query.After is { } after) Compare(query, ">", after);
         if (query.Before is { } before) Compare(query, "<", before);
         if (query.KindIsPrefix) Prefix("kind", query.Kind);
-        else And($"kind = {Text(query.Kind)}");
+        else And($"{_key}.kind = {Text(query.Kind)}");
         Prefix("key", query.KeyPrefix);
         // The partial indexes omit rows without a status or tags, and are only used if the query does too.
-        if (query.Status is { } status) And($"status = {Text(status)}");
-        if (query.Status is { Length: > 0 }) And("status <> ''");
-        if (query.Tag is { } tag) And($"tags <> '{{}}' and tags @> array[{Text(tag)}]");
+        if (query.Status is { } status) And($"r.status = {Text(status)}");
+        if (query.Status is { Length: > 0 }) And("r.status <> ''");
     }
 
-    internal static Task<IReadOnlyList<StoredRecord>> ListAsync(NpgsqlDataSource source, RecordQuery query, CancellationToken cancellationToken)
-    {
-        var listing = new PostgresListing(query);
-        var sql = $"select kind, key, version, state, status, due_at, tags, updated_at from actors.record where {listing._where} order by kind, key limit {listing.Number(query.Limit)}";
-        return PostgresReader.QueryAsync<IReadOnlyList<StoredRecord>>(
-            source,
-            async reader =>
-            {
-                var records = new List<StoredRecord>();
-                while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
-                {
-                    records.Add(PostgresReader.Record(reader, 2, RecordKey.Create(reader.GetString(0), reader.GetString(1))));
-                }
+    private string Plan => _sorts ? PostgresPages.PlanForValues : PostgresPages.PlanInIndexOrder;
 
-                return records;
-            },
-            cancellationToken,
-            Sql.Command(sql, [.. listing._parameters]));
+    internal static Task<IReadOnlyList<StoredRecord>> ListAsync(
+        NpgsqlDataSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
+    {
+        var listing = new PostgresListing(query, hasTagTable);
+        var order = $"order by {listing._key}.kind, {listing._key}.key limit {listing.Number(query.Limit)}";
+        var sql = $"select {PostgresPages.Columns} from {listing._from} where {listing._where} {order}";
+        if (query.BytesMax is { } bytes) sql = PostgresPages.WithinBytes(sql, "kind, key", listing.Number(bytes));
+        return PostgresPages.ReadAsync(source, listing.Plan, listing.Command(sql), PostgresPages.Record, cancellationToken);
     }
 
     // Each step jumps to the next kind in the index, instead of reading all records.
@@ -63,44 +70,47 @@ internal sealed class PostgresListing
                 """,
                 Sql.Text(prefix)));
 
-    internal static Task<long> CountAsync(NpgsqlDataSource source, RecordQuery query, CancellationToken cancellationToken)
+    internal static async Task<long> CountAsync(NpgsqlDataSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
     {
-        var listing = new PostgresListing(query with { After = null, Before = null });
-        return PostgresReader.QueryAsync(
-            source,
-            async reader =>
-            {
-                await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
-                return reader.GetInt64(0);
-            },
-            cancellationToken,
-            Sql.Command($"select count(*) from actors.record where {listing._where}", [.. listing._parameters]));
+        var listing = ForCount(query, hasTagTable);
+        var command = listing.Command($"select count(*) from ({listing.Counted(query)}) found");
+        var counting = PostgresPages.ReadAsync(source, listing.PlanOfCount(query), command, row => row.GetInt64(0), cancellationToken);
+        return (await counting.ConfigureAwait(false))[0];
     }
 
-    internal static Task<IReadOnlyList<StatusCount>> CountByStatusAsync(NpgsqlDataSource source, RecordQuery query, CancellationToken cancellationToken)
+    internal static Task<IReadOnlyList<StatusCount>> CountByStatusAsync(
+        NpgsqlDataSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
     {
-        var listing = new PostgresListing(query with { After = null, Before = null });
-        return PostgresReader.QueryAsync<IReadOnlyList<StatusCount>>(
-            source,
-            async reader =>
-            {
-                var counts = new List<StatusCount>();
-                while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false)) counts.Add(new StatusCount(reader.GetString(0), reader.GetString(1), reader.GetInt64(2)));
-                return counts;
-            },
-            cancellationToken,
-            Sql.Command($"select kind, status, count(*) from actors.record where {listing._where} and status <> '' group by kind, status", [.. listing._parameters]));
+        var listing = ForCount(query, hasTagTable);
+        listing.And("r.status <> ''");
+        var command = listing.Command($"select kind, status, count(*) from ({listing.Counted(query)}) found group by kind, status");
+        return PostgresPages.ReadAsync(source, listing.PlanOfCount(query), command, Read, cancellationToken);
+
+        static StatusCount Read(NpgsqlDataReader row) => new(row.GetString(0), row.GetString(1), row.GetInt64(2));
     }
+
+    // To count all records of a tag, the index of the array is faster than a look-up for each.
+    private static PostgresListing ForCount(RecordQuery query, bool hasTagTable)
+        => new(query with { After = null, Before = null }, hasTagTable && query.CountMax is not null);
+
+    // A bitmap scan reads all matches before it returns the first.
+    private string PlanOfCount(RecordQuery query) => query.CountMax is null ? PostgresPages.PlanForValues : Plan;
+
+    private string Counted(RecordQuery query)
+        => $"select r.kind, r.status from {_from} where {_where}" + (query.CountMax is { } max ? $" limit {Number(max)}" : "");
+
+    private NpgsqlBatchCommand Command(string sql) => Sql.Command(sql, [.. _parameters]);
 
     // If the kind is known, only a comparison of the keys lets the index start at the cursor, instead of at the first record of the kind.
-    private void Compare(RecordQuery query, string comparison, RecordKey other)
-        => And(query.KindIsPrefix ? $"(kind, key) {comparison} ({Text(other.Kind)}, {Text(other.Key)})" : $"key {comparison} {Text(other.Key)}");
+    private void Compare(RecordQuery query, string comparison, RecordKey other) => And(query.KindIsPrefix
+        ? $"({_key}.kind, {_key}.key) {comparison} ({Text(other.Kind)}, {Text(other.Key)})"
+        : $"{_key}.key {comparison} {Text(other.Key)}");
 
     private void Prefix(string column, string prefix)
     {
         if (prefix.Length == 0) return;
-        And($"{column} >= {Text(prefix)}");
-        if (TextPrefix.EndOf(prefix) is { } end) And($"{column} < {Text(end)}");
+        And($"{_key}.{column} >= {Text(prefix)}");
+        if (TextPrefix.EndOf(prefix) is { } end) And($"{_key}.{column} < {Text(end)}");
     }
 
     private void And(string condition) => _where.Append(_where.Length > 0 ? " and " : "").Append(condition);

@@ -112,6 +112,8 @@ internal static class PostgresSchema
             await migration.RunAsync(step.Sql, cancellationToken).ConfigureAwait(false);
             await SetMetaAsync(connection, "schema", version, cancellationToken).ConfigureAwait(false);
         }
+
+        if (found is null) await migration.RunAsync(ListIndexSchema.All, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task PinAsync(NpgsqlConnection connection, string key, string value, CancellationToken cancellationToken)

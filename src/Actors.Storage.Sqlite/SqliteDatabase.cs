@@ -19,6 +19,8 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
 
     public string Id { get; private set; } = "";
 
+    IStartIndex IRecordDatabase.Starts => new SqliteStartIndex(Open.Lister, Open.Writer);
+
     private Threads Open => _threads ?? throw new InvalidOperationException("The database is not open. Call MigrateAsync first.");
 
     public async Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)

@@ -32,10 +32,13 @@ internal sealed class SqliteListing
     {
         var listing = new SqliteListing(query);
         var sql = $"select {SqliteReader.Columns} from {listing._from} where {listing._where} order by {listing._key}.kind, {listing._key}.key limit {listing.Argument(query.Limit)}";
-        var records = new List<StoredRecord>();
         using var row = session.Query(sql, [.. listing._arguments]);
-        while (row.Read()) records.Add(SqliteValues.Record(row));
-        return records;
+        return RecordPage.Take(Read(), query).Records;
+
+        IEnumerable<StoredRecord> Read()
+        {
+            while (row.Read()) yield return SqliteValues.Record(row);
+        }
     }
 
     // Each step jumps to the next kind in the index, instead of reading all records.
@@ -55,18 +58,21 @@ internal sealed class SqliteListing
     internal static long Count(SqliteSession session, RecordQuery query)
     {
         var listing = new SqliteListing(query with { After = null, Before = null });
-        return (long)session.Scalar($"select count(*) from {listing._from} where {listing._where}", [.. listing._arguments])!;
+        var rows = $"select 1 from {listing._from} where {listing._where}{listing.CountLimit(query)}";
+        return (long)session.Scalar($"select count(*) from ({rows})", [.. listing._arguments])!;
     }
 
     internal static IReadOnlyList<StatusCount> CountByStatus(SqliteSession session, RecordQuery query)
     {
         var listing = new SqliteListing(query with { After = null, Before = null });
         var counts = new List<StatusCount>();
-        using var row = session.Query(
-            $"select r.kind, r.status, count(*) from {listing._from} where {listing._where} and r.status > '' group by r.kind, r.status", [.. listing._arguments]);
+        var rows = $"select r.kind, r.status from {listing._from} where {listing._where} and r.status > ''{listing.CountLimit(query)}";
+        using var row = session.Query($"select kind, status, count(*) from ({rows}) group by kind, status", [.. listing._arguments]);
         while (row.Read()) counts.Add(new StatusCount(row.GetString(0), row.GetString(1), row.GetInt64(2)));
         return counts;
     }
+
+    private string CountLimit(RecordQuery query) => query.CountMax is { } max ? $" limit {Argument(max)}" : "";
 
     // If the kind is known, only a comparison of the keys lets the index start at the cursor, instead of at the first record of the kind.
     private void Compare(RecordQuery query, string comparison, RecordKey other) => And(query.KindIsPrefix

@@ -42,6 +42,13 @@ internal static class SqliteSchema
         SqliteUpgrade.Step,
     ];
 
+    // Not a step: earlier builds can use a file that has this, so its number stays.
+    private const string AddStarts =
+        $"""
+        alter table record add column start integer not null default 0;
+        create index record_start on record (kind, status, start, key) where {StartQuery.IsIndexed};
+        """;
+
     internal static int Latest => Steps.Length;
 
     /// <summary>Returns the id of the database.</summary>
@@ -58,6 +65,7 @@ internal static class SqliteSchema
             SetMeta(session, "schema", (index + 1).ToString(CultureInfo.InvariantCulture));
         }
 
+        if (session.Scalar("select 1 from sqlite_schema where name = 'record_start'") is null) session.Once(AddStarts);
         Pin(session, path, "slot_hash", Slots.HashVersion.ToString(CultureInfo.InvariantCulture));
         Pin(session, path, "slots", slots.ToString());
         return Meta(session, "id")!;

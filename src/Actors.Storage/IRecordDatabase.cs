@@ -14,6 +14,9 @@ public interface IRecordDatabase : IAsyncDisposable
     /// </summary>
     string Id { get; }
 
+    /// <summary>The index of start times; null while the database has none.</summary>
+    internal IStartIndex? Starts => null;
+
     /// <summary>
     /// Creates or updates the schema; safe if many processes do so at once. Verifies that the slot hash and <paramref name="slots"/>
     /// are those recorded at the first start, or records them.

@@ -9,6 +9,9 @@ public interface IRecordStore
     /// <summary>The maximum number of commands that wait for the commit of one record.</summary>
     int WaitingCommandsMax { get; }
 
+    /// <summary>The index of start times; null unless every database has one.</summary>
+    internal IStartIndex? Starts => null;
+
     /// <summary>
     /// Adds the write to the next batch and commits it; <see cref="WriteResult"/> has the definite results. Continuations without a
     /// scheduler of their own run before other callers of the batch get their results, so they must not block.
@@ -32,6 +35,10 @@ public interface IRecordStore
 
     /// <summary>Returns one page of committed records over all databases, in byte order of kind and key.</summary>
     Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken);
+
+    /// <summary>As <see cref="ListAsync"/>, and says whether more may follow: <see cref="RecordQuery.BytesMax"/> can end a page early.</summary>
+    internal async Task<RecordPage> PageAsync(RecordQuery query, CancellationToken cancellationToken)
+        => RecordPage.Take(await ListAsync(query with { BytesMax = null }, cancellationToken).ConfigureAwait(false), query);
 
     Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken);
 

@@ -28,11 +28,22 @@ public sealed record RecordQuery
     /// <summary>The maximum number of records. 1 to 1,000. Default: 100.</summary>
     public int Limit { get; init; } = 100;
 
+    /// <summary>The database stops reading when the states have this many bytes. Null: only <see cref="Limit"/> ends a page.</summary>
+    internal int? BytesMax { get; init; }
+
+    /// <summary>A database stops counting at this number. So only a result below it is exact. Null: it counts all.</summary>
+    internal int? CountMax { get; init; }
+
     /// <summary>
     /// Whether the query must be asked for each kind: the indexes have the order of kind, status and key, so for several kinds at once the database would
     /// read all of their records.
     /// </summary>
     internal bool NeedsKinds => KindIsPrefix && Tag is null && (Status is not null || KeyPrefix.Length > 0);
+
+    internal bool HasKind(string kind) => KindIsPrefix ? kind.StartsWith(Kind, StringComparison.Ordinal) : kind == Kind;
+
+    /// <summary>The query for one of several pages that are in memory at the same time.</summary>
+    internal RecordQuery SharedBy(int pages) => this with { BytesMax = BytesMax is { } bytes ? Math.Max(1, bytes / pages) : null };
 
     /// <summary>Whether records of a kind are between <see cref="After"/> and <see cref="Before"/>.</summary>
     internal bool Reaches(string kind)

@@ -33,6 +33,11 @@ public sealed record StoredRecord
     public required DateTimeOffset? DueAt { get; init; }
 
     public required DateTimeOffset UpdatedAt { get; init; }
+
+    /// <summary>When a saga was started, in ticks. Only <see cref="IStartIndex"/> reads it.</summary>
+    internal long Start { get; init; }
+
+    internal RecordPosition Position => new(Start, Key);
 }
 
 /// <summary>A stored receipt.</summary>

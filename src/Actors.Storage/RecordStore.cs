@@ -41,6 +41,15 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     public int Databases => _databases.Count;
 
+    IStartIndex? IRecordStore.Starts
+    {
+        get
+        {
+            IStartIndex[] indexes = [.. _databases.Select(database => database.Starts).OfType<IStartIndex>()];
+            return indexes.Length == _databases.Count ? new StoreStartIndex(indexes, _queries, IndexOf, _cipher) : null;
+        }
+    }
+
     /// <summary>Creates or updates the schema of every database. Call this once, before anything else.</summary>
     public async Task MigrateAsync(CancellationToken cancellationToken)
     {
@@ -85,24 +94,15 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     }
 
     public async Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken)
+        => (await ((IRecordStore)this).PageAsync(query, cancellationToken).ConfigureAwait(false)).Records;
+
+    async Task<RecordPage> IRecordStore.PageAsync(RecordQuery query, CancellationToken cancellationToken)
     {
         QueryRules.Check(query);
-        if (!QueryRules.CanMatch(query)) return [];
-        if (query.NeedsKinds)
-        {
-            var records = new List<StoredRecord>();
-            foreach (var kind in await ListKindsAsync(query, cancellationToken).ConfigureAwait(false))
-            {
-                records.AddRange(await ListAsync(query.In(kind) with { Limit = query.Limit - records.Count }, cancellationToken).ConfigureAwait(false));
-                if (records.Count == query.Limit) break;
-            }
-
-            return records;
-        }
-
-        var pages = await AskAllAsync(database => database.ListAsync(query, cancellationToken)).ConfigureAwait(false);
-        if (pages.Length == 1) return [.. pages[0].Select(_cipher.Decrypt)];
-        return [.. pages.SelectMany(page => page).OrderBy(record => record.Key, Utf8KeyOrder.Instance).Take(query.Limit).Select(_cipher.Decrypt)];
+        if (!QueryRules.CanMatch(query)) return new RecordPage([], HasMore: false);
+        var reading = query.NeedsKinds ? PageByKindAsync(query, cancellationToken) : PageAsync(query, cancellationToken);
+        var page = await reading.ConfigureAwait(false);
+        return page with { Records = [.. page.Records.Select(_cipher.Decrypt)] };
     }
 
     public async Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken)
@@ -116,6 +116,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
             foreach (var kind in await ListKindsAsync(query, cancellationToken).ConfigureAwait(false))
             {
                 count += await CountAsync(query.In(kind), cancellationToken).ConfigureAwait(false);
+                if (count >= query.CountMax) break;
             }
 
             return count;
@@ -129,6 +130,17 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     {
         QueryRules.Check(query);
         if (!QueryRules.CanMatch(query)) return [];
+        if (query.NeedsKinds)
+        {
+            var all = new List<StatusCount>();
+            foreach (var kind in await ListKindsAsync(query with { After = null, Before = null }, cancellationToken).ConfigureAwait(false))
+            {
+                all.AddRange(await CountByStatusAsync(query.In(kind), cancellationToken).ConfigureAwait(false));
+            }
+
+            return all;
+        }
+
         var counts = await AskAllAsync(database => database.CountByStatusAsync(query, cancellationToken)).ConfigureAwait(false);
         return [.. counts.SelectMany(some => some).GroupBy(one => (one.Kind, one.Status)).Select(same => new StatusCount(same.Key.Kind, same.Key.Status, same.Sum(one => one.Count)))];
     }
@@ -200,6 +212,28 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         foreach (var commits in _commits) await commits.DisposeAsync().ConfigureAwait(false);
         foreach (var reader in _readers) await reader.DisposeAsync().ConfigureAwait(false);
         foreach (var database in _databases) await database.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private async Task<RecordPage> PageAsync(RecordQuery query, CancellationToken cancellationToken)
+    {
+        var part = query.SharedBy(_databases.Count);
+        var lists = await AskAllAsync(database => database.ListAsync(part, cancellationToken)).ConfigureAwait(false);
+        return RecordPage.Merge([.. lists.Select(list => RecordPage.Take(list, part))], RecordOrder.ByKey, query);
+    }
+
+    private async Task<RecordPage> PageByKindAsync(RecordQuery query, CancellationToken cancellationToken)
+    {
+        var records = new List<StoredRecord>();
+        var rest = query;
+        foreach (var kind in await ListKindsAsync(query, cancellationToken).ConfigureAwait(false))
+        {
+            var page = await PageAsync(rest.In(kind), cancellationToken).ConfigureAwait(false);
+            records.AddRange(page.Records);
+            if (page.HasMore) return new RecordPage(records, HasMore: true);
+            rest = rest with { Limit = rest.Limit - page.Records.Count, BytesMax = rest.BytesMax - page.Records.Sum(RecordPage.BytesOf) };
+        }
+
+        return new RecordPage(records, HasMore: false);
     }
 
     private async Task<IEnumerable<string>> ListKindsAsync(RecordQuery query, CancellationToken cancellationToken)

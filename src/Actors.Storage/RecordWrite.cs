@@ -34,6 +34,9 @@ public sealed record RecordWrite
     /// <summary>The tags to find the record by. They are indexed, so they should change rarely.</summary>
     public ImmutableArray<string> Tags { get; init; } = [];
 
+    /// <summary>When a saga was started, in ticks, to find it by. A write that keeps the facets may leave the stored one.</summary>
+    internal long Start { get; init; }
+
     /// <summary>Whether the record already has this status and these tags, so that an update need not write them.</summary>
     public bool KeepsFacets { get; init; }
 

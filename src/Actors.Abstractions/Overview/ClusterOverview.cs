@@ -31,6 +31,13 @@ public sealed record ClusterOverview
     [Id(4)]
     public required ImmutableSortedDictionary<SagaStatus, long> Sagas { get; init; }
 
+    /// <summary>
+    /// When the completed, compensated and terminated ones of <see cref="Sagas"/> were counted, if that was before <see cref="At"/>; otherwise
+    /// null. In a store with 10,000 sagas or more, they are counted at most once a minute.
+    /// </summary>
+    [Id(10)]
+    public DateTimeOffset? EndedSagasCountedAt { get; init; }
+
     /// <summary>The sagas that have an error, in groups. Stuck ones come first: they need an operator. All others continue automatically.</summary>
     [Id(5)]
     public required ImmutableArray<SagaProblem> SagaProblems { get; init; }

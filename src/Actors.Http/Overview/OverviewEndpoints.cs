@@ -29,7 +29,8 @@ internal static class OverviewEndpoints
             [.. overview.VacantRoles.Select(role => new VacantRoleBody(role.Role, role.Since))],
             [.. overview.VacantGroups.Select(group => new VacantGroupBody(group.Group, group.Partitions, group.Since))],
             [.. overview.ContendedLocks.Select(LockBodies.Of)],
-            [.. overview.SubscriptionProblems.Select(problem => Of(problem, Caller.Of(http)))]));
+            [.. overview.SubscriptionProblems.Select(problem => Of(problem, Caller.Of(http)))],
+            overview.EndedSagasCountedAt));
     }
 
     /// <summary>The text of an error can quote contents, which the right to see the cluster does not include.</summary>
@@ -69,6 +70,9 @@ internal static class OverviewEndpoints
     /// <param name="SubscriptionProblems">
     /// The first 100 subscriptions that have stopped, have dead letters, or are over a minute behind.
     /// </param>
+    /// <param name="EndedSagasCountedAt">
+    /// When the sagas that have ended were counted, if that was before 'at'. With 10,000 sagas or more, this is done at most once a minute.
+    /// </param>
     internal sealed record OverviewBody(
         DateTimeOffset At,
         IReadOnlyDictionary<string, int> Silos,
@@ -79,7 +83,8 @@ internal static class OverviewEndpoints
         IReadOnlyList<VacantRoleBody> VacantRoles,
         IReadOnlyList<VacantGroupBody> VacantGroups,
         IReadOnlyList<LockBodies.LockBody> ContendedLocks,
-        IReadOnlyList<SubscriptionProblemBody> SubscriptionProblems);
+        IReadOnlyList<SubscriptionProblemBody> SubscriptionProblems,
+        DateTimeOffset? EndedSagasCountedAt);
 
     /// <summary>A subscription that needs attention.</summary>
     /// <param name="Name">Its name.</param>

@@ -13,7 +13,7 @@ internal sealed class EntityIndexGrain(IRecordStore store, EntityRegistry regist
     {
         if (Validate(request) is { } refusal) return new Page<EntityDescription>([], Refusal: refusal);
         return await RecordListing.PageAsync(
-            store, Query(request) with { Limit = request.Limit }, request.Cursor, filters: false, record => Describe(record, request), cancellationToken);
+            store, Query(request) with { Limit = request.Limit }, request.Cursor, record => Describe(record, request), cancellationToken);
     }
 
     public async Task<ItemCount> CountAsync(ListEntities request, CancellationToken cancellationToken)

@@ -14,7 +14,7 @@ internal sealed class LeaderIndexGrain(IRecordStore store, TimeProvider time) : 
     public async Task<Page<LeaderDescription>> ListAsync(ListRoles request, CancellationToken cancellationToken)
     {
         var query = new RecordQuery { Kind = GrainTypes.Role, KeyPrefix = request.Prefix, Limit = request.Limit };
-        var page = await RecordListing.PageAsync(store, query, request.Cursor, filters: false, Describe, cancellationToken);
+        var page = await RecordListing.PageAsync(store, query, request.Cursor, Describe, cancellationToken);
         return request.IncludeCandidates
             ? page with { Items = [.. await Task.WhenAll(page.Items.Select(role => WithCandidatesAsync(role, cancellationToken)))] }
             : page;

@@ -14,6 +14,9 @@ internal sealed class LockIndexGrain(IRecordStore store, SiloCalls<ILockQueueSer
     // The cursor of a page by wait is that of a listing whose kinds end with the time.
     private const string ByWait = $"{GrainTypes.Lock}/";
 
+    // The size of a record is only known after it was read by its key.
+    private const int LocksPerRead = 16;
+
     public Task<Page<LockDescription>> ListAsync(ListLocks request, CancellationToken cancellationToken)
         => request.State == LockFilter.Contended ? ListByWaitAsync(request, cancellationToken) : ListByNameAsync(request, cancellationToken);
 
@@ -22,7 +25,7 @@ internal sealed class LockIndexGrain(IRecordStore store, SiloCalls<ILockQueueSer
         // The state is not an indexed column, to keep the writes of a busy lock cheap. So it is filtered here.
         var query = new RecordQuery { Kind = GrainTypes.Lock, KeyPrefix = request.Prefix, Limit = request.Limit };
         var page = await RecordListing.PageAsync(
-            store, query, request.Cursor, filters: request.State is not null, record => Describe(record, request.State), cancellationToken);
+            store, query, request.Cursor, record => Describe(record, request.State), cancellationToken);
         ImmutableArray<string> asked = [.. page.Items.Where(one => one.Waiting is null).Select(one => one.Name)];
         if (asked.IsEmpty) return page;
         var answers = await silos.AskAsync(silo => silo.FindAsync(asked), cancellationToken);
@@ -41,10 +44,25 @@ internal sealed class LockIndexGrain(IRecordStore store, SiloCalls<ILockQueueSer
 
         var answers = await silos.AskAsync(silo => silo.ListAsync(new ListContended(request.Prefix, after, request.Limit)), cancellationToken);
         ContendedLock[] found = [.. Merge(answers).Order().Take(request.Limit)];
-        var records = await store.AskAsync(one => Task.WhenAll(found.Select(contended => one.ReadAsync(RecordKey.Create(GrainTypes.Lock, contended.Name), cancellationToken))));
-        return new Page<LockDescription>(
-            [.. found.Zip(records).Where(one => one.Second.Record is not null).Select(one => With(LockDescriptions.Describe(one.Second.Record!), one.First, isComplete: true))],
-            found.Length == request.Limit ? PageCursor.Write(RecordKey.Create($"{ByWait}{found[^1].Since.UtcTicks}", found[^1].Name)) : null);
+        var items = ImmutableArray.CreateBuilder<LockDescription>();
+        var bytes = 0;
+        foreach (var some in found.Chunk(LocksPerRead))
+        {
+            var reads = await store.AskAsync(one => Task.WhenAll(some.Select(contended => one.ReadAsync(KeyOf(contended), cancellationToken))));
+            foreach (var (contended, read) in some.Zip(reads))
+            {
+                if (read.Record is not { } record) continue;
+                items.Add(With(LockDescriptions.Describe(record), contended, isComplete: true));
+                bytes += RecordPage.BytesOf(record);
+                if (bytes >= RecordPage.BytesMax) return new Page<LockDescription>(items.ToImmutable(), CursorAfter(contended));
+            }
+        }
+
+        return new Page<LockDescription>(items.ToImmutable(), found.Length == request.Limit ? CursorAfter(found[^1]) : null);
+
+        static RecordKey KeyOf(ContendedLock contended) => RecordKey.Create(GrainTypes.Lock, contended.Name);
+
+        static string CursorAfter(ContendedLock last) => PageCursor.Write(RecordKey.Create($"{ByWait}{last.Since.UtcTicks}", last.Name));
     }
 
     private static LockDescription? Describe(StoredRecord record, LockFilter? wanted)

@@ -23,16 +23,21 @@ internal sealed class OverviewReader(
     private const int ItemsMax = 100;
     private const int ContendedMax = 10;
 
+    private readonly SagaTotals _sagas = new(store, time);
+
     internal async Task<ClusterOverview> ReadAsync()
     {
         var locks = CountLocksAsync();
         var contended = grains.GetGrain<ILockIndexGrain>("0").ListAsync(new ListLocks { State = LockFilter.Contended, Limit = ContendedMax }, CancellationToken.None);
-        var vacantRoles = ListAsync(GrainTypes.Role, LeaderServices.Free, ItemsMax);
-        var vacantGroups = ListAsync(GrainTypes.PartitionGroup, PartitionServices.Idle, RecordQuery.LimitMax);
+        var vacantRoles = Scan(GrainTypes.Role, LeaderServices.Free, ItemsMax).Select(Role).ToListAsync().AsTask();
+        var vacantGroups = Scan(GrainTypes.PartitionGroup, PartitionServices.Idle, RecordQuery.LimitMax).Select(Group).ToListAsync().AsTask();
         var measures = subscriptions.ReadAsync(CancellationToken.None);
         var roles = CountAsync(new RecordQuery { Kind = GrainTypes.Role });
-        var sagas = await CountAsync(new RecordQuery { Kind = SagaKeys.KindPrefix, KindIsPrefix = true });
-        var problems = await Task.WhenAll(sagas.Where(some => !SagaDescriptions.IsFinal(some.Status)).Select(ListProblemsAsync));
+        var (sagas, endedCountedAt) = await _sagas.CountAsync();
+
+        // One after the other, so that only one page of states is in memory.
+        var problems = new List<SagaProblem>();
+        foreach (var some in sagas.Where(some => !SagaDescriptions.IsFinal(some.Status))) problems.AddRange(await ListProblemsAsync(some));
         return new ClusterOverview
         {
             At = time.GetUtcNow(),
@@ -41,9 +46,10 @@ internal sealed class OverviewReader(
             Locks = await locks,
             Roles = new RoleCounts(Sum(await roles, LeaderServices.Held), Sum(await roles, LeaderServices.Free)),
             Sagas = Enum.GetValues<SagaStatus>().Skip(1).Select(status => KeyValuePair.Create(status, Sum(sagas, WireNames.Of(status)))).ToImmutableSortedDictionary(),
-            SagaProblems = [.. problems.SelectMany(some => some).OrderByDescending(one => one.Status == SagaStatus.Stuck).ThenByDescending(one => one.Count)],
-            VacantRoles = [.. (await vacantRoles).Select(Role)],
-            VacantGroups = [.. WithoutDeleted(await vacantGroups, await measures).Take(ItemsMax).Select(Group)],
+            EndedSagasCountedAt = endedCountedAt,
+            SagaProblems = [.. problems.OrderByDescending(one => one.Status == SagaStatus.Stuck).ThenByDescending(one => one.Count)],
+            VacantRoles = [.. await vacantRoles],
+            VacantGroups = [.. WithoutDeleted(await vacantGroups, await measures).Take(ItemsMax)],
             ContendedLocks = (await contended).Items,
             SubscriptionProblems = [.. (await measures).Select(one => one.FindProblem()).OfType<SubscriptionProblem>().Take(ItemsMax)],
         };
@@ -58,10 +64,10 @@ internal sealed class OverviewReader(
     }
 
     /// <summary>The group of a deleted subscription stays until it expires, and needs no member.</summary>
-    private static IEnumerable<StoredRecord> WithoutDeleted(IEnumerable<StoredRecord> groups, IEnumerable<SubscriptionMeasure> measures)
+    private static IEnumerable<VacantGroup> WithoutDeleted(IEnumerable<VacantGroup> groups, IEnumerable<SubscriptionMeasure> measures)
     {
         var needed = measures.Select(measure => SubscriptionRules.GroupPrefix + measure.Name).ToHashSet();
-        return groups.Where(group => !IsOfSubscription(group.Key.Key) || needed.Contains(group.Key.Key));
+        return groups.Where(group => !IsOfSubscription(group.Group) || needed.Contains(group.Group));
 
         static bool IsOfSubscription(string group) => group.StartsWith(SubscriptionRules.GroupPrefix, StringComparison.Ordinal);
     }
@@ -75,17 +81,19 @@ internal sealed class OverviewReader(
     private async Task<LockCounts> CountLocksAsync()
     {
         // Whether a lock is held is in no index. The silos know the locks that they have in memory, and one page of the store has the others of a small cluster.
-        var stored = ListAsync(GrainTypes.Lock, status: null, RecordQuery.LimitMax);
+        var stored = Scan(GrainTypes.Lock, status: null, RecordQuery.LimitMax)
+            .CountAsync(record => !StoredRows.Read<LockState>(record).Holders.IsEmpty).AsTask();
         var counts = (await silos.AskAsync(silo => silo.CountAsync(), CancellationToken.None)).Answers;
-        var held = (await stored).Count(record => !StoredRows.Read<LockState>(record).Holders.IsEmpty);
-        return new LockCounts(Math.Max(held, counts.Sum(one => one.Held)), counts.Sum(one => one.Contended), counts.Sum(one => one.Waiting));
+        return new LockCounts(Math.Max(await stored, counts.Sum(one => one.Held)), counts.Sum(one => one.Contended), counts.Sum(one => one.Waiting));
     }
 
     /// <summary>Groups the sagas of one definition and status by what is wrong with them.</summary>
     private async Task<IEnumerable<SagaProblem>> ListProblemsAsync(StatusCount sagas)
     {
-        var records = await ListAsync(sagas.Kind, sagas.Status, ItemsMax);
-        return records.Select(record => SagaDescriptions.Of(record.Key.Key, StoredRows.Read<SagaState>(record)))
+        var records = await Scan(sagas.Kind, sagas.Status, ItemsMax)
+            .Select(record => SagaDescriptions.Of(record.Key.Key, StoredRows.Read<SagaState>(record)) with { Input = "", Result = null })
+            .ToListAsync();
+        return records
             .Where(saga => saga.Error is not null)
             .GroupBy(saga => (saga.Definition, saga.Status, saga.Step, saga.Direction, saga.Error!.Code))
             .Select(group => (Sagas: group, First: group.MinBy(saga => saga.UpdatedAt)!))
@@ -105,6 +113,6 @@ internal sealed class OverviewReader(
 
     private Task<IReadOnlyList<StatusCount>> CountAsync(RecordQuery query) => store.AskAsync(one => one.CountByStatusAsync(query, CancellationToken.None));
 
-    private Task<IReadOnlyList<StoredRecord>> ListAsync(string kind, string? status, int limit)
-        => store.AskAsync(one => one.ListAsync(new RecordQuery { Kind = kind, Status = status, Limit = limit }, CancellationToken.None));
+    private IAsyncEnumerable<StoredRecord> Scan(string kind, string? status, int limit)
+        => RecordScans.ByKey(store, new RecordQuery { Kind = kind, Status = status, Limit = limit }, CancellationToken.None).Take(limit);
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Globalization;
 using System.Text;
 using Actors.Storage;
 
@@ -20,28 +21,41 @@ internal static class PageCursor
 
     internal static string Write(RecordKey last) => Base64Url.EncodeToString(Utf8.GetBytes($"{last.Kind}{Separator}{last.Key}"));
 
+    /// <summary>The cursor of a list by start time has that time as a third part.</summary>
+    internal static string Write(RecordPosition last, RecordOrder order)
+    {
+        if (order == RecordOrder.ByKey) return Write(last.Key);
+        var text = string.Create(CultureInfo.InvariantCulture, $"{last.Key.Kind}{Separator}{last.Key.Key}{Separator}{last.Start}");
+        return Base64Url.EncodeToString(Utf8.GetBytes(text));
+    }
+
     /// <summary>
     /// Returns the query for the rows after the cursor, or for all rows if there is none. Returns null if the cursor does not belong to
     /// this listing.
     /// </summary>
     internal static RecordQuery? Continue(RecordQuery query, string? cursor)
     {
-        if (cursor is null) return query with { After = null };
-        return Read(cursor) is { } last && Holds(query, last.Kind) ? query with { After = last } : null;
+        return TryRead(query, RecordOrder.ByKey, cursor, out var after) ? query with { After = after?.Key } : null;
     }
 
-    private static bool Holds(RecordQuery query, string kind)
-        => query.KindIsPrefix ? kind.StartsWith(query.Kind, StringComparison.Ordinal) : kind == query.Kind;
+    /// <summary>Returns false if the cursor does not belong to this listing. Without a cursor, <paramref name="after"/> is null.</summary>
+    internal static bool TryRead(RecordQuery query, RecordOrder order, string? cursor, out RecordPosition? after)
+    {
+        after = cursor is null ? null : Read(cursor, hasStart: order != RecordOrder.ByKey);
+        return cursor is null || (after is { } last && query.HasKind(last.Key.Kind));
+    }
 
-    private static RecordKey? Read(string cursor)
+    private static RecordPosition? Read(string cursor, bool hasStart)
     {
         if (cursor.Length > LengthMax) return null;
         try
         {
             var parts = Utf8.GetString(Base64Url.DecodeFromChars(cursor)).Split(Separator);
-            return parts is [var kind, var key] ? RecordKey.Create(kind, key) : null;
+            if (parts.Length != (hasStart ? 3 : 2)) return null;
+            var start = hasStart ? long.Parse(parts[2], NumberStyles.None, CultureInfo.InvariantCulture) : StartQuery.Unknown;
+            return new RecordPosition(start, RecordKey.Create(parts[0], parts[1]));
         }
-        catch (Exception exception) when (exception is FormatException or ArgumentException)
+        catch (Exception exception) when (exception is FormatException or OverflowException or ArgumentException)
         {
             return null;
         }

@@ -6,11 +6,11 @@ namespace Actors.Records;
 /// <summary>Lists records from the store page by page, with the same limits for all kinds.</summary>
 internal static class RecordListing
 {
-    // Conditions that are not columns are checked after reading. This limits the reads of one call.
-    private const int ReadsMax = 10;
+    /// <summary>Conditions that are not columns are checked after reading. This limits the records that one call reads.</summary>
+    internal const int ScannedMax = 10_000;
 
-    // A page of large states ends early, to limit the size of a response.
-    private const int PageCharactersMax = 4 * 1024 * 1024;
+    // A large record counts as several, so that the limit also bounds the bytes that a call reads.
+    private const int BytesPerRecord = 4 * 1024;
 
     /// <summary>Returns the refusal of a key prefix, or null if it is valid.</summary>
     internal static Refusal? ValidatePrefix(string prefix) => prefix.Length == 0 ? null : Names.Validate("prefix", prefix);
@@ -19,61 +19,46 @@ internal static class RecordListing
     /// <param name="store">The store.</param>
     /// <param name="query">The query, with the size of the page.</param>
     /// <param name="cursor">The cursor of the page, or null for the first one.</param>
-    /// <param name="filters">Whether <paramref name="describe"/> filters records.</param>
     /// <param name="describe">Describes a record, or returns null to leave it out.</param>
     /// <param name="cancellationToken">Cancels the reads.</param>
-    internal static Task<Page<T>> PageAsync<T>(
-        IRecordStore store, RecordQuery query, string? cursor, bool filters, Func<StoredRecord, T?> describe, CancellationToken cancellationToken)
-        where T : class
-        => PageAsync(store, query, [], cursor, filters, describe, cancellationToken);
-
-    /// <summary>Reads one page of the records that have one of these statuses; of all if there are none.</summary>
     internal static async Task<Page<T>> PageAsync<T>(
-        IRecordStore store,
-        RecordQuery query,
-        ImmutableArray<string> statuses,
-        string? cursor,
-        bool filters,
-        Func<StoredRecord, T?> describe,
-        CancellationToken cancellationToken)
+        IRecordStore store, RecordQuery query, string? cursor, Func<StoredRecord, T?> describe, CancellationToken cancellationToken)
         where T : class
     {
         if (Validate(query) is { } refusal) return new Page<T>([], Refusal: refusal);
-        if (PageCursor.Continue(query, cursor) is not { } reading) return new Page<T>([], Refusal: PageCursor.Invalid);
-        if (filters) reading = reading with { Limit = RecordQuery.LimitMax };
-        var items = ImmutableArray.CreateBuilder<T>();
-        var size = 0;
-        RecordKey last = default;
-        for (var reads = 0; reads < ReadsMax; reads++)
-        {
-            var rows = await ReadAsync(store, reading, statuses, cancellationToken);
-            foreach (var row in rows)
-            {
-                if (describe(row) is { } item)
-                {
-                    size += row.State.Length;
-                    if (items.Count > 0 && size > PageCharactersMax) return new Page<T>(items.ToImmutable(), PageCursor.Write(last));
-                    items.Add(item);
-                }
-
-                last = row.Key;
-                if (items.Count == query.Limit) return new Page<T>(items.ToImmutable(), PageCursor.Write(last));
-            }
-
-            if (rows.Count < reading.Limit) return new Page<T>(items.ToImmutable());
-            reading = reading with { After = last };
-        }
-
-        return new Page<T>(items.ToImmutable(), PageCursor.Write(last));
+        if (!PageCursor.TryRead(query, RecordOrder.ByKey, cursor, out var after)) return new Page<T>([], Refusal: PageCursor.Invalid);
+        var records = RecordScans.ByKey(store, query, [], after?.Key, cancellationToken);
+        return await PageAsync(records, RecordOrder.ByKey, query.Limit, ScannedMax, describe);
     }
 
-    // Each status is a range of an index. A query for several at once would have to sort all of their records for every page.
-    private static async Task<IReadOnlyList<StoredRecord>> ReadAsync(
-        IRecordStore store, RecordQuery query, ImmutableArray<string> statuses, CancellationToken cancellationToken)
+    /// <summary>
+    /// Takes a page from a scan. It has a cursor unless the scan has ended, also if large states or the limit of the scan have kept it short.
+    /// </summary>
+    internal static async Task<Page<T>> PageAsync<T>(
+        IAsyncEnumerable<StoredRecord> records, RecordOrder order, int limit, int scannedMax, Func<StoredRecord, T?> describe)
+        where T : class
     {
-        if (statuses.IsEmpty) return await store.AskAsync(one => one.ListAsync(query, cancellationToken));
-        var pages = await Task.WhenAll(statuses.Distinct().Select(status => store.AskAsync(one => one.ListAsync(query with { Status = status }, cancellationToken))));
-        return pages.Length == 1 ? pages[0] : [.. pages.SelectMany(page => page).OrderBy(record => record.Key, Utf8KeyOrder.Instance).Take(query.Limit)];
+        var items = ImmutableArray.CreateBuilder<T>();
+        var (bytes, scanned) = (0, 0);
+        RecordPosition last = default;
+        await foreach (var record in records)
+        {
+            var size = RecordPage.BytesOf(record);
+            if (describe(record) is { } item)
+            {
+                bytes += size;
+                if (items.Count > 0 && bytes > RecordPage.BytesMax) return Cut();
+                items.Add(item);
+            }
+
+            last = record.Position;
+            scanned += 1 + (size / BytesPerRecord);
+            if (items.Count == limit || scanned >= scannedMax) return Cut();
+        }
+
+        return new Page<T>(items.ToImmutable());
+
+        Page<T> Cut() => new(items.ToImmutable(), PageCursor.Write(last, order));
     }
 
     /// <summary>Returns the refusal of a query, or null if it is valid.</summary>

@@ -3,6 +3,7 @@ using System.Text;
 using Actors.Feed;
 using Actors.Security;
 using Actors.Storage;
+using Actors.Upgrades;
 
 namespace Actors.Records;
 
@@ -67,6 +68,7 @@ internal static class RecordWrites
             State = to.State is null ? "" : StateJson.Write(to.State),
             Status = facets.Status,
             Tags = facets.Tags,
+            Start = StoredStarts.Of(to.State),
             KeepsFacets = from.Image.Exists && Same(from.Facets, facets),
             Due = LastDue(commands),
             Events = Events(commands),

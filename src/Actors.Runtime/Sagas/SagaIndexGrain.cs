@@ -11,139 +11,111 @@ namespace Actors.Sagas;
 [StatelessWorker(maxLocalWorkers: 16), Reentrant, GrainType(GrainTypes.SagaIndex)]
 internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : Grain, ISagaIndexGrain
 {
-    private static readonly ImmutableArray<SagaStatus> All = [.. Enum.GetValues<SagaStatus>().Skip(1)];
-    private static readonly ImmutableArray<SagaStatus> Moving = [SagaStatus.Running, SagaStatus.Compensating];
-    private static readonly ImmutableArray<SagaStatus> Unfinished = [.. Moving, SagaStatus.Waiting, SagaStatus.Stuck, SagaStatus.Paused];
-
-    // Sorting reads all sagas that match, because an index by time would cost every step of every saga a write.
-    private const int SortedMax = 10_000;
-
     // Conditions that are in no index are checked saga by saga. A list does that page by page, but a count or an order must do it in one call.
     private const int ScannedMax = 100_000;
 
-    public Task<Page<SagaDescription>> ListAsync(ListSagas request, CancellationToken cancellationToken)
-        => request.Order is { } order ? SortAsync(request, order, cancellationToken) : PageAsync(request, cancellationToken);
+    private static readonly Refusal TooManyToCheck = Invalid(
+        $"These conditions would have to be checked on more than {ScannedMax} sagas. Add a definition, status, prefix or tag, or list the sagas page by page.");
+
+    public async Task<Page<SagaDescription>> ListAsync(ListSagas request, CancellationToken cancellationToken)
+    {
+        var search = new SagaSearch(store, request, cancellationToken);
+        if (Validate(request, search) is { } invalid) return Refuse(invalid);
+        var order = request.Order switch
+        {
+            SagaOrder.StartedFirst => RecordOrder.OldestFirst,
+            SagaOrder.StartedLast => RecordOrder.NewestFirst,
+            _ => RecordOrder.ByKey,
+        };
+        if (!PageCursor.TryRead(search.Query, order, request.Cursor, out var after)) return Refuse(PageCursor.Invalid);
+        if (request.Order is null) return await PageAsync(await search.ByKeyAsync(after), RecordListing.ScannedMax);
+        if (IsByStart(request) && await search.ByStartAsync(order, after) is { } ordered) return await PageAsync(ordered, ScannedMax);
+        return await SortAsync(request, search, order, after);
+
+        Task<Page<SagaDescription>> PageAsync(IAsyncEnumerable<StoredRecord> rows, int scannedMax)
+            => RecordListing.PageAsync(rows, order, request.Limit, scannedMax, row => Describe(row, search, request));
+    }
 
     public async Task<Page<SagaCount>> CountAsync(ListSagas request, CancellationToken cancellationToken)
     {
-        var query = Query(request);
-        if (RecordListing.Validate(query) is { } refusal) return new Page<SagaCount>([], Refusal: refusal);
-        if (await RefuseScanAsync(request, cancellationToken) is { } tooMany) return new Page<SagaCount>([], Refusal: tooMany);
-        var statuses = Statuses(request);
-        if (!statuses.IsEmpty)
+        var search = new SagaSearch(store, request, cancellationToken);
+        if (RecordListing.Validate(search.Query) is { } refusal) return new Page<SagaCount>([], Refusal: refusal);
+        var statuses = search.Statuses.IsEmpty ? SagaSearch.All : search.Statuses;
+        if (search.FiltersRows)
         {
-            return new Page<SagaCount>([.. await Task.WhenAll(statuses.Select(
-                async status => new SagaCount(status, await CountAsync(query with { Status = WireNames.Of(status) }, request, cancellationToken))))]);
+            if (await search.AllAsync(ScannedMax) is not { } rows) return new Page<SagaCount>([], Refusal: TooManyToCheck);
+            var matches = rows.Where(row => search.Match(row) is not null).CountBy(row => row.Status);
+            var found = await matches.ToDictionaryAsync(cancellationToken: cancellationToken);
+            return new Page<SagaCount>([.. statuses.Select(status => new SagaCount(status, found.GetValueOrDefault(WireNames.Of(status))))]);
         }
 
-        var counts = await store.AskAsync(one => one.CountByStatusAsync(query, cancellationToken));
-        return new Page<SagaCount>([.. All.Select(
+        if (!search.Statuses.IsEmpty) return new Page<SagaCount>([.. await Task.WhenAll(statuses.Select(CountOneAsync))]);
+        var counts = await store.AskAsync(one => one.CountByStatusAsync(search.Query, cancellationToken));
+        return new Page<SagaCount>([.. statuses.Select(
             status => new SagaCount(status, counts.Where(one => one.Status == WireNames.Of(status)).Sum(one => one.Count)))]);
+
+        async Task<SagaCount> CountOneAsync(SagaStatus status)
+            => new(status, await store.AskAsync(one => one.CountAsync(search.Query with { Status = WireNames.Of(status) }, cancellationToken)));
     }
 
     public async Task<Page<SagaDefinitionDescription>> ListDefinitionsAsync(CancellationToken cancellationToken)
         => new(await catalog.ListAsync(cancellationToken));
 
-    private Task<Page<SagaDescription>> PageAsync(ListSagas request, CancellationToken cancellationToken) => RecordListing.PageAsync(
-        store,
-        Query(request) with { Limit = request.Limit },
-        [.. Statuses(request).Select(status => WireNames.Of(status))],
-        request.Cursor,
-        FiltersRows(request),
-        row => Read(row, request) is { } state ? Describe(row.Key.Key, state, request) : null,
-        cancellationToken);
-
-    private async Task<Page<SagaDescription>> SortAsync(ListSagas request, SagaOrder order, CancellationToken cancellationToken)
+    private static Refusal? Validate(ListSagas request, SagaSearch search)
     {
-        if (RecordListing.Validate(Query(request) with { Limit = request.Limit }) is { } invalid) return new Page<SagaDescription>([], Refusal: invalid);
-        if (!request.IsSummary || request.Cursor is not null) return Refuse("A sorted list is a summary and has one page. Leave out the full view and the cursor, or the order.");
-        if (!FiltersRows(request) && (await CountAsync(request, cancellationToken)).Items.Sum(one => one.Count) > SortedMax) return TooMany();
-        if (await RefuseScanAsync(request, cancellationToken) is { } tooMany) return new Page<SagaDescription>([], Refusal: tooMany);
-        var read = 0;
+        if (RecordListing.Validate(search.Query with { Limit = request.Limit }) is { } invalid) return invalid;
+        if (request.Order is null) return null;
+        if (!request.IsSummary) return Invalid("A sorted list is a summary. Leave out the full view or the order.");
+        if (request.Cursor is null || IsByStart(request)) return null;
+        return Invalid("A list in the order of the last progress has one page. Leave out the cursor, or order by the start.");
+    }
+
+    /// <summary>Reads all candidates, and keeps those of the page.</summary>
+    private static async Task<Page<SagaDescription>> SortAsync(ListSagas request, SagaSearch search, RecordOrder order, RecordPosition? after)
+    {
+        if (await search.AllAsync(search.FiltersRows ? ScannedMax : SagaSearch.SortedMax) is not { } rows)
+        {
+            return Refuse(search.FiltersRows ? TooManyToCheck : TooManyToSort(request));
+        }
+
+        var matches = 0;
         List<SagaDescription> first = [];
-        var next = request with { Limit = RecordQuery.LimitMax };
-        while (true)
+        await foreach (var row in rows)
         {
-            var page = await PageAsync(next, cancellationToken);
-            read += page.Items.Length;
-            if (read > SortedMax) return TooMany();
-            first = [.. SagaDescriptions.Sort(first.Concat(page.Items), order).Take(request.Limit)];
-            if (page.NextCursor is null) return new Page<SagaDescription>([.. first]);
-            next = next with { Cursor = page.NextCursor };
+            if (Describe(row, search, request) is not { } saga) continue;
+            if (++matches > SagaSearch.SortedMax) return Refuse(TooManyToSort(request));
+            if (after is null || order.Compare(PositionOf(saga), after.Value) > 0) first.Add(saga);
+            if (first.Count > RecordQuery.LimitMax * 2) first = [.. Sort(first).Take(request.Limit + 1)];
         }
 
-        static Page<SagaDescription> TooMany()
-            => Refuse($"More than {SortedMax} sagas match, which is too many to sort. Add a condition such as a status, or leave out the order.");
+        ImmutableArray<SagaDescription> page = [.. Sort(first).Take(request.Limit)];
+        var hasMore = IsByStart(request) && first.Count > request.Limit;
+        return new Page<SagaDescription>(page, hasMore ? PageCursor.Write(PositionOf(page[^1]), order) : null);
 
-        static Page<SagaDescription> Refuse(string detail) => new([], Refusal: new Refusal(ActorsErrorCode.InvalidRequest, detail));
+        IEnumerable<SagaDescription> Sort(List<SagaDescription> sagas)
+            => IsByStart(request) ? sagas.OrderBy<SagaDescription, RecordPosition>(PositionOf, order) : SagaDescriptions.Sort(sagas, request.Order!.Value);
     }
 
-    private async Task<Refusal?> RefuseScanAsync(ListSagas request, CancellationToken cancellationToken)
+    private static bool IsByStart(ListSagas request) => request.Order is SagaOrder.StartedFirst or SagaOrder.StartedLast;
+
+    private static RecordPosition PositionOf(SagaDescription saga)
+        => new(StoredStarts.Of(saga.StartedAt), RecordKey.Create(SagaKeys.Kind(saga.Definition), saga.Id));
+
+    private static SagaDescription? Describe(StoredRecord row, SagaSearch search, ListSagas request)
     {
-        if (!FiltersRows(request)) return null;
-        var counts = await Task.WhenAll(Statuses(request).Select(
-            status => store.AskAsync(one => one.CountAsync(Query(request) with { Status = WireNames.Of(status) }, cancellationToken))));
-        return counts.Sum() <= ScannedMax ? null : new Refusal(
-            ActorsErrorCode.InvalidRequest,
-            $"These conditions would have to be checked on more than {ScannedMax} sagas. Add a definition, status, prefix or tag, or list the sagas page by page.");
-    }
-
-    private async Task<long> CountAsync(RecordQuery query, ListSagas request, CancellationToken cancellationToken)
-    {
-        if (!FiltersRows(request)) return await store.AskAsync(one => one.CountAsync(query, cancellationToken));
-        query = query with { Limit = RecordQuery.LimitMax };
-        long count = 0;
-        while (true)
-        {
-            var rows = await store.AskAsync(one => one.ListAsync(query, cancellationToken));
-            count += rows.Count(row => Read(row, request) is not null);
-            if (rows.Count < query.Limit) return count;
-            query = query with { After = rows[^1].Key };
-        }
-    }
-
-    private static RecordQuery Query(ListSagas request) => new()
-    {
-        Kind = request.Definition is { } definition ? SagaKeys.Kind(definition) : SagaKeys.KindPrefix,
-        KindIsPrefix = request.Definition is null,
-        KeyPrefix = request.Prefix,
-        Tag = Tag(request),
-    };
-
-    // Sagas that have ended are at no step, and there can be many of them.
-    private static ImmutableArray<SagaStatus> Statuses(ListSagas request) => request switch
-    {
-        { Statuses.IsEmpty: false } => request.Statuses,
-        { IsRetrying: true } => Moving,
-        { Step: not null } => Unfinished,
-        { Code: not null } => All.Remove(SagaStatus.Completed),
-        _ => FiltersRows(request) ? All : [],
-    };
-
-    // Only stuck sagas have a tag for their step; a tag that changed with every step would make each write update an index.
-    private static bool IsTaggedByStep(ListSagas request) => request is { Step: not null, Statuses: [SagaStatus.Stuck] };
-
-    // The store finds rows by one tag only. The step's tag is used first, because few sagas are stuck at a step.
-    private static string? Tag(ListSagas request) => IsTaggedByStep(request) ? SagaDescriptions.TagOfStep(request.Step!)
-        : request.Tag is { } tag ? SagaDescriptions.TagOfUser(tag)
-        : null;
-
-    private static bool FiltersRows(ListSagas request)
-        => request is not { IsRetrying: false, Code: null, StartedFrom: null, StartedBefore: null }
-            || (request.Step is not null && (request.Tag is not null || !IsTaggedByStep(request)));
-
-    private static SagaState? Read(StoredRecord row, ListSagas request)
-    {
-        if (request.Tag is { } tag && !row.Tags.Contains(SagaDescriptions.TagOfUser(tag))) return null;
-        var state = StoredRows.Read<SagaState>(row);
-        if (state.StartedAt < request.StartedFrom || state.StartedAt >= request.StartedBefore) return null;
-        if (request.Code is { } code && SagaDescriptions.ErrorOf(state)?.Code != code) return null;
-        return (request.Step is null || state.Step == request.Step) && (!request.IsRetrying || state.IsRetrying()) ? state : null;
-    }
-
-    private static SagaDescription Describe(string id, SagaState state, ListSagas request)
-    {
-        var saga = SagaDescriptions.Of(id, state);
+        if (search.Match(row) is not { } state) return null;
+        var saga = SagaDescriptions.Of(row.Key.Key, state);
         return request.IsSummary ? saga with { Input = "", Result = null } : saga;
     }
+
+    private static Refusal TooManyToSort(ListSagas request)
+    {
+        var until = IsByStart(request) ? " until the store has indexed their start times" : "";
+        return Invalid(
+            $"More than {SagaSearch.SortedMax} sagas match, which is too many to sort{until}. Add a condition such as a status, or leave out the order.");
+    }
+
+    private static Refusal Invalid(string detail) => new(ActorsErrorCode.InvalidRequest, detail);
+
+    private static Page<SagaDescription> Refuse(Refusal refusal) => new([], Refusal: refusal);
 }

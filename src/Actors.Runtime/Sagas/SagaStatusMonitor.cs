@@ -1,19 +1,17 @@
 using Actors.Sagas.Definitions;
-using Actors.Storage;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Sagas;
 
 /// <summary>
-/// Counts the sagas that have not ended, for the metric "actors.saga.unfinished". It counts them in the store, because a stuck saga has no
-/// activation. Every silo counts all sagas.
+/// Gets the number of sagas that have not ended, for the metric "actors.saga.unfinished". Every silo reports all of them, and
+/// <see cref="SagaCensusGrain"/> counts them once for all silos.
 /// </summary>
 internal sealed partial class SagaStatusMonitor(
-    IRecordStore store, SagaRegistry registry, SagaCatalog catalog, TimeProvider time, ILogger<SagaStatusMonitor> logger) : BackgroundService
+    IGrainFactory grains, SagaRegistry registry, SagaCatalog catalog, TimeProvider time, ILogger<SagaStatusMonitor> logger) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(15);
-    private static readonly SagaStatus[] Unfinished = [SagaStatus.Running, SagaStatus.Waiting, SagaStatus.Compensating, SagaStatus.Stuck, SagaStatus.Paused];
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -29,13 +27,16 @@ internal sealed partial class SagaStatusMonitor(
     {
         try
         {
-            foreach (var definition in await catalog.NamesAsync(stopping).ConfigureAwait(false))
+            string[] definitions = [.. await catalog.NamesAsync(stopping).ConfigureAwait(false)];
+            if (definitions.Length == 0) return;
+            foreach (var definition in definitions) SagaInstruments.Begin(definition);
+            var counts = await grains.GetGrain<ISagaCensusGrain>("0").CountAsync(stopping).ConfigureAwait(false);
+            var found = counts.ToDictionary(count => (count.Kind, count.Status), count => count.Sagas);
+            foreach (var definition in definitions)
             {
-                SagaInstruments.Begin(definition);
-                foreach (var status in Unfinished)
+                foreach (var status in SagaSearch.Unfinished)
                 {
-                    var query = new RecordQuery { Kind = SagaKeys.Kind(definition), Status = WireNames.Of(status) };
-                    SagaInstruments.Counted(definition, status, await store.CountAsync(query, stopping).ConfigureAwait(false));
+                    SagaInstruments.Counted(definition, status, found.GetValueOrDefault((SagaKeys.Kind(definition), WireNames.Of(status))));
                 }
             }
         }

@@ -12,7 +12,7 @@ internal sealed class SessionIndexGrain(IRecordStore store) : Grain, ISessionInd
     public async Task<Page<SessionDescription>> ListAsync(ListSessions request, CancellationToken cancellationToken)
     {
         var query = new RecordQuery { Kind = GrainTypes.Session, KeyPrefix = request.Prefix, Status = SessionServices.OpenStatus, Limit = request.Limit };
-        return await RecordListing.PageAsync(store, query, request.Cursor, filters: false, Describe, cancellationToken);
+        return await RecordListing.PageAsync(store, query, request.Cursor, Describe, cancellationToken);
     }
 
     // Every renewal writes the row, so the session was not renewed after that.

@@ -12,7 +12,7 @@ internal sealed class SubscriptionIndexGrain(IRecordStore store, DestinationChec
     public async Task<Page<SubscriptionDescription>> ListAsync(ListSubscriptions request, CancellationToken cancellationToken)
     {
         var query = new RecordQuery { Kind = GrainTypes.Subscription, KeyPrefix = request.Prefix, Limit = request.Limit };
-        return await RecordListing.PageAsync(store, query, request.Cursor, filters: false, Describe, cancellationToken);
+        return await RecordListing.PageAsync(store, query, request.Cursor, Describe, cancellationToken);
     }
 
     private SubscriptionDescription Describe(StoredRecord record)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Sweeping;
@@ -8,7 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Subscriptions;
 
 /// <summary>
-/// Measures how far all subscriptions are behind, also those that nobody handles, and keeps the events that they need. Every silo does this for all.
+/// Measures how far all subscriptions are behind, also those that nobody handles, and keeps the events that they need. Every silo reports all
+/// of them, and <see cref="SubscriptionLagGrain"/> reads the feed once for all silos.
 /// </summary>
 internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFactory grains, TimeProvider time, ILogger<SubscriptionMonitor> logger)
     : BackgroundService, IEventConsumer
@@ -47,6 +49,19 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
         return needed < SubscriptionRules.RetentionMax ? needed : SubscriptionRules.RetentionMax;
     }
 
+    /// <summary>Reads the feed for all subscriptions. Those that cannot be measured are left out.</summary>
+    internal async Task<ImmutableArray<LagReading>> ReadFeedAsync(CancellationToken stopping)
+    {
+        var readings = ImmutableArray.CreateBuilder<LagReading>();
+        foreach (var (name, state) in await ListAsync(stopping).ConfigureAwait(false))
+        {
+            if (await MeasureAsync(name, state, stopping).ConfigureAwait(false) is not { } measure) continue;
+            readings.Add(new LagReading(name, state.Epoch, measure.Unread.Count, measure.Unread.Oldest, measure.Now));
+        }
+
+        return readings.ToImmutable();
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         while (!stoppingToken.IsCancellationRequested)
@@ -60,10 +75,14 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
     {
         try
         {
+            var states = (await ListAsync(stopping).ConfigureAwait(false)).ToDictionary(found => found.Name, found => found.State);
+            var readings = states.Count == 0 ? [] : await grains.GetGrain<ISubscriptionLagGrain>("0").ReadAsync(stopping).ConfigureAwait(false);
             var measured = new List<SubscriptionMeasure>();
-            foreach (var (name, state) in await ListAsync(stopping).ConfigureAwait(false))
+            foreach (var reading in readings)
             {
-                if (await MeasureAsync(name, state, stopping).ConfigureAwait(false) is { } measure) measured.Add(measure);
+                if (!states.TryGetValue(reading.Name, out var state)) continue;
+                var unread = reading.Epoch == state.Epoch ? new UnreadEvents(reading.Events, reading.Oldest) : default;
+                measured.Add(new SubscriptionMeasure(reading.Name, state, unread, reading.At));
             }
 
             _latest = measured.ToDictionary(measure => measure.Name);
@@ -114,15 +133,9 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
 
     private async Task<IEnumerable<(string Name, SubscriptionState State)>> ListAsync(CancellationToken cancellationToken)
     {
-        var found = new List<(string, SubscriptionState)>();
-        var query = new RecordQuery { Kind = GrainTypes.Subscription, Limit = RecordQuery.LimitMax };
-        while (true)
-        {
-            var records = await store.AskAsync(one => one.ListAsync(query, cancellationToken)).ConfigureAwait(false);
-            found.AddRange(records.Select(record => (record.Key.Key, StoredRows.Read<SubscriptionState>(record))));
-            if (records.Count < query.Limit) return found;
-            query = query with { After = records[^1].Key };
-        }
+        var records = RecordScans.ByKey(store, new RecordQuery { Kind = GrainTypes.Subscription, Limit = RecordQuery.LimitMax }, cancellationToken);
+        var found = records.Select(record => (record.Key.Key, StoredRows.Read<SubscriptionState>(record)));
+        return await found.ToListAsync(cancellationToken).ConfigureAwait(false);
     }
 
     [LoggerMessage(

@@ -14,6 +14,8 @@ public sealed class MemoryDatabase(TimeProvider time) : IRecordDatabase
 
     public string Id { get; } = Guid.NewGuid().ToString("N")[..8];
 
+    IStartIndex IRecordDatabase.Starts => new MemoryStartIndex(_tables, _gate);
+
     public Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
@@ -58,11 +60,11 @@ public sealed class MemoryDatabase(TimeProvider time) : IRecordDatabase
         var order = Utf8KeyOrder.Instance;
         lock (_gate)
         {
-            return Task.FromResult<IReadOnlyList<StoredRecord>>([.. _tables.Matching(query)
+            var records = _tables.Matching(query)
                 .Where(record => query.After is not { } after || order.Compare(record.Key, after) > 0)
                 .Where(record => query.Before is not { } before || order.Compare(record.Key, before) < 0)
-                .OrderBy(record => record.Key, order)
-                .Take(query.Limit)]);
+                .OrderBy(record => record.Key, order);
+            return Task.FromResult(RecordPage.Take(records, query).Records);
         }
     }
 
@@ -78,7 +80,7 @@ public sealed class MemoryDatabase(TimeProvider time) : IRecordDatabase
     public Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(query);
-        lock (_gate) return Task.FromResult(_tables.Matching(query).LongCount());
+        lock (_gate) return Task.FromResult(_tables.Matching(query).Take(query.CountMax ?? int.MaxValue).LongCount());
     }
 
     public Task<IReadOnlyList<StatusCount>> CountByStatusAsync(RecordQuery query, CancellationToken cancellationToken)
@@ -88,6 +90,7 @@ public sealed class MemoryDatabase(TimeProvider time) : IRecordDatabase
         {
             return Task.FromResult<IReadOnlyList<StatusCount>>([.. _tables.Matching(query)
                 .Where(record => record.Status.Length > 0)
+                .Take(query.CountMax ?? int.MaxValue)
                 .CountBy(record => (record.Key.Kind, record.Status))
                 .Select(count => new StatusCount(count.Key.Kind, count.Key.Status, count.Value))]);
         }

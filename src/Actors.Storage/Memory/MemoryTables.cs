@@ -4,6 +4,7 @@ namespace Actors.Storage.Memory;
 internal sealed class MemoryTables
 {
     private readonly Dictionary<RecordKey, StoredRecord> _records = [];
+    private readonly Dictionary<RecordKey, long> _starts = [];
     private readonly SortedSet<(DateTimeOffset DueAt, RecordKey Key)> _due = [];
     private readonly Dictionary<(string Kind, short Slot), long> _floors = [];
     private readonly Dictionary<Guid, (StoredReceipt Receipt, DateTimeOffset ExpiresAt)> _receipts = [];
@@ -36,6 +37,7 @@ internal sealed class MemoryTables
         if (write.Action == WriteAction.Delete)
         {
             _records.Remove(write.Key);
+            _starts.Remove(write.Key);
             _floors[(write.Key.Kind, write.Key.Slot)] = Math.Max(FloorOf(write.Key), write.NewVersion);
         }
         else
@@ -62,6 +64,13 @@ internal sealed class MemoryTables
             && record.Key.Key.StartsWith(query.KeyPrefix, StringComparison.Ordinal)
             && (query.Status is null || record.Status == query.Status)
             && (query.Tag is null || record.Tags.Contains(query.Tag)));
+
+    internal IEnumerable<StoredRecord> WithStarts() => _records.Values.Select(record => record with { Start = _starts.GetValueOrDefault(record.Key) });
+
+    internal void SetStart(StoredRecord record)
+    {
+        if (_records.GetValueOrDefault(record.Key)?.Version == record.Version) _starts[record.Key] = record.Start;
+    }
 
     internal FeedPage ReadFeed(FeedPosition after, FeedFilter filter, int limit)
     {
@@ -97,6 +106,7 @@ internal sealed class MemoryTables
             DueAt = dueAt,
             UpdatedAt = now,
         };
+        if (write.Start != StartQuery.Unknown) _starts[write.Key] = write.Start;
         if (dueAt is { } due) _due.Add((due, write.Key));
     }
 

@@ -12,6 +12,8 @@ public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase
 
     public string Id => Inner.Id;
 
+    IStartIndex? IRecordDatabase.Starts => Inner.Starts;
+
     public virtual Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken) => Inner.MigrateAsync(slots, cancellationToken);
 
     public virtual Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes) => Inner.CommitAsync(writes);

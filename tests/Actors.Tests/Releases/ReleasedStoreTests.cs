@@ -1,3 +1,5 @@
+using System.Net.Http.Headers;
+using System.Text.Json.Nodes;
 using Actors.Tests.Storage;
 
 namespace Actors.Tests.Releases;
@@ -48,6 +50,21 @@ public sealed class ReleasedStoreTests(SharedPostgres postgres)
         await using var silo = copy.CreateSilo(recording);
         await silo.StartAsync(Cancel);
         await new StoryPlayer(silo.Http, recording.OwnerToken).PlayAsync(recording.Stories);
+
+        var sagas = await ListSagasAsync(silo.Http, recording, "");
+        var newestFirst = await ListSagasAsync(silo.Http, recording, "&order=started-last");
+        Assert.NotEmpty(sagas);
+        Assert.Equal(sagas.OrderDescending(), newestFirst);
+        Assert.Empty(await copy.QueryAsync("select key from record where kind like 'saga/%' and start = 0 and status = 'completed'"));
+    }
+
+    private static async Task<List<(DateTimeOffset StartedAt, string Id)>> ListSagasAsync(HttpClient http, Recording recording, string order)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"/v1/sagas?view=summary&limit=1000{order}");
+        if (recording.OwnerToken is { } token) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        using var response = await http.SendAsync(request, Cancel);
+        var page = JsonNode.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(Cancel))!;
+        return [.. page["items"]!.AsArray().Select(saga => ((DateTimeOffset)saga!["startedAt"]!, (string)saga["id"]!))];
     }
 
     private static async Task<Recording> DescribeAsync(StoreCopy filled, Recording scenario)

@@ -12,7 +12,7 @@ internal sealed class PartitionIndexGrain(IRecordStore store) : Grain, IPartitio
     public async Task<Page<GroupDescription>> ListAsync(ListGroups request, CancellationToken cancellationToken)
     {
         var query = new RecordQuery { Kind = GrainTypes.PartitionGroup, KeyPrefix = request.Prefix, Limit = request.Limit };
-        return await RecordListing.PageAsync(store, query, request.Cursor, filters: false, Describe, cancellationToken);
+        return await RecordListing.PageAsync(store, query, request.Cursor, Describe, cancellationToken);
     }
 
     private static GroupDescription Describe(StoredRecord record)

@@ -1,0 +1,59 @@
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Storage;
+
+namespace Actors.Overview;
+
+/// <summary>Counts the sagas of the overview. Those that have ended can be millions, so a large store counts them in the background.</summary>
+internal sealed class SagaTotals(IRecordStore store, TimeProvider time)
+{
+    private const int SmallStoreMax = 10_000;
+
+    // The count takes at most a hundredth of the time.
+    private const int Pause = 100;
+
+    private static readonly TimeSpan PauseMin = TimeSpan.FromMinutes(1);
+
+    private Ended? _ended;
+    private Task<Ended>? _counting;
+
+    /// <summary>Returns the counts, and when the sagas that have ended were counted if that was earlier.</summary>
+    internal async Task<(IReadOnlyList<StatusCount> Counts, DateTimeOffset? EndedAt)> CountAsync()
+    {
+        if (_ended is null || _ended.Counts.Sum(count => count.Count) < SmallStoreMax)
+        {
+            var first = await CountAsync(SagaSearch.Everything with { CountMax = SmallStoreMax });
+            if (first.Sum(count => count.Count) < SmallStoreMax) return (first, null);
+        }
+
+        var unfinished = await SagaCensusGrain.CountUnfinishedAsync(store);
+        var ended = await LatestEndedAsync();
+        return ([.. unfinished, .. ended.Counts], ended.At);
+    }
+
+    private async Task<Ended> LatestEndedAsync()
+    {
+        if (_ended is null || time.GetUtcNow() >= _ended.NextAt) _counting ??= CountEndedAsync();
+        if (_counting is { } counting && (counting.IsCompleted || _ended is null))
+        {
+            // If the count has failed, this caller gets the exception, and the next one counts again.
+            _counting = null;
+            _ended = await counting;
+        }
+
+        return _ended!;
+    }
+
+    private async Task<Ended> CountEndedAsync()
+    {
+        var (at, started) = (time.GetUtcNow(), time.GetTimestamp());
+        var counts = await CountAsync(SagaSearch.Everything);
+        var pause = time.GetElapsedTime(started) * Pause;
+        return new Ended([.. counts.Where(count => SagaDescriptions.IsFinal(count.Status))], at, at + (pause > PauseMin ? pause : PauseMin));
+    }
+
+    private Task<IReadOnlyList<StatusCount>> CountAsync(RecordQuery query)
+        => store.AskAsync(one => one.CountByStatusAsync(query, CancellationToken.None));
+
+    private sealed record Ended(IReadOnlyList<StatusCount> Counts, DateTimeOffset At, DateTimeOffset NextAt);
+}

@@ -1,0 +1,93 @@
+using Npgsql;
+
+namespace Actors.Storage.Postgres;
+
+/// <summary>Finds sagas by their start: it merges the first entries of each range of the index, and then reads only the page's rows.</summary>
+internal sealed class PostgresStartIndex(NpgsqlDataSource source) : IStartIndex
+{
+    private const string Ranges = "from unnest($1) k (name) cross join unnest($2) s (name) cross join lateral";
+    private const string Range = $"select kind, key, start from actors.record where {StartQuery.IsIndexed} and kind = k.name and status = s.name";
+
+    public async Task<RecordPage> ListAsync(StartQuery query, CancellationToken cancellationToken)
+    {
+        var (entries, order) = Entries(query);
+        var rows =
+            $"""
+            select {PostgresPages.Columns}, e.start from (select e.* {Ranges} ({Range} and {entries}) e order by {order} limit $7) e
+            cross join lateral (select * from actors.record r where r.kind = e.kind and r.key = e.key limit 1) r
+            """;
+        var command = Sql.Command(
+            PostgresPages.WithinBytes(rows, order, "$8"),
+            Sql.Texts(await KindsAsync(query, cancellationToken).ConfigureAwait(false)),
+            Sql.Texts([.. query.Statuses]),
+            Sql.Long(query.Seek.Start),
+            Sql.Text(query.Seek.Key),
+            Sql.Long(query.Order == RecordOrder.NewestFirst ? query.First : query.Last),
+            Sql.Texts([query.After?.Key.Kind, query.After?.Key.Key]),
+            Sql.Long(query.Records.Limit),
+            Sql.Long(query.Records.BytesMax ?? long.MaxValue),
+            Sql.Long(query.AfterStart));
+        var records = await PostgresPages.ReadAsync(source, PostgresPages.PlanInIndexOrder, command, Read, cancellationToken).ConfigureAwait(false);
+        return RecordPage.Take(records, query.Records);
+
+        static StoredRecord Read(NpgsqlDataReader row) => PostgresPages.Record(row) with { Start = row.GetInt64(8) };
+    }
+
+    public async Task<long> CountAsync(StartQuery query, CancellationToken cancellationToken)
+    {
+        var command = Sql.Command(
+            $"select count(*) from (select 1 {Ranges} ({Range} and start between $3 and $4 order by start limit $5) e limit $5) found",
+            Sql.Texts(await KindsAsync(query, cancellationToken).ConfigureAwait(false)),
+            Sql.Texts([.. query.Statuses]),
+            Sql.Long(query.First),
+            Sql.Long(query.Last),
+            Sql.Long(query.Records.CountMax ?? long.MaxValue));
+        var counting = PostgresPages.ReadAsync(source, PostgresPages.PlanInIndexOrder, command, row => row.GetInt64(0), cancellationToken);
+        return (await counting.ConfigureAwait(false))[0];
+    }
+
+    // It waits for no row, so it cannot deadlock with a batch.
+    public Task SetAsync(IReadOnlyList<StoredRecord> records, CancellationToken cancellationToken) => PostgresReader.QueryAsync(
+        source,
+        reader => reader.NextResultAsync(cancellationToken),
+        cancellationToken,
+        Sql.Command(
+            """
+            update actors.record r set start = found.start from (
+                select i.* from unnest($1, $2, $3, $4) i (kind, key, version, start) cross join lateral (
+                    select from actors.record x where x.kind = i.kind and x.key = i.key and x.version = i.version
+                    for no key update skip locked) x offset 0) found
+            where r.kind = any (array[found.kind]) and r.key = found.key and r.version = found.version
+            """,
+            Sql.Texts([.. records.Select(record => record.Key.Kind)]),
+            Sql.Texts([.. records.Select(record => record.Key.Key)]),
+            Sql.Longs([.. records.Select(record => record.Version)]),
+            Sql.Longs([.. records.Select(record => record.Start)])));
+
+    /// <summary>Returns which entries of a range can be on the page, and the order of the page.</summary>
+    private static (string Entries, string Order) Entries(StartQuery query)
+    {
+        const string ascending = "(start, key) >= ($3, $4) and start <= $5";
+        const string isFirstPage = "$6[1] is null";
+        if (query.Order == RecordOrder.ByKey)
+        {
+            // The fence keeps the planner from walking the primary key instead.
+            return ($"{ascending} and ({isFirstPage} or (kind, key) > ($6[1], $6[2])) order by start, key offset 0", "kind, key");
+        }
+
+        if (query.Order == RecordOrder.OldestFirst)
+        {
+            var isLater = $"({isFirstPage} or (start, key, kind) > ($9, $6[2], $6[1]))";
+            return ($"{ascending} and {isLater} order by start, key limit $7", "start, key, kind");
+        }
+
+        var isEarlier = $"({isFirstPage} or (start, key, kind) < ($9, $6[2], $6[1]))";
+        return (
+            $"(start, key) <= ($3, $4) and start >= $5 and {isEarlier} order by start desc, key desc limit $7",
+            "start desc, key desc, kind desc");
+    }
+
+    private async Task<string[]> KindsAsync(StartQuery query, CancellationToken cancellationToken) => query.Records.KindIsPrefix
+        ? [.. await PostgresListing.KindsAsync(source, query.Records.Kind, cancellationToken).ConfigureAwait(false)]
+        : [query.Records.Kind];
+}

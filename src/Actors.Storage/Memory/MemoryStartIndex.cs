@@ -1,0 +1,25 @@
+namespace Actors.Storage.Memory;
+
+/// <summary>Finds sagas by their start, by looking at all records.</summary>
+internal sealed class MemoryStartIndex(MemoryTables tables, Lock gate) : IStartIndex
+{
+    public Task<RecordPage> ListAsync(StartQuery query, CancellationToken cancellationToken)
+    {
+        lock (gate) return Task.FromResult(RecordPage.Take(tables.WithStarts().Where(query.Matches).Order<StoredRecord>(query.Order), query.Records));
+    }
+
+    public Task<long> CountAsync(StartQuery query, CancellationToken cancellationToken)
+    {
+        lock (gate) return Task.FromResult(tables.WithStarts().Where(query.Matches).Take(query.Records.CountMax ?? int.MaxValue).LongCount());
+    }
+
+    public Task SetAsync(IReadOnlyList<StoredRecord> records, CancellationToken cancellationToken)
+    {
+        lock (gate)
+        {
+            foreach (var record in records) tables.SetStart(record);
+        }
+
+        return Task.CompletedTask;
+    }
+}

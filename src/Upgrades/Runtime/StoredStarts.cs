@@ -1,0 +1,54 @@
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Storage;
+
+namespace Actors.Upgrades;
+
+/// <summary>The start times in the index. Earlier builds store a saga without one, and only a silo can read it from the state.</summary>
+internal static class StoredStarts
+{
+    // Their rows are locked together, and writers wait for them.
+    private const int RowsPerWrite = 250;
+
+    /// <summary>Returns the start to store with a state.</summary>
+    internal static long Of(object? state) => state is SagaState saga ? Of(saga.StartedAt) : StartQuery.Unknown;
+
+    internal static long Of(DateTimeOffset time) => Math.Max(time.UtcTicks, StartQuery.Unknown + 1);
+
+    internal static StoredRecord WithStart(StoredRecord saga) => saga with { Start = Of(StoredRows.Read<SagaState>(saga)) };
+
+    /// <summary>Indexes the sagas of some kinds that have no start yet.</summary>
+    /// <returns>
+    /// The sagas that may still be missing from the index, with their starts. Null if they are too many, or if the store has no index.
+    /// </returns>
+    internal static async Task<IReadOnlyList<StoredRecord>?> CatchUpAsync(
+        IRecordStore store, RecordQuery kinds, int readsMax, CancellationToken cancellationToken)
+    {
+        if (store.Starts is not { } index) return null;
+        var page = kinds with { Limit = RowsPerWrite, BytesMax = RecordPage.BytesMax };
+        var all = new StartQuery(page, SagaSearch.NamesOf(SagaSearch.All), RecordOrder.OldestFirst)
+        {
+            First = StartQuery.Unknown,
+            Last = StartQuery.Unknown,
+        };
+
+        // The last read must begin at the first record: those that a write has skipped are before the cursor.
+        var query = all;
+        for (var reads = 0; reads < readsMax; reads++)
+        {
+            var found = await store.AskAsync(_ => index.ListAsync(query, cancellationToken));
+            StoredRecord[] sagas = [.. found.Records.Select(WithStart)];
+            if (sagas.Length > 0) await store.AskAsync(_ => SetAsync(sagas));
+            if (!found.HasMore && query.After is null) return sagas;
+            query = found.HasMore ? all.Continue(found.Records[^1].Position) : all;
+        }
+
+        return null;
+
+        async Task<bool> SetAsync(StoredRecord[] sagas)
+        {
+            await index.SetAsync(sagas, cancellationToken);
+            return true;
+        }
+    }
+}
