@@ -15,5 +15,6 @@ after(async () => {
 
 await import('./pages.js');
 await import('./use.js');
+await import('./numbers.js');
 await import('./problems.js');
 await import('./sign-in.js');

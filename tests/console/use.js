@@ -77,9 +77,10 @@ test('Shortcuts move between pages, rows and details', async t => {
   await sees(page, 'td', 'ship-parcel');
   await page.keyboard.press('j');
   await page.keyboard.press('Enter');
-  await sees(page, '.details h1', 'o-1');
+  const [first, second] = await page.locator('td .row').evaluateAll(rows => rows.map(row => row.firstChild.textContent));
+  await page.locator('.details h1').getByText(first, { exact: true }).waitFor();
   await page.keyboard.press('j');
-  await page.locator('.details h1').filter({ hasNotText: /^o-1$/ }).waitFor();
+  await page.locator('.details h1').getByText(second, { exact: true }).waitFor();
   await page.keyboard.press('Escape');
   await page.locator('.details').waitFor({ state: 'detached' });
   await page.keyboard.press('Control+k');

@@ -1,5 +1,5 @@
-import { root } from '../lib/api.js';
 import { useRefusal } from '../lib/rights.js';
+import { curl } from '../lib/shell.js';
 import { html, useEffect, useRef, useState } from '../lib/ui.js';
 import { notify } from './feedback.js';
 import { Icon, IconButton } from './icons.js';
@@ -40,7 +40,7 @@ export const CommandLine = ({ text }) => html`<div class="command-line">
 
 /** The request that returns what the view shows. */
 export const ApiCall = ({ path }) => html`<p class="api-call">
-  <code>GET ${path}</code><${CopyButton} text=${`curl -s '${root}${path}'`} label="Copy as a curl command" />
+  <code>GET ${path}</code><${CopyButton} text=${curl('GET', path)} label="Copy as a curl command" />
 </p>`;
 
 /** Names and values. Those without a value are left out. */

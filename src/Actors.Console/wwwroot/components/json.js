@@ -1,3 +1,4 @@
+import { ExactNumber, isContainer, writeJson } from '../lib/json.js';
 import { html, useState } from '../lib/ui.js';
 
 const itemsMax = 100;
@@ -12,7 +13,7 @@ function Node({ name, value, depth, isLast }) {
   const [shown, setShown] = useState(itemsMax);
   const comma = isLast ? '' : ',';
   const key = name === undefined ? null : html`<span class="key">${name}</span>: `;
-  if (value === null || typeof value !== 'object') return html`<div class="leaf">${key}<${Leaf} value=${value} />${comma}</div>`;
+  if (!isContainer(value)) return html`<div class="leaf">${key}<${Leaf} value=${value} />${comma}</div>`;
   const isList = Array.isArray(value);
   const entries = Object.entries(value);
   const [open, close] = isList ? '[]' : '{}';
@@ -29,10 +30,15 @@ function Node({ name, value, depth, isLast }) {
   </details>`;
 }
 
+function typeOf(value) {
+  if (value instanceof ExactNumber) return 'number';
+  return value === null ? 'null' : typeof value;
+}
+
 function Leaf({ value }) {
   const [isWhole, setIsWhole] = useState(false);
-  const text = JSON.stringify(value);
-  const type = value === null ? 'null' : typeof value;
+  const text = writeJson(value);
+  const type = typeOf(value);
   if (isWhole || text.length <= textMax) return html`<span class=${`value ${type}`}>${text}</span>`;
   return html`<span class=${`value ${type}`}>${text.slice(0, textMax)}…</span>
     <button class="more-json" type="button" onClick=${() => setIsWhole(true)}>
@@ -42,18 +48,18 @@ function Leaf({ value }) {
 /** Returns what differs between two values, each as a path with the value before and after. */
 export function differences(before, after, path = '') {
   if (Object.is(before, after)) return [];
-  const areObjects = [before, after].every(value => value !== null && typeof value === 'object');
-  if (!areObjects) return [[path || 'value', before, after]];
+  const areObjects = [before, after].every(isContainer);
+  if (!areObjects) return writeJson(before) === writeJson(after) ? [] : [[path || 'value', before, after]];
   return [...new Set([...Object.keys(before), ...Object.keys(after)])]
     .flatMap(key => differences(before[key], after[key], path ? `${path}.${key}` : key));
 }
 
 /** The start of a value in one line, for lists. */
 export function JsonPreview({ value }) {
-  const short = inner => inner !== null && typeof inner === 'object'
+  const short = inner => isContainer(inner)
     ? (Array.isArray(inner) ? `[${inner.length}]` : `{${Object.keys(inner).length}}`)
     : String(inner).slice(0, 60);
-  return html`<span class="json-preview">${value !== null && typeof value === 'object' && !Array.isArray(value)
+  return html`<span class="json-preview">${isContainer(value) && !Array.isArray(value)
     ? Object.entries(value).slice(0, 8).map(([key, inner]) => html`<span key=${key}><i>${key}</i> ${short(inner)}</span>`)
-    : JSON.stringify(value)?.slice(0, 200)}</span>`;
+    : writeJson(value)?.slice(0, 200)}</span>`;
 }

@@ -6,12 +6,13 @@ import { Loading, Problem } from './feedback.js';
 
 const pageSize = 100;
 const itemsMax = 1000;
+const unsearched = html`<p class="more">No match so far, but there are more records. Add a filter to narrow the search.</p>`;
 
-/** Reads a list of the API, and more of it when the user asks for more. */
+/** Reads a list of the API, and more of it when the user asks for more. It reads nothing if the path is null. */
 export function useList(path, filter, seconds) {
   const [limit, setLimit] = useState(pageSize);
   const address = `${path}${query(filter)}`;
-  const view = useData(`${path}${query({ ...filter, limit })}`, seconds);
+  const view = useData(path && `${path}${query({ ...filter, limit })}`, seconds);
   const last = useRef({ address, data: undefined });
   if (last.current.address !== address || view.data) last.current = { address, data: view.data };
   const { data } = last.current;
@@ -20,7 +21,7 @@ export function useList(path, filter, seconds) {
     items: data?.items ?? [],
     problem: view.problem,
     isLoading: view.isLoading && !data,
-    showMore: data?.nextCursor && limit < itemsMax ? () => setLimit(Math.min(itemsMax, limit * 2)) : null,
+    showMore: data?.nextCursor && data.items.length === limit && limit < itemsMax ? () => setLimit(Math.min(itemsMax, limit * 2)) : null,
     isCut: Boolean(data?.nextCursor),
   };
 }
@@ -37,7 +38,7 @@ export function ListTable({ list: { path, items, problem, isLoading, showMore, i
   return html`
     <${Problem} problem=${problem} />
     ${problem?.status === 403 && html`<${Granted} area=${path.split('/')[2]} />`}
-    ${isLoading ? html`<${Loading} />` : items.length === 0 ? !problem && empty : html`
+    ${isLoading ? html`<${Loading} />` : items.length === 0 ? !problem && (isCut ? unsearched : empty) : html`
       <div class="scroll"><table><thead><tr>${columns}</tr></thead><tbody>${items.map(children)}</tbody></table></div>
       ${showMore ? html`<button type="button" class="more" onClick=${showMore}>Show more</button>`
         : isCut && html`<p class="more">The first ${items.length.toLocaleString('en')} are shown. Use a filter to find others.</p>`}`}`;

@@ -1,3 +1,4 @@
+import { readJson, writeJson } from './json.js';
 import { observable } from './observable.js';
 
 /** The address of the API. It is beside the console, under the same prefix. */
@@ -33,7 +34,7 @@ export async function send(path, options) {
 export async function request(method, path, { headers, body, seconds }) {
   let response, text;
   try {
-    const json = body === undefined ? undefined : JSON.stringify(body);
+    const json = body === undefined ? undefined : writeJson(body);
     response = await send(path, { method, headers, body: json, signal: AbortSignal.timeout(seconds * 1000) });
     text = await response.text();
   } catch {
@@ -60,7 +61,7 @@ function disconnected() {
 
 function parse(text, type) {
   try {
-    return type?.includes('json') ? JSON.parse(text) : undefined;
+    return type?.includes('json') ? readJson(text) : undefined;
   } catch {
     return undefined;
   }

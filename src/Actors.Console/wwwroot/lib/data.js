@@ -1,4 +1,5 @@
 import { request } from './api.js';
+import { writeJson } from './json.js';
 import { useLayoutEffect, useState } from './ui.js';
 
 // Data is read again at intervals while a visible component uses it. The event stream only shortens the intervals: see refresh().
@@ -126,7 +127,7 @@ const unknownOutcomes = new Map();
  * @param {Record<string, string>} [headers]
  */
 export async function execute(method, path, body, headers = {}) {
-  const command = JSON.stringify([method, path, body, headers]);
+  const command = writeJson([method, path, body, headers]);
   const key = unknownOutcomes.get(command) ?? `console-${crypto.getRandomValues(new BigUint64Array(2)).join('-')}`;
   const type = body === undefined ? {} : { 'Content-Type': 'application/json' };
   const response = await request(method, path, { headers: { 'Idempotency-Key': key, ...type, ...headers }, body, seconds: 40 });

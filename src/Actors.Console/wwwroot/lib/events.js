@@ -1,5 +1,6 @@
 import { send } from './api.js';
 import { refresh } from './data.js';
+import { readJson } from './json.js';
 import { observable } from './observable.js';
 import { encode, query } from './route.js';
 
@@ -63,7 +64,7 @@ function parse(block) {
   const lines = block.split('\n');
   const field = name => lines.find(line => line.startsWith(name))?.slice(name.length).trim();
   const data = field('data:');
-  return data && { ...JSON.parse(data), id: field('id:') };
+  return data && { ...readJson(data), id: field('id:') };
 }
 
 const paths = { lock: '/v1/locks', role: '/v1/roles', saga: '/v1/sagas', session: '/v1/sessions', 'partition-group': '/v1/groups' };

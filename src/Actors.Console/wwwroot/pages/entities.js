@@ -4,11 +4,11 @@ import { Empty } from '../components/feedback.js';
 import { JsonPreview } from '../components/json.js';
 import { ListHeader, RowLink, Split } from '../components/layout.js';
 import { ListTable, useList } from '../components/list.js';
-import { root } from '../lib/api.js';
 import { useCatalog } from '../lib/catalog.js';
 import { execute } from '../lib/data.js';
 import { useObservable } from '../lib/observable.js';
 import { encode, link, navigate, route, setFilter } from '../lib/route.js';
+import { curl } from '../lib/shell.js';
 import { Since } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 import { Entity } from './entity.js';
@@ -48,7 +48,8 @@ function List({ type, filter: { prefix, tag } }) {
 
 const NoEntities = ({ type, isFiltered }) => isFiltered
   ? html`<${Empty} title="No match">The id must begin with the text. A tag must match completely.<//>`
-  : html`<${Empty} title=${`No entities of type ${type}`} command=${type === 'document' && `curl -s -X PUT ${root}/v1/entities/document/greeting --json '{"text":"hello"}'`}>
+  : html`<${Empty} title=${`No entities of type ${type}`}
+    command=${type === 'document' && curl('PUT', '/v1/entities/document/greeting', '{"text":"hello"}')}>
       An entity exists from the first command that changes it.<//>`;
 
 const createDocument = () => confirmAction({

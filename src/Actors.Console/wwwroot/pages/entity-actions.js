@@ -4,6 +4,7 @@ import { Problem } from '../components/feedback.js';
 import { Json } from '../components/json.js';
 import { useCatalog } from '../lib/catalog.js';
 import { execute } from '../lib/data.js';
+import { readJson, writeJson } from '../lib/json.js';
 import { useRefusal } from '../lib/rights.js';
 import { encode, link, navigate } from '../lib/route.js';
 import { html, useState } from '../lib/ui.js';
@@ -11,7 +12,7 @@ import { html, useState } from '../lib/ui.js';
 /** Returns the value, or a problem. */
 export function parseJson(text) {
   try {
-    return { value: JSON.parse(text) };
+    return { value: readJson(text) };
   } catch (error) {
     return { problem: { title: 'This is not valid JSON.', detail: error.message } };
   }
@@ -28,7 +29,7 @@ export function DocumentActions({ path, entity: { id, version, state } }) {
     },
     done: 'The document was saved.',
   });
-  const edit = write('PUT', JSON.stringify(state, null, 2), {
+  const edit = write('PUT', writeJson(state, 2), {
     title: `Edit ${id}`,
     text: html`<p>If the document has changed since version ${version}, it is not replaced.</p>`,
     button: 'Save',

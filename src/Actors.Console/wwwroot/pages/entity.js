@@ -3,6 +3,7 @@ import { Json, differences } from '../components/json.js';
 import { DetailsHeader, NoDetails } from '../components/layout.js';
 import { RecentEvents } from '../components/recent-events.js';
 import { useData } from '../lib/data.js';
+import { writeJson } from '../lib/json.js';
 import { encode, link } from '../lib/route.js';
 import { Since, Time } from '../lib/time.js';
 import { html, useEffect, useState } from '../lib/ui.js';
@@ -34,7 +35,7 @@ export function Entity({ type, id }) {
     <${ApiCall} path=${path} />`;
 }
 
-const short = value => value === undefined ? 'nothing' : JSON.stringify(value).slice(0, 40);
+const short = value => value === undefined ? 'nothing' : writeJson(value).slice(0, 40);
 
 /** Returns the versions that were seen while the page was open, newest first. */
 function useVersions(entity) {

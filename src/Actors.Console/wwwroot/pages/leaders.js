@@ -3,9 +3,9 @@ import { Empty } from '../components/feedback.js';
 import { ListHeader, RowLink, Split } from '../components/layout.js';
 import { ListTable, useList } from '../components/list.js';
 import { Status } from '../components/status.js';
-import { root } from '../lib/api.js';
 import { useObservable } from '../lib/observable.js';
 import { route, setFilter } from '../lib/route.js';
+import { curl } from '../lib/shell.js';
 import { Since } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 import { PartitionGroup } from './partition-group.js';
@@ -23,7 +23,7 @@ export function Leaders() {
 function Lists({ prefix }) {
   const roles = useList('/v1/roles', { prefix }, 2);
   const groups = useList('/v1/groups', { prefix }, 2);
-  const command = `curl -s -X PUT ${root}/v1/roles/mailer/candidates/anna --json '{"ttlSeconds":15}'`;
+  const command = curl('PUT', '/v1/roles/mailer/candidates/anna', '{"ttlSeconds":15}');
   return html`
     <${ListHeader} title="Leaders">
       <${FilterField} value=${prefix} label="Name begins with" onChange=${next => setFilter({ prefix: next })} />

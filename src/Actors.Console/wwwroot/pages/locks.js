@@ -4,10 +4,10 @@ import { JsonPreview } from '../components/json.js';
 import { ListHeader, RowLink, Split } from '../components/layout.js';
 import { ListTable, useList } from '../components/list.js';
 import { Status, StatusRow } from '../components/status.js';
-import { root } from '../lib/api.js';
 import { useData } from '../lib/data.js';
 import { useObservable } from '../lib/observable.js';
 import { route, setFilter } from '../lib/route.js';
+import { curl } from '../lib/shell.js';
 import { Since } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 import { Lock } from './lock.js';
@@ -54,5 +54,5 @@ const NoLocks = ({ state, prefix }) => prefix
   ? html`<${Empty} title="No match">No ${state === 'all' ? '' : state} lock has a name that begins with “${prefix}”.<//>`
   : state === 'contended'
     ? html`<${Empty} title="No queues">No request waits for a lock.<//>`
-    : html`<${Empty} title="No locks" command=${`curl -s ${root}/v1/locks/report/leases --json '{"owner":"me","ttlSeconds":30}'`}>
+    : html`<${Empty} title="No locks" command=${curl('POST', '/v1/locks/report/leases', '{"owner":"me","ttlSeconds":30}')}>
         Acquire a lock for 30 seconds:<//>`;

@@ -7,16 +7,17 @@ import { RecentEvents } from '../components/recent-events.js';
 import { SagaSteps } from '../components/saga-steps.js';
 import { Status, sagaStatus } from '../components/status.js';
 import { execute, useData } from '../lib/data.js';
+import { readJson, writeJson } from '../lib/json.js';
 import { useRefusal } from '../lib/rights.js';
 import { encode, link } from '../lib/route.js';
 import { Since, Time, duration } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 
 const invalid = Symbol('invalid');
-const text = value => JSON.stringify(value, null, 2);
+const text = value => writeJson(value, 2);
 const parse = json => {
   try {
-    return JSON.parse(json);
+    return readJson(json);
   } catch {
     return invalid;
   }

@@ -23,11 +23,18 @@ function List({ filter }) {
   const { status = 'all', definition, step, code, tag, prefix } = filter;
   const others = { definition, step, code, tag, prefix };
   const isFiltered = Object.values(others).some(Boolean);
-  const all = useData('/v1/overview', 2).data?.sagas;
+  const overview = useData('/v1/overview', 2).data;
+  const all = overview?.sagas;
   const matching = useData(isFiltered ? `/v1/sagas/count${query(others)}` : null, 5).data?.byStatus;
   const counts = isFiltered ? matching : all;
   const { definitions } = useCatalog();
-  const list = useList('/v1/sagas', { ...others, status: status === 'all' ? '' : status, view: 'summary' }, 2);
+  const wanted = { ...others, status: status === 'all' ? '' : status, view: 'summary' };
+  const newest = useList('/v1/sagas', { ...wanted, order: 'started-last' }, 2);
+
+  // The server refuses the order for many sagas until it has indexed them, after an upgrade.
+  const isUnordered = newest.problem?.status === 400;
+  const byId = useList(isUnordered ? '/v1/sagas' : null, wanted, 2);
+  const list = isUnordered ? byId : newest;
   const options = statuses.map(value => ({ value, text: value[0].toUpperCase() + value.slice(1), count: counts && (counts[value] ?? 0) }));
   return html`
     <${ListHeader} title="Sagas">
@@ -43,10 +50,13 @@ function List({ filter }) {
           needs=${`sagas:operate:${definition ? `${definition}/${prefix ?? ''}` : ''}*`} class="end" onClick=${() => retryAll(counts.stuck, others)}>Retry all ${counts.stuck}…<//>`}
       </div>
     <//>
+    ${isUnordered && !list.problem && html`<p class="more soft">These sagas are in the order of their ids. ${newest.problem.detail}</p>`}
     <${ListTable} list=${list} empty=${html`<${NoSagas} status=${status} isFiltered=${isFiltered} />`}
       columns=${html`<th>Saga</th><th>Status</th><th class="w2">Step</th><th class="w2">Error</th><th class="w1 number">Changed</th>`}>
       ${saga => html`<${Row} key=${`${saga.definition}/${saga.id}`} saga=${saga} />`}
-    <//>`;
+    <//>
+    ${!isFiltered && overview?.endedSagasCountedAt && html`<p class="more soft">
+      The sagas that have ended were counted <${Since} at=${overview.endedSagasCountedAt} suffix=" ago" />.</p>`}`;
 }
 
 function Row({ saga }) {

@@ -1,0 +1,56 @@
+// JSON that keeps the text of its numbers. JSON.parse alone would turn 3544790567247868102 into 3544790567247868000, and 9.50 into 9.5.
+
+// Such a number passes through the browser's JSON functions as a string that begins with this. No data can contain it.
+const mark = `number-${crypto.getRandomValues(new Uint32Array(4)).join('-')}:`;
+const marked = new RegExp(`"${mark}([^"]+)"`, 'g');
+const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
+/** A number that JavaScript would write differently. */
+export class ExactNumber {
+  #text;
+
+  /** @param {string} text */
+  constructor(text) {
+    this.#text = text;
+  }
+
+  toString() {
+    return this.#text;
+  }
+
+  /** @param {string} hint */
+  [Symbol.toPrimitive](hint) {
+    return hint === 'string' ? this.#text : Number(this.#text);
+  }
+
+  toJSON() {
+    return mark + this.#text;
+  }
+}
+
+/**
+ * Whether a value is a JSON object or array.
+ * @param {unknown} value
+ */
+export const isContainer = value => value !== null && typeof value === 'object' && !(value instanceof ExactNumber);
+
+/**
+ * As JSON.parse, with an ExactNumber for each number that would change.
+ * @param {string} text
+ * @returns {any}
+ */
+export function readJson(text) {
+  // First, so that an error has its position in the text as it was written.
+  const value = JSON.parse(text);
+  const quoted = text.replace(tokens, token => token.startsWith('"') || String(Number(token)) === token ? token : `"${mark}${token}"`);
+  if (quoted.length === text.length) return value;
+  return JSON.parse(quoted, (_, one) => typeof one === 'string' && one.startsWith(mark) ? new ExactNumber(one.slice(mark.length)) : one);
+}
+
+/**
+ * As JSON.stringify, with the text of each ExactNumber.
+ * @param {unknown} value
+ * @param {number} [indent]
+ * @returns {string | undefined}
+ */
+export const writeJson = (value, indent) => JSON.stringify(value, null, indent)?.replace(marked, '$1');
