@@ -15,7 +15,7 @@ internal sealed class SqliteBench : BenchDatabase
 
     internal override string Name => "SQLite";
 
-    private string Ours => Path.Combine(_folder, "ours.db");
+    internal string Ours => Path.Combine(_folder, "ours.db");
 
     private string Peers => $"Data Source={Path.Combine(_folder, "adonet.db")}";
 
