@@ -160,16 +160,15 @@ internal sealed class CommitPipeline
 
         // One write can replace a saga that has expired with a new one.
         var starts = HasStarts(_updates);
-        var (deleteArray, deleteColumn) = deletes ? (", $10", ", deletes") : ("", "");
-        var (startArray, startColumn) = starts ? ($", ${10 + Convert.ToInt32(deletes)}", ", start") : ("", "");
-        var setStart = starts ? $"start = case i.start when {StartQuery.Unknown} then r.start else i.start end," : "";
+        var startArray = deletes ? "$11" : "$10";
+        var setStart = starts ? $"start = coalesce(nullif({startArray}[i.ord], {StartQuery.Unknown}), r.start)," : "";
         var command = Sql.Command(
             $"""
             update actors.record r set version = i.version, updated_at = now(), {setStart}
                 state = {Keeping("state", "i.state")}, status = {Keeping("status", "i.status")}, tags = {Keeping("tags", "i.tags::text[]")},
                 due_at = {Keeping("due_at", $"case i.due when {Due.Keep} then r.due_at else {Due.Instant} end")}
-            from unnest($1, $2, $3, $4, $5, $6, $7, $8, $9{deleteArray}{startArray}) with ordinality
-                as i (kind, key, expected, version, state, status, tags, due, receipts{deleteColumn}{startColumn}, ord)
+            from unnest($1, $2, $3, $4, $5, $6, $7, $8, $9{(deletes ? ", $10" : "")}) with ordinality
+                as i (kind, key, expected, version, state, status, tags, due, receipts{(deletes ? ", deletes" : "")}, ord)
             where {SameRow} and r.version = i.expected and {NoReceipt}
             returning i.ord
             """,
@@ -184,13 +183,13 @@ internal sealed class CommitPipeline
     private NpgsqlBatchCommand Insert()
     {
         var starts = HasStarts(_inserts);
-        var (array, column, value) = starts ? (", $11", ", start", ", i.start") : ("", "", "");
+        var (column, value) = starts ? (", start", ", $11[i.ord]") : ("", "");
         var command = Sql.Command(
             $$"""
             insert into actors.record (kind, key, slot, version, state, status, tags, due_at, updated_at{{column}})
             select i.kind, i.key, i.slot, i.version, i.state, i.status, i.tags::text[], {{Due.Instant}}, now(){{value}}
-            from unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10{{array}}) with ordinality
-                as i (kind, key, expected, version, state, status, tags, due, receipts, slot{{column}}, ord)
+            from unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) with ordinality
+                as i (kind, key, expected, version, state, status, tags, due, receipts, slot, ord)
             where (select f.floor from actors.slot_floor f where f.kind = i.kind and f.slot = i.slot) <= i.expected and {{NoReceipt}}
             order by i.ord
             on conflict (kind, key) do nothing

@@ -17,7 +17,8 @@ internal sealed class PostgresListing
         if (hasTagTable && ListIndexSchema.Lists(query))
         {
             // The table has the order of the listing. It can have entries that are out of date, so the record decides.
-            _from = "actors.record_tag t cross join lateral (select * from actors.record r where r.kind = t.kind and r.key = t.key limit 1) r";
+            _from = "actors.record_tag t cross join lateral "
+                + "(select * from actors.record r where r.kind = t.kind and r.key = t.key limit 1) r";
             _key = "t";
             And($"t.tag = {Text(query.Tag!)} and t.tag = any (r.tags)");
         }
@@ -70,7 +71,8 @@ internal sealed class PostgresListing
                 """,
                 Sql.Text(prefix)));
 
-    internal static async Task<long> CountAsync(NpgsqlDataSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
+    internal static async Task<long> CountAsync(
+        NpgsqlDataSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
     {
         var listing = ForCount(query, hasTagTable);
         var command = listing.Command($"select count(*) from ({listing.Counted(query)}) found");

@@ -2,11 +2,14 @@ using Npgsql;
 
 namespace Actors.Storage.Postgres;
 
-/// <summary>Finds sagas by their start: it merges the first entries of each range of the index, and then reads only the page's rows.</summary>
+/// <summary>
+/// Finds sagas by their start: it merges the first entries of each range of the index, and then reads only the page's rows.
+/// </summary>
 internal sealed class PostgresStartIndex(NpgsqlDataSource source) : IStartIndex
 {
     private const string Ranges = "from unnest($1) k (name) cross join unnest($2) s (name) cross join lateral";
-    private const string Range = $"select kind, key, start from actors.record where {StartQuery.IsIndexed} and kind = k.name and status = s.name";
+    private const string Range =
+        $"select kind, key, start from actors.record where {StartQuery.IsIndexed} and kind = k.name and status = s.name";
 
     public async Task<RecordPage> ListAsync(StartQuery query, CancellationToken cancellationToken)
     {
@@ -27,8 +30,8 @@ internal sealed class PostgresStartIndex(NpgsqlDataSource source) : IStartIndex
             Sql.Long(query.Records.Limit),
             Sql.Long(query.Records.BytesMax ?? long.MaxValue),
             Sql.Long(query.AfterStart));
-        var records = await PostgresPages.ReadAsync(source, PostgresPages.PlanInIndexOrder, command, Read, cancellationToken).ConfigureAwait(false);
-        return RecordPage.Take(records, query.Records);
+        var reading = PostgresPages.ReadAsync(source, PostgresPages.PlanInIndexOrder, command, Read, cancellationToken);
+        return RecordPage.Take(await reading.ConfigureAwait(false), query.Records);
 
         static StoredRecord Read(NpgsqlDataReader row) => PostgresPages.Record(row) with { Start = row.GetInt64(8) };
     }

@@ -1,6 +1,8 @@
 namespace Actors.Storage.Sqlite;
 
-/// <summary>Finds sagas by their start: it merges the first entries of each range of the index, and then reads only the page's rows.</summary>
+/// <summary>
+/// Finds sagas by their start: it merges the first entries of each range of the index, and then reads only the page's rows.
+/// </summary>
 internal sealed class SqliteStartIndex(SqliteThread lister, SqliteThread writer) : IStartIndex
 {
     private const string Range = $"from record indexed by record_start where {StartQuery.IsIndexed} and kind = $1 and status = $2";
@@ -64,7 +66,8 @@ internal sealed class SqliteStartIndex(SqliteThread lister, SqliteThread writer)
 
     private static StoredRecord Read(SqliteSession session, RecordPosition entry)
     {
-        using var row = session.Query($"select {SqliteReader.Columns} from record r where kind = $1 and key = $2", entry.Key.Kind, entry.Key.Key);
+        using var row = session.Query(
+            $"select {SqliteReader.Columns} from record r where kind = $1 and key = $2", entry.Key.Kind, entry.Key.Key);
         row.Read();
         return SqliteValues.Record(row) with { Start = entry.Start };
     }

@@ -58,8 +58,8 @@ internal static class SqliteWriter
             insert into record (kind, key, slot, version, state, status, tags, due_at, updated_at, start)
             values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) on conflict do nothing
             """,
-            write.Key.Kind, write.Key.Key, write.Key.Slot, write.NewVersion, write.State, write.Status, SqliteValues.Tags(write.Tags), Due(write, now), SqliteValues.Micros(now),
-            write.Start) == 1;
+            write.Key.Kind, write.Key.Key, write.Key.Slot, write.NewVersion, write.State, write.Status, SqliteValues.Tags(write.Tags),
+            Due(write, now), SqliteValues.Micros(now), write.Start) == 1;
     }
 
     private static bool Update(SqliteSession session, RecordWrite write, DateTimeOffset now)
@@ -81,8 +81,8 @@ internal static class SqliteWriter
                 due_at = case $9 when 1 then $10 else due_at end, start = case $11 when 0 then start else $11 end
             where kind = $4 and key = $5 and version = $6
             """,
-            write.NewVersion, write.State, micros, write.Key.Kind, write.Key.Key, write.ExpectedVersion, write.Status, tags, write.Due.Changes ? 1 : 0, Due(write, now),
-            write.Start) == 1;
+            write.NewVersion, write.State, micros, write.Key.Kind, write.Key.Key, write.ExpectedVersion, write.Status, tags,
+            write.Due.Changes ? 1 : 0, Due(write, now), write.Start) == 1;
     }
 
     private static bool Delete(SqliteSession session, RecordWrite write)

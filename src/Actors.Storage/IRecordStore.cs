@@ -36,7 +36,9 @@ public interface IRecordStore
     /// <summary>Returns one page of committed records over all databases, in byte order of kind and key.</summary>
     Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken);
 
-    /// <summary>As <see cref="ListAsync"/>, and says whether more may follow: <see cref="RecordQuery.BytesMax"/> can end a page early.</summary>
+    /// <summary>
+    /// As <see cref="ListAsync"/>, and says whether more may follow: <see cref="RecordQuery.BytesMax"/> can end a page early.
+    /// </summary>
     internal async Task<RecordPage> PageAsync(RecordQuery query, CancellationToken cancellationToken)
         => RecordPage.Take(await ListAsync(query with { BytesMax = null }, cancellationToken).ConfigureAwait(false), query);
 

@@ -25,7 +25,9 @@ internal readonly record struct RecordPage(IReadOnlyList<StoredRecord> Records, 
         return new RecordPage(taken, HasMore: false);
     }
 
-    /// <summary>Merges the pages of several listings. It ends where the first of them was cut, because records may be missing after that.</summary>
+    /// <summary>
+    /// Merges the pages of several listings. It ends where the first of them was cut, because records may be missing after that.
+    /// </summary>
     internal static RecordPage Merge(IReadOnlyList<RecordPage> pages, IComparer<StoredRecord> order, RecordQuery query)
     {
         if (pages is [var only]) return only;

@@ -37,7 +37,8 @@ internal sealed record StartQuery(RecordQuery Records, ImmutableArray<string> St
         }
     }
 
-    internal StartQuery Continue(RecordPosition after) => this with { Records = Records with { After = after.Key }, AfterStart = after.Start };
+    internal StartQuery Continue(RecordPosition after)
+        => this with { Records = Records with { After = after.Key }, AfterStart = after.Start };
 
     internal bool Matches(StoredRecord record)
         => Records.HasKind(record.Key.Kind)

@@ -16,7 +16,8 @@ internal sealed class StoreStartIndex(
         => (await AskAllAsync(index => index.CountAsync(query, cancellationToken)).ConfigureAwait(false)).Sum();
 
     public Task SetAsync(IReadOnlyList<StoredRecord> records, CancellationToken cancellationToken)
-        => Task.WhenAll(records.GroupBy(record => databaseOf(record.Key)).Select(some => indexes[some.Key].SetAsync([.. some], cancellationToken)));
+        => Task.WhenAll(
+            records.GroupBy(record => databaseOf(record.Key)).Select(some => indexes[some.Key].SetAsync([.. some], cancellationToken)));
 
     private Task<T[]> AskAllAsync<T>(Func<IStartIndex, Task<T>> query)
         => Task.WhenAll(indexes.Select((index, i) => rooms[i].AskAsync(() => query(index))));

@@ -32,8 +32,8 @@ public sealed record ClusterOverview
     public required ImmutableSortedDictionary<SagaStatus, long> Sagas { get; init; }
 
     /// <summary>
-    /// When the completed, compensated and terminated ones of <see cref="Sagas"/> were counted, if that was before <see cref="At"/>; otherwise
-    /// null. In a store with 10,000 sagas or more, they are counted at most once a minute.
+    /// When the completed, compensated and terminated ones of <see cref="Sagas"/> were counted, if that was before <see cref="At"/>;
+    /// otherwise null. In a store with 10,000 sagas or more, they are counted at most once a minute.
     /// </summary>
     [Id(10)]
     public DateTimeOffset? EndedSagasCountedAt { get; init; }

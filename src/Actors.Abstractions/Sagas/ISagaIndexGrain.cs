@@ -63,8 +63,8 @@ public sealed record ListSagas
     public bool IsRetrying { get; init; }
 
     /// <summary>
-    /// The order. Default: null, by definition and id. Any other order needs <see cref="IsSummary"/>. An order by the last progress has one page
-    /// only, and is refused if more than 10,000 sagas match.
+    /// The order. Default: null, by definition and id. Any other order needs <see cref="IsSummary"/>. An order by the last progress has one
+    /// page only, and is refused if more than 10,000 sagas match.
     /// </summary>
     [Id(9)]
     public SagaOrder? Order { get; init; }

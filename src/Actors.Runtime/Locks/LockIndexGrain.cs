@@ -48,7 +48,8 @@ internal sealed class LockIndexGrain(IRecordStore store, SiloCalls<ILockQueueSer
         var bytes = 0;
         foreach (var some in found.Chunk(LocksPerRead))
         {
-            var reads = await store.AskAsync(one => Task.WhenAll(some.Select(contended => one.ReadAsync(KeyOf(contended), cancellationToken))));
+            var reads = await store.AskAsync(
+                one => Task.WhenAll(some.Select(contended => one.ReadAsync(KeyOf(contended), cancellationToken))));
             foreach (var (contended, read) in some.Zip(reads))
             {
                 if (read.Record is not { } record) continue;

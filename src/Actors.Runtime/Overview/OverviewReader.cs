@@ -30,7 +30,8 @@ internal sealed class OverviewReader(
         var locks = CountLocksAsync();
         var contended = grains.GetGrain<ILockIndexGrain>("0").ListAsync(new ListLocks { State = LockFilter.Contended, Limit = ContendedMax }, CancellationToken.None);
         var vacantRoles = Scan(GrainTypes.Role, LeaderServices.Free, ItemsMax).Select(Role).ToListAsync().AsTask();
-        var vacantGroups = Scan(GrainTypes.PartitionGroup, PartitionServices.Idle, RecordQuery.LimitMax).Select(Group).ToListAsync().AsTask();
+        var vacantGroups = Scan(GrainTypes.PartitionGroup, PartitionServices.Idle, RecordQuery.LimitMax)
+            .Select(Group).ToListAsync().AsTask();
         var measures = subscriptions.ReadAsync(CancellationToken.None);
         var roles = CountAsync(new RecordQuery { Kind = GrainTypes.Role });
         var (sagas, endedCountedAt) = await _sagas.CountAsync();
@@ -84,7 +85,8 @@ internal sealed class OverviewReader(
         var stored = Scan(GrainTypes.Lock, status: null, RecordQuery.LimitMax)
             .CountAsync(record => !StoredRows.Read<LockState>(record).Holders.IsEmpty).AsTask();
         var counts = (await silos.AskAsync(silo => silo.CountAsync(), CancellationToken.None)).Answers;
-        return new LockCounts(Math.Max(await stored, counts.Sum(one => one.Held)), counts.Sum(one => one.Contended), counts.Sum(one => one.Waiting));
+        var held = await stored;
+        return new LockCounts(Math.Max(held, counts.Sum(one => one.Held)), counts.Sum(one => one.Contended), counts.Sum(one => one.Waiting));
     }
 
     /// <summary>Groups the sagas of one definition and status by what is wrong with them.</summary>

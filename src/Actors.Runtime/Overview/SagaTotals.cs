@@ -4,7 +4,9 @@ using Actors.Storage;
 
 namespace Actors.Overview;
 
-/// <summary>Counts the sagas of the overview. Those that have ended can be millions, so a large store counts them in the background.</summary>
+/// <summary>
+/// Counts the sagas of the overview. Those that have ended can be millions, so a large store counts them in the background.
+/// </summary>
 internal sealed class SagaTotals(IRecordStore store, TimeProvider time)
 {
     private const int SmallStoreMax = 10_000;
@@ -49,7 +51,8 @@ internal sealed class SagaTotals(IRecordStore store, TimeProvider time)
         var (at, started) = (time.GetUtcNow(), time.GetTimestamp());
         var counts = await CountAsync(SagaSearch.Everything);
         var pause = time.GetElapsedTime(started) * Pause;
-        return new Ended([.. counts.Where(count => SagaDescriptions.IsFinal(count.Status))], at, at + (pause > PauseMin ? pause : PauseMin));
+        return new Ended(
+            [.. counts.Where(count => SagaDescriptions.IsFinal(count.Status))], at, at + (pause > PauseMin ? pause : PauseMin));
     }
 
     private Task<IReadOnlyList<StatusCount>> CountAsync(RecordQuery query)

@@ -32,7 +32,8 @@ internal static class RecordListing
     }
 
     /// <summary>
-    /// Takes a page from a scan. It has a cursor unless the scan has ended, also if large states or the limit of the scan have kept it short.
+    /// Takes a page from a scan. It has a cursor unless the scan has ended, also if large states or the limit of the scan have kept it
+    /// short.
     /// </summary>
     internal static async Task<Page<T>> PageAsync<T>(
         IAsyncEnumerable<StoredRecord> records, RecordOrder order, int limit, int scannedMax, Func<StoredRecord, T?> describe)

@@ -14,12 +14,15 @@ internal static class RecordScans
     internal static IAsyncEnumerable<StoredRecord> ByKey(
         IRecordStore store, RecordQuery query, ImmutableArray<string> statuses, RecordKey? after, CancellationToken cancellationToken)
     {
-        return Scan(query.Limit, (last, limit) => ReadAsync(query with { After = last?.Key ?? after, Limit = limit, BytesMax = RecordPage.BytesMax }));
+        var bounded = query with { BytesMax = RecordPage.BytesMax };
+        return Scan(query.Limit, (last, limit) => ReadAsync(bounded with { After = last?.Key ?? after, Limit = limit }));
 
         // Each status is a range of an index. A query for several at once would have to sort all of their records for every page.
         async Task<RecordPage> ReadAsync(RecordQuery page)
         {
-            RecordQuery[] parts = statuses.IsEmpty ? [page] : [.. statuses.Select(status => page.SharedBy(statuses.Length) with { Status = status })];
+            RecordQuery[] parts = statuses.IsEmpty
+                ? [page]
+                : [.. statuses.Select(status => page.SharedBy(statuses.Length) with { Status = status })];
             var pages = await Task.WhenAll(parts.Select(part => store.AskAsync(one => one.PageAsync(part, cancellationToken))));
             return RecordPage.Merge(pages, RecordOrder.ByKey, page);
         }

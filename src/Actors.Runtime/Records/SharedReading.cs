@@ -8,8 +8,9 @@ internal sealed class SharedReading<T>(Func<Task<T>> read, TimeSpan ageMax, Time
 
     internal Task<T> GetAsync(CancellationToken cancellationToken)
     {
-        var isUsable = _latest is { IsCompleted: false } || (_latest is { IsCompletedSuccessfully: true } && time.GetElapsedTime(_readAt) < ageMax);
-        if (!isUsable) _latest = ReadAsync();
+        var isReading = _latest is { IsCompleted: false };
+        var isFresh = _latest is { IsCompletedSuccessfully: true } && time.GetElapsedTime(_readAt) < ageMax;
+        if (!isReading && !isFresh) _latest = ReadAsync();
         return _latest!.WaitAsync(cancellationToken);
     }
 

@@ -32,7 +32,8 @@ internal sealed partial class SagaCensusGrain(IRecordStore store, TimeProvider t
     private const int IndexingReadsMax = 4_000;
 
     private readonly CancellationTokenSource _deactivating = new();
-    private readonly SharedReading<IReadOnlyList<StatusCount>> _counts = new(() => CountUnfinishedAsync(store), TimeSpan.FromSeconds(10), time);
+    private readonly SharedReading<IReadOnlyList<StatusCount>> _counts = new(
+        () => CountUnfinishedAsync(store), TimeSpan.FromSeconds(10), time);
     private Task _indexing = Task.CompletedTask;
 
     public async Task<ImmutableArray<UnfinishedSagas>> CountAsync(CancellationToken cancellationToken)
@@ -75,6 +76,7 @@ internal sealed partial class SagaCensusGrain(IRecordStore store, TimeProvider t
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not index the start times of sagas that an earlier release has stored. Retrying.")]
+    [LoggerMessage(
+        Level = LogLevel.Warning, Message = "Could not index the start times of sagas that an earlier release has stored. Retrying.")]
     private partial void LogNotIndexed(Exception exception);
 }

@@ -15,7 +15,8 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : 
     private const int ScannedMax = 100_000;
 
     private static readonly Refusal TooManyToCheck = Invalid(
-        $"These conditions would have to be checked on more than {ScannedMax} sagas. Add a definition, status, prefix or tag, or list the sagas page by page.");
+        $"These conditions would have to be checked on more than {ScannedMax} sagas. "
+        + "Add a definition, status, prefix or tag, or list the sagas page by page.");
 
     public async Task<Page<SagaDescription>> ListAsync(ListSagas request, CancellationToken cancellationToken)
     {
@@ -46,7 +47,8 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : 
             if (await search.AllAsync(ScannedMax) is not { } rows) return new Page<SagaCount>([], Refusal: TooManyToCheck);
             var matches = rows.Where(row => search.Match(row) is not null).CountBy(row => row.Status);
             var found = await matches.ToDictionaryAsync(cancellationToken: cancellationToken);
-            return new Page<SagaCount>([.. statuses.Select(status => new SagaCount(status, found.GetValueOrDefault(WireNames.Of(status))))]);
+            return new Page<SagaCount>(
+                [.. statuses.Select(status => new SagaCount(status, found.GetValueOrDefault(WireNames.Of(status))))]);
         }
 
         if (!search.Statuses.IsEmpty) return new Page<SagaCount>([.. await Task.WhenAll(statuses.Select(CountOneAsync))]);
@@ -55,7 +57,10 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : 
             status => new SagaCount(status, counts.Where(one => one.Status == WireNames.Of(status)).Sum(one => one.Count)))]);
 
         async Task<SagaCount> CountOneAsync(SagaStatus status)
-            => new(status, await store.AskAsync(one => one.CountAsync(search.Query with { Status = WireNames.Of(status) }, cancellationToken)));
+        {
+            var query = search.Query with { Status = WireNames.Of(status) };
+            return new SagaCount(status, await store.AskAsync(one => one.CountAsync(query, cancellationToken)));
+        }
     }
 
     public async Task<Page<SagaDefinitionDescription>> ListDefinitionsAsync(CancellationToken cancellationToken)
@@ -71,7 +76,8 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : 
     }
 
     /// <summary>Reads all candidates, and keeps those of the page.</summary>
-    private static async Task<Page<SagaDescription>> SortAsync(ListSagas request, SagaSearch search, RecordOrder order, RecordPosition? after)
+    private static async Task<Page<SagaDescription>> SortAsync(
+        ListSagas request, SagaSearch search, RecordOrder order, RecordPosition? after)
     {
         if (await search.AllAsync(search.FiltersRows ? ScannedMax : SagaSearch.SortedMax) is not { } rows)
         {
@@ -93,7 +99,7 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : 
         return new Page<SagaDescription>(page, hasMore ? PageCursor.Write(PositionOf(page[^1]), order) : null);
 
         IEnumerable<SagaDescription> Sort(List<SagaDescription> sagas)
-            => IsByStart(request) ? sagas.OrderBy<SagaDescription, RecordPosition>(PositionOf, order) : SagaDescriptions.Sort(sagas, request.Order!.Value);
+            => IsByStart(request) ? sagas.OrderBy(PositionOf, order) : SagaDescriptions.Sort(sagas, request.Order!.Value);
     }
 
     private static bool IsByStart(ListSagas request) => request.Order is SagaOrder.StartedFirst or SagaOrder.StartedLast;
@@ -112,7 +118,8 @@ internal sealed class SagaIndexGrain(IRecordStore store, SagaCatalog catalog) : 
     {
         var until = IsByStart(request) ? " until the store has indexed their start times" : "";
         return Invalid(
-            $"More than {SagaSearch.SortedMax} sagas match, which is too many to sort{until}. Add a condition such as a status, or leave out the order.");
+            $"More than {SagaSearch.SortedMax} sagas match, which is too many to sort{until}. "
+            + "Add a condition such as a status, or leave out the order.");
     }
 
     private static Refusal Invalid(string detail) => new(ActorsErrorCode.InvalidRequest, detail);

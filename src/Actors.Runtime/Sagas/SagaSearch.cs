@@ -26,7 +26,9 @@ internal sealed class SagaSearch(IRecordStore store, ListSagas request, Cancella
     /// <summary>The conditions that the indexes in the order of keys have, without the statuses.</summary>
     internal RecordQuery Query => Kinds with { KeyPrefix = request.Prefix, Tag = Tag };
 
-    /// <summary>The statuses that the sagas can have; empty for all. Sagas that have ended are at no step, and there can be many of them.</summary>
+    /// <summary>
+    /// The statuses that the sagas can have; empty for all. Sagas that have ended are at no step, and there can be many of them.
+    /// </summary>
     internal ImmutableArray<SagaStatus> Statuses => request switch
     {
         { Statuses.IsEmpty: false } => request.Statuses,
@@ -56,7 +58,9 @@ internal sealed class SagaSearch(IRecordStore store, ListSagas request, Cancella
     internal static ImmutableArray<string> NamesOf(ImmutableArray<SagaStatus> statuses)
         => [.. statuses.Distinct().Select(status => WireNames.Of(status))];
 
-    /// <summary>Returns the state of a saga that meets the conditions, or null. All scans check the kind and the status themselves.</summary>
+    /// <summary>
+    /// Returns the state of a saga that meets the conditions, or null. All scans check the kind and the status themselves.
+    /// </summary>
     internal SagaState? Match(StoredRecord row)
     {
         if (!row.Key.Key.StartsWith(request.Prefix, StringComparison.Ordinal)) return null;
@@ -79,7 +83,9 @@ internal sealed class SagaSearch(IRecordStore store, ListSagas request, Cancella
         return RecordScans.ByKey(store, query, NamesOf(Statuses), after?.Key, cancellationToken);
     }
 
-    /// <summary>Returns the candidates in the order of their starts, or null if the index is incomplete, or sorting them reads less.</summary>
+    /// <summary>
+    /// Returns the candidates in the order of their starts, or null if the index is incomplete, or sorting them reads less.
+    /// </summary>
     internal async Task<IAsyncEnumerable<StoredRecord>?> ByStartAsync(RecordOrder order, RecordPosition? after)
         => await HasFewByNameAsync() || !await CatchUpAsync() ? null : ByStart(order, after, request.Limit);
 
@@ -97,7 +103,8 @@ internal sealed class SagaSearch(IRecordStore store, ListSagas request, Cancella
             : RecordScans.ByKey(store, Query with { Limit = RecordQuery.LimitMax }, NamesOf(Statuses), after: null, cancellationToken);
     }
 
-    private async Task<bool> HasFewByNameAsync() => (Tag is not null || request.Prefix.Length > 0) && await CountAsync(Query, SortedMax) <= SortedMax;
+    private async Task<bool> HasFewByNameAsync()
+        => (Tag is not null || request.Prefix.Length > 0) && await CountAsync(Query, SortedMax) <= SortedMax;
 
     /// <summary>The result is exact up to <paramref name="max"/>.</summary>
     private Task<long> CountAsync(RecordQuery query, int max)

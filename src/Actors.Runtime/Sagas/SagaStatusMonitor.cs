@@ -9,7 +9,8 @@ namespace Actors.Sagas;
 /// <see cref="SagaCensusGrain"/> counts them once for all silos.
 /// </summary>
 internal sealed partial class SagaStatusMonitor(
-    IGrainFactory grains, SagaRegistry registry, SagaCatalog catalog, TimeProvider time, ILogger<SagaStatusMonitor> logger) : BackgroundService
+    IGrainFactory grains, SagaRegistry registry, SagaCatalog catalog, TimeProvider time, ILogger<SagaStatusMonitor> logger)
+    : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(15);
 

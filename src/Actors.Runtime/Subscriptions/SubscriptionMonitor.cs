@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Subscriptions;
 
 /// <summary>
-/// Measures how far all subscriptions are behind, also those that nobody handles, and keeps the events that they need. Every silo reports all
-/// of them, and <see cref="SubscriptionLagGrain"/> reads the feed once for all silos.
+/// Measures how far all subscriptions are behind, also those that nobody handles, and keeps the events that they need. Every silo reports
+/// all of them, and <see cref="SubscriptionLagGrain"/> reads the feed once for all silos.
 /// </summary>
 internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFactory grains, TimeProvider time, ILogger<SubscriptionMonitor> logger)
     : BackgroundService, IEventConsumer
@@ -76,7 +76,8 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
         try
         {
             var states = (await ListAsync(stopping).ConfigureAwait(false)).ToDictionary(found => found.Name, found => found.State);
-            var readings = states.Count == 0 ? [] : await grains.GetGrain<ISubscriptionLagGrain>("0").ReadAsync(stopping).ConfigureAwait(false);
+            var shared = grains.GetGrain<ISubscriptionLagGrain>("0");
+            var readings = states.Count == 0 ? [] : await shared.ReadAsync(stopping).ConfigureAwait(false);
             var measured = new List<SubscriptionMeasure>();
             foreach (var reading in readings)
             {
@@ -133,7 +134,8 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
 
     private async Task<IEnumerable<(string Name, SubscriptionState State)>> ListAsync(CancellationToken cancellationToken)
     {
-        var records = RecordScans.ByKey(store, new RecordQuery { Kind = GrainTypes.Subscription, Limit = RecordQuery.LimitMax }, cancellationToken);
+        var records = RecordScans.ByKey(
+            store, new RecordQuery { Kind = GrainTypes.Subscription, Limit = RecordQuery.LimitMax }, cancellationToken);
         var found = records.Select(record => (record.Key.Key, StoredRows.Read<SubscriptionState>(record)));
         return await found.ToListAsync(cancellationToken).ConfigureAwait(false);
     }

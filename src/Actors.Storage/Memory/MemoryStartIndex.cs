@@ -5,12 +5,12 @@ internal sealed class MemoryStartIndex(MemoryTables tables, Lock gate) : IStartI
 {
     public Task<RecordPage> ListAsync(StartQuery query, CancellationToken cancellationToken)
     {
-        lock (gate) return Task.FromResult(RecordPage.Take(tables.WithStarts().Where(query.Matches).Order<StoredRecord>(query.Order), query.Records));
+        lock (gate) return Task.FromResult(RecordPage.Take(Matching(query).Order<StoredRecord>(query.Order), query.Records));
     }
 
     public Task<long> CountAsync(StartQuery query, CancellationToken cancellationToken)
     {
-        lock (gate) return Task.FromResult(tables.WithStarts().Where(query.Matches).Take(query.Records.CountMax ?? int.MaxValue).LongCount());
+        lock (gate) return Task.FromResult(Matching(query).Take(query.Records.CountMax ?? int.MaxValue).LongCount());
     }
 
     public Task SetAsync(IReadOnlyList<StoredRecord> records, CancellationToken cancellationToken)
@@ -22,4 +22,6 @@ internal sealed class MemoryStartIndex(MemoryTables tables, Lock gate) : IStartI
 
         return Task.CompletedTask;
     }
+
+    private IEnumerable<StoredRecord> Matching(StartQuery query) => tables.WithStarts().Where(query.Matches);
 }

@@ -65,7 +65,8 @@ internal sealed class MemoryTables
             && (query.Status is null || record.Status == query.Status)
             && (query.Tag is null || record.Tags.Contains(query.Tag)));
 
-    internal IEnumerable<StoredRecord> WithStarts() => _records.Values.Select(record => record with { Start = _starts.GetValueOrDefault(record.Key) });
+    internal IEnumerable<StoredRecord> WithStarts()
+        => _records.Values.Select(record => record with { Start = _starts.GetValueOrDefault(record.Key) });
 
     internal void SetStart(StoredRecord record)
     {

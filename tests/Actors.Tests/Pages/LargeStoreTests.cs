@@ -20,8 +20,11 @@ public sealed class LargeStoreTests(SharedPostgres postgres)
         await using var node = await ListedNode.StartAsync(store, postgres);
         await node.StoreAsync(Enumerable.Range(0, Sagas).Select(i => (
             IdOf(i),
-            ListedNode.Saga("a", i < 3 ? SagaStatus.Stuck : SagaStatus.Completed, ListedNode.Origin.AddSeconds(i), "common", $"n{i % 4000}"))));
-        await Eventually.HoldsAsync(async () => (await node.Host.Http.GetAsync("/v1/sagas?order=started-last", Cancel)).IsSuccessStatusCode);
+            ListedNode.Saga(
+                "a", i < 3 ? SagaStatus.Stuck : SagaStatus.Completed,
+                ListedNode.Origin.AddSeconds(i), "common", $"n{i % 4000}"))));
+        await Eventually.HoldsAsync(
+            async () => (await node.Host.Http.GetAsync("/v1/sagas?order=started-last", Cancel)).IsSuccessStatusCode);
 
         Assert.Equal(Ids(Sagas - 1, Sagas - 2), await node.PageAsync("/v1/sagas?order=started-last&tag=common&limit=2"));
         Assert.Equal(Ids(0, 1, 2), await node.PageAsync("/v1/sagas?tag=common&status=stuck"));

@@ -29,8 +29,7 @@ public sealed class ListIndexUpgradeTests(SharedPostgres postgres)
             await command.ExecuteNonQueryAsync(Cancel);
 
             await store.MigrateAsync(Cancel).WaitAsync(Eventually.DefaultTimeout, Cancel);
-            var write = new RecordWrite { Key = RecordKey.Create(Kind, "during"), Action = WriteAction.Insert, ExpectedVersion = 0, Tags = ["x"] };
-            await Eventually.HoldsAsync(async () => await store.CommitAsync(write) == WriteResult.Committed);
+            await Eventually.HoldsAsync(async () => await store.CommitAsync(Tagged("during")) == WriteResult.Committed);
 
             Assert.Empty(await copy.QueryAsync(Mark));
             Assert.Equal(["before", "during"], await TaggedAsync(store));
@@ -52,7 +51,8 @@ public sealed class ListIndexUpgradeTests(SharedPostgres postgres)
         await copy.QueryAsync("delete from record where key = 'deleted'; update record set tags = '{y}' where key = 'retagged'");
 
         Assert.Equal(["kept"], await TaggedAsync(store));
-        Assert.Equal(["x kept", "y retagged"], await copy.QueryAsync($"select tag || ' ' || key from record_tag where kind = '{Kind}' order by 1"));
+        Assert.Equal(
+            ["x kept", "y retagged"], await copy.QueryAsync($"select tag || ' ' || key from record_tag where kind = '{Kind}' order by 1"));
     }
 
     [Fact]
@@ -82,20 +82,25 @@ public sealed class ListIndexUpgradeTests(SharedPostgres postgres)
     {
         using var copy = await StoreCopy.OfAsync(Released, postgres);
         var role = $"silo_{Guid.NewGuid():N}";
-        await copy.QueryAsync($"create role {role}; grant usage on schema actors to {role}; grant all on all tables in schema actors to {role}");
+        await copy.QueryAsync(
+            $"create role {role}; grant usage on schema actors to {role}; grant all on all tables in schema actors to {role}");
         if (isUpgraded) await copy.MigrateAsync();
         var asRole = new NpgsqlConnectionStringBuilder(copy.Postgres) { Options = $"-c role={role}" };
         var database = new PostgresDatabase(new PostgresStorageOptions { ConnectionString = asRole.ConnectionString });
         await using var store = new RecordStore([database], new RecordStoreOptions(), TimeProvider.System);
 
         await store.MigrateAsync(Cancel);
-        await store.CommitAsync(new RecordWrite { Key = RecordKey.Create(Kind, "a"), Action = WriteAction.Insert, ExpectedVersion = 0, Tags = ["x"] });
+        await store.CommitAsync(Tagged("a"));
 
         Assert.Equal(["a"], await TaggedAsync(store));
     }
 
+    private static RecordWrite Tagged(string key)
+        => new() { Key = RecordKey.Create(Kind, key), Action = WriteAction.Insert, ExpectedVersion = 0, Tags = ["x"] };
+
     private static Task<List<string>> InsertAsync(StoreCopy copy, string key) => copy.QueryAsync(
-        $"insert into record (kind, key, slot, version, state, status, tags, updated_at) values ('{Kind}', '{key}', 0, 1, '', '', '{{x}}', now())");
+        "insert into record (kind, key, slot, version, state, status, tags, updated_at) "
+        + $"values ('{Kind}', '{key}', 0, 1, '', '', '{{x}}', now())");
 
     private static async Task<IEnumerable<string>> TaggedAsync(RecordStore store)
         => (await store.ListAsync(new RecordQuery { Kind = Kind, Tag = "x" }, Cancel)).Select(record => record.Key.Key);

@@ -40,7 +40,8 @@ internal sealed class ListedNode : IAsyncDisposable
         foreach (var provider in providers.Split(','))
         {
             if (provider != "memory") node._copies.Add(await StoreCopy.EmptyAsync(provider, postgres));
-            node._databases.Add(new Meter(provider == "memory" ? new MemoryDatabase(TimeProvider.System) : node._copies[^1].CreateDatabase()));
+            node._databases.Add(
+                new Meter(provider == "memory" ? new MemoryDatabase(TimeProvider.System) : node._copies[^1].CreateDatabase()));
         }
 
         await node.StartAsync();

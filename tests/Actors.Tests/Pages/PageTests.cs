@@ -27,7 +27,9 @@ public sealed class PageTests(SharedPostgres postgres)
         SagaStatus[] statuses = [SagaStatus.Completed, SagaStatus.Completed, SagaStatus.Compensated, SagaStatus.Stuck];
         var sagas = Enumerable.Range(0, 600).Select(i => (
             Id: $"s{i:000}",
-            State: ListedNode.Saga(i % 3 == 0 ? "a" : "b", statuses[random.Next(4)], ListedNode.Origin.AddSeconds(random.Next(100)), $"t{i % 2}")))
+            State: ListedNode.Saga(
+                i % 3 == 0 ? "a" : "b", statuses[random.Next(4)],
+                ListedNode.Origin.AddSeconds(random.Next(100)), $"t{i % 2}")))
             .ToList();
         await node.StoreAsync(sagas);
         (await node.Host.Http.PutAsJsonAsync("/v1/sagas/waits/new", new { input = new { } }, Cancel)).EnsureSuccessStatusCode();
@@ -95,15 +97,16 @@ public sealed class PageTests(SharedPostgres postgres)
         ];
         string[] parts =
         [
-            "", "a", "one", "0", "-1", "637134336000000000", "9223372036854775807", "9223372036854775808", "\0", "\n", "/", "'", "ü", "😀",
-            "\uFEFF", new('k', 513),
+            "", "a", "one", "0", "-1", "637134336000000000", "9223372036854775807", "9223372036854775808", "\0", "\n", "/", "'",
+            "ü", "😀", "\uFEFF", new('k', 513),
         ];
         var random = new Random(31);
         var statuses = new HashSet<HttpStatusCode>();
         for (var i = 0; i < 600; i++)
         {
             var (path, kind) = lists[i % lists.Length];
-            var text = string.Join('\n', random.GetItems(parts, random.Next(4)).Prepend(kind + random.GetItems([.. parts, "", "", "", "", ""], 1)[0]));
+            var text = string.Join(
+                '\n', random.GetItems(parts, random.Next(4)).Prepend(kind + random.GetItems([.. parts, "", "", "", "", ""], 1)[0]));
             var bytes = Encoding.UTF8.GetBytes(random.Next(2) == 0 ? text : $"{kind}\none\n{random.GetItems(parts, 1)[0]}".TrimEnd());
             if (random.Next(8) == 0) bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
             var cursor = random.Next(8) == 0 ? text : Base64Url.EncodeToString(bytes);
@@ -142,7 +145,10 @@ public sealed class PageTests(SharedPostgres postgres)
         await Eventually.HoldsAsync(async () => (await census.CountAsync(Cancel)).Length == 1);
         var counted = node.Counted;
 
-        for (var silo = 0; silo < 20; silo++) Assert.Equal(new UnfinishedSagas("saga/a", "stuck", 1), Assert.Single(await census.CountAsync(Cancel)));
+        for (var silo = 0; silo < 20; silo++)
+        {
+            Assert.Equal(new UnfinishedSagas("saga/a", "stuck", 1), Assert.Single(await census.CountAsync(Cancel)));
+        }
 
         Assert.InRange(node.Counted - counted, 0, 2);
     }

@@ -58,7 +58,8 @@ public sealed class ReleasedStoreTests(SharedPostgres postgres)
         Assert.Empty(await copy.QueryAsync("select key from record where kind like 'saga/%' and start = 0 and status = 'completed'"));
     }
 
-    private static async Task<List<(DateTimeOffset StartedAt, string Id)>> ListSagasAsync(HttpClient http, Recording recording, string order)
+    private static async Task<List<(DateTimeOffset StartedAt, string Id)>> ListSagasAsync(
+        HttpClient http, Recording recording, string order)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, $"/v1/sagas?view=summary&limit=1000{order}");
         if (recording.OwnerToken is { } token) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
