@@ -1,4 +1,3 @@
-using System.Text;
 using Microsoft.Data.Sqlite;
 
 namespace Actors.Storage.Sqlite;
@@ -61,10 +60,10 @@ internal static class SqliteReader
         if (after.IsGone(floor, Position(session, "select position, id from event where position = $1", after.Row))) return new FeedPage([], after, Gone: true);
         var events = new List<StoredEvent>();
         var next = FeedPosition.Later(after, floor);
-        var (examined, bytes) = (0, 0);
+        var (examined, length) = (0, 0);
         using var row = session.Query(
             "select position, kind, key, version, type, data, at, id, by from event where position > $1 order by position limit $2", after.Row, limit);
-        while (bytes < RecordPage.BytesMax && row.Read())
+        while (length < FeedPage.DataLengthMax && row.Read())
         {
             examined++;
             var id = Id(row, 7);
@@ -82,10 +81,10 @@ internal static class SqliteReader
                 At = SqliteValues.Instant(row.GetInt64(6)),
                 By = row.GetString(8),
             });
-            bytes += Encoding.UTF8.GetByteCount(events[^1].Data);
+            length += events[^1].Data.Length;
         }
 
-        return new FeedPage(events, next, Gone: false, More: examined == limit || bytes >= RecordPage.BytesMax);
+        return new FeedPage(events, next, Gone: false, More: examined == limit || length >= FeedPage.DataLengthMax);
     });
 
     private static FeedPosition Purged(SqliteSession session) => FeedPosition.TryParse(SqliteSchema.Meta(session, "feed_floor")!)!.Value;

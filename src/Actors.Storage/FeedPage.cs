@@ -12,6 +12,15 @@ public sealed record FeedPage(IReadOnlyList<StoredEvent> Events, FeedPosition Ne
 {
     /// <summary>A page ends after the event with which its data reaches this many characters.</summary>
     internal const int DataLengthMax = 512 * 1024;
+
+    /// <summary>Returns the events from an index on that fit into a page.</summary>
+    internal static List<StoredEvent> Take(List<StoredEvent> events, int first, int limit)
+    {
+        var countMax = Math.Min(limit, events.Count - first);
+        var count = 0;
+        for (var length = 0L; count < countMax && length < DataLengthMax; count++) length += events[first + count].Data.Length;
+        return count == 0 ? [] : events.GetRange(first, count);
+    }
 }
 
 /// <summary>

@@ -53,13 +53,4 @@ internal sealed class FeedSlice(FeedPosition start)
         Start = Events[count - 1].Position;
         Events.RemoveRange(0, count);
     }
-
-    /// <summary>Returns the events from an index on that fit into a page.</summary>
-    internal List<StoredEvent> PageFrom(int first, int limit)
-    {
-        var countMax = Math.Min(limit, Events.Count - first);
-        var count = 0;
-        for (var length = 0L; count < countMax && length < FeedPage.DataLengthMax; count++) length += Events[first + count].Data.Length;
-        return Events.GetRange(first, count);
-    }
 }

@@ -1,8 +1,3 @@
-using System.Runtime.CompilerServices;
-
-// DatabaseDecorator forwards the index.
-[assembly: InternalsVisibleTo("Actors.Testing")]
-
 namespace Actors.Storage;
 
 /// <summary>The sagas of a database by kind, status and start time. See "Lists" in src/Upgrades/README.md.</summary>

@@ -87,7 +87,7 @@ internal sealed class RecentEvents(FeedPosition start)
         // The database can be a poll period ahead of the last event in memory.
         if (after >= End) return filter.MayLag ? new FeedPage([], after, Gone: false) : null;
         var first = source.CountThrough(after);
-        var events = source.PageFrom(first, limit);
+        var events = FeedPage.Take(source.Events, first, limit);
         var isCut = first + events.Count < source.Events.Count;
         var next = isCut ? events[^1].Position : End;
         if (source == _all) events.RemoveAll(item => !filter.Matches(item.Key, item.Type));

@@ -5,6 +5,7 @@ using Actors.Benchmarks.Databases;
 using Actors.Benchmarks.Events;
 using Actors.Benchmarks.Hot;
 using Actors.Benchmarks.Locking;
+using Actors.Benchmarks.Memory;
 using Actors.Benchmarks.Nodes;
 using Actors.Benchmarks.Pages;
 using Actors.Benchmarks.Reports;
@@ -29,6 +30,7 @@ if (options.Steady > TimeSpan.Zero) await SteadyLoad.RunAsync(options.Steady, in
 else if (options.Cluster) await ClusterBench.RunAsync(options.Length, interrupted.Token);
 else if (options.Node) await RunNodesAsync(interrupted.Token);
 else if (options.Events) await EventLines.RunAsync(options, interrupted.Token);
+else if (options.Memory) return await MemoryBench.RunAsync(interrupted.Token) ? 0 : 1;
 else if (options.Pages) await PageLines.RunAsync(options, interrupted.Token);
 else if (options.Webhooks) await WebhookLines.RunAsync(options.Length, interrupted.Token);
 else if (options.SagaSteps || options.SagaWaits) await RunSagasAsync(options, interrupted.Token);

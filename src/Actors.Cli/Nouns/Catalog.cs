@@ -50,6 +50,7 @@ internal static class Catalog
                 new(Query, "code", "Only sagas whose error has this code."),
                 new(Query, "from", "Only sagas that were started at this time or later, such as 2026-12-21T08:00:00Z.", "startedFrom"),
                 new(Query, "before", "Only sagas that were started before this time.", "startedBefore"),
+                new(Query, "order", "Sorts by the time of the start instead of by id.") { Words = ["started-first", "started-last"] },
                 Tag) { Items = "items" },
             new("get", "Shows a saga.", "GET /sagas/{DEFINITION}/{ID}"),
             new("history", "Lists what has happened to a saga.", "GET /sagas/{DEFINITION}/{ID}/history") { Items = "items", Columns = "at step op outcome attempt by code detail" },

@@ -1,4 +1,4 @@
-using System.Globalization;
+using Actors.Input;
 using Actors.Requests;
 using Microsoft.AspNetCore.Http;
 
@@ -49,9 +49,6 @@ internal sealed record SagaFilter(ListSagas Request) : IRequestParameter<SagaFil
     {
         if (Text(request, name) is not { } text) return null;
 
-        // The '+' of a time that was copied from a response arrives as a space.
-        return DateTimeOffset.TryParseExact(text.Replace(' ', '+'), "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-            ? time
-            : throw RequestHeaders.Refuse($"'{name}' is '{text}'. Use a time such as 2026-12-21T08:00:00Z.");
+        return TimeInput.TryRead(text, out var time, out var fault) ? time : throw RequestHeaders.Refuse($"'{name}' is not valid. {fault}");
     }
 }

@@ -76,9 +76,11 @@ internal sealed class MemoryTables
     internal FeedPage ReadFeed(FeedPosition after, FeedFilter filter, int limit)
     {
         if (after.IsGone(_floor, _events.ElementAtOrDefault((int)(after.Row - _floor.Row) - 1)?.Position)) return new FeedPage([], after, Gone: true);
-        var read = _events.Skip((int)(after.Row - _floor.Row)).Take(limit).ToList();
+        var first = Math.Max(0, (int)(after.Row - _floor.Row));
+        var read = FeedPage.Take(_events, first, limit);
+        var hasMore = read.Count == limit || first + read.Count < _events.Count;
         return new FeedPage(
-            [.. read.Where(item => filter.Matches(item.Key, item.Type))], read.Count > 0 ? read[^1].Position : FeedPosition.Later(after, _floor), Gone: false, More: read.Count == limit);
+            [.. read.Where(item => filter.Matches(item.Key, item.Type))], read.Count > 0 ? read[^1].Position : FeedPosition.Later(after, _floor), Gone: false, hasMore);
     }
 
     internal void Purge(TimeSpan eventRetention, DateTimeOffset now)

@@ -9,14 +9,12 @@ internal static class MemoryBench
 {
     private const int HeapBytes = 256 * 1024 * 1024;
 
-    /// <param name="share">The share of the full numbers of records, from 0 to 1.</param>
-    /// <param name="cancellationToken">Ends the run.</param>
-    /// <returns>Whether there was no fault.</returns>
-    internal static async Task<bool> RunAsync(double share, CancellationToken cancellationToken)
+    /// <summary>Returns whether there was no fault.</summary>
+    internal static async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         Console.WriteLine("| store | work | per second | refused | faults | longest renewal gap, s | resident, MiB |");
         Console.WriteLine("|---|---|--:|--:|--:|--:|--:|");
-        var isSound = await RunAsync("SQLite", [], share, cancellationToken);
+        var isSound = await RunAsync("SQLite", [], cancellationToken);
 
         await using var postgres = await PostgresServer.TryStartAsync(cancellationToken)
             ?? throw new InvalidOperationException("PostgreSQL is not installed.");
@@ -25,10 +23,10 @@ internal static class MemoryBench
             ["Actors:Storage:Provider"] = "Postgres",
             ["ConnectionStrings:actors-postgres"] = postgres.ConnectionString,
         };
-        return await RunAsync("PostgreSQL", settings, share, cancellationToken) && isSound;
+        return await RunAsync("PostgreSQL", settings, cancellationToken) && isSound;
     }
 
-    private static async Task<bool> RunAsync(string store, Dictionary<string, string> settings, double share, CancellationToken stopping)
+    private static async Task<bool> RunAsync(string store, Dictionary<string, string> settings, CancellationToken stopping)
     {
         settings["DOTNET_GCHeapHardLimit"] = $"0x{HeapBytes:x}";
         await using var node = await NodeProcess.StartSiloAsync(settings, stopping);
@@ -40,9 +38,8 @@ internal static class MemoryBench
             ("sagas of three steps", 300_000, (load, count) => load.RunSagasAsync(count, stopping)),
             ("locks used once", 100_000, (load, count) => load.UseLocksAsync(count, stopping)),
         ];
-        foreach (var (name, fullCount, run) in phases)
+        foreach (var (name, count, run) in phases)
         {
-            var count = (int)(fullCount * share);
             var load = new MemoryLoad(node.Http);
             var started = Stopwatch.GetTimestamp();
             await run(load, count);

@@ -33,6 +33,18 @@ public abstract partial class RecordDatabaseSpec
     }
 
     [Fact]
+    public async Task Large_events_end_a_page_and_the_next_one_has_the_rest()
+    {
+        var start = await Store.FeedEndAsync(Cancel);
+        await CommitAsync(Insert(Key("a")) with { Events = [.. Enumerable.Repeat(new NewEvent("large", new string('x', 200_000)), 5)] });
+
+        var first = await Eventually.ReadAsync(() => Store.ReadFeedAsync(start, Everything, 1000, Cancel), read => read.Events.Count > 0);
+        var rest = await Store.ReadFeedAsync(first.Next, Everything, 1000, Cancel);
+
+        Assert.Equal((3, true, 2, false), (first.Events.Count, first.More, rest.Events.Count, rest.More));
+    }
+
+    [Fact]
     public async Task A_filter_leaves_out_without_holding_the_cursor_back()
     {
         await CommitAsync([.. "abc".Select(letter => Insert(Key($"k{letter}")) with { Events = [new NewEvent("made", "1")] })]);

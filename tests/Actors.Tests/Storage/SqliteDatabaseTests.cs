@@ -19,17 +19,6 @@ public sealed class SqliteDatabaseTests : RecordDatabaseSpec
     }
 
     [Fact]
-    public async Task Large_events_end_a_page_of_the_feed()
-    {
-        await CommitAsync(Insert(Key("a")) with { Events = [.. Enumerable.Repeat(new NewEvent("large", new string('x', 1024 * 1024)), 6)] });
-
-        var first = await _database.ReadFeedAsync(default, new FeedFilter(), limit: 1000, Cancel);
-        var rest = await _database.ReadFeedAsync(first.Next, new FeedFilter(), limit: 1000, Cancel);
-
-        Assert.Equal((4, true, 2, false), (first.Events.Count, first.More, rest.Events.Count, rest.More));
-    }
-
-    [Fact]
     public async Task A_second_node_on_the_file_is_refused_until_the_first_is_gone()
     {
         await using var second = On("new/actors.db");
