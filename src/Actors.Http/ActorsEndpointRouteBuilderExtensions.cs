@@ -89,7 +89,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         all.Add(endpoint => Problems.Describe(endpoint, StatusCodes.Status500InternalServerError));
         all.Add(endpoint => Problems.Describe(endpoint, StatusCodes.Status504GatewayTimeout));
         all.Finally(Guard);
-        v1.AddEndpointFilter(MemoryAdmission.AdmitReplyAsync);
+        v1.AddEndpointFilterFactory(MemoryAdmission.AdmitReplies);
         var essential = v1.MapGroup("").WithMetadata(MemoryAdmission.Essential);
         essential.MapCaller();
         essential.MapCluster();

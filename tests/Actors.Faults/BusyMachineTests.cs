@@ -38,12 +38,20 @@ public sealed class BusyMachineTests : IAsyncLifetime
     {
         Assert.SkipWhen(_silos.Length == 0, "Redis and PostgreSQL are needed.");
         await _silos[0].StartAsync(Cancel);
+        await _silos[1].StartAsync(Cancel);
+
+        // The load begins while the last silo joins, and before any silo has compiled the code of a request.
+        _silos[2].Launch();
+        await Eventually.HoldsAsync(async () => (await _silos[0].Http.OkAsync(HttpMethod.Get, "/v1/cluster")).GetProperty("silos").GetArrayLength() == 3);
         using var over = new CancellationTokenSource();
-        var busy = Enumerable.Range(0, 8 * Environment.ProcessorCount).Select(_ => Spin(over.Token)).ToList();
+        var busy = Enumerable.Range(0, 32 * Environment.ProcessorCount).Select(_ => Spin(over.Token)).ToList();
         try
         {
-            await Task.WhenAll(_silos[1..].Select(silo => silo.StartAsync(Cancel)));
-            await Task.WhenAll(_silos.Select(silo => AddAsync(silo, 300)));
+            await Task.WhenAll(_silos.Select(async silo =>
+            {
+                await silo.ReadyAsync(Cancel);
+                await AddAsync(silo, 300);
+            }));
         }
         finally
         {

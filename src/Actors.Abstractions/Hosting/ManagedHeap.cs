@@ -22,14 +22,24 @@ internal sealed class ManagedHeap : IHeap
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
+    // Measuring takes the collector's lock, which is too slow for every request.
+    private static readonly TimeSpan AgeMax = TimeSpan.FromMilliseconds(1);
+
+    private long _used;
+    private long _measuredAt;
+
     /// <summary><c>GCHeapHardLimit</c>, or 75 % of a container's memory limit, or the memory of the machine.</summary>
     internal static long LimitOfProcess { get; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     public long Limit => LimitOfProcess;
 
-    public long Used => GC.GetTotalMemory(forceFullCollection: false);
+    public long Used => TimeProvider.System.GetElapsedTime(Volatile.Read(ref _measuredAt)) < AgeMax ? Volatile.Read(ref _used) : Measure();
 
-    public void CollectYoung() => GC.Collect(1);
+    public void CollectYoung()
+    {
+        GC.Collect(1);
+        Measure();
+    }
 
     public async Task CollectAllAsync()
     {
@@ -41,6 +51,16 @@ internal sealed class ManagedHeap : IHeap
         {
             await Task.Delay(PollPeriod).ConfigureAwait(false);
         }
+
+        Measure();
+    }
+
+    private long Measure()
+    {
+        var used = GC.GetTotalMemory(forceFullCollection: false);
+        Volatile.Write(ref _used, used);
+        Volatile.Write(ref _measuredAt, TimeProvider.System.GetTimestamp());
+        return used;
     }
 
     private static long LastFullCollection()

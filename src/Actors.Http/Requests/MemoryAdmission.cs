@@ -34,14 +34,19 @@ internal static class MemoryAdmission
     /// An endpoint filter. Many small requests can ask for large replies, which stay in memory until their callers have read them. A read
     /// has no effect, so it can still be refused when its reply is ready.
     /// </summary>
-    internal static async ValueTask<object?> AdmitReplyAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
+    internal static EndpointFilterDelegate AdmitReplies(EndpointFilterFactoryContext endpoint, EndpointFilterDelegate next)
     {
-        var context = invocation.HttpContext;
-        var reply = await next(invocation).ConfigureAwait(false);
-        if (!HttpMethods.IsGet(context.Request.Method) || context.Response.HasStarted || IsEssential(context)) return reply;
-        if (!context.RequestServices.GetRequiredService<MemoryGuard>().IsCritical) return reply;
-        context.Response.Headers.ETag = default;
-        throw new RefusedException(Refuse());
+        var memory = endpoint.ApplicationServices.GetRequiredService<MemoryGuard>();
+        return invocation => HttpMethods.IsGet(invocation.HttpContext.Request.Method) ? ReadAsync(invocation) : next(invocation);
+
+        async ValueTask<object?> ReadAsync(EndpointFilterInvocationContext invocation)
+        {
+            var context = invocation.HttpContext;
+            var reply = await next(invocation).ConfigureAwait(false);
+            if (context.Response.HasStarted || IsEssential(context) || !memory.IsCritical) return reply;
+            context.Response.Headers.ETag = default;
+            throw new RefusedException(Refuse());
+        }
     }
 
     internal static Refusal Refuse()
