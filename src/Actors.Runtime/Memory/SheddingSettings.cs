@@ -12,6 +12,7 @@ internal sealed class SheddingSettings
         // Orleans' defaults cannot be told from values that the host has set, so the host's configuration is applied to ours once more.
         var ours = new GrainCollectionOptions
         {
+            CollectionAge = TimeSpan.MinValue,
             EnableActivationSheddingOnMemoryPressure = true,
             MemoryUsagePollingPeriod = TimeSpan.FromMilliseconds(250),
             MemoryUsageLimitPercentage = MemoryLimits.Default.Limit * 100,
@@ -24,11 +25,15 @@ internal sealed class SheddingSettings
         var fits = ours.MemoryUsageTargetPercentage < ours.MemoryUsageLimitPercentage;
         var effective = Sheds && fits ? ours : options.Value;
         Limits = new MemoryLimits(effective.MemoryUsageLimitPercentage / 100, effective.MemoryUsageTargetPercentage / 100);
+        RetiresEarly = ours.CollectionAge != options.Value.CollectionAge;
         PollingPeriod = ours.MemoryUsagePollingPeriod;
     }
 
     /// <summary>False if the host has turned shedding off, or has turned on Orleans' own.</summary>
     internal bool Sheds { get; }
+
+    /// <summary>Whether absent records and ended sagas go before their collection age. False if the host has chosen that age.</summary>
+    internal bool RetiresEarly { get; }
 
     internal MemoryLimits Limits { get; }
 

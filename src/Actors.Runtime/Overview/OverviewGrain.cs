@@ -11,8 +11,11 @@ internal sealed class OverviewGrain(OverviewReader reader, TimeProvider time) : 
 {
     private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(1);
 
-    // The counts take longer the more records there are. So they take at most a twentieth of the time.
+    // The counts take longer the more records there are. So they take about a twentieth of the time.
     private const int Pause = 20;
+
+    // One slow read, such as the first on a busy machine, must not freeze the overview for a minute.
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(10);
 
     private Task<ClusterOverview>? _latest;
     private long _nextAt;
@@ -27,8 +30,8 @@ internal sealed class OverviewGrain(OverviewReader reader, TimeProvider time) : 
     {
         var started = time.GetTimestamp();
         var overview = await reader.ReadAsync();
-        var pause = time.GetElapsedTime(started) * Pause;
-        _nextAt = started + (long)((pause > AgeMax ? pause : AgeMax).TotalSeconds * time.TimestampFrequency);
+        var seconds = Math.Clamp(time.GetElapsedTime(started).TotalSeconds * Pause, AgeMax.TotalSeconds, PauseMax.TotalSeconds);
+        _nextAt = started + (long)(seconds * time.TimestampFrequency);
         return overview;
     }
 }

@@ -92,7 +92,8 @@ internal abstract partial class RecordGrain<TState>(IRecordStore store, TimeProv
     /// <summary>Ends the activation soon if it <see cref="IsSpent"/> now and then.</summary>
     private protected void RetireIfSpent()
     {
-        if (_retirement is null && !_isDeactivating && IsSpent) RetireAfter(Linger);
+        if (_retirement is not null || _isDeactivating || !IsSpent) return;
+        if (ServiceProvider.GetRequiredService<SheddingSettings>().RetiresEarly) RetireAfter(Linger);
     }
 
     // Not at once: Orleans forwards the calls that meet an ending activation, and rejects them after the second time.

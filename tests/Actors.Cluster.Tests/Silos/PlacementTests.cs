@@ -1,5 +1,8 @@
 using Actors.Entities;
 using Actors.Records;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Configuration;
+using Shop;
 
 namespace Actors.Cluster.Tests.Silos;
 
@@ -13,7 +16,7 @@ public sealed class PlacementTests
     [Fact]
     public async Task No_silo_has_less_than_25_percent_of_any_pillars_grains()
     {
-        await using var cluster = await SiloCluster.StartAsync(3);
+        await using var cluster = await StartAsync(3);
         var actors = cluster.Client;
         await EachAsync(PerPillar, async (i, token) =>
         {
@@ -36,7 +39,7 @@ public sealed class PlacementTests
     [Fact]
     public async Task A_grain_is_where_its_first_call_came_in()
     {
-        await using var cluster = await SiloCluster.StartAsync(3);
+        await using var cluster = await StartAsync(3);
         foreach (var silo in cluster.Silos)
         {
             var before = (await CountAsync(cluster, "entity"))[silo];
@@ -48,7 +51,7 @@ public sealed class PlacementTests
     [Fact]
     public async Task A_silo_that_joins_late_gets_grains_though_no_call_comes_in_there()
     {
-        await using var cluster = await SiloCluster.StartAsync(2);
+        await using var cluster = await StartAsync(2);
         var early = cluster.Silos;
         await EachAsync(1000, (i, token) => DescribeAsync(cluster.GrainsOf(early[i % 2]), $"early-{i}", token));
         var late = await cluster.AddAsync();
@@ -66,6 +69,13 @@ public sealed class PlacementTests
         await EachAsync(300, (i, token) => DescribeAsync(cluster.GrainsOf(early[i % 2]), $"late-{i}", token));
         Assert.InRange((await CountAsync(cluster, "entity"))[late] - had, 50, 150);
     }
+
+    // The records do not exist. Their activations stay only because the host has chosen a collection age.
+    private static Task<SiloCluster> StartAsync(short silos) => SiloCluster.StartAsync(silos, (_, actors) =>
+    {
+        actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly);
+        actors.Services.Configure<GrainCollectionOptions>(options => options.CollectionAge = TimeSpan.FromHours(1));
+    });
 
     private static async Task DescribeAsync(IGrainFactory grains, string key, CancellationToken cancellationToken)
         => await grains.GetRecordGrain<IEntityGrain>("entity/counter", key).DescribeAsync(cancellationToken);

@@ -19,10 +19,10 @@ public sealed class OverviewTests
         var empty = await ReadAsync(host);
         Assert.Equal((1, 0, 0), ((int)empty["silos"]!["active"]!, (int)empty["locks"]!["held"]!, (int)empty["sagas"]!["stuck"]!));
 
-        await SendAsync(host, HttpMethod.Post, "/v1/locks/quiet/leases", new { owner = "a" });
-        await SendAsync(host, HttpMethod.Post, "/v1/locks/busy/leases", new { owner = "a" });
+        await SendAsync(host, HttpMethod.Post, "/v1/locks/quiet/leases", new { owner = "a", ttlSeconds = 600 });
+        await SendAsync(host, HttpMethod.Post, "/v1/locks/busy/leases", new { owner = "a", ttlSeconds = 600 });
         var waiting = SendAsync(host, HttpMethod.Post, "/v1/locks/busy/leases", new { owner = "b" }, ("Idempotency-Key", "b"), ("Prefer", "wait=30"));
-        await SendAsync(host, HttpMethod.Put, "/v1/roles/led/candidates/a", new { });
+        await SendAsync(host, HttpMethod.Put, "/v1/roles/led/candidates/a", new { ttlSeconds = 600 });
         await SendAsync(host, HttpMethod.Put, "/v1/roles/left/candidates/a", new { });
         await SendAsync(host, HttpMethod.Delete, "/v1/roles/left/candidates/a");
         await SendAsync(host, HttpMethod.Put, "/v1/groups/idle/members/a", new { partitions = 8 });
