@@ -101,7 +101,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         essential.MapPartitions();
         v1.MapSagas();
         v1.MapServices();
-        v1.MapSubscriptions();
+        essential.MapSubscriptions();
         essential.MapSessions();
         essential.MapTokens();
         return v1;
@@ -137,6 +137,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         OperationName.Replace(endpoint);
         RequestHeaders.RefuseUnknownQuery(endpoint);
         HeadRequests.Accept(endpoint);
+        MemoryAdmission.ExcludeLists(endpoint);
         var pipeline = new ApplicationBuilder(endpoint.ApplicationServices);
         pipeline.UseMiddleware<ProblemMiddleware>().UseMiddleware<WebPageMiddleware>()
             .UseMiddleware<CallerMiddleware>().UseMiddleware<AdmissionMiddleware>().Run(endpoint.RequestDelegate!);

@@ -41,6 +41,10 @@ public sealed class MemoryLoad(HttpClient http, int callers = 64, int leaseSecon
         },
         cancellationToken);
 
+    /// <summary>Reads the first page of documents many times.</summary>
+    public Task ListDocumentsAsync(int count, CancellationToken cancellationToken)
+        => RunAsync(count, _ => SendAsync(HttpMethod.Get, "/v1/entities/document?view=full", null, cancellationToken), cancellationToken);
+
     public async Task RunSagasAsync(int count, CancellationToken cancellationToken)
     {
         var steps = string.Join(',', "abc".Select(name => $$$$"""

@@ -17,7 +17,7 @@ internal static class MemoryServices
         MemoryGuard.AddTo(services);
         services.TryAddSingleton<SheddingSettings>();
         services.TryAddSingleton<IActivationCache, ActivationCache>();
-        services.TryAddSingleton<LoadGate>();
+        services.TryAddSingleton<RecordLoadGate>();
         services.AddHostedService<MemoryWatch>();
 
         // First, so that the host's own setting wins wherever it is made.

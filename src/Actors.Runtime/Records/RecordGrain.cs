@@ -58,7 +58,7 @@ internal abstract partial class RecordGrain<TState>(IRecordStore store, TimeProv
         {
             await LoadAsync(cancellationToken);
         }
-        else if (!await ServiceProvider.GetRequiredService<LoadGate>().TryLoadAsync(LoadAsync, cancellationToken))
+        else if (!await ServiceProvider.GetRequiredService<RecordLoadGate>().TryLoadAsync(LoadAsync, cancellationToken))
         {
             // The calls are refused instead of the activation. After an exception here, Orleans would block the grain for 5 s.
             RetireAfter(RefusedLinger);

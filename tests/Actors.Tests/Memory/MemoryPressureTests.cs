@@ -92,6 +92,7 @@ public sealed class MemoryPressureTests : IAsyncLifetime
     {
         var lease = await OkAsync(HttpMethod.Post, "/v1/locks/held/leases", new { owner = "a", ttlSeconds = 600 });
         await OkAsync(HttpMethod.Put, "/v1/roles/led/candidates/a", new { ttlSeconds = 600 });
+        await OkAsync(HttpMethod.Put, "/v1/subscriptions/pulled", new { events = new { kind = "lock" }, to = new { pull = new { } } });
         var counter = _host.Client.Entities.Get<Counter>("count");
         var memory = _host.Services.GetRequiredService<MemoryGuard>();
 
@@ -99,6 +100,7 @@ public sealed class MemoryPressureTests : IAsyncLifetime
         await Eventually.HoldsAsync(() => memory.IsExhausted);
 
         await OverloadedAsync(HttpMethod.Put, "/v1/entities/document/new", new { });
+        await OverloadedAsync(HttpMethod.Get, "/v1/locks", null);
         await OverloadedAsync(HttpMethod.Post, "/v1/locks/new/leases", new { owner = "a" });
         await OverloadedAsync(HttpMethod.Put, "/v1/roles/new/candidates/a", new { });
         await OverloadedAsync(HttpMethod.Post, "/v1/sessions", new { owner = "a" });
@@ -110,6 +112,7 @@ public sealed class MemoryPressureTests : IAsyncLifetime
         await OkAsync(HttpMethod.Put, $"/v1/locks/held/leases/{lease.GetProperty("leaseId")}");
         Assert.True((await OkAsync(HttpMethod.Put, "/v1/roles/led/candidates/a", new { ttlSeconds = 600 })).GetProperty("isLeader").GetBoolean());
         await OkAsync(HttpMethod.Get, "/v1/cluster");
+        await OkAsync(HttpMethod.Post, "/v1/subscriptions/pulled/actions/pause", new { reason = "memory" });
 
         _heap.Live = 20;
         await Eventually.HoldsAsync(() => !memory.IsExhausted);
@@ -142,7 +145,7 @@ public sealed class MemoryPressureTests : IAsyncLifetime
         return text.Length == 0 ? default : JsonElement.Parse(text);
     }
 
-    private async Task OverloadedAsync(HttpMethod method, string path, object body)
+    private async Task OverloadedAsync(HttpMethod method, string path, object? body)
     {
         using var response = await SendAsync(method, path, body);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);

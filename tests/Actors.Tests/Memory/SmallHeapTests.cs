@@ -19,8 +19,10 @@ public sealed class SmallHeapTests
         await load.PutDocumentsAsync(1000, 100_000, cancel);
         await load.GetDocumentsAsync(1000, 100_000, cancel);
         await load.RunSagasAsync(500, cancel);
+        var lists = new MemoryLoad(node.Http, callers: 64, leaseSeconds: 30);
+        await lists.ListDocumentsAsync(64, cancel);
 
-        Assert.Empty(load.Faults);
+        Assert.Empty(load.Faults.Concat(lists.Faults));
         Assert.DoesNotContain(nameof(OutOfMemoryException), node.Output, StringComparison.Ordinal);
     }
 }

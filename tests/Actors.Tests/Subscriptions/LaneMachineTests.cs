@@ -1,3 +1,4 @@
+using Actors.Feed;
 using Actors.Subscriptions;
 
 namespace Actors.Tests.Subscriptions;
@@ -112,6 +113,30 @@ public sealed class LaneMachineTests
         world.Run(seconds: 3, _ => null);
 
         Assert.Equal("\"again\"", Assert.Single(Assert.Single(world.InFlight).Events).Data);
+    }
+
+    [Fact]
+    public void Deliveries_that_hang_hold_no_more_data_than_the_share_of_their_lane()
+    {
+        var world = new LaneWorld(new LaneLimits());
+        world.Owner.LengthMax = 6;
+        for (var i = 0; i < 100; i++) world.Commit($"key-{i}");
+
+        world.Run(seconds: 10, _ => null);
+        Assert.Equal(3, world.InFlight.Count);
+
+        world.Run(seconds: 20, Handle);
+        Assert.Equal(Enumerable.Range(1, 100).Select(version => (long)version), _handled.Order());
+    }
+
+    [Fact]
+    public void A_page_beyond_the_share_ends_at_an_event_from_which_reading_continues()
+    {
+        Commit("key", 10);
+
+        var page = LaneShare.Trim(new FeedBatch([.. _world.Feed], "12"), lengthMax: 5);
+
+        Assert.Equal((3, "3", true), (page.Events.Length, page.Next, page.HasMore));
     }
 
     private void Commit(string key, int count)

@@ -6,6 +6,10 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
     private static readonly TimeSpan Postponement = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PostponementMax = TimeSpan.FromMinutes(1);
 
+    // One delivery of a large event that hangs must not stop its lane.
+    private const int InFlightMin = 2;
+
+    private long _inFlightLength;
     private bool _isBatchInFlight;
     private TimeSpan _retriesFrom;
     private TimeSpan _firstAttemptsFrom;
@@ -32,6 +36,7 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
     internal LaneAction.Deliver? Choose(TimeSpan now, DateTimeOffset utcNow)
     {
         if (InFlight >= limits.InFlightMax) return null;
+        if (InFlight >= InFlightMin && _inFlightLength >= window.LengthMax) return null;
 
         var isBlocked = window.HasTooManyFailures;
         var ready = Candidates().Where(key => key.IsDue(utcNow) && MayStart(key, now, isBlocked));
@@ -120,6 +125,7 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
         if (delivery.Kind == DeliveryKind.Batch) _isBatchInFlight = isInFlight;
         foreach (var pending in delivery.Pending)
         {
+            _inFlightLength += isInFlight ? pending.Length : -pending.Length;
             pending.IsInFlight = isInFlight;
             pending.Key.IsBusy = isInFlight;
         }

@@ -43,6 +43,9 @@ internal sealed class LaneMachine
     /// <summary>Whether the subscription has a configuration that this owner does not serve. The lane then stops.</summary>
     internal bool IsSuperseded { get; private set; }
 
+    /// <inheritdoc cref="LaneWindow.LengthMax"/>
+    internal int LengthMax { get => _window.LengthMax; set => _window.LengthMax = value; }
+
     private bool IsActive => _reports.Stored is { IsActive: true };
 
     /// <summary>A lane without work learns of changes whenever its read returns.</summary>
@@ -202,6 +205,9 @@ internal sealed class LaneMachine
     private LaneAction.Read? ReadBacklog(TimeSpan now)
     {
         if (_backlogRead is not null) return null;
+
+        var ready = _window.HeldKeys.Where(key => key.IsDue(UtcAt(now)));
+        if (ready.Sum(key => key.LoadedLength) >= LengthMax) return null;
 
         var unread = _window.HeldKeys.Where(key => key.UnreadAfter is not null && key.ReadDue <= now && key.IsDue(UtcAt(now)));
         if (unread.MinBy(key => key.ReadDue) is not { } next) return null;

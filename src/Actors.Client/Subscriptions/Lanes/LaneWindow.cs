@@ -31,7 +31,10 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
 
     internal bool IsFull => _events.Count >= limits.WindowMax || IsFullOfData;
 
-    internal bool IsFullOfData => _length >= limits.WindowLengthMax;
+    internal bool IsFullOfData => _length >= LengthMax;
+
+    /// <summary>The characters of data at which reading stops. It follows the lane's share of the memory.</summary>
+    internal int LengthMax { get; set; } = limits.WindowLengthMax;
 
     /// <summary>The sequence of the latest event in the window that was delivered or has failed.</summary>
     internal long Settled { get; private set; }
@@ -141,7 +144,10 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
     private KeyQueue QueueOf(string kind, string key)
     {
         if (_keys.TryGetValue((kind, key), out var queue)) return queue;
-        return _keys[(kind, key)] = new KeyQueue(kind, key, Math.Max(limits.LoadedMax, batch?.Max ?? 0), limits.LoadedLengthMax);
+
+        // Dozens of keys can wait, so each gets a small part of a smaller share.
+        var loadedLengthMax = (int)((long)limits.LoadedLengthMax * LengthMax / limits.WindowLengthMax);
+        return _keys[(kind, key)] = new KeyQueue(kind, key, Math.Max(limits.LoadedMax, batch?.Max ?? 0), loadedLengthMax);
     }
 }
 
@@ -151,7 +157,7 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
 /// <param name="LoadedMax">Events of one backlog in memory, unless a batch is larger.</param>
 /// <param name="SlowMax">Keys that have a backlog without having failed.</param>
 /// <param name="FailedMax">Failed keys at which the lane tries no further ones.</param>
-/// <param name="WindowLengthMax">Characters of data in the window at which reading stops.</param>
+/// <param name="WindowLengthMax">Characters of data in the window at which reading stops, if memory is ample.</param>
 /// <param name="LoadedLengthMax">Characters of data that one backlog keeps while it waits.</param>
 internal sealed record LaneLimits(
     int InFlightMax = SubscriptionRules.ConcurrencyMax / SubscriptionRules.Lanes,
@@ -160,4 +166,4 @@ internal sealed record LaneLimits(
     int SlowMax = 32,
     int FailedMax = SubscriptionRules.FailedMax,
     int WindowLengthMax = 1024 * 1024,
-    int LoadedLengthMax = 64 * 1024);
+    int LoadedLengthMax = 32 * 1024);

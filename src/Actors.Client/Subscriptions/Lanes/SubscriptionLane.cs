@@ -11,8 +11,9 @@ internal sealed partial class SubscriptionLane(
 {
     private const int PageSize = 1000;
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+    private static readonly LaneLimits Limits = new();
 
-    private readonly LaneMachine _machine = new(settings, owned.Partition, owned.Term, new LaneLimits());
+    private readonly LaneMachine _machine = new(settings, owned.Partition, owned.Term, Limits);
     private readonly DeliveryRunner _deliveries = new(settings, owned, target, time, logger);
     private readonly long _started = time.GetTimestamp();
 
@@ -60,11 +61,13 @@ internal sealed partial class SubscriptionLane(
     {
         using var timer = time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         using var stop = stopping.Register(Wake);
+        using var share = new LaneShare(Limits.WindowLengthMax);
         while (true)
         {
             while (_inputs.Reader.TryRead(out var input)) input();
             if (IsOver(stopping)) _machine.Stop();
 
+            _machine.LengthMax = share.Length;
             var hasPermit = _permit is { IsCompletedSuccessfully: true };
             var now = Now;
             switch (_machine.Next(now, hasPermit))
@@ -74,7 +77,7 @@ internal sealed partial class SubscriptionLane(
                     if (_machine.IsSuperseded) superseded();
                     break;
                 case LaneAction.Read read:
-                    Track(ReadAsync(read, ended), page => _machine.Received(read, page, Now));
+                    Track(ReadAsync(read, share, ended), page => _machine.Received(read, page, Now));
                     break;
                 case LaneAction.Deliver delivery:
                     Track(_deliveries.RunAsync(delivery, TakePermit(), abandoned), outcome => Complete(delivery, outcome));
@@ -143,7 +146,7 @@ internal sealed partial class SubscriptionLane(
         }
     }
 
-    private async Task<FeedBatch> ReadAsync(LaneAction.Read read, CancellationToken ended)
+    private async Task<FeedBatch> ReadAsync(LaneAction.Read read, LaneShare share, CancellationToken ended)
     {
         var request = new ReadFeed
         {
@@ -159,7 +162,7 @@ internal sealed partial class SubscriptionLane(
         {
             try
             {
-                return await actors.Events.ReadAsync(request, ended).ConfigureAwait(false);
+                return LaneShare.Trim(await actors.Events.ReadAsync(request, ended).ConfigureAwait(false), share.Length);
             }
             catch (ActorsException exception)
             {
