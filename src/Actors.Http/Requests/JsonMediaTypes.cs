@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Actors.Input;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 
@@ -45,16 +46,11 @@ internal static class JsonMediaTypes
         if (request.ContentType!.Contains(MergePatch, StringComparison.OrdinalIgnoreCase)) return;
 
         using var document = JsonDocument.Parse(json);
-        if (document.RootElement.EnumerateArray().Any(IsOperation))
+        if (document.RootElement.EnumerateArray().Any(JsonPatch.IsOperation))
         {
             throw Refuse(request, $"The body is a JSON Patch (RFC 6902), which is not supported. {UseMergePatch}");
         }
     }
-
-    private static bool IsOperation(JsonElement item) => item.ValueKind == JsonValueKind.Object
-        && item.TryGetProperty("path", out _)
-        && item.TryGetProperty("op", out var operation)
-        && operation.ToString() is "add" or "remove" or "replace" or "move" or "copy" or "test";
 
     private static RefusedException Refuse(HttpRequest request, string detail)
     {

@@ -30,6 +30,14 @@ public sealed class DocumentTests
     }
 
     [Fact]
+    public void A_JSON_Patch_is_refused_as_a_patch_and_stored_by_put()
+    {
+        var operations = Json("""[{"op":"replace","path":"/a","value":3}]""");
+        Assert.Equal("invalid-document", On("""{"a":1}""").Handle(new Document.Patch(operations)).Refusal?.Code);
+        Assert.Null(On("""{"a":1}""").Handle(new Document.Put(operations)).Refusal);
+    }
+
+    [Fact]
     public void Putting_tells_whether_the_document_was_there()
     {
         Assert.False(On(null).Handle(new Document.Put(Json("1"))).Reply!.Existed);

@@ -31,7 +31,8 @@ public sealed class RequestInputTests(HttpNode node) : IClassFixture<HttpNode>
     [Theory]
     [InlineData("PATCH", "application/merge-patch+json", """{"a":3}""", """{"a":3,"b":2}""")]
     [InlineData("PATCH", "application/json; charset=\"UTF-8\"", "[1]", "[1]")]
-    [InlineData("PATCH", "application/merge-patch+json", JsonPatch, JsonPatch)]
+    [InlineData("PATCH", "application/merge-patch+json", "[]", "[]")]
+    [InlineData("PATCH", "application/merge-patch+json", """[{"op":"add","path":"/a"},1]""", """[{"op":"add","path":"/a"},1]""")]
     [InlineData("PUT", "application/ld+json", """{"a":3}""", """{"a":3}""")]
     [InlineData("PUT", "application/json", JsonPatch, JsonPatch)]
     public async Task Merge_patches_and_plain_JSON_are_accepted(string method, string type, string body, string expected)
@@ -39,6 +40,16 @@ public sealed class RequestInputTests(HttpNode node) : IClassFixture<HttpNode>
         await node.SendAsync(HttpMethod.Put, _document, """{"a":1,"b":2}""");
         using var response = await SendAsync(method, type, Encoding.UTF8.GetBytes(body));
         Assert.Equal(expected, await StoredAsync());
+    }
+
+    [Fact]
+    public async Task A_JSON_Patch_that_is_declared_as_a_merge_patch_changes_nothing()
+    {
+        await node.SendAsync(HttpMethod.Put, _document, """{"a":1}""");
+        using var response = await SendAsync("PATCH", "application/merge-patch+json", Encoding.UTF8.GetBytes(JsonPatch));
+        Assert.Equal(422, (int)response.StatusCode);
+        Assert.Contains("RFC 6902", await response.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
+        Assert.Equal("""{"a":1}""", await StoredAsync());
     }
 
     [Theory]

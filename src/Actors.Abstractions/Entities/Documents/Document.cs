@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Actors.Commands;
+using Actors.Input;
 
 namespace Actors.Entities.Documents;
 
@@ -27,6 +28,7 @@ public sealed class Document : Entity<DocumentState>,
         ArgumentNullException.ThrowIfNull(command);
         if (!Exists) return Refuse("not-found", $"The document '{Id}' does not exist. Create it with 'put' first.");
         if (DocumentRules.ValidateValue(command.Value) is { } refusal) return refusal;
+        if (JsonPatch.IsPatch(command.Value)) return DocumentRules.NoMergePatch;
         var merged = MergePatch.Apply(State.Value, command.Value);
         if (DocumentSecrets.Protect(State.Value, merged) is not { } value) return DocumentSecrets.WrittenBack;
         return Update(new DocumentState { Value = value }, Change()).Emit("patched", Change());

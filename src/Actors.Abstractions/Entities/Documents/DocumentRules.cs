@@ -6,6 +6,10 @@ namespace Actors.Entities.Documents;
 /// <summary>Validates documents.</summary>
 internal static class DocumentRules
 {
+    internal static HandlerRefusal NoMergePatch => Invalid(
+        "The patch is a JSON Patch (RFC 6902), which is not supported. Send a JSON merge patch (RFC 7396), such as {\"a\":3}. "
+        + "To store the list as the document, use 'put'.");
+
     internal static HandlerRefusal? ValidateValue(JsonElement value)
     {
         if (value.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null)
