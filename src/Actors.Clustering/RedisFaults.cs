@@ -17,6 +17,12 @@ internal static class RedisFaults
                 return $"Redis at {place} rejected the user name or the password. Correct them in ConnectionStrings:actors-redis (ConnectionStrings__actors-redis), "
                     + "such as 127.0.0.1:6379,user=actors,password=secret.";
             }
+
+            if (IsUnknownDatabase(inner.Message))
+            {
+                return $"Redis at {place} has no database with that number. Correct or remove the number in "
+                    + "ConnectionStrings:actors-redis (ConnectionStrings__actors-redis). By default, Redis has the databases 0 to 15.";
+            }
         }
 
         return null;
@@ -28,6 +34,13 @@ internal static class RedisFaults
 
     /// <summary>An address as host:port.</summary>
     internal static string Text(EndPoint endpoint) => endpoint is DnsEndPoint name ? $"{name.Host}:{name.Port}" : $"{endpoint}";
+
+    // The client refuses the number itself if it may read the server's configuration.
+    private static bool IsUnknownDatabase(string message)
+        => message.Contains("database does not exist on the server", StringComparison.Ordinal)
+            || message.Contains("Multiple databases are not supported", StringComparison.Ordinal)
+            || message.Contains("DB index is out of range", StringComparison.Ordinal)
+            || message.Contains("SELECT is not allowed in cluster mode", StringComparison.Ordinal);
 
     private static bool IsRefusal(string message)
         => message.Contains("WRONGPASS", StringComparison.Ordinal) || message.Contains("NOAUTH", StringComparison.Ordinal);

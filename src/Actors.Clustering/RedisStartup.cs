@@ -64,6 +64,7 @@ internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, 
                 $"Redis at {Place} is a replica, which accepts no writes. Set ConnectionStrings:actors-redis (ConnectionStrings__actors-redis) to the primary.");
         }
 
+        await CheckDatabaseAsync(redis).ConfigureAwait(false);
         var faults = new List<string>();
         foreach (var server in servers.Where(server => !server.IsReplica)) faults.AddRange(await FaultsAsync(server).ConfigureAwait(false));
         if (faults.Count == 0) return;
@@ -75,6 +76,20 @@ internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, 
 
         throw new ActorsSetupException(string.Join('\n', faults.Select(fault =>
             $"Redis at {Place} is not safe for membership: {fault}. To use it anyway, set Actors:Clustering:AllowUnsafe (Actors__Clustering__AllowUnsafe) to true.")));
+    }
+
+    private async Task CheckDatabaseAsync(ConnectionMultiplexer redis)
+    {
+        if (_redis.DefaultDatabase is not (> 0 and { } number)) return;
+        try
+        {
+            await redis.GetDatabase(0).ExecuteAsync("SELECT", number).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is RedisServerException or RedisCommandException)
+        {
+            var fault = RedisFaults.Explain(exception, Place) ?? $"Redis at {Place} refuses the database {number}: {exception.Message}";
+            throw new ActorsSetupException(fault, exception);
+        }
     }
 
     private static async Task<List<string>> FaultsAsync(IServer server)
