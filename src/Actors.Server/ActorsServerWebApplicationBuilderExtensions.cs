@@ -1,6 +1,7 @@
 using Actors;
 using Actors.Clustering;
 using Actors.Hosting;
+using Actors.Security;
 using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -46,6 +47,7 @@ public static class ActorsServerWebApplicationBuilderExtensions
         builder.AddSettingsFiles();
         builder.UseActorsUrls();
         builder.AddActorsHttp();
+        MisplacedSettings.AddCheck<RecordStoreOptions>(services, Protection.Encryption, options => options.SecretKeys.Count > 0);
         services.AddOrleansLogLevels().BindClusteringOptions(configuration, ClusteringProvider.Embedded, ClusteringProvider.Redis, ClusteringProvider.Postgres);
         builder.UseOrleans(silo =>
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Actors.Input;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Hosting;
@@ -23,8 +24,9 @@ public sealed class SettingsCheck(string section)
         {
             var variable = $"{section}:{key}".Replace(":", "__", StringComparison.Ordinal);
             _wrong.Add(SettingsFiles.Find($"{section}:{key}") is var (named, path)
-                ? $"{section}:{key} is not valid. {allowed} Its value is in the file '{path}', which the environment variable {named} names."
-                : $"{section}:{key} is '{Text(value)}'. {allowed} The environment variable is {variable}.");
+                ? $"{section}:{key} is not valid. {allowed} Its value is in the file '{EchoedText.MaskPath(path)}', "
+                    + $"which the environment variable {named} names."
+                : $"{section}:{key} is '{Mask(key, Text(value))}'. {allowed} The environment variable is {variable}.");
         }
 
         return this;
@@ -32,6 +34,9 @@ public sealed class SettingsCheck(string section)
 
     /// <summary>Returns all messages, or success.</summary>
     public ValidateOptionsResult Result() => _wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(_wrong);
+
+    private static string Mask(string key, string value)
+        => key.EndsWith("File", StringComparison.Ordinal) ? EchoedText.MaskPath(value) : EchoedText.Mask(value);
 
     private static string Text<T>(T value) => Convert.ToString(value, CultureInfo.InvariantCulture) ?? "";
 }

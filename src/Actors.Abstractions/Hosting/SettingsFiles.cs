@@ -1,4 +1,5 @@
 using System.Collections;
+using Actors.Input;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.EnvironmentVariables;
 using Microsoft.Extensions.DependencyInjection;
@@ -78,7 +79,10 @@ public static class SettingsFiles
                 }
                 catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
                 {
-                    Faults.Add($"{variable} names the file '{path}', which cannot be read: {exception.Message}");
+                    Faults.Add(EchoedText.MaskPath(path) == path
+                        ? $"{variable} names the file '{path}', which cannot be read: {exception.Message}"
+                        : $"{variable} names no file. Its value is not shown, because it looks like a secret. "
+                            + $"Use the path of a file, or set {variable[..^Suffix.Length]} to the value.");
                 }
             }
         }

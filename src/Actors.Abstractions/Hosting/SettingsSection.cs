@@ -50,6 +50,9 @@ internal sealed class SettingsSection(string section, IConfiguration configurati
         var item = $"{Variable(key)}__{example}";
         var advice = $"It is a list. Give each item a setting of its own, such as {item} or {item}_FILE.";
         Check.Require(key, Hidden, string.IsNullOrEmpty(Find(key).Value), advice);
+
+        // Hints for misspelt settings come from the names that were read, so an empty list must have one too.
+        if (example == "0") _ = Find($"{key}:0").Value;
         return [.. Find(key).GetChildren().Select(child => child.Key)];
     }
 

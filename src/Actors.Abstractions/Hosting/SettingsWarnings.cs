@@ -37,7 +37,8 @@ internal sealed partial class SettingsWarnings(IServiceProvider services)
         return settings.Check.Result();
     }
 
-    private void Log(string warning)
+    /// <summary>Logs a warning, unless it has been logged before.</summary>
+    internal void Log(string warning)
     {
         if (_logged.TryAdd(warning, true) && services.GetService<ILogger<SettingsWarnings>>() is { } logger) LogWarning(logger, warning);
     }

@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Microsoft.AspNetCore.Builder;
 
@@ -38,6 +39,10 @@ public static class ActorsHttpWebApplicationBuilderExtensions
         services.AddHostedService(provider => new UnknownSettings(asked, builder.Configuration, provider.GetRequiredService<ILogger<UnknownSettings>>()));
         services.AddActorsOptions<ActorsHttpOptions, ActorsHttpOptionsValidator>("Actors:Http");
         services.AddActorsOptions<SecurityOptions, SecurityOptionsValidator>("Actors:Security").AddSingleton<Callers>().AddSingleton<CallerCertificates>().AddSingleton<CallerRefusals>();
+        services.AddSingleton(asked);
+        MisplacedSettings.AddCheck<SecurityOptions>(services, Protection.Authentication, options => options.IsOn);
+        services.AddSingleton<IValidateOptions<SecurityOptions>>(
+            provider => new DroppedArguments(builder.Configuration, provider.GetRequiredService<SettingsWarnings>()));
         builder.AddActorsLogging();
         services.AddActorsClient();
         services.AddHostedService<AddressCheck>();

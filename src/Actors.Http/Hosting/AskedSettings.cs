@@ -24,8 +24,17 @@ internal sealed class AskedSettings : ConfigurationProvider, IConfigurationSourc
     [
         .. Given(configuration).Where(setting => IsUnknown(setting.Key, setting.Value, configuration))
             .Select(setting => setting.Key).Distinct(StringComparer.OrdinalIgnoreCase)
-            .Select(key => (key, _asked.Keys.MinBy(known => Distance(Letters(known), Letters(key))) ?? "")),
+            .Select(key => (key, FindNearest(key))),
     ];
+
+    /// <summary>Returns the names with a value, of any program, except those of ours that have been read so far.</summary>
+    internal IEnumerable<string> FindUnread(IConfigurationRoot configuration)
+        => (from provider in configuration.Providers
+            where provider != this
+            from root in provider.GetChildKeys([], null).Distinct(StringComparer.OrdinalIgnoreCase)
+            from setting in Settings(provider, root)
+            where !_asked.ContainsKey(setting.Key) && !SettingsFiles.NamesFile(setting.Key)
+            select setting.Key).Distinct(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the settings with characters that were lost when their file was read as UTF-8.</summary>
     internal IEnumerable<string> FindGarbled(IConfigurationRoot configuration) => Given(configuration)
@@ -37,6 +46,14 @@ internal sealed class AskedSettings : ConfigurationProvider, IConfigurationSourc
 
     private static bool IsOurs(string key) => key.StartsWith("Actors:", StringComparison.OrdinalIgnoreCase)
         || key.StartsWith("ConnectionStrings:actors-", StringComparison.OrdinalIgnoreCase);
+
+    private string FindNearest(string key)
+    {
+        var nearest = _asked.Keys.MinBy(known => Distance(Letters(known), Letters(key))) ?? "";
+
+        // A list takes no value itself.
+        return _asked.ContainsKey($"{nearest}:0") ? $"{nearest}:0" : nearest;
+    }
 
     private bool IsUnknown(string key, string value, IConfiguration configuration)
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Actors.Input;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 
@@ -12,7 +13,7 @@ internal static class FrameworkSettings
     /// <summary>Returns the lines for a failed start, or none if it has another cause.</summary>
     internal static List<string> Explain(Exception exception, IConfiguration configuration)
     {
-        var cause = exception.Message.Split('\n')[0].Trim();
+        var cause = EchoedText.Mask(exception.Message.Split('\n')[0].Trim());
         if (exception is InvalidOperationException { Source: { } assembly } && ReadsSettings(assembly))
         {
             return [.. CheckLevels(configuration).Result().Failures ?? [$"A setting is not valid. {cause}"]];

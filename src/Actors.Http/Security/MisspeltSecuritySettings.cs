@@ -24,11 +24,15 @@ internal static class MisspeltSecuritySettings
     private static IEnumerable<IConfigurationSection> Flatten(IConfigurationSection section)
         => section.GetChildren().SelectMany(Flatten).Prepend(section);
 
-    private static bool IsMisspelt(string key)
+    /// <summary>Whether a name is in the section of security, and unknown.</summary>
+    internal static bool IsMisspelt(string key)
     {
         var letters = AskedSettings.Letters(key);
         if (!letters.StartsWith("ACTORSSECURITY", StringComparison.Ordinal)) return false;
         if (letters.StartsWith("ACTORSSECURITYTLS", StringComparison.Ordinal)) return false;
+
+        // A key does not switch authentication on. Its own check names the right setting.
+        if (letters.Contains(Protection.Encryption.Word, StringComparison.Ordinal)) return false;
         return !Known.Any(known => $"{key}:".StartsWith($"{known}:", StringComparison.OrdinalIgnoreCase));
     }
 }

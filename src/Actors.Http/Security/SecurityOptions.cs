@@ -118,7 +118,10 @@ internal sealed class SecurityOptionsValidator(IConfiguration configuration) : I
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return $"The file cannot be read: {exception.Message} {Create}";
+            // The exception's message has the path, which can be the token itself.
+            return Path.Exists(options.OwnerTokenFile)
+                ? $"The file cannot be read. Use a file that this process may read. {Create}"
+                : $"The file cannot be read: it does not exist. Use the path of a file, not the token. {Create}";
         }
     }
 }

@@ -63,6 +63,19 @@ public sealed class SettingsFilesTests : IDisposable
             output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal));
     }
 
+    [Fact]
+    public async Task A_secret_in_the_place_of_a_path_is_not_shown()
+    {
+        await File.WriteAllTextAsync(_file, Secret, Cancel);
+        var output = await FailAsync(new()
+        {
+            ["ConnectionStrings__actors-postgres_FILE"] = $"postgres://u:{Secret}@db/app",
+            ["Actors__Storage__SecretKeys__0_FILE"] = $"{Secret}/0123456789abcdef0123456789ab=",
+            ["Actors__Security__OwnerTokenFile_FILE"] = _file,
+        });
+        Assert.Contains("Actors__Storage__SecretKeys__0_FILE names no file", output, StringComparison.Ordinal);
+    }
+
     /// <summary>Starts a silo that cannot start, and returns what it prints.</summary>
     private static async Task<string> FailAsync(Dictionary<string, string> settings)
     {

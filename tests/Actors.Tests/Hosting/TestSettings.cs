@@ -15,11 +15,12 @@ internal sealed class TestSettings : IAsyncDisposable
     private readonly WebApplication _server;
     private readonly Func<IServiceProvider, object> _createUnknownSettings;
 
-    private TestSettings(string[] settings)
+    private TestSettings(string[] settings, string[] arguments)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Configuration.AddInMemoryCollection(
             settings.Select(setting => setting.Split('=', 2)).ToDictionary(pair => pair[0], string? (pair) => pair[1]));
+        builder.Configuration.AddCommandLine(arguments);
         builder.Logging.AddFakeLogging();
         builder.WebHost.UseKestrelCore();
         builder.AddActorsServer();
@@ -40,9 +41,13 @@ internal sealed class TestSettings : IAsyncDisposable
     ];
 
     /// <param name="settings">Each as <c>key=value</c>.</param>
-    internal static async Task<TestSettings> CheckAsync(params string[] settings)
+    internal static Task<TestSettings> CheckAsync(params string[] settings) => CheckAsync(new TestSettings(settings, []));
+
+    /// <param name="line">The arguments, separated by spaces.</param>
+    internal static Task<TestSettings> CheckArgumentsAsync(string line) => CheckAsync(new TestSettings([], line.Split(' ')));
+
+    private static async Task<TestSettings> CheckAsync(TestSettings checks)
     {
-        var checks = new TestSettings(settings);
         var services = checks._server.Services;
         try
         {
