@@ -1,3 +1,4 @@
+using Actors.Input;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Microsoft.IdentityModel.Tokens;
@@ -80,15 +81,15 @@ internal sealed partial class DiscoveredKeys(IssuerOptions issuer, TimeProvider 
         try
         {
             var documents = new IssuerDocuments(issuer);
-            var found = await OpenIdConnectConfigurationRetriever.GetAsync(address, documents, timeout.Token).ConfigureAwait(false);
-            if (found.JsonWebKeySet is null) throw new InvalidDataException("The document has no 'jwks_uri'.");
-            _keys = [.. found.SigningKeys];
+            var found = new OpenIdConnectConfiguration(await documents.GetDocumentAsync(address, timeout.Token).ConfigureAwait(false));
+            if (string.IsNullOrEmpty(found.JwksUri)) throw new InvalidDataException("The document has no 'jwks_uri'.");
+            _keys = KeySets.Read(await documents.GetDocumentAsync(found.JwksUri, timeout.Token).ConfigureAwait(false));
             _hasFailed = false;
         }
         catch (Exception exception)
         {
             var cause = timeout.IsCancellationRequested ? "The issuer did not respond in time." : exception.GetBaseException().Message;
-            if (!_hasFailed) LogFailed(issuer.Issuer, address, cause);
+            if (!_hasFailed) LogFailed(EchoedText.Mask(issuer.Issuer), EchoedText.Mask(address), cause);
             _hasFailed = true;
         }
 

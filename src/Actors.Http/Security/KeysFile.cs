@@ -21,7 +21,7 @@ internal sealed partial class KeysFile(string path, ILogger logger) : IIssuerKey
         {
             // The time of the last write would not do: Kubernetes replaces the target of a link, and the link keeps its time.
             var text = File.ReadAllText(path);
-            if (text != _last.Text) _last = new Parsed(text, [.. new JsonWebKeySet(text).GetSigningKeys()]);
+            if (text != _last.Text) _last = new Parsed(text, KeySets.Read(text));
             _isUnreadable = false;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)

@@ -126,6 +126,34 @@ public sealed class DiscoveryTests : IAsyncLifetime
         Assert.Equal(401, await StatusAsync(host, Token(NewKey("unknown"))));
     }
 
+    [Theory]
+    [InlineData("""{"error":"temporarily_unavailable"}""", 200)]
+    [InlineData("""{"keys":null}""", 200)]
+    [InlineData("""{"keys":[]}""", 401)]
+    public async Task Only_a_key_set_replaces_the_known_keys(string answer, int status)
+    {
+        await using var host = await StartAsync();
+        Assert.Equal(200, await StatusAsync(host, Token(_keys[0])));
+        _outage = context => context.Response.WriteAsync(context.Request.Path == "/keys" ? answer : $$"""{"jwks_uri":"{{Issuer}}/keys"}""");
+        await host.AdvanceAsync(TimeSpan.FromMinutes(5));
+        Assert.Equal(status, await StatusAsync(host, Token(_keys[0])));
+        var log = host.Services.GetFakeLogCollector().GetSnapshot();
+        Assert.Equal(status == 200, log.Any(line => line.Message.Contains("cannot be read from", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Only_a_key_set_replaces_the_keys_of_a_file()
+    {
+        var log = new Microsoft.Extensions.Logging.Testing.FakeLogger();
+        var file = new Actors.Security.KeysFile(PathOf("keys.json"), log);
+        var key = JsonWebKeyConverter.ConvertFromECDsaSecurityKey(_keys[0]);
+        File.WriteAllText(PathOf("keys.json"), $$"""{"keys":[{"kty":"EC","crv":"P-256","x":"{{key.X}}","y":"{{key.Y}}"}]}""");
+        Assert.Single(file.Read());
+        File.WriteAllText(PathOf("keys.json"), """{"error":"temporarily_unavailable"}""");
+        Assert.Single(file.Read());
+        Assert.Equal(1, log.Collector.Count);
+    }
+
     [Fact]
     public async Task An_issuer_that_has_never_answered_gives_503_and_no_endless_wait()
     {
