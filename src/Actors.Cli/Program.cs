@@ -11,8 +11,8 @@ var parsed = Root.Parse(Root.Create(), args);
 var runs = parsed.CommandResult.Command.Name == RunCommand.Name;
 if (parsed.Errors.Count > 0)
 {
-    if (Root.IsGroup(parsed) && parsed.UnmatchedTokens is [var word, ..]) Messages.Write($"Unknown command '{word}'.");
-    else foreach (var error in parsed.Errors) Messages.Write(error.Message.Replace("\n\t", " ", StringComparison.Ordinal));
+    if (Root.IsGroup(parsed) && parsed.UnmatchedTokens is [var word, ..]) Messages.Write(Mask($"Unknown command '{word}'."));
+    else foreach (var error in parsed.Errors) Messages.Write(Mask(error.Message).Replace("\n\t", " ", StringComparison.Ordinal));
     Messages.Write($"See '{string.Join(' ', NamesOf(parsed.CommandResult).Prepend("actors"))} --help'.");
     return runs ? ExitCodes.CannotRun : ExitCodes.Usage;
 }
@@ -34,7 +34,7 @@ catch (ApiException refusal)
 }
 catch (UsageException wrong)
 {
-    Messages.Write(wrong.Message);
+    Messages.Write(Mask(wrong.Message));
     return runs ? ExitCodes.CannotRun : ExitCodes.Usage;
 }
 catch (Exception fault) when (!runs && fault is IOException or UnauthorizedAccessException)
@@ -43,6 +43,8 @@ catch (Exception fault) when (!runs && fault is IOException or UnauthorizedAcces
     Messages.Write(fault.Message);
     return ExitCodes.Failed;
 }
+
+string Mask(string message) => Passwords.HideArguments(message, parsed.Tokens.Select(token => token.Value));
 
 static IEnumerable<string> NamesOf(CommandResult result)
     => result.Parent is CommandResult parent ? NamesOf(parent).Append(result.Command.Name) : [];

@@ -18,6 +18,11 @@ internal static class JsonArgument
             return new JsonObject();
         }
 
+        if (argument == "-" && OperatingSystem.IsLinux() && !InputPipe.IsOpen)
+        {
+            throw new UsageException("Standard input is closed. Give the JSON as text or as a file instead of '-'.");
+        }
+
         if (argument == "-") return Read("Standard input", Console.OpenStandardInput);
         if (argument.StartsWith('@')) return ReadFile(argument[1..]);
         if (JsonInput.TryRead(argument, out var json, out var fault)) return JsonNode.Parse(json.Span);

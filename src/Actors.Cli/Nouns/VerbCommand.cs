@@ -135,6 +135,7 @@ internal sealed partial class VerbCommand
         if (_verb.Json is { } place)
         {
             var json = JsonArgument.Read(parsed.GetValue(_json));
+            if (place.Length == 0 && json is null) throw new UsageException("The argument JSON is null. Use an object, such as {}.");
             if (place.Length == 0) return request with { Body = json };
             body[place] = json;
         }

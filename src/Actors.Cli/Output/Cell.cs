@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -14,7 +13,7 @@ internal static class Cell
 
     /// <summary>Readable JSON. What a terminal could take for a command stays escaped.</summary>
     internal static readonly JsonSerializerOptions Line =
-        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = DepthMax };
+        new() { Encoder = new ReadableEncoder(), MaxDepth = DepthMax };
 
     internal static readonly JsonSerializerOptions Block = new(Line) { WriteIndented = true };
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Actors.Input;
 
 namespace Actors.Cli.Output;
 
@@ -10,6 +11,10 @@ internal static partial class Passwords
 
     /// <summary>Hides the user and password of each address in a message.</summary>
     internal static string Hide(string message) => UserInfoInText().Replace(message, "://***@");
+
+    /// <summary>Hides the passwords of the arguments that a message quotes. One can be an address without a scheme.</summary>
+    internal static string HideArguments(string message, IEnumerable<string> arguments) => arguments.Aggregate(
+        message, (text, argument) => text.Replace($"'{argument}'", $"'{EchoedText.Mask(argument)}'", StringComparison.Ordinal));
 
     [GeneratedRegex("^(?<scheme>[A-Za-z]+://)?.*@", RegexOptions.Singleline)]
     private static partial Regex UserInfo();

@@ -34,6 +34,9 @@ public sealed class CommandInputTests(HttpNode node) : IClassFixture<HttpNode>, 
     [InlineData("""echo '{"a":1}' > in.json; actors entity send counter c get < in.json""", "Add the argument '-'", 2)]
     [InlineData("""echo '{"a":1}' > in.json; sh -c 'actors entity send counter c get < in.json; exit $?'""", "Add the argument '-'", 2)]
     [InlineData("""{ sleep 1; echo '{"a":1}'; } | actors entity send counter c get""", "Add the argument '-'", 2)]
+    [InlineData("timeout 20 actors entity send document d put - <&-", "Standard input is closed", 2)]
+    [InlineData("actors entity send document d put null", "The argument JSON is null", 2)]
+    [InlineData("actors lock list ada:secret@host:7400", "'***@host:7400'", 2)]
     [InlineData("actors lock run a --ttl soon -- true", "'soon' is not a ", 125)]
     [InlineData("actors lock list -o xml", "Must be one of: 'table' 'json'", 2)]
     [InlineData("actors lock 2>/dev/full --no", "", 2)]
@@ -55,6 +58,16 @@ public sealed class CommandInputTests(HttpNode node) : IClassFixture<HttpNode>, 
     [InlineData("echo '{}' | { actors entity send counter a get; cat; }", Warning + "value  0\n{}\n")]
     public async Task Input_that_the_command_has_inherited_is_left_alone(string script, string expected)
         => Assert.Equal(expected, await RunAsync(script));
+
+    [Fact]
+    public async Task An_emoji_is_shown_and_an_invisible_character_is_escaped()
+    {
+        var output = await RunAsync("""
+            actors entity send document emoji put '{"value":{"a":"\uD83D\uDE00\uDB40\uDC41"}}' > /dev/null
+            actors entity get document emoji
+            """);
+        Assert.Contains("\U0001F600\\uDB40\\uDC41", output, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task A_value_of_the_full_depth_is_sent_and_shown()
