@@ -49,3 +49,13 @@ test('The newest saga comes first', async t => {
   await sees(page, 'td .row', 'newest-a');
   assert.deepEqual(await page.locator('td .row').allTextContents(), ['newest-atrip', 'newest-ctrip', 'newest-btrip']);
 });
+
+test('A member that is typed twice is refused', async t => {
+  await put('twice', '{"a":0}');
+  const page = await open(t, '/entities/document/twice');
+  await page.getByRole('button', { name: 'Edit…' }).click();
+  await page.locator('textarea[name=json]').fill('{"a":1,"a":2}');
+  await page.getByRole('button', { name: 'Save' }).click();
+  await sees(page, 'dialog', 'The member "a" is there twice.');
+  assert.ok((await stored('twice')).includes('{"a":0}'));
+});

@@ -48,6 +48,26 @@ export function readJson(text) {
 }
 
 /**
+ * As readJson, for text that a person has typed. JSON.parse would keep only the last of two members with the same name.
+ * @param {string} text
+ * @returns {any}
+ */
+export function readTypedJson(text) {
+  const value = readJson(text);
+  /** @type {Set<string>[]} */
+  const objects = [];
+  for (const [token, name, colon] of text.matchAll(/("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|[{}]/g)) {
+    if (token === '{') objects.push(new Set());
+    if (token === '}') objects.pop();
+    if (!colon) continue;
+    const names = objects[objects.length - 1];
+    if (names.has(JSON.parse(name))) throw new SyntaxError(`The member ${name} is there twice. Remove one of them.`);
+    names.add(JSON.parse(name));
+  }
+  return value;
+}
+
+/**
  * As JSON.stringify, with the text of each ExactNumber.
  * @param {unknown} value
  * @param {number} [indent]

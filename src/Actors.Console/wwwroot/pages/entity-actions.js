@@ -4,7 +4,7 @@ import { Problem } from '../components/feedback.js';
 import { Json } from '../components/json.js';
 import { useCatalog } from '../lib/catalog.js';
 import { execute } from '../lib/data.js';
-import { readJson, writeJson } from '../lib/json.js';
+import { readTypedJson, writeJson } from '../lib/json.js';
 import { useRefusal } from '../lib/rights.js';
 import { encode, link, navigate } from '../lib/route.js';
 import { html, useState } from '../lib/ui.js';
@@ -12,7 +12,7 @@ import { html, useState } from '../lib/ui.js';
 /** Returns the value, or a problem. */
 export function parseJson(text) {
   try {
-    return { value: readJson(text) };
+    return { value: readTypedJson(text) };
   } catch (error) {
     return { problem: { title: 'This is not valid JSON.', detail: error.message } };
   }

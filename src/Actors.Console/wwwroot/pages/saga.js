@@ -7,7 +7,7 @@ import { RecentEvents } from '../components/recent-events.js';
 import { SagaSteps } from '../components/saga-steps.js';
 import { Status, sagaStatus } from '../components/status.js';
 import { execute, useData } from '../lib/data.js';
-import { readJson, writeJson } from '../lib/json.js';
+import { readTypedJson, writeJson } from '../lib/json.js';
 import { useRefusal } from '../lib/rights.js';
 import { encode, link } from '../lib/route.js';
 import { Since, Time, duration } from '../lib/time.js';
@@ -17,7 +17,7 @@ const invalid = Symbol('invalid');
 const text = value => writeJson(value, 2);
 const parse = json => {
   try {
-    return readJson(json);
+    return readTypedJson(json);
   } catch {
     return invalid;
   }
