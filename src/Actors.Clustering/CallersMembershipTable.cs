@@ -41,7 +41,8 @@ internal sealed class CallersMembershipTable(IMembershipTable table, SlowSiloGra
     public Task<bool> InsertRowAsync(MembershipEntry entry, TableVersion tableVersion, CancellationToken cancellationToken)
         => table.InsertRowAsync(entry, tableVersion, cancellationToken);
 
-    public async Task<bool> UpdateRowAsync(MembershipEntry entry, string etag, TableVersion tableVersion, CancellationToken cancellationToken)
+    public async Task<bool> UpdateRowAsync(
+        MembershipEntry entry, string etag, TableVersion tableVersion, CancellationToken cancellationToken)
     {
         // Orleans would retry a failed vote, also after the silo has recovered. After a success it reads the table, and learns nothing new.
         if (grace is not null && await grace.SparesAsync(entry).ConfigureAwait(false)) return true;

@@ -11,7 +11,7 @@ internal static class PortProbe
     // A proxy accepts every connection, and closes it when it finds nothing behind it.
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Has a thread of its own: with an overloaded thread pool, a timeout could win against a connection that was accepted.</summary>
+    /// <summary>Has its own thread: on an overloaded thread pool, a timeout could win against an accepted connection.</summary>
     internal static Task<bool> IsOpenAsync(IPEndPoint endpoint)
         => Task.Factory.StartNew(() => IsOpen(endpoint), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 

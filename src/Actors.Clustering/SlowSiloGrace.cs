@@ -35,7 +35,8 @@ internal sealed partial class SlowSiloGrace(
         lock (_gate)
         {
             var suspicion = _suspicions.GetValueOrDefault(entry.SiloAddress) ?? new Suspicion(entry.IAmAliveTime, now, now, now);
-            if (suspicion.Heartbeat != entry.IAmAliveTime) suspicion = suspicion with { Heartbeat = entry.IAmAliveTime, HeartbeatSince = now };
+            var hasNewHeartbeat = suspicion.Heartbeat != entry.IAmAliveTime;
+            if (hasNewHeartbeat) suspicion = suspicion with { Heartbeat = entry.IAmAliveTime, HeartbeatSince = now };
             if (time.GetElapsedTime(suspicion.LastVote) > PauseMin) suspicion = suspicion with { VotesSince = now };
 
             foreach (var (silo, old) in _suspicions)

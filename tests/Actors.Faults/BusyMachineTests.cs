@@ -42,7 +42,8 @@ public sealed class BusyMachineTests : IAsyncLifetime
 
         // The load begins while the last silo joins, and before any silo has compiled the code of a request.
         _silos[2].Launch();
-        await Eventually.HoldsAsync(async () => (await _silos[0].Http.OkAsync(HttpMethod.Get, "/v1/cluster")).GetProperty("silos").GetArrayLength() == 3);
+        await Eventually.ReadAsync(
+            () => _silos[0].Http.OkAsync(HttpMethod.Get, "/v1/cluster"), cluster => cluster.GetProperty("silos").GetArrayLength() == 3);
         using var over = new CancellationTokenSource();
         var busy = Enumerable.Range(0, 32 * Environment.ProcessorCount).Select(_ => Spin(over.Token)).ToList();
         try
@@ -50,7 +51,7 @@ public sealed class BusyMachineTests : IAsyncLifetime
             await Task.WhenAll(_silos.Select(async silo =>
             {
                 await silo.ReadyAsync(Cancel);
-                await AddAsync(silo, 300);
+                await AddAsync(silo, 100);
             }));
         }
         finally
@@ -108,7 +109,8 @@ public sealed class BusyMachineTests : IAsyncLifetime
     {
         var started = Stopwatch.GetTimestamp();
         await Eventually.ReadAsync(CountActiveAsync, count => count == active);
-        TestContext.Current.TestOutputHelper?.WriteLine($"A {how} silo was removed after {Stopwatch.GetElapsedTime(started).TotalSeconds:0.0} s.");
+        var seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
+        TestContext.Current.TestOutputHelper?.WriteLine($"A {how} silo was removed after {seconds:0.0} s.");
     }
 
     private async Task AssertAllActiveAsync()

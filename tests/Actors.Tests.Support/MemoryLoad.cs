@@ -22,13 +22,14 @@ public sealed class MemoryLoad(HttpClient http, int callers = 64, int leaseSecon
     /// <summary>How many requests were answered with <c>overloaded</c>, and repeated.</summary>
     public long Refused => Interlocked.Read(ref _refused);
 
-    /// <summary>The longest time from sending one renewal to the answer to the next. The holder loses its lock at the lease's length.</summary>
+    /// <summary>The longest time from sending one renewal to the answer to the next.</summary>
     public TimeSpan RenewalGapMax { get; private set; }
 
     public Task PutDocumentsAsync(int count, int bytes, CancellationToken cancellationToken)
     {
         var body = $$"""{"text":"{{new string('x', bytes)}}"}""";
-        return RunAsync(count, i => SendAsync(HttpMethod.Put, $"/v1/entities/document/{bytes}-{i}", body, cancellationToken), cancellationToken);
+        return RunAsync(
+            count, i => SendAsync(HttpMethod.Put, $"/v1/entities/document/{bytes}-{i}", body, cancellationToken), cancellationToken);
     }
 
     /// <summary>Reads what <see cref="PutDocumentsAsync"/> has written.</summary>
@@ -121,7 +122,8 @@ public sealed class MemoryLoad(HttpClient http, int callers = 64, int leaseSecon
             var text = await response.Content.ReadAsStringAsync(cancellationToken);
             if (response.IsSuccessStatusCode) return text;
 
-            var isOverloaded = response.StatusCode == HttpStatusCode.ServiceUnavailable && text.Contains("\"overloaded\"", StringComparison.Ordinal);
+            var isOverloaded = response.StatusCode == HttpStatusCode.ServiceUnavailable
+                && text.Contains("\"overloaded\"", StringComparison.Ordinal);
             if (!isOverloaded || Stopwatch.GetElapsedTime(started) > RefusedMax)
             {
                 _faults.Enqueue($"{method} {path}: {(int)response.StatusCode} {text}");

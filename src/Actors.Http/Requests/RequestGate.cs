@@ -44,7 +44,8 @@ internal sealed class RequestGate(IOptions<ActorsHttpOptions> options)
         RoomOf(load).Leave(load);
     }
 
-    private long AddBytes(in RequestLoad load, long bytes) => Interlocked.Add(ref load.IsEssential ? ref _essentialBytes : ref _bytes, bytes);
+    private long AddBytes(in RequestLoad load, long bytes)
+        => Interlocked.Add(ref load.IsEssential ? ref _essentialBytes : ref _bytes, bytes);
 
     private Room RoomOf(in RequestLoad load) => load switch
     {

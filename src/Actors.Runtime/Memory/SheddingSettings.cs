@@ -4,7 +4,7 @@ using Orleans.Configuration;
 
 namespace Actors.Memory;
 
-/// <summary>What the host's <see cref="GrainCollectionOptions"/> say about memory pressure, with our defaults where they say nothing.</summary>
+/// <summary>What the host's <see cref="GrainCollectionOptions"/> say about memory pressure, or else our defaults.</summary>
 internal sealed class SheddingSettings
 {
     public SheddingSettings(IOptions<GrainCollectionOptions> options, IEnumerable<IConfigureOptions<GrainCollectionOptions>> configurations)

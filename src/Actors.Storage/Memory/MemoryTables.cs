@@ -79,8 +79,8 @@ internal sealed class MemoryTables
         var first = Math.Max(0, (int)(after.Row - _floor.Row));
         var read = FeedPage.Take(_events, first, limit);
         var hasMore = read.Count == limit || first + read.Count < _events.Count;
-        return new FeedPage(
-            [.. read.Where(item => filter.Matches(item.Key, item.Type))], read.Count > 0 ? read[^1].Position : FeedPosition.Later(after, _floor), Gone: false, hasMore);
+        var next = read.Count > 0 ? read[^1].Position : FeedPosition.Later(after, _floor);
+        return new FeedPage([.. read.Where(item => filter.Matches(item.Key, item.Type))], next, Gone: false, hasMore);
     }
 
     internal void Purge(TimeSpan eventRetention, DateTimeOffset now)

@@ -110,19 +110,22 @@ public sealed class MemoryPressureTests : IAsyncLifetime
         Assert.Equal(ActorsErrorCode.Overloaded, (await Assert.ThrowsAsync<RecordFaultException>(() => saga.WakeAsync(Cancel))).Code);
 
         await OkAsync(HttpMethod.Put, $"/v1/locks/held/leases/{lease.GetProperty("leaseId")}");
-        Assert.True((await OkAsync(HttpMethod.Put, "/v1/roles/led/candidates/a", new { ttlSeconds = 600 })).GetProperty("isLeader").GetBoolean());
+        var heartbeat = await OkAsync(HttpMethod.Put, "/v1/roles/led/candidates/a", new { ttlSeconds = 600 });
+        Assert.True(heartbeat.GetProperty("isLeader").GetBoolean());
         await OkAsync(HttpMethod.Get, "/v1/cluster");
         await OkAsync(HttpMethod.Post, "/v1/subscriptions/pulled/actions/pause", new { reason = "memory" });
 
         _heap.Live = 20;
         await Eventually.HoldsAsync(() => !memory.IsExhausted);
-        await Eventually.StepAsync(async () => !(await ActiveAsync()).Contains("count"), () => _host.AdvanceAsync(TimeSpan.FromSeconds(0.3)));
+        await Eventually.StepAsync(
+            async () => !(await ActiveAsync()).Contains("count"), () => _host.AdvanceAsync(TimeSpan.FromSeconds(0.3)));
         Assert.Equal(1, (await counter.ExecuteAsync(new Counter.Add(1), cancellationToken: Cancel)).Value);
     }
 
     private async Task StartSagaAsync(string id)
     {
-        var step = new { name = "add", @class = "pivot", @do = new { entity = "counter", id = "c", command = "add", body = new { amount = 1 } } };
+        var add = new { entity = "counter", id = "c", command = "add", body = new { amount = 1 } };
+        var step = new { name = "add", @class = "pivot", @do = add };
         await OkAsync(HttpMethod.Put, "/v1/saga-definitions/slow/versions/1", new { input = new { }, steps = new[] { step } });
         await OkAsync(HttpMethod.Put, $"/v1/sagas/slow/{id}", new { input = new { } });
     }
