@@ -19,6 +19,8 @@ internal interface IHeap
 /// <summary>The heap of .NET's garbage collector.</summary>
 internal sealed class ManagedHeap : IHeap
 {
+    private const long SmallLimit = 512 * 1024 * 1024;
+
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
@@ -43,7 +45,15 @@ internal sealed class ManagedHeap : IHeap
 
     public async Task CollectAllAsync()
     {
-        // In the background: stopping all threads for a large heap would delay renewals, and the answers to other silos' probes.
+        // Gaps and free regions count against the limit too. A small heap cannot afford them, and is compacted in a fraction of a second.
+        if (Limit <= SmallLimit) GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        else await CollectInBackgroundAsync().ConfigureAwait(false);
+        Measure();
+    }
+
+    /// <summary>Stopping all threads for a large heap would delay renewals, and the answers to other silos' probes.</summary>
+    private static async Task CollectInBackgroundAsync()
+    {
         var before = LastFullCollection();
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
         var started = TimeProvider.System.GetTimestamp();
@@ -51,8 +61,6 @@ internal sealed class ManagedHeap : IHeap
         {
             await Task.Delay(PollPeriod).ConfigureAwait(false);
         }
-
-        Measure();
     }
 
     private long Measure()

@@ -17,6 +17,8 @@ internal sealed partial class MemoryGuard : IDisposable
     /// <summary>A step that leaves less than this share of the heap below its mark has not helped.</summary>
     private const double Headroom = 0.04;
 
+    private const int ShedRoundsMax = 3;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ExhaustedPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RestMin = TimeSpan.FromSeconds(1);
@@ -130,9 +132,11 @@ internal sealed partial class MemoryGuard : IDisposable
 
         var started = _clock.Elapsed;
         await _heap.CollectAllAsync().ConfigureAwait(false);
-        if (Usage > (_limits.Target + _limits.Limit) / 2 && _activations is { } activations)
+
+        // Activations are shed by number, and their sizes differ. So one round may not free enough.
+        for (var round = 0; round < ShedRoundsMax && NeedsShedding() && _activations is { } activations; round++)
         {
-            await ShedAsync(activations).ConfigureAwait(false);
+            if (!await TryShedAsync(activations).ConfigureAwait(false)) break;
             await _heap.CollectAllAsync().ConfigureAwait(false);
         }
 
@@ -142,15 +146,18 @@ internal sealed partial class MemoryGuard : IDisposable
 
     private bool IsRelieved() => Usage < _limits.Limit - Headroom;
 
-    private async Task ShedAsync(IActivationCache activations)
+    private bool NeedsShedding() => Usage > (_limits.Target + _limits.Limit) / 2;
+
+    private async Task<bool> TryShedAsync(IActivationCache activations)
     {
         try
         {
-            await activations.ShedAsync(_limits.Target / Usage, _disposed.Token).ConfigureAwait(false);
+            return await activations.ShedAsync(_limits.Target / Usage, _disposed.Token).ConfigureAwait(false);
         }
         catch (Exception exception)
         {
             if (!_disposed.IsCancellationRequested) LogNotShed(exception);
+            return false;
         }
     }
 

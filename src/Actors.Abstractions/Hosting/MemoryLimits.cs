@@ -21,5 +21,6 @@ internal interface IActivationCache
     MemoryLimits Limits { get; }
 
     /// <summary>Deactivates the grains that were idle longest, until at most a share of all is left or none is idle.</summary>
-    Task ShedAsync(double keep, CancellationToken cancellationToken);
+    /// <returns>Whether there are fewer than before.</returns>
+    Task<bool> ShedAsync(double keep, CancellationToken cancellationToken);
 }

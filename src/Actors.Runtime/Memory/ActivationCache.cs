@@ -15,17 +15,20 @@ internal sealed class ActivationCache(SheddingSettings settings, IGrainFactory g
 
     public MemoryLimits Limits => settings.Limits;
 
-    public async Task ShedAsync(double keep, CancellationToken cancellationToken)
+    public async Task<bool> ShedAsync(double keep, CancellationToken cancellationToken)
     {
-        if (!settings.Sheds) return;
+        if (!settings.Sheds) return false;
         var management = grains.GetGrain<IManagementGrain>(0);
         SiloAddress[] silo = [local.SiloAddress];
-        var target = await CountAsync().ConfigureAwait(false) * keep;
-        for (var age = AgeMax; age >= AgeMin; age /= AgeDivisor)
+        var before = await CountAsync().ConfigureAwait(false);
+        var count = before;
+        for (var age = AgeMax; age >= AgeMin && count > before * keep; age /= AgeDivisor)
         {
             await management.ForceActivationCollection(silo, age, cancellationToken).ConfigureAwait(false);
-            if (await CountAsync().ConfigureAwait(false) <= target) return;
+            count = await CountAsync().ConfigureAwait(false);
         }
+
+        return count < before;
 
         async Task<int> CountAsync()
             => (await management.GetRuntimeStatistics(silo, cancellationToken).ConfigureAwait(false))[0].ActivationCount;

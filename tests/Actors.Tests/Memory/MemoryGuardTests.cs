@@ -19,10 +19,10 @@ public sealed class MemoryGuardTests : IActivationCache, IDisposable
 
     public void Dispose() => _guard.Dispose();
 
-    Task IActivationCache.ShedAsync(double keep, CancellationToken cancellationToken)
+    Task<bool> IActivationCache.ShedAsync(double keep, CancellationToken cancellationToken)
     {
         _shed(keep);
-        return Task.CompletedTask;
+        return Task.FromResult(true);
     }
 
     [Fact]
@@ -44,6 +44,18 @@ public sealed class MemoryGuardTests : IActivationCache, IDisposable
         await Eventually.HoldsAsync(() => _guard.WaitForRoomAsync().AsTask());
 
         Assert.Equal((false, 35), (_guard.IsExhausted, _heap.Live));
+    }
+
+    [Fact]
+    public async Task Shedding_goes_on_if_the_first_activations_were_small()
+    {
+        _heap.Live = 85;
+        var rounds = 0;
+        _shed = _ => _heap.Live = ++rounds == 1 ? 84 : 30;
+
+        await Eventually.HoldsAsync(() => _guard.WaitForRoomAsync().AsTask());
+
+        Assert.Equal((2, 3), (rounds, await Eventually.ReadAsync(() => Task.FromResult(_heap.FullCollections), count => count >= 3)));
     }
 
     [Fact]
