@@ -1,5 +1,5 @@
-using Actors.Hosting;
 using System.Reflection;
+using Actors.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
