@@ -16,11 +16,7 @@ internal static class DevCommand
         var dev = new Command("dev", "Runs a server on this machine, with the console. It keeps its data.") { port, data };
         dev.SetAction(parsed =>
         {
-            if (!NativeLibrary.TryLoad(Sqlite, typeof(DevCommand).Assembly, null, out _))
-            {
-                throw new UsageException($"The library {Sqlite} is missing. Copy its file from where 'actors' was published into the same folder.");
-            }
-
+            RequireSqlite();
             if (parsed.GetValue(port) is < 0 or > ushort.MaxValue) throw new UsageException($"--port must be from 0 to {ushort.MaxValue}.");
             if (string.IsNullOrWhiteSpace(parsed.GetValue(data))) throw new UsageException("--data is empty. Use the path of a folder.");
 
@@ -31,6 +27,12 @@ internal static class DevCommand
             return builder.RunActorsAsync();
         });
         return dev;
+    }
+
+    internal static void RequireSqlite()
+    {
+        if (NativeLibrary.TryLoad(Sqlite, typeof(DevCommand).Assembly, null, out _)) return;
+        throw new UsageException($"The library {Sqlite} is missing. Copy its file from where 'actors' was published into the same folder.");
     }
 
     private static WebApplicationBuilder CreateBuilder(int port, string folder)

@@ -32,6 +32,8 @@ internal sealed class GlobalOptions
 
     internal bool Curl(ParseResult parsed) => parsed.GetValue(_curl);
 
+    internal bool NamesServer(ParseResult parsed) => parsed.GetValue(_server) is not null;
+
     internal bool Json(ParseResult parsed) => parsed.GetValue(_output) == "json";
 
     internal ApiClient Client(ParseResult parsed)

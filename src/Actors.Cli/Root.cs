@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Invocation;
 using Actors.Cli.Nouns;
 using Actors.Cli.Run;
+using Actors.Cli.Store;
 
 namespace Actors.Cli;
 
@@ -26,6 +27,7 @@ internal static class Root
         }
 
         root.Add(EventCommand.Create(global));
+        root.Add(StoreCommand.Create(global));
         root.Add(DevCommand.Create());
         root.Add(DoctorCommand.Create(global));
         root.Add(Servers.Create(global));

@@ -36,6 +36,15 @@ internal static class StorageWiring
         }
     }
 
+    /// <summary>Reads and checks the settings, for programs that work on the databases without a silo.</summary>
+    internal static (StorageOptions Options, SettingsSection[] Sections) ReadChecked(IConfiguration configuration, ClusteringOptions clustering)
+    {
+        var settings = new SettingsSection("Actors", configuration);
+        var options = Read(settings, configuration, clustering);
+        Check(settings.Check, configuration, clustering, options);
+        return (options, [settings, CheckAddresses(configuration, options)]);
+    }
+
     private static void Configure(PostgresStorageOptions postgres, StorageOptions options, ClusteringOptions clustering)
     {
         postgres.ClusterId = clustering.ClusterId;

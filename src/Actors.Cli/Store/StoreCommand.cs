@@ -1,0 +1,56 @@
+using System.CommandLine;
+using System.Data.Common;
+using System.Text.Json.Nodes;
+using Actors.Cli.Output;
+using Actors.Hosting;
+using Actors.Storage.Backups;
+
+namespace Actors.Cli.Store;
+
+/// <summary><c>actors store</c>: the commands for the store as a whole.</summary>
+internal static class StoreCommand
+{
+    internal static Command Create(GlobalOptions global)
+    {
+        var store = new Command("store", "The databases that keep all state: back up, restore and import.");
+        return store;
+    }
+
+    /// <summary>Sets the action of a command that works on databases or files directly. Its result is printed.</summary>
+    internal static void SetDirectAction(this Command command, GlobalOptions global, Func<ParseResult, ProgressLine, Task<JsonObject>> run)
+        => command.SetAction(parsed => RunAsync(global, parsed, run));
+
+    // A method of its own, so that other commands do not load the assemblies that it names.
+    private static async Task<int> RunAsync(GlobalOptions global, ParseResult parsed, Func<ParseResult, ProgressLine, Task<JsonObject>> run)
+    {
+        if (global.NamesServer(parsed) || global.Curl(parsed))
+        {
+            throw new UsageException(
+                $"'actors store {parsed.CommandResult.Command.Name}' does not call a server, so --server and --curl do not apply. "
+                + "It works on the databases and files directly.");
+        }
+
+        try
+        {
+            JsonObject result;
+            using (var progress = new ProgressLine()) result = await run(parsed, progress);
+            new Printer(global.Json(parsed)).Write(result);
+            return ExitCodes.Done;
+        }
+        catch (Exception fault) when (fault is StoreTaskException or ActorsSetupException or DbException)
+        {
+            foreach (var line in fault.Message.Split('\n', StringSplitOptions.RemoveEmptyEntries)) Messages.Write(line.TrimEnd());
+            return ExitCodeOf(fault);
+        }
+    }
+
+    private static int ExitCodeOf(Exception fault) => fault switch
+    {
+        StoreTaskException { Fault: StoreTaskFault.Invalid } or ActorsSetupException => ExitCodes.Usage,
+        StoreTaskException { Fault: StoreTaskFault.NotFound } => ExitCodes.NotFound,
+        StoreTaskException { Fault: StoreTaskFault.Conflict } => ExitCodes.Conflict,
+        StoreTaskException { Fault: StoreTaskFault.NotAllowed } => ExitCodes.NotAllowed,
+        StoreTaskException { Fault: StoreTaskFault.Unavailable } => ExitCodes.Unavailable,
+        _ => ExitCodes.Failed,
+    };
+}
