@@ -8,7 +8,7 @@ namespace Actors.Storage.Postgres;
 /// <summary>
 /// Stores records in the schema "actors" of one PostgreSQL database, which many nodes may share. The clock is that of the server.
 /// </summary>
-public sealed class PostgresDatabase : IRecordDatabase, IVersionedDatabase
+public sealed class PostgresDatabase : IRecordDatabase
 {
     private readonly PostgresSources _sources;
     private readonly CommitThreads _commits;
@@ -53,9 +53,6 @@ public sealed class PostgresDatabase : IRecordDatabase, IVersionedDatabase
         async Task MigrateAsync(NpgsqlConnection connection, CancellationToken cancel)
             => Id = await PostgresSchema.MigrateAsync(connection, slots, _options, _logger, cancel).ConfigureAwait(false);
     }
-
-    Task IVersionedDatabase.CheckVersionAsync(CancellationToken cancellationToken)
-        => _start.RunAsync(PostgresSchema.CheckVersionAsync, cancellationToken);
 
     public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
     {

@@ -7,12 +7,13 @@ namespace Actors.Storage.Sqlite;
 /// Stores records in one SQLite file. One thread writes, with one transaction per batch. Two threads read: one for single records and
 /// one for listings, so that a long listing does not delay activations. The clock is that of the machine, without its jumps.
 /// </summary>
-public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider time) : IRecordDatabase, IVersionedDatabase
+public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider time) : IRecordDatabase
 {
     private readonly SlewingTimeProvider _clock = new(time);
     private readonly SemaphoreSlim _opening = new(1, 1);
     private FileStream? _owner;
     private Threads? _threads;
+    private SqliteMember? _member;
     private bool _closed;
 
     public int Lanes => 1;
@@ -21,17 +22,26 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
 
     IStartIndex IRecordDatabase.Starts => new SqliteStartIndex(Open.Lister, Open.Writer);
 
+    IStoreMember IRecordDatabase.Member => Member;
+
+    /// <summary>The full path of the file.</summary>
+    internal string FilePath => Path.GetFullPath(options.Path);
+
+    private SqliteMember Member => LazyInitializer.EnsureInitialized(ref _member, () => new SqliteMember(this, _clock));
+
+    internal SqliteThread Reader => Open.Reader;
+
     private Threads Open => _threads ?? throw new InvalidOperationException("The database is not open. Call MigrateAsync first.");
 
     public async Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
-        => Id = await OpenAsync((session, path) => SqliteSchema.Migrate(session, path, slots), cancellationToken).ConfigureAwait(false);
-
-    Task IVersionedDatabase.CheckVersionAsync(CancellationToken cancellationToken)
-        => OpenAsync(SqliteSchema.ReadVersion, cancellationToken);
+    {
+        Id = await OpenAsync((session, path) => SqliteSchema.Migrate(session, path, slots), cancellationToken).ConfigureAwait(false);
+        await OpenAsync((session, _) => Member.Open(session), cancellationToken).ConfigureAwait(false);
+    }
 
     // The next batch is collected on the writer's own thread: switching to the thread pool and back would cost more.
     public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
-        => Open.Writer.RunThroughAsync(session => SqliteWriter.Commit(session, writes, _clock.GetUtcNow()));
+        => Open.Writer.RunThroughAsync(session => SqliteWriter.Commit(session, writes, _member!.Epoch!.Number, _clock.GetUtcNow()));
 
     public Task<IReadOnlyList<RecordSnapshot>> ReadAsync(IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
         => Open.Reader.RunAsync(session => SqliteReader.Read(session, keys, _clock.GetUtcNow()), cancellationToken);
@@ -91,9 +101,10 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
         }
     }
 
-    private async Task<T> OpenAsync<T>(Func<SqliteSession, string, T> prepare, CancellationToken cancellationToken)
+    /// <summary>Takes the file, and runs a function on the thread of the writer.</summary>
+    internal async Task<T> OpenAsync<T>(Func<SqliteSession, string, T> prepare, CancellationToken cancellationToken)
     {
-        var path = Path.GetFullPath(options.Path);
+        var path = FilePath;
         await _opening.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {

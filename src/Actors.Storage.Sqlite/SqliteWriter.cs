@@ -5,11 +5,15 @@ internal static class SqliteWriter
 {
     private const int PurgeChunk = 1000;
 
-    internal static IReadOnlyList<WriteResult> Commit(SqliteSession session, IReadOnlyList<RecordWrite> writes, DateTimeOffset now)
+    internal static IReadOnlyList<WriteResult> Commit(SqliteSession session, IReadOnlyList<RecordWrite> writes, long epoch, DateTimeOffset now)
         => session.Transaction(() =>
         {
             var results = new WriteResult[writes.Count];
-            for (var i = 0; i < results.Length; i++) results[i] = Commit(session, writes[i], now);
+            for (var i = 0; i < results.Length; i++)
+            {
+                results[i] = writes[i].IsOutdatedIn(epoch) ? WriteResult.Conflict : Commit(session, writes[i], now);
+            }
+
             return results;
         });
 

@@ -17,6 +17,9 @@ public interface IRecordDatabase : IAsyncDisposable
     /// <summary>The index of start times; null while the database has none.</summary>
     internal IStartIndex? Starts => null;
 
+    /// <summary>What the database knows about its store; null for other drivers than ours.</summary>
+    internal IStoreMember? Member => null;
+
     /// <summary>
     /// Creates or updates the schema; safe if many processes do so at once. Verifies that the slot hash and <paramref name="slots"/>
     /// are those recorded at the first start, or records them.

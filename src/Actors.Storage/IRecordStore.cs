@@ -12,6 +12,16 @@ public interface IRecordStore
     /// <summary>The index of start times; null unless every database has one.</summary>
     internal IStartIndex? Starts => null;
 
+    /// <summary>Returns the epoch of a record's database. Take it after the record was read, and set it in the record's writes.</summary>
+    internal long EpochOf(RecordKey key) => 0;
+
+    /// <summary>Returns zero if leases may be granted in this epoch, and otherwise an estimate of how long they may not.</summary>
+    internal TimeSpan HoldLeft(long epoch) => TimeSpan.Zero;
+
+    /// <summary>Asks every database for its state. One that fails or is slow is reported, and does not fail the call.</summary>
+    internal Task<StoreStatus> DescribeAsync(CancellationToken cancellationToken)
+        => Task.FromResult(new StoreStatus([], Epoch: 0, TimeSpan.Zero, BackupAt: null, BackupAge: null));
+
     /// <summary>
     /// Adds the write to the next batch and commits it; <see cref="WriteResult"/> has the definite results. Continuations without a
     /// scheduler of their own run before other callers of the batch get their results, so they must not block.

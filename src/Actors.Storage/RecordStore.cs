@@ -14,6 +14,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     private readonly IReadOnlyList<QueryRoom> _queries;
     private readonly IReadOnlyList<FeedTail> _tails;
     private readonly SecretCipher _cipher;
+    private readonly StoreMembers _members;
 
     /// <param name="databases">The databases.</param>
     /// <param name="options">The limits of the store.</param>
@@ -33,6 +34,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         _readers = [.. databases.Select(database => new ReadLane(database, options.WaitingReadsMax))];
         _queries = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
         _cipher = new SecretCipher(options.SecretKeys, logger);
+        _members = new StoreMembers(databases, options, time, logger);
     }
 
     public TimeSpan BusyRetryMax { get; }
@@ -50,17 +52,27 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         }
     }
 
-    /// <summary>Creates or updates the schema of every database. Call this once, before anything else.</summary>
-    public async Task MigrateAsync(CancellationToken cancellationToken)
-    {
-        // Each database checks its version before it migrates. For all but the first, others would have been changed by then.
-        foreach (var database in _databases.Skip(1).OfType<IVersionedDatabase>())
-        {
-            await database.CheckVersionAsync(cancellationToken).ConfigureAwait(false);
-        }
+    /// <summary>
+    /// Checks that the databases are one store, and creates or updates their schemas. Call this once, before anything else. If one of
+    /// several is down, its records are unavailable until it answers.
+    /// </summary>
+    public Task MigrateAsync(CancellationToken cancellationToken) => _members.OpenAsync(cancellationToken);
 
-        for (var i = 0; i < _databases.Count; i++) await _databases[i].MigrateAsync(_ranges[i], cancellationToken).ConfigureAwait(false);
-    }
+    long IRecordStore.EpochOf(RecordKey key) => _members.EpochOf(IndexOf(key));
+
+    TimeSpan IRecordStore.HoldLeft(long epoch) => _members.Recovery.HoldLeft(epoch);
+
+    Task<StoreStatus> IRecordStore.DescribeAsync(CancellationToken cancellationToken) => _members.DescribeAsync(cancellationToken);
+
+    /// <summary>
+    /// Recovers all databases after a restore, and returns the new epoch. Without <see cref="MigrateAsync"/> before it, it also works if
+    /// the clock is behind the data.
+    /// </summary>
+    /// <param name="hold">How long grants are held; null for <see cref="RecordStoreOptions.RestoreHold"/> of the silos.</param>
+    /// <param name="above">A number above all that were ever issued; null to use the clock.</param>
+    /// <param name="cancellationToken">Cancels the recovery. Silos complete one that has begun.</param>
+    internal Task<long> RecoverAsync(TimeSpan? hold, long? above, CancellationToken cancellationToken)
+        => _members.RecoverAsync(hold, above, cancellationToken);
 
     public Task<WriteResult> CommitAsync(RecordWrite write)
     {
@@ -209,6 +221,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     /// <summary>Completes what is queued, then closes the databases.</summary>
     public async ValueTask DisposeAsync()
     {
+        await _members.DisposeAsync().ConfigureAwait(false);
         foreach (var commits in _commits) await commits.DisposeAsync().ConfigureAwait(false);
         foreach (var reader in _readers) await reader.DisposeAsync().ConfigureAwait(false);
         foreach (var database in _databases) await database.DisposeAsync().ConfigureAwait(false);

@@ -51,6 +51,12 @@ public sealed class RecordStoreOptions
     public int QueriesMax { get; set; } = 512;
 
     /// <summary>
+    /// How long no lock, role or partition is granted after a restore, so that the leases that it has lost end first. Use the longest TTL
+    /// of your leases. 0 to 24 h. Default: 60 s.
+    /// </summary>
+    public TimeSpan RestoreHold { get; set; } = TimeSpan.FromSeconds(60);
+
+    /// <summary>
     /// The keys with which members marked <c>[Secret]</c> are stored, 32 bytes each in base64. The first one encrypts, and all of them decrypt.
     /// Default: none, and secrets are stored in clear text.
     /// </summary>

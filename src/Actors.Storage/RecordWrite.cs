@@ -25,6 +25,12 @@ public sealed record RecordWrite
     /// <summary>By how much the version increases, at least 1. A write that issues n fencing tokens increases it by n.</summary>
     public int VersionStep { get; init; } = 1;
 
+    /// <summary>
+    /// The epoch in which the write was decided. The new version is above it, and the write conflicts in any other epoch. Null: recoveries
+    /// do not affect this write.
+    /// </summary>
+    internal long? Epoch { get; init; }
+
     /// <summary>The state as JSON text, at most <see cref="StateBytesMax"/> bytes. Ignored by a delete.</summary>
     public string State { get; init; } = "";
 
@@ -53,7 +59,10 @@ public sealed record RecordWrite
     public ImmutableArray<CommitSpan> Spans { get; init; } = [];
 
     /// <summary>The version of the record after the commit. For a deleted record, the new floor of its slot.</summary>
-    public long NewVersion => checked(ExpectedVersion + VersionStep);
+    public long NewVersion => checked(Math.Max(ExpectedVersion, Epoch ?? long.MinValue) + VersionStep);
+
+    /// <summary>Whether a database in this epoch must refuse the write as a conflict.</summary>
+    internal bool IsOutdatedIn(long epoch) => Epoch is { } decided && decided != epoch;
 }
 
 public enum WriteAction

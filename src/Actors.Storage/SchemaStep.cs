@@ -24,10 +24,3 @@ internal static class SchemaVersion
         => $"{place} has schema version {text}, but this program only supports versions up to {latest}. Nothing was changed. "
             + "Run the newer program, or restore a backup from before the upgrade.";
 }
-
-/// <summary>A database whose schema has a version.</summary>
-internal interface IVersionedDatabase
-{
-    /// <summary>Throws if this build does not know the version. Writes nothing.</summary>
-    Task CheckVersionAsync(CancellationToken cancellationToken);
-}

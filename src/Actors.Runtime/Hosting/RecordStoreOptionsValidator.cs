@@ -15,6 +15,7 @@ internal sealed class RecordStoreOptionsValidator : IValidateOptions<RecordStore
         .Range(nameof(options.WaitingBytesMax), options.WaitingBytesMax, 4L * 1024 * 1024, 16L * 1024 * 1024 * 1024)
         .Range(nameof(options.WaitingReadsMax), options.WaitingReadsMax, 1024, 1_000_000)
         .Range(nameof(options.QueriesMax), options.QueriesMax, 16, 10_000)
+        .Range(nameof(options.RestoreHold), options.RestoreHold, TimeSpan.Zero, TimeSpan.FromHours(24))
         .Require(nameof(options.SecretKeys), "***", options.SecretKeys.All(IsKey), "Use 32 bytes in base64 for each key. Create one with 'openssl rand -base64 32'.")
         .Result();
 

@@ -4,17 +4,27 @@ namespace Actors.Storage.Memory;
 /// Keeps records in memory. It behaves like the durable databases, except that everything is lost when the process ends. For tests, and
 /// for nodes whose state may be lost.
 /// </summary>
-public sealed class MemoryDatabase(TimeProvider time) : IRecordDatabase
+public sealed class MemoryDatabase : IRecordDatabase
 {
-    private readonly SlewingTimeProvider _clock = new(time);
+    private readonly SlewingTimeProvider _clock;
     private readonly Lock _gate = new();
     private readonly MemoryTables _tables = new();
+    private readonly MemoryMember _member;
+
+    /// <param name="time">The clock of the database.</param>
+    public MemoryDatabase(TimeProvider time)
+    {
+        _clock = new SlewingTimeProvider(time);
+        _member = new MemoryMember(_tables, _gate, _clock);
+    }
 
     public int Lanes => 1;
 
     public string Id { get; } = Guid.NewGuid().ToString("N")[..8];
 
     IStartIndex IRecordDatabase.Starts => new MemoryStartIndex(_tables, _gate);
+
+    IStoreMember IRecordDatabase.Member => _member;
 
     public Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -25,7 +35,7 @@ public sealed class MemoryDatabase(TimeProvider time) : IRecordDatabase
         lock (_gate)
         {
             var now = _clock.GetUtcNow();
-            for (var i = 0; i < results.Length; i++) results[i] = _tables.Commit(writes[i], now);
+            for (var i = 0; i < results.Length; i++) results[i] = _tables.Commit(writes[i], _member.Epoch.Number, now);
         }
 
         return Task.FromResult<IReadOnlyList<WriteResult>>(results);

@@ -21,8 +21,11 @@ internal sealed class MemoryTables
         return before < 0 ? _floor : _events[before].Position;
     }
 
-    internal WriteResult Commit(RecordWrite write, DateTimeOffset now)
+    internal long HighestVersion() => _records.Values.Select(record => record.Version).Concat(_floors.Values).DefaultIfEmpty().Max();
+
+    internal WriteResult Commit(RecordWrite write, long epoch, DateTimeOffset now)
     {
+        if (write.IsOutdatedIn(epoch)) return WriteResult.Conflict;
         foreach (var receipt in write.Receipts)
         {
             if (Find(write.Key, receipt.RequestId, now) is not null) return WriteResult.ReceiptExists;

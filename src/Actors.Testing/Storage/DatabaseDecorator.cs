@@ -14,6 +14,8 @@ public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase
 
     IStartIndex? IRecordDatabase.Starts => Inner.Starts;
 
+    IStoreMember? IRecordDatabase.Member => Inner.Member;
+
     public virtual Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken) => Inner.MigrateAsync(slots, cancellationToken);
 
     public virtual Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes) => Inner.CommitAsync(writes);

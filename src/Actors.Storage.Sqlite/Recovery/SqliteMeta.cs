@@ -1,0 +1,64 @@
+using System.Globalization;
+using Actors.Hosting;
+
+namespace Actors.Storage.Sqlite;
+
+/// <summary>Reads and writes what a file knows about its store. See src/Actors.Storage/Recovery/README.md.</summary>
+internal static class SqliteMeta
+{
+    internal static DatabaseFacts Inspect(SqliteSession session, string path)
+    {
+        if (SqliteSchema.ReadVersion(session, path) == 0) return new DatabaseFacts(path);
+        var isUsed = session.Scalar("select 1 where exists (select 1 from record) or exists (select 1 from slot_floor)") is not null;
+        return new DatabaseFacts(path, Get(session, "id"), Get(session, "slots"), Get(session, MetaKeys.Members), isUsed);
+    }
+
+    internal static DatabaseEpoch Epoch(SqliteSession session) => DatabaseEpoch.Parse(Get(session, MetaKeys.Epoch), Get(session, MetaKeys.Hold));
+
+    internal static DatabaseReport Report(SqliteSession session, DateTimeOffset now)
+    {
+        var lastEvent = (long?)session.Scalar("select at from event order by position desc limit 1");
+        var lastEventAt = lastEvent is { } micros ? SqliteValues.Instant(micros) : (DateTimeOffset?)null;
+        return new DatabaseReport(Epoch(session), now, lastEventAt, DatabaseReport.ParseTime(Get(session, MetaKeys.BackupAt)));
+    }
+
+    internal static long HighestVersion(SqliteSession session) => (long)session.Scalar(
+        "select max(coalesce((select max(version) from record), 0), coalesce((select max(floor) from slot_floor), 0))")!;
+
+    /// <summary>Recovers a file that has the mark of a backup. Returns its epoch.</summary>
+    /// <exception cref="ActorsSetupException">The clock is behind the data.</exception>
+    internal static DatabaseEpoch RecoverIfRestored(SqliteSession session, string place, DateTimeOffset now)
+    {
+        if (Get(session, MetaKeys.Restored) is null) return Epoch(session);
+        var report = Report(session, now);
+        if (Epochs.ExplainClock(place, now, report.Epoch.Number, report.LastEventAt) is { } fault) throw new ActorsSetupException(fault);
+        return Recover(session, Epochs.At(now), hold: null);
+    }
+
+    internal static DatabaseEpoch Recover(SqliteSession session, long epoch, TimeSpan? hold) => session.Transaction(() =>
+    {
+        var found = Epoch(session);
+        if (found.Number >= epoch) return found;
+        var next = found.Next(epoch, hold);
+        SqliteSchema.SetMeta(session, MetaKeys.Epoch, epoch.ToString(CultureInfo.InvariantCulture));
+        SqliteSchema.SetMeta(session, MetaKeys.Hold, next.HoldText);
+        Remove(session, MetaKeys.Restored);
+
+        // Earlier builds know no epoch, and would issue lost tokens again.
+        SqliteSchema.SetMeta(session, "schema", SqliteSchema.Latest.ToString(CultureInfo.InvariantCulture));
+        return next;
+    });
+
+    internal static DatabaseEpoch EndHold(SqliteSession session, long epoch) => session.Transaction(() =>
+    {
+        if (Epoch(session).Number == epoch) Remove(session, MetaKeys.Hold);
+        return Epoch(session);
+    });
+
+    internal static int Join(SqliteSession session, string members)
+        => session.Transaction(() => session.Execute("insert or ignore into meta values ($1, $2)", MetaKeys.Members, members));
+
+    private static string? Get(SqliteSession session, string key) => SqliteSchema.Meta(session, key);
+
+    private static void Remove(SqliteSession session, string key) => session.Execute("delete from meta where key = $1", key);
+}

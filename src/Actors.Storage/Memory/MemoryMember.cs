@@ -1,0 +1,46 @@
+namespace Actors.Storage.Memory;
+
+/// <summary>The epoch of a <see cref="MemoryDatabase"/>. It is never restored, but tests can recover it.</summary>
+internal sealed class MemoryMember(MemoryTables tables, Lock gate, TimeProvider clock) : IStoreMember
+{
+    private volatile DatabaseEpoch _epoch = DatabaseEpoch.First;
+
+    public string Place => "The database in memory";
+
+    public DatabaseEpoch Epoch => _epoch;
+
+    // It has no slots of its own, so it fits into any store.
+    public Task<DatabaseFacts> InspectAsync(CancellationToken cancellationToken) => Task.FromResult(new DatabaseFacts($"{Guid.NewGuid()}"));
+
+    public Task JoinAsync(string members, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task<DatabaseReport> RefreshAsync(CancellationToken cancellationToken)
+        => Task.FromResult(new DatabaseReport(_epoch, clock.GetUtcNow(), LastEventAt: null, BackupAt: null));
+
+    public Task<long> HighestVersionAsync(CancellationToken cancellationToken)
+    {
+        lock (gate) return Task.FromResult(tables.HighestVersion());
+    }
+
+    public Task RecoverAsync(long epoch, TimeSpan? hold, CancellationToken cancellationToken)
+    {
+        lock (gate)
+        {
+            if (_epoch.Number < epoch) _epoch = _epoch.Next(epoch, hold);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public Task EndHoldAsync(long epoch, CancellationToken cancellationToken)
+    {
+        lock (gate)
+        {
+            if (_epoch.Number == epoch) _epoch = new DatabaseEpoch(epoch);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public Exception Refuse(string message) => new InvalidOperationException(message);
+}

@@ -1,0 +1,68 @@
+using System.Globalization;
+
+namespace Actors.Storage;
+
+/// <summary>A database that knows its store, and can be recovered after a restore. See README.md in this folder.</summary>
+internal interface IStoreMember
+{
+    /// <summary>Names the database as the subject of a sentence, without secrets.</summary>
+    string Place { get; }
+
+    /// <summary>The epoch that this process last saw; null until the database is open.</summary>
+    DatabaseEpoch? Epoch { get; }
+
+    /// <summary>Reads what the database is, before it is migrated. Writes nothing, and throws if its format is unknown.</summary>
+    Task<DatabaseFacts> InspectAsync(CancellationToken cancellationToken);
+
+    /// <summary>Whether an exception of <see cref="InspectAsync"/> only means that the database cannot be reached now.</summary>
+    bool IsOutage(Exception exception) => false;
+
+    /// <summary>Sets the id of a database that is not open yet. Otherwise cursors that name it would count as foreign.</summary>
+    void Expect(string id)
+    {
+    }
+
+    /// <summary>
+    /// Makes the database open without a recovery by its clock, because <see cref="RecoverAsync"/> follows with a number of the operator.
+    /// </summary>
+    void DeferRecovery()
+    {
+    }
+
+    /// <summary>Records <see cref="MetaKeys.Members"/>, unless the database has them.</summary>
+    Task JoinAsync(string members, CancellationToken cancellationToken);
+
+    /// <summary>Asks the database, and updates <see cref="Epoch"/>.</summary>
+    Task<DatabaseReport> RefreshAsync(CancellationToken cancellationToken);
+
+    /// <summary>Returns the highest version of all records and floors. Reads the whole table.</summary>
+    Task<long> HighestVersionAsync(CancellationToken cancellationToken);
+
+    /// <summary>Raises the epoch and holds grants. Does nothing if the database already has this epoch or a later one.</summary>
+    Task RecoverAsync(long epoch, TimeSpan? hold, CancellationToken cancellationToken);
+
+    /// <summary>Ends the hold, if the database still has this epoch.</summary>
+    Task EndHoldAsync(long epoch, CancellationToken cancellationToken);
+
+    /// <summary>Creates the exception that hosts show without a stack trace. This assembly does not know its type.</summary>
+    Exception Refuse(string message);
+}
+
+/// <summary>What a database is, before it is migrated.</summary>
+/// <param name="Location">Equal for two addresses of the same database.</param>
+/// <param name="Id">Null if the database is empty, or of 0.1.0.</param>
+/// <param name="Slots">The slots that it was created with; null if it is empty.</param>
+/// <param name="Members">See <see cref="MetaKeys.Members"/>; null until this build has started with all of them.</param>
+/// <param name="IsUsed">Whether a record was ever written.</param>
+internal sealed record DatabaseFacts(string Location, string? Id = null, string? Slots = null, string? Members = null, bool IsUsed = false)
+{
+    internal bool IsEmpty => Slots is null;
+}
+
+/// <summary>The state of an open database. All times are by its clock.</summary>
+internal sealed record DatabaseReport(DatabaseEpoch Epoch, DateTimeOffset Now, DateTimeOffset? LastEventAt, DateTimeOffset? BackupAt)
+{
+    /// <summary>Reads <see cref="MetaKeys.BackupAt"/>. It is only shown, so an unreadable value counts as no backup.</summary>
+    internal static DateTimeOffset? ParseTime(string? text)
+        => DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
+}

@@ -1,0 +1,26 @@
+namespace Actors.Storage;
+
+/// <summary>The entries of the table <c>meta</c> that describe the store. See README.md in this folder.</summary>
+internal static class MetaKeys
+{
+    /// <summary>The ids of the store's databases in their order, separated by commas.</summary>
+    internal const string Members = "members";
+
+    /// <summary>See <see cref="Epochs"/>. Absent until the first recovery.</summary>
+    internal const string Epoch = "epoch";
+
+    /// <summary>Present while grants are held: seconds, or empty for the setting of the silos.</summary>
+    internal const string Hold = "hold";
+
+    /// <summary>With any value, the database is recovered before it is used.</summary>
+    internal const string Restored = "restored";
+
+    /// <summary>When the last complete backup was made, as RFC 3339 in UTC.</summary>
+    internal const string BackupAt = "backup_at";
+
+    /// <summary>PostgreSQL: the server and the tables on which the store was last verified.</summary>
+    internal const string Stamp = "stamp";
+
+    /// <summary>PostgreSQL: the difference between the positions of new events and their transaction numbers.</summary>
+    internal const string EventOffset = "event_offset";
+}

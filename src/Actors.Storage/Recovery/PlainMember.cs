@@ -1,0 +1,26 @@
+namespace Actors.Storage;
+
+/// <summary>Stands for a database of another driver, which records nothing about its store, and so cannot be checked or recovered.</summary>
+internal sealed class PlainMember(TimeProvider time) : IStoreMember
+{
+    public string Place => "The database";
+
+    public DatabaseEpoch Epoch => DatabaseEpoch.First;
+
+    public Task<DatabaseFacts> InspectAsync(CancellationToken cancellationToken) => Task.FromResult(new DatabaseFacts($"{Guid.NewGuid()}"));
+
+    public Task JoinAsync(string members, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task<DatabaseReport> RefreshAsync(CancellationToken cancellationToken)
+        => Task.FromResult(new DatabaseReport(Epoch, time.GetUtcNow(), LastEventAt: null, BackupAt: null));
+
+    public Task<long> HighestVersionAsync(CancellationToken cancellationToken) => throw Unsupported();
+
+    public Task RecoverAsync(long epoch, TimeSpan? hold, CancellationToken cancellationToken) => throw Unsupported();
+
+    public Task EndHoldAsync(long epoch, CancellationToken cancellationToken) => throw Unsupported();
+
+    public Exception Refuse(string message) => new InvalidOperationException(message);
+
+    private static NotSupportedException Unsupported() => new("Only databases in SQLite, PostgreSQL and memory can be recovered.");
+}

@@ -1,0 +1,88 @@
+using Microsoft.Extensions.Logging;
+
+namespace Actors.Storage;
+
+/// <summary>The databases as one store: opens them, and watches over them until the store closes.</summary>
+internal sealed class StoreMembers : IAsyncDisposable
+{
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly IReadOnlyList<IRecordDatabase> _databases;
+    private readonly IStoreMember[] _members;
+    private readonly StoreOpening _opening;
+    private readonly CancellationTokenSource _closing = new();
+    private Task? _watching;
+
+    internal StoreMembers(IReadOnlyList<IRecordDatabase> databases, RecordStoreOptions options, TimeProvider time, ILogger logger)
+    {
+        _databases = databases;
+        _members = [.. databases.Select(database => database.Member ?? new PlainMember(time))];
+        _opening = new StoreOpening(databases, _members, logger);
+        Recovery = new StoreRecovery(_members, options.RestoreHold, time, logger);
+    }
+
+    internal StoreRecovery Recovery { get; }
+
+    internal long EpochOf(int database) => _members[database].Epoch?.Number ?? 0;
+
+    internal async Task OpenAsync(CancellationToken cancellationToken)
+    {
+        var down = await _opening.OpenAsync(cancellationToken).ConfigureAwait(false);
+        await Recovery.AdvanceAsync(cancellationToken).ConfigureAwait(false);
+        var closing = _closing.Token;
+        using var flow = ExecutionContext.SuppressFlow();
+        _watching ??= Task.Run(
+            () => Task.WhenAll([Recovery.WatchAsync(closing), .. down.Select(index => _opening.OpenLaterAsync(index, closing))]),
+            CancellationToken.None);
+    }
+
+    /// <summary>Starts a new epoch in all databases, and opens them first if they are not open.</summary>
+    internal async Task<long> RecoverAsync(TimeSpan? hold, long? above, CancellationToken cancellationToken)
+    {
+        if (_watching is null)
+        {
+            foreach (var member in _members) member.DeferRecovery();
+            await _opening.OpenAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        return await Recovery.RecoverAsync(hold, above, cancellationToken).ConfigureAwait(false);
+    }
+
+    internal async Task<StoreStatus> DescribeAsync(CancellationToken cancellationToken)
+    {
+        var answers = await Task.WhenAll(_members.Select(member => AskAsync(member, cancellationToken))).ConfigureAwait(false);
+        var ranges = SlotRange.Split(_members.Length);
+        DatabaseStatus[] databases = [.. answers.Select((answer, i) => new DatabaseStatus(_databases[i].Id, ranges[i], answer.Fault))];
+        var epoch = _members.Max(member => member.Epoch?.Number ?? 0);
+
+        // The oldest, in case a backup ended before it had told all databases.
+        var backup = answers.Select(answer => answer.Report).Where(report => report?.BackupAt is not null).MinBy(report => report!.BackupAt);
+        var age = backup?.Now - backup?.BackupAt;
+        return new StoreStatus(databases, epoch, Recovery.HoldLeft(epoch), backup?.BackupAt, age < TimeSpan.Zero ? TimeSpan.Zero : age);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_closing.IsCancellationRequested) return;
+        await _closing.CancelAsync().ConfigureAwait(false);
+        if (_watching is not null) await _watching.ConfigureAwait(false);
+        _closing.Dispose();
+    }
+
+    private static async Task<(DatabaseReport? Report, string? Fault)> AskAsync(IStoreMember member, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var refresh = member.RefreshAsync(cancellationToken);
+            return (await refresh.WaitAsync(AnswerTimeout, TimeProvider.System, cancellationToken).ConfigureAwait(false), null);
+        }
+        catch (TimeoutException)
+        {
+            return (null, $"It did not answer within {AnswerTimeout.TotalSeconds} s.");
+        }
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            return (null, exception.Message);
+        }
+    }
+}

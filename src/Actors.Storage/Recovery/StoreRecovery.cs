@@ -1,0 +1,162 @@
+using Microsoft.Extensions.Logging;
+
+namespace Actors.Storage;
+
+/// <summary>Brings all databases to the same epoch, and holds grants until lost leases have ended. See README.md in this folder.</summary>
+internal sealed partial class StoreRecovery(IReadOnlyList<IStoreMember> members, TimeSpan usualHold, TimeProvider time, ILogger logger)
+{
+    // A holder's clock may run 5 % slower than this one.
+    private const double ClockRateBound = 1.05;
+
+    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
+
+    private volatile Countdown? _countdown;
+
+    /// <summary>Returns zero if a grain that was loaded in this epoch may grant, and otherwise an estimate above zero.</summary>
+    internal TimeSpan HoldLeft(long epoch)
+    {
+        if (epoch == 0) return TimeSpan.Zero;
+        for (var i = 0; i < members.Count; i++)
+        {
+            if (members[i].Epoch is { IsHeld: false } ended && ended.Number == epoch) return TimeSpan.Zero;
+        }
+
+        if (_countdown is { } countdown && countdown.Epoch == epoch)
+        {
+            var left = countdown.Length - time.GetElapsedTime(countdown.Since);
+            return left > TimeSpan.Zero ? left : TimeSpan.Zero;
+        }
+
+        return HoldLength() + Period;
+    }
+
+    /// <summary>Starts a new epoch in all databases, and returns it.</summary>
+    internal async Task<long> RecoverAsync(TimeSpan? hold, long? above, CancellationToken cancellationToken)
+    {
+        var reports = await Task.WhenAll(members.Select(member => member.RefreshAsync(cancellationToken))).ConfigureAwait(false);
+        var epoch = above is { } given
+            ? await EpochAboveAsync(given, reports, cancellationToken).ConfigureAwait(false)
+            : EpochByClock(members.Zip(reports));
+        foreach (var member in members) await member.RecoverAsync(epoch, hold, cancellationToken).ConfigureAwait(false);
+        StartCountdown();
+        return epoch;
+    }
+
+    /// <summary>Does the next step of a recovery, if one is in progress. Otherwise it asks no database.</summary>
+    internal async Task AdvanceAsync(CancellationToken cancellationToken)
+    {
+        if (IsSettled()) return;
+        var answers = await Task.WhenAll(members.Select(member => TryRefreshAsync(member, cancellationToken))).ConfigureAwait(false);
+        await AlignAsync([.. answers.OfType<(IStoreMember, DatabaseReport)>()], cancellationToken).ConfigureAwait(false);
+        StartCountdown();
+        if (_countdown is not { } countdown || HoldLeft(countdown.Epoch) > TimeSpan.Zero) return;
+
+        var holding = members.Where(member => member.Epoch is { IsHeld: true } held && held.Number == countdown.Epoch).ToList();
+        foreach (var member in holding) await member.EndHoldAsync(countdown.Epoch, cancellationToken).ConfigureAwait(false);
+        if (holding.Count > 0) LogEnded();
+    }
+
+    /// <summary>Calls <see cref="AdvanceAsync"/> until the store closes.</summary>
+    internal async Task WatchAsync(CancellationToken closing)
+    {
+        string? logged = null;
+        while (!closing.IsCancellationRequested)
+        {
+            await Task.Delay(Period, TimeProvider.System, closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            try
+            {
+                await AdvanceAsync(closing).ConfigureAwait(false);
+            }
+            catch (Exception exception)
+            {
+                if (exception.Message != logged && !closing.IsCancellationRequested) LogFailed(exception.Message);
+                logged = exception.Message;
+            }
+        }
+    }
+
+    private bool IsSettled()
+    {
+        DatabaseEpoch? first = null;
+        for (var i = 0; i < members.Count; i++)
+        {
+            if (members[i].Epoch is not { } epoch) continue;
+            first ??= epoch;
+            if (epoch.IsHeld || epoch.Number != first.Number) return false;
+        }
+
+        return true;
+    }
+
+    private static async Task<(IStoreMember, DatabaseReport)?> TryRefreshAsync(IStoreMember member, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return member.Epoch is null ? null : (member, await member.RefreshAsync(cancellationToken).ConfigureAwait(false));
+        }
+        catch (Exception exception) when (member.IsOutage(exception))
+        {
+            // The others are recovered without it. The countdown waits until it has their epoch.
+            return null;
+        }
+    }
+
+    private static async Task AlignAsync(List<(IStoreMember Member, DatabaseReport Report)> answers, CancellationToken cancellationToken)
+    {
+        if (answers.DistinctBy(answer => answer.Report.Epoch.Number).Count() <= 1) return;
+        var newest = answers.Select(answer => answer.Report.Epoch).MaxBy(epoch => epoch.Number)!;
+
+        // A hold ends only after all had its epoch. So a database that is behind after that was restored, and has lost numbers above it.
+        var epoch = newest.IsHeld ? newest.Number : EpochByClock(answers);
+        foreach (var (member, _) in answers) await member.RecoverAsync(epoch, newest.Hold, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static long EpochByClock(IEnumerable<(IStoreMember Member, DatabaseReport Report)> answers)
+    {
+        long epoch = 0;
+        foreach (var (member, report) in answers)
+        {
+            var fault = Epochs.ExplainClock(member.Place, report.Now, report.Epoch.Number, report.LastEventAt);
+            if (fault is not null) throw member.Refuse(fault);
+            epoch = Math.Max(epoch, Epochs.At(report.Now));
+        }
+
+        return epoch;
+    }
+
+    private async Task<long> EpochAboveAsync(long above, DatabaseReport[] reports, CancellationToken cancellationToken)
+    {
+        var versions = await Task.WhenAll(members.Select(member => member.HighestVersionAsync(cancellationToken))).ConfigureAwait(false);
+        var used = Math.Max(versions.Max(), reports.Max(report => report.Epoch.Number));
+        var clock = reports.Max(report => Epochs.At(report.Now));
+        var epoch = clock <= Epochs.Max ? Math.Max(above, clock) : above;
+        if (epoch > used && epoch <= Epochs.Max) return epoch;
+        throw members[0].Refuse($"The number {above} cannot be used. Nothing was changed. Use one from {used + 1} to {Epochs.Max}.");
+    }
+
+    // Only when no database can still renew a lease from before the recovery.
+    private void StartCountdown()
+    {
+        if (members[0].Epoch is not { } first || members.Any(member => member.Epoch?.Number != first.Number)) return;
+        if (_countdown?.Epoch == first.Number || members.All(member => member.Epoch is { IsHeld: false })) return;
+        var length = HoldLength();
+        _countdown = new Countdown(first.Number, time.GetTimestamp(), length);
+        LogHolding(Math.Ceiling(length.TotalSeconds), first.Number);
+    }
+
+    private TimeSpan HoldLength() => (members.Max(member => member.Epoch?.Hold) ?? usualHold) * ClockRateBound;
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The store is recovering from a restore. No lock, role or partition is granted for {Seconds} s, so that earlier leases "
+            + "end first. New tokens, terms and versions are above {Epoch}.")]
+    private partial void LogHolding(double seconds, long epoch);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The store has recovered. Locks, roles and partitions are granted again.")]
+    private partial void LogEnded();
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The recovery of the store cannot continue yet. {Fault}")]
+    private partial void LogFailed(string fault);
+
+    private sealed record Countdown(long Epoch, long Since, TimeSpan Length);
+}

@@ -1,0 +1,16 @@
+namespace Actors.Storage;
+
+/// <summary>The state of the store, for operators.</summary>
+/// <param name="Databases">The databases, in their order.</param>
+/// <param name="Epoch">The highest epoch; see <see cref="Epochs"/>.</param>
+/// <param name="HoldLeft">An estimate of how long grants are still held; zero if they are not.</param>
+/// <param name="BackupAt">When the last backup was made; null if there is none, or no database answers.</param>
+/// <param name="BackupAge">Its age, by the clock of the database.</param>
+internal sealed record StoreStatus(
+    IReadOnlyList<DatabaseStatus> Databases, long Epoch, TimeSpan HoldLeft, DateTimeOffset? BackupAt, TimeSpan? BackupAge)
+{
+    internal DateTimeOffset? RecoveredAt => Epoch > 0 ? Epochs.TimeOf(Epoch) : null;
+}
+
+/// <summary>One database. <paramref name="Fault"/> says why it cannot be used now, and is null if it can.</summary>
+internal sealed record DatabaseStatus(string Id, SlotRange Slots, string? Fault);
