@@ -20,6 +20,8 @@ internal sealed class SqliteSession : IDisposable
             _connection.Open();
             // FULL: a commit is on the disk before it is acknowledged, also if the power fails.
             Once("pragma busy_timeout = 5000; pragma journal_mode = wal; pragma synchronous = full; pragma temp_store = memory");
+            // On macOS, a plain fsync leaves the data in the cache of the disk. Other systems ignore these.
+            Once("pragma fullfsync = on; pragma checkpoint_fullfsync = on");
             // Otherwise the log keeps the size of the largest transaction, such as a migration, until the node stops.
             Once($"pragma journal_size_limit = {64 * 1024 * 1024}");
         }
