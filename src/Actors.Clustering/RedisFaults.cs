@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Authentication;
 using Orleans.Clustering.Redis;
 using StackExchange.Redis;
 
@@ -10,6 +11,14 @@ internal static class RedisFaults
     /// <summary>Returns a message for the user, or null if a retry may succeed.</summary>
     internal static string? Explain(Exception exception, string place)
     {
+        // First, because the client reports this as a failure to authenticate, like a wrong password.
+        if (FindTlsFault(exception) is { } tls)
+        {
+            return $"Redis at {place} failed the TLS handshake: {tls.Message.TrimEnd('.')}. If its certificate is not trusted, add its "
+                + "authority to this machine's certificates, or name its file in SSL_CERT_FILE. "
+                + "If the certificate has another name, add sslHost=NAME to ConnectionStrings:actors-redis.";
+        }
+
         for (var inner = exception; inner is not null; inner = inner.InnerException)
         {
             if (inner is RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure } || IsRefusal(inner.Message))
@@ -34,6 +43,9 @@ internal static class RedisFaults
 
     /// <summary>An address as host:port.</summary>
     internal static string Text(EndPoint endpoint) => endpoint is DnsEndPoint name ? $"{name.Host}:{name.Port}" : $"{endpoint}";
+
+    private static AuthenticationException? FindTlsFault(Exception? exception)
+        => exception is null ? null : exception as AuthenticationException ?? FindTlsFault(exception.InnerException);
 
     // The client refuses the number itself if it may read the server's configuration.
     private static bool IsUnknownDatabase(string message)

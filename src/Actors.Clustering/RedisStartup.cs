@@ -141,7 +141,9 @@ internal static class RedisState
 
         if (info.GetValueOrDefault("aof_enabled") == "0")
         {
-            faults.Add("it has no append-only file (appendonly no), so a restart loses the membership table. Set appendonly yes");
+            faults.Add(
+                "it has no append-only file (appendonly no), so a restart loses the membership table. Set appendonly yes. "
+                + "If the service has no such setting, set Actors:Clustering:Provider (Actors__Clustering__Provider) to Postgres");
         }
 
         return faults;
