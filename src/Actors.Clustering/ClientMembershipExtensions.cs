@@ -3,6 +3,7 @@ using Actors.Security;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 
 namespace Orleans.Hosting;
@@ -43,7 +44,8 @@ internal static class ClientMembershipExtensions
                 client.UseConnectionRetryFilter<SiloRetryFilter>();
                 break;
             case ClusteringProvider.Postgres:
-                client.Services.AddSingleton<PostgresMembership>();
+                client.Services.AddSingleton(
+                    services => new PostgresMembership(services.GetRequiredService<IOptions<ClusteringOptions>>(), services, isClient: true));
                 client.UseAdoNetClustering(options => options.Configure<PostgresMembership>((bound, membership) =>
                 {
                     bound.Invariant = PostgresMembership.Invariant;

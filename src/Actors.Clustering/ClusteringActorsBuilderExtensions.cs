@@ -34,6 +34,25 @@ public static class ClusteringActorsBuilderExtensions
         options.Postgres = connectionString;
     });
 
+    /// <summary>Keeps the membership of the cluster in PostgreSQL, and signs in with a password that changes.</summary>
+    /// <param name="actors">The builder.</param>
+    /// <param name="connectionString">An Npgsql or libpq connection string, or a <c>postgres://</c> URL.</param>
+    /// <param name="passwordProvider">
+    /// Returns the password for a new connection, such as a token of AWS IAM or Microsoft Entra. It is called for each one, so it should
+    /// cache what is slow to get. It replaces a password in <paramref name="connectionString"/>.
+    /// </param>
+    /// <example>
+    /// <code>
+    /// builder.AddActorsClient(actors => actors.UsePostgresClustering("Host=db;Username=app;Database=app", tokens.GetAsync));
+    /// </code>
+    /// </example>
+    public static ActorsBuilder UsePostgresClustering(
+        this ActorsBuilder actors, string connectionString, Func<CancellationToken, ValueTask<string>> passwordProvider)
+    {
+        ArgumentNullException.ThrowIfNull(passwordProvider);
+        return actors.UsePostgresClustering(connectionString).Configure(options => options.PostgresPasswordProvider = passwordProvider);
+    }
+
     private static ActorsBuilder Configure(this ActorsBuilder actors, Action<ClusteringOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(actors);

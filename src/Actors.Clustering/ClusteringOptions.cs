@@ -28,6 +28,9 @@ public sealed class ClusteringOptions
     /// </summary>
     public string? Postgres { get; set; }
 
+    /// <summary>Returns the password for a new connection to <see cref="Postgres"/>. Default: none.</summary>
+    internal Func<CancellationToken, ValueTask<string>>? PostgresPasswordProvider { get; set; }
+
     /// <summary>How long a silo's start waits for a Redis or PostgreSQL that cannot be reached. 0 to 1 h. <c>Actors:Clustering:StartTimeout</c>. Default: 30 s.</summary>
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(30);
 

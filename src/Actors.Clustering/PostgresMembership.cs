@@ -10,18 +10,25 @@ internal sealed class PostgresMembership : IAsyncDisposable
     /// <summary>The name of the driver in Orleans' provider.</summary>
     internal const string Invariant = "Npgsql";
 
-    public PostgresMembership(IOptions<ClusteringOptions> options)
+    // Orleans' provider names its table without a schema. The queries of PostgresMembershipSchema rely on read committed.
+    private const string Settings =
+        $"set search_path = {PostgresMembershipSchema.Name}; set default_transaction_isolation = 'read committed'";
+
+    private readonly string _address;
+    private readonly PostgresPassword? _password;
+
+    /// <param name="options">The address.</param>
+    /// <param name="services">The process's settings and logging, to follow a password in a file.</param>
+    /// <param name="isClient">Whether the process only reads the table, which a standby can answer too.</param>
+    public PostgresMembership(IOptions<ClusteringOptions> options, IServiceProvider? services = null, bool isClient = false)
     {
-        var builder = new NpgsqlDataSourceBuilder(PostgresAddress.Read(options.Value.Postgres!));
-        var text = builder.ConnectionStringBuilder;
-        text.SearchPath = PostgresMembershipSchema.Name;
-        text.ApplicationName = "actors-membership";
-        PostgresStart.UsePrimary(text);
-        text.MaxPoolSize = 4;
-        // A silo writes a heartbeat every 2 s, so a result that takes much longer is useless.
-        text.Timeout = 5;
-        text.CommandTimeout = 5;
-        Place = PostgresFaults.Place(text);
+        _address = PostgresAddress.Read(options.Value.Postgres!);
+        var provider = options.Value.PostgresPasswordProvider ?? PasswordFile.Follow(options.Value.Postgres!, services);
+        _password = provider is null ? null : new PostgresPassword(provider);
+        var builder = CreateBuilder();
+        var session = new PostgresSession(Settings, needsPrimary: !isClient, BuildPlain);
+        builder.UsePhysicalConnectionInitializer(session.Prepare, session.PrepareAsync);
+        Place = PostgresFaults.Place(builder.ConnectionStringBuilder);
         Source = builder.Build();
     }
 
@@ -36,9 +43,9 @@ internal sealed class PostgresMembership : IAsyncDisposable
     {
         for (var inner = exception; inner is not null; inner = inner.InnerException)
         {
-            if (inner is PostgresException refused && !PostgresFaults.MayPass(refused) && !IsMissing(refused))
+            if (inner is NpgsqlException refused && !PostgresFaults.MayPass(refused) && !IsMissing(refused))
             {
-                return $"{Place} cannot be used: {refused.Message}. {PostgresFaults.Advice(refused, PostgresMembershipSchema.Name)}";
+                return $"{Place} cannot be used: {PostgresFaults.Explain(refused, PostgresMembershipSchema.Name)}";
             }
         }
 
@@ -51,4 +58,31 @@ internal sealed class PostgresMembership : IAsyncDisposable
         => exception is PostgresException { SqlState: PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName } or ArgumentOutOfRangeException;
 
     public ValueTask DisposeAsync() => Source.DisposeAsync();
+
+    private NpgsqlDataSource BuildPlain()
+    {
+        var builder = CreateBuilder();
+        builder.ConnectionStringBuilder.Pooling = false;
+        builder.ConfigureTypeLoading(types => types.EnableTypeLoading(false));
+        return builder.Build();
+    }
+
+    private NpgsqlDataSourceBuilder CreateBuilder()
+    {
+        var builder = new NpgsqlDataSourceBuilder(_address);
+        var text = builder.ConnectionStringBuilder;
+        text.SearchPath = null;
+        text.ApplicationName = "actors-membership";
+        PostgresStart.UsePrimary(text);
+        text.MaxPoolSize = 4;
+        // A reset would undo the settings.
+        text.NoResetOnClose = true;
+        // A silo writes a heartbeat every 2 s, so a result that takes much longer is useless.
+        text.Timeout = 5;
+        text.CommandTimeout = 5;
+        if (_password is null) return builder;
+
+        PostgresPassword.RemoveFrom(text);
+        return builder.UsePasswordProvider(_password.Get, _password.GetAsync);
+    }
 }

@@ -99,8 +99,14 @@ internal static class PostgresMembershipSchema
 
     private static async Task CreateAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        await ScalarAsync(
-            connection, $"create schema if not exists {Name}; create table schema_version as select {Version} as version; {Tables}", cancellationToken).ConfigureAwait(false);
+        // "If not exists" would need the right to create schemas, which the owner of this one may lack.
+        if (await ScalarAsync(connection, $"select to_regnamespace('{Name}')::text", cancellationToken).ConfigureAwait(false) is not string)
+        {
+            await ScalarAsync(connection, $"create schema {Name}", cancellationToken).ConfigureAwait(false);
+        }
+
+        var tables = $"create table {Name}.schema_version as select {Version} as version; {Tables}";
+        await ScalarAsync(connection, tables, cancellationToken).ConfigureAwait(false);
         foreach (var (key, text) in Queries)
         {
             await ScalarAsync(connection, "insert into OrleansQuery values ($1, $2)", cancellationToken, key, text).ConfigureAwait(false);

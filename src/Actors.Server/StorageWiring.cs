@@ -1,4 +1,5 @@
 using Actors.Clustering;
+using Actors.Storage;
 using Actors.Storage.Postgres;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -27,7 +28,11 @@ internal static class StorageWiring
                 actors.UseSqlite(Path.Combine(options.Data, "actors.db"));
                 break;
             case StorageProvider.Postgres when options.Databases.Count > 0 && addresses.Check.Result().Succeeded:
-                foreach (var database in options.Databases) actors.UsePostgres(database, postgres => Configure(postgres, options, clustering));
+                foreach (var database in options.Databases)
+                {
+                    services.AddSingleton<IRecordDatabase>(provider => CreatePostgres(provider, database, options, clustering));
+                }
+
                 break;
             default:
                 // Also for invalid settings: their validator stops the start, and a missing store would only be reported in addition.
@@ -45,12 +50,19 @@ internal static class StorageWiring
         return (options, [settings, CheckAddresses(configuration, options)]);
     }
 
-    private static void Configure(PostgresStorageOptions postgres, StorageOptions options, ClusteringOptions clustering)
+    private static PostgresDatabase CreatePostgres(
+        IServiceProvider services, string connectionString, StorageOptions options, ClusteringOptions clustering)
     {
-        postgres.ClusterId = clustering.ClusterId;
-        postgres.StartTimeout = options.StartTimeout;
-        postgres.AllowUnsafe = options.AllowUnsafe;
-        postgres.AllowOtherCluster = options.AllowOtherCluster;
+        var postgres = new PostgresStorageOptions
+        {
+            ConnectionString = connectionString,
+            PasswordProvider = PasswordFile.Follow(connectionString, services),
+            ClusterId = clustering.ClusterId,
+            StartTimeout = options.StartTimeout,
+            AllowUnsafe = options.AllowUnsafe,
+            AllowOtherCluster = options.AllowOtherCluster,
+        };
+        return ActivatorUtilities.CreateInstance<PostgresDatabase>(services, postgres);
     }
 
     private static StorageOptions Read(SettingsSection settings, IConfiguration configuration, ClusteringOptions clustering)

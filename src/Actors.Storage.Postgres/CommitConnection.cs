@@ -12,6 +12,9 @@ namespace Actors.Storage.Postgres;
 /// </summary>
 internal sealed class CommitConnection : IDisposable
 {
+    // The id that the driver knows is not that of the server's process if there is a pooler in between.
+    private static readonly ConditionalWeakTable<Socket, StrongBox<int>> ServerProcesses = [];
+
     private readonly NpgsqlConnection _connection;
     private readonly TimeSpan _timeout;
     private readonly Timer _limit;
@@ -22,9 +25,18 @@ internal sealed class CommitConnection : IDisposable
         _timeout = timeout;
         _connection = source.OpenConnection();
         _connection.Notice += (_, told) => _standbyWasSkipped |= IsCancelledWait(told.Notice);
-        ServerProcess = _connection.ProcessID;
         // Looked up before anything is sent, so that an incompatible driver fails at the first commit and not at the first slow one.
-        _limit = new Timer(GiveUp, SocketOf(_connection), Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        var socket = SocketOf(_connection);
+        _limit = new Timer(GiveUp, socket, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        try
+        {
+            ServerProcess = ServerProcesses.GetOrAdd(socket, static (_, self) => self.ReadServerProcess(), this).Value;
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
     }
 
     /// <summary>The id of the server process of this connection.</summary>
@@ -60,6 +72,12 @@ internal sealed class CommitConnection : IDisposable
     {
         _limit.Dispose();
         _connection.Dispose();
+    }
+
+    private StrongBox<int> ReadServerProcess()
+    {
+        using var batch = new NpgsqlBatch { BatchCommands = { Sql.Command("select pg_backend_pid()") } };
+        return Run(batch, static reader => new StrongBox<int>(reader.Read() ? reader.GetInt32(0) : 0));
     }
 
     private void GiveUp(object? socket)

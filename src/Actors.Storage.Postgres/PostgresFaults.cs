@@ -8,9 +8,20 @@ internal static class PostgresFaults
     /// <summary>Returns the beginning of the messages.</summary>
     internal static string Place(NpgsqlConnectionStringBuilder to) => $"PostgreSQL at {to.Host}:{to.Port}, database '{to.Database}',";
 
-    /// <summary>Whether a retry may help: the server cannot be reached, is starting or stopping, or has no free connections.</summary>
+    /// <summary>Whether a retry may help: the server cannot be reached, is starting or stopping, is a standby, or has no free connections.</summary>
     internal static bool MayPass(NpgsqlException exception)
-        => exception is not PostgresException refused || refused.SqlState is ['5', '7', 'P', ..] or PostgresErrorCodes.TooManyConnections or ['0', '8', ..];
+    {
+        if (FindUnusable(exception) is { } unusable) return unusable.MayPass;
+        if (exception is not PostgresException refused) return true;
+        if (IsUnsupportedParameter(refused)) return false;
+        return refused.SqlState is ['5', '7', 'P', ..] or PostgresErrorCodes.TooManyConnections or ['0', '8', ..];
+    }
+
+    /// <summary>Returns what is wrong and what to do about it.</summary>
+    /// <param name="exception">The failure.</param>
+    /// <param name="schema">The schema that the user must be able to create.</param>
+    internal static string Explain(NpgsqlException exception, string schema)
+        => FindUnusable(exception)?.Message ?? $"{exception.Message}. {Advice(exception, schema)}";
 
     /// <summary>Returns what to do about a failure.</summary>
     /// <param name="exception">The failure.</param>
@@ -21,8 +32,24 @@ internal static class PostgresFaults
         PostgresErrorCodes.InvalidAuthorizationSpecification => "Check that the user exists and that pg_hba.conf allows it to connect from this machine.",
         PostgresErrorCodes.InvalidCatalogName => "Create the database with ENCODING 'UTF8', or use another one.",
         PostgresErrorCodes.InsufficientPrivilege
-            => $"Allow the user to create the schema '{schema}' if it is missing. Otherwise start once as the owner of its tables.",
+            => $"If the schema '{schema}' is missing, create it for the user (CREATE SCHEMA {schema} AUTHORIZATION name), "
+                + "or allow the user to create it. If its tables belong to another user, start once as that user.",
+        PostgresErrorCodes.ProtocolViolation when IsUnsupportedParameter(exception)
+            => "A pooler refuses a part of the connection string. Remove Options and Search Path from it, and unset PGOPTIONS.",
         PostgresErrorCodes.DiskFull => "The server's disk is full. Free some space.",
         _ => $"Check that the server is running, that the database exists, and that the user can connect and create the schema '{schema}'.",
+    };
+
+    // PgBouncer reports all of its own errors with one code.
+    private static bool IsUnsupportedParameter(NpgsqlException exception)
+        => exception.Message.Contains("unsupported startup parameter", StringComparison.Ordinal);
+
+    // Npgsql wraps the errors of a password provider, and those of several hosts.
+    private static UnusableServerException? FindUnusable(Exception? exception) => exception switch
+    {
+        null => null,
+        UnusableServerException unusable => unusable,
+        AggregateException all => all.InnerExceptions.Select(FindUnusable).FirstOrDefault(found => found is not null),
+        _ => FindUnusable(exception.InnerException),
     };
 }

@@ -11,11 +11,12 @@ internal sealed class PostgresSources : IAsyncDisposable
 {
     // A statement over arrays must process the rows in the order of the arrays, one by one through an index. That keeps the order of
     // the row locks, and a plan that was made while the table was small stays good when it is large.
-    private const string Plans =
-        "-c enable_hashjoin=off -c enable_mergejoin=off -c enable_seqscan=off -c random_page_cost=1 -c jit=off -c plan_cache_mode=force_generic_plan";
+    private const string Plans = "set enable_hashjoin = off; set enable_mergejoin = off; set enable_seqscan = off; "
+        + "set random_page_cost = 1; set jit = off; set plan_cache_mode = force_generic_plan;";
 
     // CommitPipeline and FeedOrder rely on read committed.
-    private const string Transactions = "-c default_transaction_isolation=read\\ committed -c idle_in_transaction_session_timeout=30000";
+    private const string Transactions =
+        "set default_transaction_isolation = 'read committed'; set idle_in_transaction_session_timeout = 30000;";
 
     private const int ListConnectionsMax = 4;
 
@@ -28,11 +29,11 @@ internal sealed class PostgresSources : IAsyncDisposable
     {
         options.Check();
         // No timeout in the driver; see CommitConnection.
-        Commits = Build(options, options.Lanes, TimeSpan.Zero, $"-c lock_timeout={Milliseconds(options.LockTimeout)}", CommitsName);
+        Commits = Build(options, options.Lanes, TimeSpan.Zero, $"set lock_timeout = {Milliseconds(options.LockTimeout)}", CommitsName);
         Reads = Build(options, options.ReadConnectionsMax, options.CommandTimeout, "");
         Start = Build(options, 1, options.CommandTimeout, "", StartName);
         // Also limited by the server, so that a count does not outlive its caller.
-        Lists = Build(options, ListConnectionsMax, options.CommandTimeout, $"-c statement_timeout={Milliseconds(options.CommandTimeout)}");
+        Lists = Build(options, ListConnectionsMax, options.CommandTimeout, $"set statement_timeout = {Milliseconds(options.CommandTimeout)}");
     }
 
     internal NpgsqlDataSource Commits { get; }
@@ -71,15 +72,14 @@ internal sealed class PostgresSources : IAsyncDisposable
 
     private static NpgsqlDataSource Build(PostgresStorageOptions options, int connections, TimeSpan commandTimeout, string more, string? name = null)
     {
-        var builder = new NpgsqlSlimDataSourceBuilder(ReadAddress(options.ConnectionString));
+        var builder = CreateBuilder(options, name);
         var text = builder.ConnectionStringBuilder;
-        text.Options = $"{text.Options} {Plans} {Transactions} {more}".Trim();
-        text.ApplicationName = name ?? text.ApplicationName ?? "actors";
-        PostgresStart.UsePrimary(text);
+        var session = new PostgresSession($"{Plans} {Transactions} {more}", needsPrimary: name == StartName, () => BuildPlain(options));
+        builder.UsePhysicalConnectionInitializer(session.Prepare, session.PrepareAsync);
         text.Pooling = true;
         text.MinPoolSize = 0;
         text.MaxPoolSize = connections;
-        // All sessions are alike and only used here, so resetting them is unnecessary.
+        // All sessions are alike and only used here, so resetting them is unnecessary. It would also undo their settings.
         text.NoResetOnClose = true;
         // A batch of hundreds of rows is sent in one piece, because each piece wakes the server.
         text.WriteBufferSize = 64 * 1024;
@@ -92,7 +92,28 @@ internal sealed class PostgresSources : IAsyncDisposable
         }
 
         builder.EnableArrays();
-        builder.EnableTransportSecurity();
         return builder.Build();
+    }
+
+    private static NpgsqlDataSource BuildPlain(PostgresStorageOptions options)
+    {
+        var builder = CreateBuilder(options, StartName);
+        builder.ConnectionStringBuilder.Pooling = false;
+        builder.ConfigureTypeLoading(types => types.EnableTypeLoading(false));
+        return builder.Build();
+    }
+
+    private static NpgsqlSlimDataSourceBuilder CreateBuilder(PostgresStorageOptions options, string? name)
+    {
+        var builder = new NpgsqlSlimDataSourceBuilder(ReadAddress(options.ConnectionString));
+        var text = builder.ConnectionStringBuilder;
+        text.ApplicationName = name ?? text.ApplicationName ?? "actors";
+        PostgresStart.UsePrimary(text);
+        builder.EnableTransportSecurity();
+        if (options.PasswordProvider is not { } provider) return builder;
+
+        var password = new PostgresPassword(provider);
+        PostgresPassword.RemoveFrom(text);
+        return builder.UsePasswordProvider(password.Get, password.GetAsync);
     }
 }

@@ -41,7 +41,7 @@ internal sealed partial class PostgresStart(NpgsqlDataSource source, PostgresSta
             catch (NpgsqlException exception)
             {
                 var waits = PostgresFaults.MayPass(exception) && time.GetElapsedTime(started) < rules.StartTimeout;
-                if (!waits) throw new ActorsSetupException($"{Place} cannot be used: {exception.Message}. {PostgresFaults.Advice(exception, rules.Schema)}", exception);
+                if (!waits) throw new ActorsSetupException($"{Place} cannot be used: {PostgresFaults.Explain(exception, rules.Schema)}", exception);
                 if (attempt == 0) LogWaiting(logger, Place, rules.StartTimeout, exception.Message);
             }
 
@@ -79,6 +79,6 @@ internal sealed partial class PostgresStart(NpgsqlDataSource source, PostgresSta
 /// <summary>The rules for the start of a database.</summary>
 /// <param name="Section">The settings section for the messages, such as Actors:Storage.</param>
 /// <param name="Schema">The schema that is created.</param>
-/// <param name="StartTimeout">How long to wait for a server that is not reachable.</param>
+/// <param name="StartTimeout">How long to wait for a server that is not reachable or is a standby.</param>
 /// <param name="AllowUnsafe">Whether to use a server that may lose acknowledged data.</param>
 internal sealed record PostgresStartRules(string Section, string Schema, TimeSpan StartTimeout, bool AllowUnsafe);

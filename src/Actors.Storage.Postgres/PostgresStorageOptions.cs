@@ -11,6 +11,12 @@ public sealed class PostgresStorageOptions
     /// </summary>
     public string ConnectionString { get; set; } = "";
 
+    /// <summary>
+    /// Returns the password for a new connection, such as a token of AWS IAM or Microsoft Entra. It is called for each one, so it should cache
+    /// what is slow to get. It replaces a password in <see cref="ConnectionString"/>. Default: none.
+    /// </summary>
+    public Func<CancellationToken, ValueTask<string>>? PasswordProvider { get; set; }
+
     /// <summary>The number of batches that are committed at the same time, each on its own connection. 1 to 4. Default: 2.</summary>
     public int Lanes { get; set; } = 2;
 
@@ -29,7 +35,7 @@ public sealed class PostgresStorageOptions
     public TimeSpan CommandTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How long <see cref="PostgresDatabase.MigrateAsync"/> waits for a server that is not reachable. 0 to 1 h. Default: 0.
+    /// How long <see cref="PostgresDatabase.MigrateAsync"/> waits for a server that is not reachable or is a standby. 0 to 1 h. Default: 0.
     /// </summary>
     public TimeSpan StartTimeout { get; set; }
 

@@ -13,6 +13,8 @@ public static class ServerBinaries
 
     public const string NginxMissing = "nginx is missing. Install it (Debian: apt-get install nginx-light) to run this test.";
 
+    public const string PgBouncerMissing = "PgBouncer is missing. Install it (Debian: apt-get install pgbouncer) to run this test.";
+
     public const string ChromiumMissing = "Chromium is missing. Install it (Debian: apt-get install chromium) to run this test.";
 
     public const string FaketimeMissing = "faketime is missing. Install it (Debian: apt-get install faketime) to run this test.";
@@ -36,6 +38,9 @@ public static class ServerBinaries
 
     /// <summary>The path of <c>nginx</c>, which Debian keeps where only root looks; null when missing.</summary>
     public static string? FindNginx() => Find("nginx");
+
+    /// <summary>The path of <c>pgbouncer</c>; null when missing.</summary>
+    public static string? FindPgBouncer() => Find("pgbouncer");
 
     /// <summary>The path of <c>chromium</c>; null when missing.</summary>
     public static string? FindChromium() => Find("chromium");

@@ -12,8 +12,8 @@ public sealed class TcpProxy : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _over = new();
-    private readonly int _server;
     private readonly Task _accepting;
+    private volatile int _server;
     private volatile TaskCompletionSource _open = new();
     private volatile bool _deaf;
     private int _answersLost;
@@ -36,6 +36,9 @@ public sealed class TcpProxy : IAsyncDisposable
 
     /// <summary>How many pieces of requests were kept back.</summary>
     public int RequestsKept => _requestsKept;
+
+    /// <summary>From now on new connections go to another port, as after a change in DNS. Open ones stay.</summary>
+    public void LeadTo(int server) => _server = server;
 
     /// <summary>From now on answers are lost: the server has carried out the request, and the client finds its connection closed.</summary>
     public void LoseAnswers() => _deaf = true;

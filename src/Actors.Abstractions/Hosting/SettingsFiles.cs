@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using Actors.Input;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.EnvironmentVariables;
@@ -48,6 +49,13 @@ public static class SettingsFiles
     internal static (string Variable, string Path)? Find(string key) => Variables().Where(file => string.Equals(file.Key, key, StringComparison.OrdinalIgnoreCase))
         .Select(file => ((string, string)?)(file.Variable, file.Path)).FirstOrDefault();
 
+    /// <summary>Returns the file from which a setting with this value was read; null if there is none.</summary>
+    internal static string? FindPath(IConfiguration configuration, string value)
+        => (configuration as IConfigurationRoot)?.Providers.OfType<Source>().FirstOrDefault()?.Paths.GetValueOrDefault(value);
+
+    /// <summary>Returns the value in a file.</summary>
+    internal static string Read(string path) => File.ReadAllText(path).TrimEnd('\r', '\n');
+
     // Other programs have such variables too, such as SSL_CERT_FILE. Ours are all in a section, which ends with two underscores.
     private static IEnumerable<(string Key, string Variable, string Path)> Variables()
         => from entry in Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
@@ -58,6 +66,9 @@ public static class SettingsFiles
     private sealed class Source : ConfigurationProvider, IConfigurationSource
     {
         internal List<string> Faults { get; } = [];
+
+        /// <summary>The files by their values.</summary>
+        internal ConcurrentDictionary<string, string> Paths { get; } = new(StringComparer.Ordinal);
 
         public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
 
@@ -72,7 +83,8 @@ public static class SettingsFiles
             {
                 try
                 {
-                    var value = File.ReadAllText(path).TrimEnd('\r', '\n');
+                    var value = Read(path);
+                    Paths[value] = path;
                     if (Environment.GetEnvironmentVariable(variable[..^Suffix.Length]) is not null) Faults.Add($"Both {variable[..^Suffix.Length]} and {variable} are set. Use only one of them.");
                     else if (value.Length == 0) Faults.Add($"{variable} names the file '{path}', which is empty. Write the value of the setting into it.");
                     else Data[key] = value;

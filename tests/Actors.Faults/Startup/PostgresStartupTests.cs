@@ -52,6 +52,7 @@ public sealed class PostgresStartupTests(StartupServers servers) : IClassFixture
         {
             await replica.BecomeReplicaAsync(Cancel);
             var settings = await servers.EmbeddedAsync(("ConnectionStrings:actors-postgres", replica.ConnectionString), ("Actors:Storage:AllowUnsafe", "true"));
+            settings["Actors:Storage:StartTimeout"] = "1s";
             Assert.Contains("is a replica", await RefusedAsync(settings), StringComparison.Ordinal);
         }
     }
