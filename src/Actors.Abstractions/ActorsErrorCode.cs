@@ -90,6 +90,9 @@ public enum ActorsErrorCode
     /// <summary>Another holder already waits for an upgrade. Each would wait for the other.</summary>
     UpgradeConflict = 27,
 
+    /// <summary>The store was restored, and no lock is granted until the leases from before have ended. Retry later.</summary>
+    Recovering = 28,
+
     /// <summary>The candidate is not the leader.</summary>
     NotLeader = 30,
 

@@ -17,10 +17,11 @@ public class ActorsException : Exception
     public ActorsErrorCode Code => Refusal.Code;
 
     /// <summary>
-    /// Whether the same request may succeed later: the service did not respond, is overloaded, or waits for a transaction in its
-    /// database.
+    /// Whether the same request may succeed later: the service did not respond, is overloaded, waits for a transaction in its
+    /// database, or is recovering from a restore.
     /// </summary>
-    public bool IsTransient => Code is ActorsErrorCode.Unavailable or ActorsErrorCode.OutcomeUnknown or ActorsErrorCode.Overloaded or ActorsErrorCode.RowHeld;
+    public bool IsTransient => Code is ActorsErrorCode.Unavailable or ActorsErrorCode.OutcomeUnknown or ActorsErrorCode.Overloaded
+        or ActorsErrorCode.RowHeld or ActorsErrorCode.Recovering;
 
     /// <summary>
     /// Whether an earlier attempt of the refused call was never answered. It may still arrive and be carried out, so cancel the request

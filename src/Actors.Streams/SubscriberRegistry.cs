@@ -56,6 +56,7 @@ internal sealed partial class SubscriberRegistry(
                 Key = Key,
                 Action = read.Record is null ? WriteAction.Insert : WriteAction.Update,
                 ExpectedVersion = read.Record?.Version ?? read.Floor,
+                Epoch = store.EpochOf(Key),
                 State = ActorsJson.Write(new State(next)),
             };
             var result = await store.CommitAsync(write).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);

@@ -29,9 +29,10 @@ public abstract record LeaderReply
 
     /// <summary>
     /// All seats are taken. The candidate stays in the queue for one TTL after this heartbeat. The reply describes the newest leader.
+    /// After a restore of the store, candidates also wait while nobody can be elected.
     /// </summary>
     /// <param name="Term">The leader's term.</param>
-    /// <param name="Leader">The leader's candidate id.</param>
+    /// <param name="Leader">The leader's candidate id. Empty if nobody leads, because the store was restored.</param>
     /// <param name="ExpiresAt">When the leader's lease expires unless it is renewed, by the database's clock. For display only.</param>
     /// <param name="Version">The role's version, from which to observe it.</param>
     [GenerateSerializer, Immutable, Alias("Actors.Leaders.LeaderReply.Following")]

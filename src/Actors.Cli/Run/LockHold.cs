@@ -38,6 +38,10 @@ internal sealed class LockHold(ApiClient api, string name, string owner, TimeSpa
                 Tell($"{refusal.Problem["holder"]} holds the {Name}{(waits ? ". Waiting." : ".")}");
                 if (!waits) return false;
             }
+            catch (ApiException refusal) when (refusal.Code == "recovering" && waits)
+            {
+                Tell($"The store was restored, and grants no locks for a while. Waiting for the {Name}.");
+            }
             catch (ApiException refusal) when (refusal.Code == "lease-expired")
             {
                 // It was granted in an answer that was lost, and has expired since.

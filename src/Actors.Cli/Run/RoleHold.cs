@@ -29,7 +29,9 @@ internal sealed class RoleHold(ApiClient api, string role, string candidate, Tim
                 return true;
             }
 
-            if (standing["leader"]!.ToString() is var leader && leader != _leader) Messages.Write($"{leader} leads the {Name}{(waits ? ". Waiting." : ".")}");
+            var leader = standing["leader"]!.ToString();
+            var obstacle = leader.Length == 0 ? $"The store was restored, so nobody can lead the {Name} yet" : $"{leader} leads the {Name}";
+            if (leader != _leader) Messages.Write($"{obstacle}{(waits ? ". Waiting." : ".")}");
             _leader = leader;
             if (!waits) return false;
 

@@ -74,7 +74,7 @@ internal static class LeaderBodies
     /// <summary>Whether the candidate leads.</summary>
     /// <param name="IsLeader">Whether it does.</param>
     /// <param name="Term">The leader's term: its fencing token.</param>
-    /// <param name="Leader">The leader.</param>
+    /// <param name="Leader">The leader. Empty while nobody can be elected, because the store was restored.</param>
     /// <param name="ExpiresAt">When the term ends unless the leader sends a heartbeat.</param>
     /// <param name="YieldRequested">Set if the leader should stop its work and resign.</param>
     internal sealed record StandingBody(bool IsLeader, long Term, string Leader, DateTimeOffset ExpiresAt, YieldBody? YieldRequested);

@@ -17,14 +17,15 @@ internal static class LockEndpoints
         var locks = v1.MapGroup("/locks").WithTags("Locks").AddEndpointFilter(HideLeases);
         locks.MapPost("/{name}/leases", AcquireAsync).WithName("AcquireLock")
             .WithSummary("Acquires a lock. With 'Prefer: wait=N' the request waits in the queue while others hold the lock.")
-            .ProducesProblems(LockHeld, LockModeConflict, Deadlock, SessionEnded, LeaseExpired, RequestIdReused, TooManyWaiters, TooManyLocks);
+            .ProducesProblems(
+                LockHeld, LockModeConflict, Deadlock, SessionEnded, LeaseExpired, RequestIdReused, TooManyWaiters, TooManyLocks, Recovering);
         locks.MapPut("/{name}/leases/{leaseId}", RenewAsync).WithName("RenewLock")
             .WithSummary("Renews a lease.").ProducesProblems(LeaseExpired);
         locks.MapDelete("/{name}/leases/{leaseId}", ReleaseAsync).WithName("ReleaseLock")
             .WithSummary("Releases a lease, or cancels a request that is still waiting. Safe to repeat.").ProducesProblems(LeaseExpired);
         locks.MapPut("/{name}/leases/{leaseId}/mode", ConvertAsync).WithName("ConvertLock")
             .WithSummary("Upgrades or downgrades a lease. With 'Prefer: wait=N' an upgrade waits for the other readers.")
-            .ProducesProblems(LockHeld, LockModeConflict, UpgradeConflict, Deadlock, LeaseExpired, PreconditionFailed, TooManyWaiters);
+            .ProducesProblems(LockHeld, LockModeConflict, UpgradeConflict, Deadlock, LeaseExpired, PreconditionFailed, TooManyWaiters, Recovering);
         locks.MapPut("/{name}/permits", SetPermitsAsync).WithName("SetLockPermits")
             .WithSummary("Changes how many can hold a semaphore at the same time.").ProducesProblems(LockModeConflict);
         locks.MapPost("/{name}/revocations", RevokeAsync).WithName("RevokeLock")

@@ -28,21 +28,36 @@ internal sealed class GrainRecords(IRecordStore store, TimeProvider time)
         {
             var snapshot = await store.ReadAsync(key, CancellationToken.None).ConfigureAwait(false);
             if (snapshot.Record is not null) return null;
-            var write = new RecordWrite { Key = key, Action = WriteAction.Insert, ExpectedVersion = snapshot.Floor + headroom, State = state };
-            if (await CommitAsync(write).ConfigureAwait(false)) return write.NewVersion;
+            var expected = Math.Max(snapshot.Floor, store.EpochOf(key)) + headroom;
+            var write = new RecordWrite { Key = key, Action = WriteAction.Insert, ExpectedVersion = expected, State = state };
+            if (await WriteAsync(write).ConfigureAwait(false) is { } version) return version;
         }
     }
 
     /// <summary>Writes a record that has this version, and returns the new one.</summary>
-    internal async Task<long?> UpdateAsync(RecordKey key, long version, string state)
-    {
-        var write = new RecordWrite { Key = key, Action = WriteAction.Update, ExpectedVersion = version, State = state, KeepsFacets = true };
-        return await CommitAsync(write).ConfigureAwait(false) ? write.NewVersion : null;
-    }
+    internal Task<long?> UpdateAsync(RecordKey key, long version, string state) => WriteAsync(
+        new RecordWrite { Key = key, Action = WriteAction.Update, ExpectedVersion = version, State = state, KeepsFacets = true });
 
     /// <summary>Deletes a record that has this version.</summary>
-    internal Task<bool> DeleteAsync(RecordKey key, long version)
-        => CommitAsync(new RecordWrite { Key = key, Action = WriteAction.Delete, ExpectedVersion = version });
+    internal async Task<bool> DeleteAsync(RecordKey key, long version)
+    {
+        var write = new RecordWrite { Key = key, Action = WriteAction.Delete, ExpectedVersion = version };
+        return await WriteAsync(write).ConfigureAwait(false) is not null;
+    }
+
+    /// <summary>
+    /// Writes at the store's epoch, and returns the new version. A recovery alone is no conflict: versions never repeat, so a record that
+    /// still has the expected one is unchanged.
+    /// </summary>
+    private async Task<long?> WriteAsync(RecordWrite write)
+    {
+        while (true)
+        {
+            write = write with { Epoch = store.EpochOf(write.Key) };
+            if (await CommitAsync(write).ConfigureAwait(false)) return write.NewVersion;
+            if (store.EpochOf(write.Key) == write.Epoch) return null;
+        }
+    }
 
     /// <summary>Commits a write. Returns false if the record, or the floor of its slot, has changed.</summary>
     private async Task<bool> CommitAsync(RecordWrite write)

@@ -15,6 +15,9 @@ internal static class LeaderDescriptions
             Candidates = [.. queue.Live(now).InOrder(state?.Rules ?? LeaderPolicy.Default).Select(Candidate)],
         };
 
+    /// <summary>The version for observers. They ignore one that is lower than they have seen, so a recovery counts as a change.</summary>
+    internal static long VersionOf(RecordImage<LeaderState> image) => image.State is { } state ? Math.Max(state.Revision, image.Epoch) : 0;
+
     /// <summary>Describes a stored role. Every renewal writes the row, so no lease was renewed after the row was written.</summary>
     internal static LeaderDescription Of(string role, LeaderState state, DateTimeOffset updatedAt) => Of(role, state, lease => updatedAt + lease.Ttl);
 

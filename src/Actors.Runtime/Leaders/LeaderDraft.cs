@@ -27,7 +27,10 @@ internal sealed class LeaderDraft
         _options = options;
         _queue = queue.Live(now);
         _state = image.State ?? LeaderState.New(image.Version);
-        foreach (var seat in _state.Leaders.Where(seat => LeaseMachine.HasExpired(seat.Lease, now))) End(seat.Term, LeaderTermEnd.Expired);
+        foreach (var seat in _state.Leaders.Where(seat => LeaseMachine.HasExpired(seat.Lease, now)))
+        {
+            End(seat.Term, LeaderTermEnd.Expired, image.IsVoid(seat.Term) ? Recovery.Reason : null);
+        }
     }
 
     /// <summary>Whether anything must be written.</summary>
@@ -41,16 +44,25 @@ internal sealed class LeaderDraft
     /// <summary>The role's version for observers after the write.</summary>
     internal long Revision => _visible ? _image.VersionAfter(_tokens) : _state.Revision;
 
+    /// <summary>The same for a reply. See <see cref="LeaderDescriptions.VersionOf"/>.</summary>
+    internal long ShownRevision => _visible ? Revision : LeaderDescriptions.VersionOf(_image);
+
+    internal long LastTerm => _state.LastTerm;
+
     private LeaderPolicy Rules => _state.Rules;
 
     private int FreeSeats => Math.Max(0, Rules.Seats - _state.Leaders.Length);
 
-    internal LeaderSeat? SeatOf(Campaign command) => _state.Leaders.FirstOrDefault(seat => seat.IsOf(command.Candidate, command.Instance));
+    /// <summary>The seat in which a candidate leads. It does not lead in a void one.</summary>
+    internal LeaderSeat? SeatOf(Campaign command)
+        => _state.Leaders.FirstOrDefault(seat => seat.IsOf(command.Candidate, command.Instance) && !_image.IsVoid(seat.Term));
 
     /// <summary>Adds a candidate to the queue, or renews its place. Returns false if the queue is full and the candidate is new.</summary>
     internal bool TryJoin(Campaign command, string? by)
     {
-        if (FreeSeats == 0 && _queue.Candidates.Count >= _options.CandidatesMax && !_queue.Contains(command.Candidate, command.Instance)) return false;
+        var mustWait = FreeSeats == 0 || _now.IsOnHold;
+        var isFull = _queue.Candidates.Count >= _options.CandidatesMax;
+        if (mustWait && isFull && !_queue.Contains(command.Candidate, command.Instance)) return false;
         _queue = _queue.Join(command, _now, by);
         return true;
     }
@@ -127,8 +139,9 @@ internal sealed class LeaderDraft
     /// </summary>
     internal void Settle(string? handOffTo = null)
     {
+        if (_now.IsOnHold) return;
         var next = FreeSeats > 0
-            ? _queue.InOrder(Rules).OrderBy(one => one.Id != _successor).ThenBy(one => one.Id != handOffTo).Take(FreeSeats).ToList()
+            ? Electable().OrderBy(one => one.Id != _successor).ThenBy(one => one.Id != handOffTo).Take(FreeSeats).ToList()
             : [];
         foreach (var candidate in next) Elect(candidate);
         AskToYield();
@@ -141,6 +154,10 @@ internal sealed class LeaderDraft
         return new LeaderOutcome<TReply>(Records.Decide.Write(next, reply, [.. _events], _due, _tokens), _queue);
     }
 
+    /// <summary>The candidates in order, without those that wait for the end of their own void terms.</summary>
+    private IEnumerable<QueuedCandidate> Electable()
+        => _queue.InOrder(Rules).Where(candidate => !_state.Leaders.Any(seat => seat.IsOf(candidate.Id, candidate.Instance)));
+
     private void Elect(QueuedCandidate candidate)
     {
         var seat = new LeaderSeat
@@ -149,7 +166,7 @@ internal sealed class LeaderDraft
             {
                 Id = candidate.Id,
                 Owner = candidate.Id,
-                Token = checked(_state.LastTerm + 1),
+                Token = _image.TokenAfter(_state.LastTerm),
                 Ttl = candidate.Ttl,
                 AcquiredAt = _now.Utc,
                 By = candidate.By,
@@ -192,7 +209,7 @@ internal sealed class LeaderDraft
         if (!Rules.Preemption || Worst() is null) return;
 
         // The first candidates get the seats for which a leader was asked already.
-        foreach (var candidate in _queue.InOrder(Rules).Skip(asked - surplus))
+        foreach (var candidate in Electable().Skip(asked - surplus))
         {
             if (Worst() is not { } worst || LeaderRank.Of(Rules, candidate).CompareTo(LeaderRank.Of(Rules, worst)) >= 0) return;
             Ask(worst, LeaderYieldReason.Preempted);

@@ -60,18 +60,26 @@ internal sealed partial class LeaderGrain(
     }
 
     public Task<LeaderDescription> DescribeAsync(CancellationToken cancellationToken)
-        => GuardAsync(() => Cell.ReadAsync((image, now) => LeaderDescriptions.Of(Key.Key, image.State, _queue, now)));
+        => GuardAsync(() => Cell.ReadAsync(Describe));
 
     public override Task WakeAsync(CancellationToken cancellationToken)
         => ExecuteAsync((image, now) => LeaderMachine.Wake(image, _queue, now, _options));
 
     protected override TimeSpan? NextDue(Moment now)
-        => Cell.Image.State is { Leaders: { IsEmpty: false } leaders } ? leaders.Min(seat => LeaseMachine.Remaining(seat.Lease, now)) : null;
+    {
+        // Expiries can wait for this check, because nobody is elected during the hold.
+        if (HasWaiters && Recovery.NextCheck(now) is { } check) return check;
+        if (Cell.Image.State is not { Leaders: { IsEmpty: false } leaders }) return null;
+        return leaders.Min(seat => LeaseMachine.Remaining(seat.Lease, now));
+    }
 
     protected override Task SettleAsync() => ExecuteAsync((image, now) => LeaderMachine.Expire(image, _queue, now, _options));
 
     private Task<LeaderDescription> DescribeGatedAsync() => GuardAsync(() => Cell.ExecuteAsync((image, now)
-        => Decide.Keep<LeaderState, LeaderDescription>(LeaderDescriptions.Of(Key.Key, image.State, _queue, now))));
+        => Decide.Keep<LeaderState, LeaderDescription>(Describe(image, now))));
+
+    private LeaderDescription Describe(RecordImage<LeaderState> image, Moment now)
+        => LeaderDescriptions.Of(Key.Key, image.State, _queue, now) with { Version = LeaderDescriptions.VersionOf(image) };
 
     private async Task<LeaderReply> AnswerAsync(Func<RecordImage<LeaderState>, Moment, LeaderOutcome<LeaderReply>> decide)
     {

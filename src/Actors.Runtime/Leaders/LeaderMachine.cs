@@ -17,6 +17,7 @@ internal static class LeaderMachine
         RecordImage<LeaderState> image, LeaderQueue queue, Campaign command, Moment now, LeaderOptions options, CalledBy by = default)
     {
         if (LeaderRules.Validate(command) is { } invalid) return Refuse(queue, invalid);
+        if (command.ExpectedTerm is { } former && image.IsVoid(former)) return Refuse(queue, Restored(command.Candidate, former, image.State));
         var draft = new LeaderDraft(image, queue, now, options);
         if (draft.SeatOf(command) is { } seat && (command.ExpectedTerm ?? seat.Term) == seat.Term)
         {
@@ -30,7 +31,7 @@ internal static class LeaderMachine
         if (!by.Owns(queue.Find(command.Candidate, command.Instance)?.By)) return Refuse(queue, LeaseMachine.NotYours);
         if (!draft.TryJoin(command, by.Name)) return Refuse(queue, TooMany(options.CandidatesMax));
         draft.Settle();
-        return draft.SeatOf(command) is { } won ? Leading(won) : draft.Decide<LeaderReply>(Following(draft, now));
+        return draft.SeatOf(command) is { } won ? Leading(won) : draft.Decide<LeaderReply>(Following(image, draft, now));
 
         LeaderOutcome<LeaderReply> Leading(LeaderSeat seat) => draft.Decide<LeaderReply>(new LeaderReply.Leading(
             seat.Term, seat.Lease.Ttl, LeaseMachine.ExpiresAt(seat.Lease, now), LeaderDescriptions.Yield(seat)));
@@ -52,6 +53,8 @@ internal static class LeaderMachine
                 command.Term is null or 0 ? queue.Leave(command.Candidate, command.Instance) : queue, new LeaderReply.Left(EndedTerm: null));
         }
 
+        // The holder of a void seat can also be in the queue.
+        if (command.Term is null) queue = queue.Leave(command.Candidate, command.Instance);
         var draft = new LeaderDraft(image, queue, now, options);
         draft.End(seat.Term, LeaderTermEnd.Resigned);
         draft.Settle(command.HandOffTo);
@@ -103,6 +106,7 @@ internal static class LeaderMachine
         RecordImage<LeaderState> image, LeaderQueue queue, Proclaim command, Moment now, LeaderOptions options, CalledBy by = default)
     {
         if (LeaderRules.Validate(command) is { } invalid) return Refuse(queue, invalid);
+        if (image.IsVoid(command.Term)) return Refuse(queue, Restored(command.Candidate, command.Term, image.State));
         var draft = new LeaderDraft(image, queue, now, options);
         if (draft.Leaders.FirstOrDefault(seat => seat.Term == command.Term) is not { } seat || seat.Leader != command.Candidate || seat.HasOverstayed(now))
         {
@@ -112,7 +116,7 @@ internal static class LeaderMachine
         if (!by.Owns(seat.Lease.By)) return Refuse(queue, LeaseMachine.NotYours);
         draft.Proclaim(seat, command.Value);
         draft.Settle();
-        return draft.Decide<LeaderReply>(new LeaderReply.Proclaimed(seat.Term, draft.Revision));
+        return draft.Decide<LeaderReply>(new LeaderReply.Proclaimed(seat.Term, draft.ShownRevision));
     }
 
     /// <summary>Replaces the policy, and applies it.</summary>
@@ -123,7 +127,7 @@ internal static class LeaderMachine
         var draft = new LeaderDraft(image, queue, now, options);
         draft.SetPolicy(policy);
         draft.Settle();
-        return draft.Decide<LeaderReply>(new LeaderReply.PolicySet(draft.Revision));
+        return draft.Decide<LeaderReply>(new LeaderReply.PolicySet(draft.ShownRevision));
     }
 
     /// <summary>Ends the terms whose leases have expired, and elects the next candidates. Returns whether anything changed.</summary>
@@ -153,10 +157,16 @@ internal static class LeaderMachine
         LeaderOutcome<bool> Later(DueChange due) => new(Decide.Write(state, false, due: due), expired.Queue);
     }
 
-    private static LeaderReply.Following Following(LeaderDraft draft, Moment now)
+    private static LeaderReply.Following Following(RecordImage<LeaderState> image, LeaderDraft draft, Moment now)
     {
-        var newest = draft.Leaders[^1];
-        return new LeaderReply.Following(newest.Term, newest.Leader, LeaseMachine.ExpiresAt(newest.Lease, now), draft.Revision);
+        if (draft.Leaders is [.., var newest] && !image.IsVoid(newest.Term))
+        {
+            return new LeaderReply.Following(newest.Term, newest.Leader, LeaseMachine.ExpiresAt(newest.Lease, now), draft.ShownRevision);
+        }
+
+        // Not a refusal: the candidate is in the queue, and clients of every release go on campaigning after this reply.
+        var wait = draft.Leaders.Select(seat => LeaseMachine.Remaining(seat.Lease, now)).Append(now.HoldLeft).Max();
+        return new LeaderReply.Following(draft.LastTerm, Leader: "", now.Utc + wait, draft.ShownRevision);
     }
 
     private static LeaderOutcome<LeaderReply> Keep(LeaderQueue queue, LeaderReply reply) => new(Decide.Keep<LeaderState, LeaderReply>(reply), queue);
@@ -169,6 +179,11 @@ internal static class LeaderMachine
             ActorsErrorCode.NotLeader, $"'{candidate}' no longer leads in term {expected}. Stop its work as the leader, and campaign again.");
         return refusal.With("term", state?.LastTerm ?? 0);
     }
+
+    private static Refusal Restored(string candidate, long term, LeaderState? state) => new Refusal(
+        ActorsErrorCode.NotLeader,
+        $"{Recovery.Reason} That has ended term {term} of '{candidate}'. Stop its work as the leader, and campaign again.")
+        .With("term", state?.LastTerm ?? 0);
 
     /// <summary>The leader with the same candidate id but another instance, if the resignation may mean it.</summary>
     private static LeaderSeat? Namesake(LeaderState? state, Resign command)

@@ -28,6 +28,7 @@ internal sealed class LockDraft
         foreach (var lease in State.Holders)
         {
             if (turn.Released?.Contains(lease.Id) == true) End(lease, LockEnd.Released, reason: null);
+            else if (IsVoid(lease)) Retire(lease);
             else if (LockTimes.HasEnded(lease, now)) End(lease, LockTimes.IsGraceOver(lease, now) ? LockEnd.Revoked : LockEnd.Expired, lease.Revocation?.Reason);
             else if (LockTimes.ExceedsMaxHold(lease, now)) Overhold(lease);
         }
@@ -48,6 +49,16 @@ internal sealed class LockDraft
     internal int Waiting => _turn.Waiting;
 
     private bool Changed => !ReferenceEquals(State, _image.State) && (_image.Exists || !State.Holders.IsEmpty || State.Permits is not null);
+
+    /// <summary>Whether a lease was granted before the store was restored.</summary>
+    internal bool IsVoid(LockLease lease) => _image.IsVoid(lease.Token);
+
+    /// <summary>The refusal for a lease that the lock does not have.</summary>
+    internal LockReply.Refused EndedRefusal(string leaseId)
+    {
+        if (FindEnded(leaseId) is { } past) return LockRefusals.LeaseEnded(past.How, past.Reason);
+        return _image.Epoch > 0 ? LockRefusals.UnknownOrLost : LockRefusals.LeaseEnded(how: null);
+    }
 
     internal LockLease? FindLease(string leaseId)
     {
@@ -125,23 +136,25 @@ internal sealed class LockDraft
     /// </summary>
     internal LockReply RepeatGrant(LockLease lease)
     {
+        if (IsVoid(lease)) return LockRefusals.Restored;
         if (LockTimes.IsGraceOver(lease, Now)) return LockRefusals.LeaseEnded(LockEnd.Revoked, lease.Revocation!.Reason);
         return (lease.Session is null ? Renew(lease, lease.AskedTtl) : ToGrant(lease, TimeSpan.Zero)) with { Replayed = true };
     }
 
     /// <summary>Revokes a lease. If it is already revoked, the earlier deadline applies.</summary>
-    internal void Revoke(LockLease lease, string reason, TimeSpan grace, string type)
+    internal void Revoke(LockLease lease, string reason, TimeSpan grace, string type, bool isDue = false)
     {
         var revocation = new LockRevocation(reason, Now.Utc, Now.Utc + grace);
         if (lease.Revocation is { } before && before.Deadline <= revocation.Deadline) return;
         Replace(lease, lease with { Revocation = revocation });
-        _events = _events.Add(new RecordEvent(type, new LockRevocationData(lease.Id, lease.Owner, lease.Token, reason, revocation.Deadline), IsDue: type == LockEvents.Overheld));
+        var data = new LockRevocationData(lease.Id, lease.Owner, lease.Token, reason, revocation.Deadline);
+        _events = _events.Add(new RecordEvent(type, data, IsDue: isDue));
     }
 
-    /// <summary>Makes the lock's only lease exclusive, with a new token; null if there are other holders.</summary>
+    /// <summary>Makes the lock's only lease exclusive, with a new token; null if there are other holders, or during a hold.</summary>
     internal LockReply.Granted? TryUpgrade(LockLease lease, TimeSpan polledAt)
     {
-        if (State.Holders.Length > 1) return null;
+        if (State.Holders.Length > 1 || Now.IsOnHold) return null;
         var token = NextToken();
         var upgraded = LeaseMachine.Renew(lease, lease.Session is null ? lease.AskedTtl : lease.Ttl, Now) with
         {
@@ -159,12 +172,13 @@ internal sealed class LockDraft
     /// </summary>
     internal void GrantReady()
     {
-        if (_turn.Ready is null) return;
+        if (_turn.Ready is null || Now.IsOnHold) return;
         foreach (var call in _turn.Ready)
         {
             if (call.Upgrades is { } from)
             {
                 if (FindLease(call.Request.RequestId) is not { } lease || lease.Token != from || LockTimes.IsGraceOver(lease, Now)) continue;
+                if (IsVoid(lease)) continue;
                 if (TryUpgrade(lease, call.PolledAt) is not { } upgraded) return;
                 _granted = _granted.Add(upgraded);
                 continue;
@@ -187,7 +201,9 @@ internal sealed class LockDraft
         return null;
     }
 
-    internal LockReply.Refused HeldRefusal() => LockRefusals.Held(State, Math.Max(0, _turn.Waiting - _granted.Length - 1), Now);
+    internal LockReply.Refused HeldRefusal() => Now.IsOnHold
+        ? LockRefusals.OnHold(Now.HoldLeft)
+        : LockRefusals.Held(State, Math.Max(0, _turn.Waiting - _granted.Length - 1), Now);
 
     internal Decision<LockState, LockOutcome> Decide(LockReply reply, DueChange due = default)
     {
@@ -247,7 +263,7 @@ internal sealed class LockDraft
     private long NextToken()
     {
         _tokens++;
-        return checked(State.LastToken + 1);
+        return _image.TokenAfter(State.LastToken);
     }
 
     private bool IsDelayed(string owner) => State.Delay is { } delay && delay.Owner != owner && !LockTimes.HasEnded(delay, Now);
@@ -257,5 +273,16 @@ internal sealed class LockDraft
         lease,
         string.Create(CultureInfo.InvariantCulture, $"It was held for its maximum time of {lease.MaxHold!.Value.TotalSeconds} s."),
         Options.RevokeGrace,
-        LockEvents.Overheld);
+        LockEvents.Overheld,
+        isDue: true);
+
+    /// <summary>
+    /// A void lease expires as usual. One of a session is revoked too, so that it also ends if its session is not void: the session's
+    /// database may have been recovered a moment before this one.
+    /// </summary>
+    private void Retire(LockLease lease)
+    {
+        if (LockTimes.HasEnded(lease, Now)) End(lease, LockEnd.Expired, Recovery.Reason);
+        else if (lease.Session is not null) Revoke(lease, Recovery.Reason, TimeSpan.Zero, LockEvents.RevokeRequested, isDue: true);
+    }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Leases;
 using Actors.Records;
 using Actors.Security;
 using Actors.Sessions;
@@ -80,6 +81,7 @@ internal sealed partial class LockGrain(
         var lease = Cell.Image.State?.Holders.FirstOrDefault(one => one.Id == command.LeaseId);
         if (lease is not null && !CalledBy.Current.Owns(lease.By)) return await ApplyAsync(draft => LockMachine.Convert(draft, command));
         var upgrades = lease?.Token == command.FencingToken && command.Mode == LockMode.Exclusive && lease.Mode is LockMode.Shared or LockMode.Upgradeable;
+        upgrades &= !Cell.Image.IsVoid(command.FencingToken);
         if (upgrades && _queue.HasOtherUpgrade(command.LeaseId)) return Refuse(LockRefusals.UpgradeConflict());
         if (upgrades && command.Wait > TimeSpan.Zero) return await WaitAsync(_queue.Poll(LockQueueEntry.ForUpgrade(lease!, command), Cell.Now, upgrades: lease!.Token), cancellationToken);
 
@@ -165,9 +167,11 @@ internal sealed partial class LockGrain(
     /// <summary>Makes one decision and commits it. The queue is read at the moment at which the decision is applied.</summary>
     private async Task<LockReply> ApplyAsync(Func<LockDraft, Decision<LockState, LockOutcome>> decide)
     {
-        var elapsed = Cell.Now.Elapsed;
+        var before = Cell.Now;
+        var elapsed = before.Elapsed;
         foreach (var gone in _queue.RemoveAbandoned(elapsed)) Left(gone);
         var turn = new LockContext(_queue.FindReady(elapsed, out var retryAt), _queue.Count, _released.Leases, CalledBy.Current);
+        if (_queue.Count > 0 && Recovery.NextCheck(before) is { } check) retryAt = elapsed + check;
         Decision<LockState, LockOutcome> applied = default;
         var commit = Cell.ExecuteAsync((image, now) => applied = decide(new LockDraft(image, turn, _options, now)));
 

@@ -54,8 +54,9 @@ internal static class LockMachine
     /// </summary>
     internal static Decision<LockState, LockOutcome> Renew(LockDraft draft, RenewLock command)
     {
-        if (draft.FindLease(command.LeaseId) is not { } lease) return draft.Decide(Ended(draft.FindEnded(command.LeaseId)));
+        if (draft.FindLease(command.LeaseId) is not { } lease) return draft.Decide(draft.EndedRefusal(command.LeaseId));
         if (!draft.By.Owns(lease.By)) return draft.Decide(LockRefusals.NotYours);
+        if (draft.IsVoid(lease)) return draft.Decide(LockRefusals.Restored);
         if (lease.Session is { } session) return draft.Decide(LockRefusals.NotRenewable(session));
         return draft.Decide(LockTimes.IsGraceOver(lease, draft.Now)
             ? LockRefusals.LeaseEnded(LockEnd.Revoked, lease.Revocation!.Reason)
@@ -65,8 +66,9 @@ internal static class LockMachine
     /// <summary>Converts a lease. An upgrade needs the lock to have no other holder; a downgrade is always granted.</summary>
     internal static Decision<LockState, LockOutcome> Convert(LockDraft draft, ConvertLock command)
     {
-        if (draft.FindLease(command.LeaseId) is not { } lease) return draft.Decide(Ended(draft.FindEnded(command.LeaseId)));
+        if (draft.FindLease(command.LeaseId) is not { } lease) return draft.Decide(draft.EndedRefusal(command.LeaseId));
         if (!draft.By.Owns(lease.By)) return draft.Decide(LockRefusals.NotYours);
+        if (draft.IsVoid(lease)) return draft.Decide(LockRefusals.Restored);
         var repeated = command.Mode == LockMode.Exclusive && lease.Mode == LockMode.Exclusive && lease.UpgradedFrom == command.FencingToken;
         if (lease.Token != command.FencingToken && !repeated) return draft.Decide(LockRefusals.NotCurrent(draft.State));
         if (repeated || (lease.Mode == command.Mode && command.Mode != LockMode.Exclusive) || LockTimes.IsGraceOver(lease, draft.Now)) return draft.Decide(draft.RepeatGrant(lease));
@@ -95,7 +97,7 @@ internal static class LockMachine
         }
 
         var past = draft.FindEnded(command.LeaseId);
-        return draft.Decide(past?.How == LockEnd.Released ? LockReply.Done.Instance : Ended(past));
+        return draft.Decide(past?.How == LockEnd.Released ? LockReply.Done.Instance : draft.EndedRefusal(command.LeaseId));
     }
 
     internal static Decision<LockState, LockOutcome> Break(LockDraft draft, BreakLock command)
@@ -171,6 +173,8 @@ internal static class LockMachine
     /// <summary>Checks whether a fencing token belongs to a current lease.</summary>
     internal static LockReply Check(RecordImage<LockState> image, CheckLock query, Moment now)
     {
+        if (image.IsVoid(query.FencingToken)) return LockRefusals.Void(query.FencingToken, image.State?.LastToken ?? image.Version);
+
         // Of several exclusive leases, the lock does not know which one is at work.
         var isAmbiguous = image.State?.Holders is [{ Mode: LockMode.Exclusive }, _, ..];
         if (isAmbiguous) return LockRefusals.Stale(query.FencingToken, image.State!.LastToken);
@@ -190,8 +194,6 @@ internal static class LockMachine
 
     private static bool IsSame(ImmutableSortedDictionary<string, string> one, ImmutableSortedDictionary<string, string> other)
         => one.Count == other.Count && one.All(pair => other.TryGetValue(pair.Key, out var value) && value == pair.Value);
-
-    private static LockReply.Refused Ended(EndedLease? past) => LockRefusals.LeaseEnded(past?.How, past?.Reason);
 }
 
 /// <summary>What a decision needs besides the state.</summary>

@@ -18,6 +18,20 @@ internal static class LockRefusals
 
     internal static LockReply.Refused Cancelled { get; } = Ended("The request was cancelled before it arrived. Use a new request id.");
 
+    internal static LockReply.Refused Restored { get; } = Ended(
+        $"{Recovery.Reason} That has ended the lease. Stop the work that it protects, then acquire the lock again with a new request id.");
+
+    internal static LockReply.Refused UnknownOrLost { get; } = Ended(
+        "There is no lease with this id. It ended long ago, or when the store was restored from a backup. "
+        + "Stop the work that it protects, then acquire the lock with a new request id.");
+
+    internal static LockReply.Refused OnHold(TimeSpan left) => new(HoldRefusals.Create(left));
+
+    internal static LockReply.Refused Void(long token, long lastToken) => new(new Refusal(
+        ActorsErrorCode.StaleFencingToken,
+        $"The fencing token {token} is from before the store was restored from a backup. Stop the work that it protects.")
+        .With("lastToken", lastToken));
+
     internal static LockReply.Refused Held(LockState state, int waiting, Moment now)
     {
         var refusal = state.Holders.IsEmpty
@@ -33,6 +47,7 @@ internal static class LockRefusals
     internal static LockReply.Refused LeaseEnded(LockEnd? how, string? reason = null) => how switch
     {
         LockEnd.Released => Released,
+        LockEnd.Expired when reason == Recovery.Reason => Restored,
         LockEnd.Expired => Expired,
         LockEnd.Broken => Ended($"An operator broke the lease: {reason} Stop the work that it protects."),
         LockEnd.Revoked => Ended($"The lease was revoked and can no longer be renewed: {reason} Stop the work that it protects."),

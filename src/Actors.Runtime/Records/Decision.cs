@@ -71,4 +71,10 @@ internal readonly record struct RecordEvent(string Type, object Data, bool Lates
 /// The time for a state machine. <see cref="Elapsed"/> is monotonic and starts when the activation has read its record; leases use
 /// nothing else. <see cref="Utc"/> is the database's clock at the last read plus the time since then, for display and for stored times.
 /// </summary>
-internal readonly record struct Moment(TimeSpan Elapsed, DateTimeOffset Utc);
+internal readonly record struct Moment(TimeSpan Elapsed, DateTimeOffset Utc)
+{
+    /// <summary>For about how much longer nothing may be granted, because the store was restored. Usually zero.</summary>
+    public TimeSpan HoldLeft { get; init; }
+
+    public bool IsOnHold => HoldLeft > TimeSpan.Zero;
+}

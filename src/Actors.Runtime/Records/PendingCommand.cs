@@ -72,7 +72,7 @@ internal sealed class PendingCommand<TState, TReply>(
 
         // Removing a record that does not exist is not a write.
         Writes = _decision.Writes && (image.Exists || _decision.Next is not null);
-        if (Writes) image = new RecordImage<TState>(_decision.Next, image.VersionAfter(_decision.Tokens));
+        if (Writes) image = image.After(_decision.Next, _decision.Tokens);
         After = image;
         return true;
     }

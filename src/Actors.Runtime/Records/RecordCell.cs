@@ -185,6 +185,7 @@ internal sealed class RecordCell<TState>
         await _commits.ReadAsync(static (_, _) => true);
         var (before, idle, sentBefore) = (_commits.Committed, _commits.Running.IsCompleted, _commits.SentVersion);
         var (snapshot, storedVersion) = await _store.AskAsync(_ => read());
+        _commits.EndIfRecovered();
 
         // A write without a response yet may have this version, or be fenced by it.
         if (storedVersion > _commits.Committed.Version && storedVersion <= _commits.SentVersion) await _commits.ReadAsync(static (_, _) => true);

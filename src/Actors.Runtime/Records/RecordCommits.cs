@@ -53,7 +53,7 @@ internal sealed class RecordCommits<TState>(
         get
         {
             var elapsed = time.GetElapsedTime(_readTimestamp);
-            return new Moment(elapsed, _readUtc + elapsed);
+            return new Moment(elapsed, _readUtc + elapsed) { HoldLeft = store.HoldLeft(Committed.Epoch) };
         }
     }
 
@@ -74,9 +74,10 @@ internal sealed class RecordCommits<TState>(
         _readTimestamp = time.GetTimestamp();
         _readUtc = snapshot.Now;
         StoredLength = snapshot.Record?.State.Length ?? 0;
+        var epoch = store.EpochOf(key);
         Committed = snapshot.Record is { } record
-            ? new RecordImage<TState>(StoredRows.Read<TState>(record, snapshot.Now), record.Version)
-            : new RecordImage<TState>(null, snapshot.Floor);
+            ? new RecordImage<TState>(StoredRows.Read<TState>(record, snapshot.Now), record.Version, epoch)
+            : new RecordImage<TState>(null, snapshot.Floor, epoch);
         _committedFacets = snapshot.Record is { } stored ? new Facets(stored.Status, stored.Tags) : Facets.None;
         _newest = Committed;
         SentVersion = Committed.Version;
@@ -89,6 +90,7 @@ internal sealed class RecordCommits<TState>(
     /// <summary>Applies a command to the newest state, and replies when everything that the reply depends on is durable.</summary>
     internal Task<TReply> ApplyAsync<TReply>(PendingCommand<TState, TReply> pending)
     {
+        EndIfRecovered();
         if (HasEnded) return Task.FromException<TReply>(RecordFaults.Fenced(key, "the activation has ended"));
         if (pending.ReadsOnly && BlockedSince is not null) ReplyFromCommitted(pending);
         if (pending.Reply.IsCompleted || !pending.TryApply(ref _newest, Now)) return pending.Reply;
@@ -107,6 +109,12 @@ internal sealed class RecordCommits<TState>(
 
     /// <summary>Ends the activation because another one has replaced it. All waiting commands fail.</summary>
     internal void End(RecordFaultException fault) => End([], fault, fault);
+
+    /// <summary>Ends the activation if the store was recovered since the load, because it may have lost the state that is in memory.</summary>
+    internal void EndIfRecovered()
+    {
+        if (store.EpochOf(key) != Committed.Epoch) End(RecordFaults.Fenced(key, "the store was restored"));
+    }
 
     private async Task RunAsync()
     {

@@ -2,15 +2,25 @@ namespace Actors.Records;
 
 /// <summary>
 /// A state and its version. Every command that writes gets its own version, even if several share a commit. Without a state there is no
-/// record, and <see cref="Version"/> is the floor above which a new one starts.
+/// record, and <see cref="Version"/> is the floor above which a new one starts. <see cref="Epoch"/> is that of the store when the
+/// record was loaded: 0, or after a recovery a number above all versions and tokens from before it.
 /// </summary>
-internal readonly record struct RecordImage<TState>(TState? State, long Version)
+internal readonly record struct RecordImage<TState>(TState? State, long Version, long Epoch = 0)
     where TState : class
 {
     public bool Exists => State is not null;
 
     /// <summary>Returns the version of the next command that issues <paramref name="tokens"/> fencing tokens.</summary>
-    public long VersionAfter(int tokens = 0) => checked(Version + Math.Max(1, tokens));
+    public long VersionAfter(int tokens = 0) => checked(Math.Max(Version, Epoch) + Math.Max(1, tokens));
+
+    /// <summary>Returns the fencing token or term that follows <paramref name="last"/>.</summary>
+    public long TokenAfter(long last) => checked(Math.Max(last, Epoch) + 1);
+
+    /// <summary>Whether a fencing token or term was issued before the last recovery. Its lease is never renewed or confirmed.</summary>
+    public bool IsVoid(long token) => token > 0 && token <= Epoch;
+
+    /// <summary>Returns the image after a command that writes.</summary>
+    public RecordImage<TState> After(TState? next, int tokens = 0) => new(next, VersionAfter(tokens), Epoch);
 }
 
 /// <summary>The committed state with its version, and the facets in the row.</summary>

@@ -16,7 +16,7 @@ internal static class SagaDecisions
         RecordImage<SagaState> image, SagaState next, SagaAction action, DueChange due, string? @event = null, bool created = false)
         => Decide.Write(
             next,
-            new SagaOutcome(new RecordImage<SagaState>(next, image.VersionAfter()), action) { Created = created },
+            new SagaOutcome(image.After(next), action) { Created = created },
             @event is null ? [] : [new RecordEvent(@event, new SagaChanged(WireNames.Of(next.Status), next.Step, next.LastError ?? next.Cause))],
             due);
 

@@ -197,7 +197,7 @@ internal static class SagaOperatorMachine
 
         if (request.Result is { } result && state.CheckSize(result) is { } full) return SagaDecisions.Refuse(image, full);
         var done = SagaStepMachine.Done(
-            new RecordImage<SagaState>(moving, image.Version), plan, attempt, new CommandReply.Done(request.Result ?? "null", Version: 0, Replayed: false), now);
+            image with { State = moving }, plan, attempt, new CommandReply.Done(request.Result ?? "null", Version: 0, Replayed: false), now);
         return done.Next is { RetryAt: null } next && !next.IsFinal() ? done with { Due = DueChange.In(options.Lease) } : done;
     }
 }

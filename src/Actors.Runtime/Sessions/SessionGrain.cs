@@ -135,7 +135,11 @@ internal sealed partial class SessionGrain(
         if (Cell.Image.State is not { EndedAt: null }) _leases.Close();
         var reply = await executing;
         Arm();
-        if (reply is SessionReply.Open open && Cell.Image.State is { EndedAt: null } state) _leases.Open(open, LeaseMachine.Remaining(state.Lease, Cell.Now), state.Lease.By);
+        if (reply is SessionReply.Open open && Cell.Image.State is { EndedAt: null } state && !Cell.Image.IsVoid(open.Token))
+        {
+            _leases.Open(open, LeaseMachine.Remaining(state.Lease, Cell.Now), state.Lease.By);
+        }
+
         if (decision.Writes) Observe(decision);
 
         // A reply without a write depends on memory alone. "Ended" is final, so it is certain. Other refusals have to be confirmed with the store,
@@ -159,7 +163,7 @@ internal sealed partial class SessionGrain(
     private SessionDescription? Describe(RecordImage<SessionState> image, Moment now) => image.State is not { } state ? null : new SessionDescription
     {
         SessionId = Key.Key,
-        IsOpen = state.EndedAt is null && !LeaseMachine.HasExpired(state.Lease, now),
+        IsOpen = state.EndedAt is null && !LeaseMachine.HasExpired(state.Lease, now) && !image.IsVoid(state.Lease.Token),
         Owner = state.Lease.Owner,
         Ttl = state.Lease.Ttl,
         OpenedAt = state.Lease.AcquiredAt,

@@ -16,7 +16,12 @@ internal static class SessionMachine
         RecordImage<SessionState> image, string id, OpenSession command, SessionOptions options, Moment now, CalledBy by = default)
     {
         if (SessionRules.Validate(command) is { } invalid) return Keep(invalid);
-        if (image.Exists) return WhileOpen(image, token: null, options, now, state => by.Owns(state.Lease.By) ? Repeat(state, command, now) : Keep(LeaseMachine.NotYours));
+        if (image.Exists)
+        {
+            return WhileUsable(
+                image, options, now, state => by.Owns(state.Lease.By) ? Repeat(state, command, now) : Keep(LeaseMachine.NotYours));
+        }
+
         var lease = new Lease
         {
             Id = id,
@@ -35,7 +40,7 @@ internal static class SessionMachine
     /// <summary>Renews the session and deletes the notes that its owner has seen.</summary>
     internal static Decision<SessionState, SessionReply> Renew(
         RecordImage<SessionState> image, RenewSession command, SessionOptions options, Moment now, CalledBy by = default)
-        => WhileOpen(image, token: null, options, now, state =>
+        => WhileUsable(image, options, now, state =>
         {
             if (!by.Owns(state.Lease.By)) return Keep(LeaseMachine.NotYours);
             if (ValidateSeen(command.SeenNote, state) is { } invalid) return Keep(invalid);
@@ -60,14 +65,14 @@ internal static class SessionMachine
     /// <summary>Returns the notes after the last one that the owner has seen.</summary>
     internal static Decision<SessionState, SessionReply> Listen(
         RecordImage<SessionState> image, ListenToSession request, SessionOptions options, Moment now, CalledBy by = default)
-        => WhileOpen(image, token: null, options, now, state => !by.Owns(state.Lease.By) ? Keep(LeaseMachine.NotYours)
+        => WhileUsable(image, options, now, state => !by.Owns(state.Lease.By) ? Keep(LeaseMachine.NotYours)
             : ValidateSeen(request.SeenNote, state) is { } invalid ? Keep(invalid)
             : Decide.Keep<SessionState, SessionReply>(ToOpen(state, request.SeenNote, now)));
 
     /// <summary>Checks whether a lease may join the session. The right to operate the lock does not count here.</summary>
     internal static Decision<SessionState, SessionReply> Join(
         RecordImage<SessionState> image, bool fits, SessionOptions options, Moment now, string? by = null)
-        => WhileOpen(image, token: null, options, now, state => !new CalledBy(by).Owns(state.Lease.By) ? Keep(LeaseMachine.NotYours) : fits ? Keep(state, now) : Keep(TooMany(options.LeasesMax)));
+        => WhileUsable(image, options, now, state => !new CalledBy(by).Owns(state.Lease.By) ? Keep(LeaseMachine.NotYours) : fits ? Keep(state, now) : Keep(TooMany(options.LeasesMax)));
 
     /// <summary>Adds a note. A repeated note for the same lease is ignored, except a question: a later one needs an answer of its own.</summary>
     internal static Decision<SessionState, SessionReply> Note(
@@ -120,6 +125,16 @@ internal static class SessionMachine
         return token is { } expected && expected != state.Lease.Token ? Keep(Ended()) : decide(state);
     }
 
+    /// <summary>
+    /// For the owner's commands. To its owner a void session has ended. To locks it is open until it expires, because the owner may not know yet.
+    /// </summary>
+    private static Decision<SessionState, SessionReply> WhileUsable(
+        RecordImage<SessionState> image, SessionOptions options, Moment now, Func<SessionState, Decision<SessionState, SessionReply>> decide)
+    {
+        if (image.State is null && image.Epoch > 0) return Keep(UnknownOrLost());
+        return WhileOpen(image, token: null, options, now, state => image.IsVoid(state.Lease.Token) ? Keep(Restored()) : decide(state));
+    }
+
     // The owner may not have received the first reply, and counts from when it sent this repeat. So the repeat must renew the session.
     private static Decision<SessionState, SessionReply> Repeat(SessionState state, OpenSession command, Moment now)
     {
@@ -162,6 +177,15 @@ internal static class SessionMachine
 
     private static Refusal Ended() => new(
         ActorsErrorCode.SessionEnded, "The session has ended, and so have all its leases. Stop the work that they protect, then open a session with a new id.");
+
+    private static Refusal Restored() => new(
+        ActorsErrorCode.SessionEnded,
+        $"{Recovery.Reason} That has ended the session and all its leases. Stop the work that they protect, then open a session with a new id.");
+
+    private static Refusal UnknownOrLost() => new(
+        ActorsErrorCode.SessionEnded,
+        "There is no session with this id. It ended long ago, or when the store was restored from a backup. "
+        + "Stop the work that its leases protect, then open a session with a new id.");
 
     private static Refusal TooMany(int leasesMax) => new Refusal(
         ActorsErrorCode.TooManyLocks, $"The session has the maximum number of leases ({leasesMax}). Release some of them, or use another session.")

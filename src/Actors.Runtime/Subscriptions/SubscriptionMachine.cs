@@ -55,6 +55,8 @@ internal static class SubscriptionMachine
     /// <summary>Applies the report of a lane's owner.</summary>
     internal static Decision<SubscriptionState, SubscriptionReply> Sync(RecordImage<SubscriptionState> image, SyncLane command, Moment now)
     {
+        // An owner from before a restore has read events that are lost. Its position, or its fault, would stop the subscription.
+        if (image.IsVoid(command.Term)) return Refuse(Restored(command));
         if (image.State is not { } state) return Refuse(NotFound());
         var lane = state.Lanes[command.Lane];
         if (command.Term < lane.Term) return Refuse(Stale(command, lane));
@@ -232,6 +234,10 @@ internal static class SubscriptionMachine
 
     private static Refusal Stale(SyncLane command, LaneState lane) => new(
         ActorsErrorCode.StaleFencingToken, $"Another process handles lane {command.Lane} in term {lane.Term}. Stop the work of term {command.Term}.");
+
+    private static Refusal Restored(SyncLane command) => new(
+        ActorsErrorCode.StaleFencingToken,
+        $"The store was restored from a backup. That has ended term {command.Term} of lane {command.Lane}. Stop its work, and join again.");
 
     private static Refusal Impossible(ActOnSubscription command) => command.Verb == SubscriptionVerb.Resume
         ? new Refusal(ActorsErrorCode.SubscriptionStopped, "The subscription has stopped because events were deleted. Use 'seek' to choose where it continues.")

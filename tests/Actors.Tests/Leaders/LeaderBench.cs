@@ -16,7 +16,9 @@ internal sealed class LeaderBench
 
     internal TimeSpan Elapsed { get; set; }
 
-    internal Moment Now => new(Elapsed, Start + Elapsed);
+    internal TimeSpan HoldLeft { get; set; }
+
+    internal Moment Now => new(Elapsed, Start + Elapsed) { HoldLeft = HoldLeft };
 
     internal List<RecordEvent> Events { get; } = [];
 
@@ -55,7 +57,7 @@ internal sealed class LeaderBench
     internal void FailOver()
     {
         var state = Image.State is { } kept ? StateJson.Read<LeaderState>(StateJson.Write(kept)) : null;
-        Image = new RecordImage<LeaderState>(state, Image.Version);
+        Image = Image with { State = state };
         Queue = LeaderQueue.Empty;
         Elapsed = TimeSpan.Zero;
     }
@@ -76,7 +78,7 @@ internal sealed class LeaderBench
         Queue = step.Queue;
         Wrote = step.Decision.Writes;
         if (!Wrote) return step.Decision.Reply;
-        Image = new RecordImage<LeaderState>(step.Decision.Next, Image.VersionAfter(step.Decision.Tokens));
+        Image = Image.After(step.Decision.Next, step.Decision.Tokens);
         Events.AddRange(step.Decision.Events);
         return step.Decision.Reply;
     }

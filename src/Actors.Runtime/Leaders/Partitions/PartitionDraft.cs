@@ -111,12 +111,15 @@ internal sealed class PartitionDraft
     /// </summary>
     internal void Settle()
     {
+        if (_now.IsOnHold) return;
         if (_unbalanced && _now.Elapsed - _unbalancedAt < _options.RebalanceDelay) return;
         var (revokes, revoked, assigned) = (_unbalanced, new List<PartitionEventData>(), new List<PartitionEventData>());
         if (_unbalanced) Changed = true;
         _unbalanced = false;
-        if (_members.Count == 0) return;
-        var members = _members.Values.ToList();
+
+        // A void member keeps its partitions until it has expired, and gets no others.
+        var members = _members.Values.Where(member => !_image.IsVoid(member.Lease.Token)).ToList();
+        if (members.Count == 0) return;
         var loads = members.ConvertAll(member => _slots.Count(slot => slot.Owner == member.Lease.Owner && !slot.Revoking));
         var quotas = PartitionBalance.Quotas(members.ConvertAll(member => member.Capacity), loads, _slots.Length);
         for (var i = 0; revokes && i < members.Count; i++)
@@ -181,6 +184,6 @@ internal sealed class PartitionDraft
     private long NextTerm()
     {
         _tokens++;
-        return ++_lastTerm;
+        return _lastTerm = _image.TokenAfter(_lastTerm);
     }
 }

@@ -19,8 +19,10 @@ internal static class PartitionMachine
         if (PartitionRules.Validate(command) is { } invalid) return Refuse(invalid);
         var draft = new PartitionDraft(image, now, options);
         var member = draft.Find(command.Member);
+        if (command.Membership is { } former && image.IsVoid(former)) return Refuse(Restored(command.Member, former));
         if (command.Membership is { } expected && member?.Lease.Token != expected) return Refuse(NotMember(command.Member, expected));
         if (!by.Owns(member?.Lease.By)) return Refuse(LeaseMachine.NotYours);
+        if (member is not null && image.IsVoid(member.Lease.Token)) return Refuse(StillVoid(member, now));
         if (command.Membership is null && member is not null && member.Instance != command.Instance) return Refuse(NameInUse(member, now));
         if (draft.MemberCount == 0 && command.Partitions is { } first) draft.Resize(first);
         if (draft.PartitionCount == 0) return Refuse(Invalid("The group has no partitions yet. Its first member must set 'partitions'."));
@@ -78,7 +80,7 @@ internal static class PartitionMachine
     {
         if (state is null || state.Members.IsEmpty) return null;
         var next = state.Members.Min(member => LeaseMachine.Remaining(member.Lease, now));
-        var settles = options.RebalanceDelay - (now.Elapsed - state.UnbalancedAt);
+        var settles = Recovery.NextCheck(now) ?? options.RebalanceDelay - (now.Elapsed - state.UnbalancedAt);
         return !state.Unbalanced || settles > next ? next : settles > TimeSpan.Zero ? settles : TimeSpan.Zero;
     }
 
@@ -121,6 +123,16 @@ internal static class PartitionMachine
 
     private static Refusal NotMember(string member, long expected) => new(
         ActorsErrorCode.NotMember, $"Membership {expected} of '{member}' has ended. Stop its work for the group, and join again.");
+
+    private static Refusal Restored(string member, long membership) => new(
+        ActorsErrorCode.NotMember,
+        $"{Recovery.Reason} That has ended membership {membership} of '{member}'. Stop its work for the group, and join again.");
+
+    private static Refusal StillVoid(PartitionMember member, Moment now) => new Refusal(
+        ActorsErrorCode.NotMember,
+        $"{Recovery.Reason} That has ended the membership of '{member.Lease.Owner}'. "
+        + "Stop its work for the group. Then leave and join again, or retry when its lease has expired.")
+        .With("retryAfterSeconds", LeaseMachine.RetryAfterSeconds(member.Lease, now));
 
     private static Refusal NameInUse(PartitionMember member, Moment now) => new Refusal(
         ActorsErrorCode.NotMember,

@@ -1,0 +1,107 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Actors.Storage;
+using Actors.Testing;
+using Actors.Tests.Subscriptions;
+using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Actors.Tests.Restores;
+
+/// <summary>A node on an SQLite file that is copied, and put back while the node is stopped or while it runs.</summary>
+internal sealed class RestoredNode : IAsyncDisposable
+{
+    /// <summary>Longer than any test, so that only <see cref="EndHoldAsync"/> ends it.</summary>
+    internal static readonly TimeSpan Hold = TimeSpan.FromMinutes(10);
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-restore-");
+    private Action<ISiloBuilder>? _configure;
+
+    internal ActorsTestHost Host { get; private set; } = null!;
+
+    internal ActorsClient Client => Host.Client;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private string Live => Path.Combine(_folder.FullName, "actors.db");
+
+    private string Backup => Path.Combine(_folder.FullName, "backup.db");
+
+    internal static async Task<RestoredNode> StartAsync(Action<ISiloBuilder>? configure = null)
+    {
+        var node = new RestoredNode { _configure = configure };
+        await node.StartHostAsync();
+        return node;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Host.DisposeAsync();
+        _folder.Delete(recursive: true);
+    }
+
+    internal void BackUp() => Execute($"vacuum into '{Backup}'");
+
+    /// <summary>Stops the node, puts the backup with its mark in place, and starts a new node.</summary>
+    internal async Task RestoreAsync()
+    {
+        await Host.DisposeAsync();
+        foreach (var file in _folder.GetFiles("actors.db*")) file.Delete();
+        File.Copy(Backup, Live);
+        Execute($"insert into meta values ('{MetaKeys.Restored}', 'yes')");
+        await StartHostAsync();
+    }
+
+    /// <summary>Puts the backup's rows back while all activations and clients go on, as after a failover to a standby that was behind.</summary>
+    internal Task<long> RestoreBeneathAsync(TimeSpan hold)
+    {
+        string[] tables = ["record", "slot_floor", "receipt", "event"];
+        var copies = string.Concat(tables.Select(table => $"delete from {table}; insert into {table} select * from old.{table}; "));
+        Execute($"attach '{Backup}' as old; begin immediate; {copies} commit");
+        return RecoverAsync(hold);
+    }
+
+    internal Task<long> RecoverAsync(TimeSpan hold) => Host.Services.GetRequiredService<RecordStore>().RecoverAsync(hold, null, Cancel);
+
+    internal async Task EndHoldAsync()
+    {
+        var store = Host.Services.GetRequiredService<IRecordStore>();
+        await Support.Eventually.StepAsync(
+            async () => (await store.DescribeAsync(Cancel)).HoldLeft == TimeSpan.Zero, () => Host.AdvanceAsync(Hold), "the hold has ended");
+    }
+
+    internal void Execute(string sql)
+    {
+        using var connection = new SqliteConnection($"Data Source={Live};Pooling=False");
+        connection.Open();
+        using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        command.ExecuteNonQuery();
+    }
+
+    internal async Task<Answer> SendAsync(HttpMethod method, string path, object? body = null, string? ifMatch = null)
+    {
+        using var request = new HttpRequestMessage(method, $"/v1/{path}") { Content = body is null ? null : JsonContent.Create(body) };
+        if (ifMatch is not null) request.Headers.Add("If-Match", ifMatch);
+        using var response = await Host.Http.SendAsync(request, Cancel);
+        var text = await response.Content.ReadAsStringAsync(Cancel);
+        var json = JsonNode.Parse(text.Length == 0 ? "{}" : text)!;
+        return new Answer((int)response.StatusCode, json, response.Headers.ETag?.Tag, response.Headers.RetryAfter?.Delta);
+    }
+
+    private async Task StartHostAsync() => Host = await ActorsTestHost.StartAsync(
+        actors => actors.UseSqlite(Live).AddEntity<Note>().AddEntity<Copy>(),
+        silo =>
+        {
+            silo.Configuration["Actors:Storage:RestoreHold"] = $"{Hold}";
+            silo.Configuration["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
+            _configure?.Invoke(silo);
+        });
+
+    internal sealed record Answer(int Status, JsonNode Body, string? ETag, TimeSpan? RetryAfter)
+    {
+        internal string? Code => Body["code"]?.ToString();
+
+        internal long Number(string member) => Body[member]?.GetValue<long>() ?? throw new InvalidOperationException($"{Status} {Body}");
+    }
+}
