@@ -82,6 +82,23 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} writes per second are refused because of a conflict."
           description: Some grains are active on two silos. This is safe but slow. It ends when all silos see the same members again.
+      - alert: ActorsBackupOld
+        expr: min(actors_store_backup_age_seconds) > 26 * 3600
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: The last backup is {{ $value | humanizeDuration }} old.
+          description: >-
+            Check the job that runs 'actors store backup'. This alert never fires for a store that the command has not backed up yet.
+            Remove it if you have changed to other tools, such as point-in-time recovery.
+      - alert: ActorsStoreRecovered
+        expr: max(max_over_time(actors_store_hold_seconds[15m])) > 0
+        labels: {severity: page}
+        annotations:
+          summary: The store was recovered after a restore.
+          description: >-
+            All leases have ended, and none is granted until the hold is over. 'actors store show' has the time that is left. If nobody has
+            restored the store, its database has failed over or was replaced, and the latest writes may be lost.
       - alert: ActorsSweepsBehind
         expr: histogram_quantile(0.95, sum by (le) (rate(actors_sweep_lag_seconds_bucket[5m]))) > 30
         for: 5m

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Actors.Cli.Api;
 using Actors.Cli.Output;
+using Actors.Cli.Store;
 
 namespace Actors.Cli;
 
@@ -18,6 +19,7 @@ internal static class DoctorCommand
         {
             var findings = new List<JsonNode>();
             var api = global.Client(parsed);
+            var mayAskAgain = true;
             try
             {
                 await ExamineAsync(api, Add, cancellationToken).ConfigureAwait(false);
@@ -25,7 +27,12 @@ internal static class DoctorCommand
             catch (ApiException fault)
             {
                 Add(false, fault.Message);
+
+                // The overview fails while a database is down, and the store can say which.
+                mayAskAgain = fault is { Code: not null, Retryable: true };
             }
+
+            if (mayAskAgain) await ExamineStoreAsync(api, Add, cancellationToken).ConfigureAwait(false);
 
             new Printer(global.Json(parsed)).WriteRows(findings, Columns);
             return findings.All(finding => finding["result"]!.ToString() == "ok") ? ExitCodes.Done : ExitCodes.Failed;
@@ -79,6 +86,19 @@ internal static class DoctorCommand
         {
             var (finding, advice) = Explain(subscription!);
             add(false, $"The subscription '{subscription!["name"]}' {finding}. {subscription["detail"]}".TrimEnd(), advice);
+        }
+    }
+
+    private static async Task ExamineStoreAsync(ApiClient api, Action<bool, string, string?> add, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await StoreHealth.ReadAsync(api, cancellationToken).ConfigureAwait(false) is not { } store) return;
+            foreach (var finding in StoreHealth.Examine(store)) add(finding.IsGood, finding.Text, finding.Advice);
+        }
+        catch (ApiException fault)
+        {
+            add(false, $"The state of the store is unknown. {fault.Message}", null);
         }
     }
 

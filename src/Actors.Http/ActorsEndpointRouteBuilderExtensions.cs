@@ -103,6 +103,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         v1.MapServices();
         essential.MapSubscriptions();
         essential.MapSessions();
+        essential.MapStore();
         essential.MapTokens();
         return v1;
     }

@@ -55,6 +55,23 @@ test('The cluster page leads to the dashboard of Orleans where it is served', as
   await sees(page, 'h1', 'Orleans');
 });
 
+test('The overview and the cluster page show the last backup, a hold and a database that is down', async t => {
+  const page = await open(t, '/cluster');
+  await sees(page, '.store', 'No backup is recorded.');
+  const ago = seconds => new Date(Date.now() - seconds * 1000);
+  await respond(page, 'store', 200, {
+    databases: [{ id: 'a1', slots: '0-511', healthy: true }, { id: 'b2', slots: '512-1023', healthy: false, fault: 'It did <b>not</b> answer.' }],
+    epoch: 31e12, recoveredAt: ago(20), holdSeconds: 43, backupAt: ago(30 * 3600), backupAgeSeconds: 30 * 3600,
+  });
+  await sees(page, '.store', 'Last backup 30 h ago.');
+  await sees(page, '.store', 'granted for about 43 s');
+  await sees(page, 'td', 'down It did <b>not</b> answer.');
+  await check(page);
+  await go(page, '/');
+  for (const text of ['The database b2 is down', 'The store was restored', 'The last backup is old']) await sees(page, '.problems li', text);
+  await check(page);
+});
+
 test('The libraries are those of npm', () => {
   for (const [file, copy] of Object.entries(copies)) assert.equal(readFileSync(new URL(file, vendor), 'utf8'), copy, `Run 'node vendor.js' to update ${file}.`);
 });

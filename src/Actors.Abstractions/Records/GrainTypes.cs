@@ -9,6 +9,9 @@ public static class GrainTypes
     /// <summary>Describes the cluster.</summary>
     public const string Cluster = "cluster";
 
+    /// <summary>Describes the store.</summary>
+    internal const string Store = "store";
+
     /// <summary>An entity; the kind of its record is <c>entity/stock</c>.</summary>
     public const string Entity = "entity";
 

@@ -12,7 +12,8 @@ internal static class StoreCommand
 {
     internal static Command Create(GlobalOptions global)
     {
-        var store = new Command("store", "The databases that keep all state: back up, restore and import.");
+        var store = new Command("store", "The databases that keep all state: show, back up, restore and import.");
+        store.Add(ShowCommand.Create(global));
         return store;
     }
 

@@ -26,6 +26,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
     private static readonly Dictionary<string, Func<HttpRequest, Need>> Table = new(StringComparer.Ordinal)
     {
         ["DescribeCluster"] = One(Cluster, Verb.See),
+        ["DescribeStore"] = One(Cluster, Verb.See),
         ["GetOverview"] = One(Cluster, Verb.See),
 
         ["AcquireLock"] = One(Locks, Verb.Write, "name"),

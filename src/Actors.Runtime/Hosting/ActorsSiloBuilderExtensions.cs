@@ -48,6 +48,7 @@ public static class ActorsSiloBuilderExtensions
         ArgumentNullException.ThrowIfNull(silo);
         silo.Configure<SiloMessagingOptions>(options => options.MaxEnqueuedRequestsHardLimit = EnqueuedRequestsMax);
         silo.Services.AddRecordStore().AddNearPlacement().AddSweeping().AddHostedService<ClusterGauges>().AddHostedService<InstrumentsStartup>();
+        silo.Services.AddHostedService<StoreGauges>();
         silo.Services.AddSingleton(typeof(SiloCalls<>)).AddSingleton<OverviewReader>();
         silo.Services.AddSingleton<ISiloStoppingHandler, LegacyStoppingHandlers>().AddSingleton<LegacySilos>();
         silo.Services.AddSingleton<SiloEnding>().AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<SiloEnding>());

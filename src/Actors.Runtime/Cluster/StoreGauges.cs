@@ -1,0 +1,51 @@
+using System.Diagnostics.Metrics;
+using Actors.Storage;
+using Microsoft.Extensions.Hosting;
+
+namespace Actors.Cluster;
+
+/// <summary>The gauges for backups and recoveries. The databases are asked at intervals, and never for a scrape.</summary>
+internal sealed class StoreGauges(IRecordStore store, TimeProvider time) : BackgroundService
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(15);
+
+    private volatile Reading? _last;
+
+    /// <summary>Has no value if no backup is known.</summary>
+    internal IEnumerable<double> BackupAge()
+    {
+        if (_last is { Status.BackupAge: { } age } last) yield return (age + time.GetElapsedTime(last.At)).TotalSeconds;
+    }
+
+    internal IEnumerable<double> HoldLeft()
+    {
+        if (_last is { } last) yield return store.HoldLeft(last.Status.Epoch).TotalSeconds;
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var meter = new Meter(ClusterInstruments.MeterName);
+        meter.CreateObservableGauge(
+            "actors.store.backup.age", () => Measure(BackupAge()), "s", "Age of the last backup that 'actors store backup' has made.");
+        meter.CreateObservableGauge(
+            "actors.store.hold", () => Measure(HoldLeft()), "s", "Time until locks, roles and partitions are granted again after a restore.");
+        try
+        {
+            while (true)
+            {
+                var status = await store.DescribeAsync(stoppingToken).ConfigureAwait(false);
+                _last = new Reading(status, time.GetTimestamp());
+                await Task.Delay(Period, time, stoppingToken).ConfigureAwait(false);
+            }
+        }
+        catch (Exception) when (stoppingToken.IsCancellationRequested)
+        {
+            // The silo stops.
+        }
+    }
+
+    private static IEnumerable<Measurement<double>> Measure(IEnumerable<double> values)
+        => values.Select(value => new Measurement<double>(value));
+
+    private sealed record Reading(StoreStatus Status, long At);
+}
