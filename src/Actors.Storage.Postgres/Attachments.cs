@@ -18,17 +18,18 @@ internal static class Attachments
     private const string Written =
         "(select true from actors.record r where r.kind = i.kind and r.key = i.key and r.version = i.version and " + ByThisTransaction + ")";
 
-    internal static NpgsqlBatchCommand Events((RecordWrite Write, NewEvent Item)[] events) => Sql.Command(
+    internal static NpgsqlBatchCommand Events((RecordWrite Write, NewEvent Item)[] events, long offset) => Sql.Command(
         $"""
-        insert into actors.event (kind, key, version, type, data, by, id)
-        select i.kind, i.key, i.version, i.type, i.data, i.by, i.id
+        insert into actors.event (txid, kind, key, version, type, data, by, id)
+        select (select (pg_current_xact_id()::text::bigint + $8)::text::xid8), i.kind, i.key, i.version, i.type, i.data, i.by, i.id
         from unnest($1, $2, $3, $4, $5, $6, $7) with ordinality as i (kind, key, version, type, data, by, id, ord) where {Written}
         order by i.ord
         """,
         Sql.Texts([.. events.Select(item => item.Write.Key.Kind)]), Sql.Texts([.. events.Select(item => item.Write.Key.Key)]),
         Sql.Longs([.. events.Select(item => item.Write.NewVersion)]),
         Sql.Texts([.. events.Select(item => item.Item.Type)]), Sql.Texts([.. events.Select(item => item.Item.Data)]),
-        Sql.Texts([.. events.Select(item => item.Item.By)]), Sql.Ids([.. events.Select(item => item.Item.Id ?? Guid.NewGuid())]));
+        Sql.Texts([.. events.Select(item => item.Item.By)]), Sql.Ids([.. events.Select(item => item.Item.Id ?? Guid.NewGuid())]),
+        Sql.Long(offset));
 
     internal static NpgsqlBatchCommand Receipts((RecordWrite Write, NewReceipt Item)[] receipts) => Sql.Command(
         $"""

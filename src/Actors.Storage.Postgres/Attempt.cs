@@ -3,7 +3,8 @@ using Npgsql;
 namespace Actors.Storage.Postgres;
 
 /// <summary>A batch that is being committed: the results so far, and the writes that must still be sent.</summary>
-internal sealed class Attempt(IReadOnlyList<RecordWrite> writes, CommitConnection connection, PostgresStorageOptions options)
+internal sealed class Attempt(
+    IReadOnlyList<RecordWrite> writes, CommitConnection connection, ServerGuard guard, VerifiedServer server, PostgresStorageOptions options)
 {
     private readonly WriteResult[] _results = new WriteResult[writes.Count];
     private readonly Dictionary<int, Exception> _errors = [];
@@ -19,11 +20,27 @@ internal sealed class Attempt(IReadOnlyList<RecordWrite> writes, CommitConnectio
     /// <summary>Whether slot floors are missing in the database that it had before.</summary>
     internal bool LacksFloors { get; private set; }
 
+    /// <summary>Returns one of the writes that were committed, if any was.</summary>
+    internal RecordWrite? FindCommitted()
+    {
+        var place = Array.IndexOf(_results, WriteResult.Committed);
+        return place < 0 ? null : writes[place];
+    }
+
+    /// <summary>Refuses the writes that were decided before a recovery. The guard ensures that the others are committed in their epoch.</summary>
+    internal void LeaveOutOutdated()
+    {
+        for (var place = 0; place < writes.Count; place++)
+        {
+            if (writes[place].IsOutdatedIn(server.Epoch.Number)) Settle(place, WriteResult.Conflict);
+        }
+    }
+
     internal void Send(IReadOnlyList<int> places, bool again)
     {
         if (places.Count == 0) return;
         var pipeline = new CommitPipeline(writes, places, dropExpired: again);
-        var written = pipeline.Run(connection, again ? TimeSpan.Zero : options.CommandTimeout / 2, options.LockTimeout);
+        var written = pipeline.Run(connection, guard, server, again ? TimeSpan.Zero : options.CommandTimeout / 2, options.LockTimeout);
         LacksFloors |= pipeline.LacksFloors;
         foreach (var place in places) _results[place] = written[place] ? WriteResult.Committed : WriteResult.Conflict;
         if (places.Count == Pending.Count) Pending.Clear();

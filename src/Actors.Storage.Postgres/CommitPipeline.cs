@@ -5,7 +5,7 @@ namespace Actors.Storage.Postgres;
 
 /// <summary>
 /// A batch as a pipeline of statements that are sent together: one round trip and one transaction, in which each statement has its own
-/// snapshot (read committed). A batch of plain updates is a single statement.
+/// snapshot (read committed). It begins with the gate and the guard. A batch of plain updates has one more statement.
 /// <para>
 /// All batches take their locks in the same order, so they never deadlock: (1) slot floors, sorted; (2) rows, in the order of the batch;
 /// (3) inserted keys, in the order of the batch. Receipts belong to rows that are already locked. Only batches lock floors, each for at
@@ -64,41 +64,46 @@ internal sealed class CommitPipeline
     private bool LocksFloors => _inserts.Count + _deletes.Count > 0;
 
     /// <summary>Sends the batch. Returns for every write, by its position, whether it was written.</summary>
-    internal bool[] Run(CommitConnection connection, TimeSpan floorTimeout, TimeSpan rowTimeout)
+    internal bool[] Run(CommitConnection connection, ServerGuard guard, VerifiedServer server, TimeSpan floorTimeout, TimeSpan rowTimeout)
     {
         using var batch = new NpgsqlBatch();
-        Compose(batch.BatchCommands, floorTimeout, rowTimeout);
-        return connection.Run(batch, Read);
+        Compose(batch.BatchCommands, server, floorTimeout, rowTimeout);
+        return connection.Run(batch, reader => Read(reader, guard));
     }
 
-    private void Compose(NpgsqlBatchCommandCollection commands, TimeSpan floorTimeout, TimeSpan rowTimeout)
+    private void Compose(NpgsqlBatchCommandCollection commands, VerifiedServer server, TimeSpan floorTimeout, TimeSpan rowTimeout)
     {
+        commands.Add(CommitGate.Enter(floorTimeout));
+        commands.Add(ServerGuard.Command(server, LocksFloors ? floorTimeout : rowTimeout));
         if (_hasEvents) commands.Add(Sql.Command(FeedOrder.Announce));
         if (LocksFloors)
         {
-            commands.Add(Sql.LockTimeout(floorTimeout));
             commands.Add(LockFloors());
             commands.Add(Sql.LockTimeout(rowTimeout));
         }
 
         if (_updates.Count > 0) commands.Add(_hot ? WriteHot() : Write());
         if (_inserts.Count > 0) commands.Add(Insert());
-        if (_attaches) Attach(commands);
+        if (_attaches) Attach(commands, server.EventOffset);
         if (_deletes.Count > 0) commands.Add(Delete());
     }
 
-    private void Attach(NpgsqlBatchCommandCollection commands)
+    private void Attach(NpgsqlBatchCommandCollection commands, long eventOffset)
     {
         int[] ordered = [.. _updates, .. _inserts];
         var events = ordered.SelectMany(i => _writes[i].Events.Select(item => (Write: _writes[i], Item: item))).ToArray();
-        if (events.Length > 0) commands.Add(Attachments.Events(events));
+        if (events.Length > 0) commands.Add(Attachments.Events(events, eventOffset));
         var receipts = ordered.SelectMany(i => _writes[i].Receipts.Select(item => (Write: _writes[i], Item: item))).ToArray();
         if (receipts.Length > 0 && _dropExpired) commands.Add(Attachments.DropExpired(receipts));
         if (receipts.Length > 0) commands.Add(Attachments.Receipts(receipts));
     }
 
-    private bool[] Read(NpgsqlDataReader reader)
+    private bool[] Read(NpgsqlDataReader reader, ServerGuard guard)
     {
+        reader.NextResult();
+        reader.Read();
+        guard.Note(reader);
+        reader.NextResult();
         var written = new bool[_writes.Count];
         if (_hasEvents) reader.NextResult();
         if (LocksFloors) ReadFloors(reader);
@@ -119,7 +124,6 @@ internal sealed class CommitPipeline
 
     private void ReadFloors(NpgsqlDataReader reader)
     {
-        reader.NextResult();
         var found = 0;
         while (reader.Read()) found++;
         LacksFloors = found < _floors;

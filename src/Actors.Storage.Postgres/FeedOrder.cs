@@ -22,6 +22,9 @@ internal static class FeedOrder
     /// <summary>True for events that can be read, after <see cref="Settle"/> in the same transaction.</summary>
     internal const string Settled = "txid < current_setting('actors.settled')::xid8";
 
+    /// <summary>What is added to transaction numbers, so that positions rise on any server. See src/Actors.Storage/Recovery/README.md.</summary>
+    internal const string Offset = $"coalesce((select value::bigint from actors.meta where key = '{MetaKeys.EventOffset}'), 0)";
+
     private const long Class = 0x46656564; // "Feed"
 
     /// <summary>The first statement of every transaction that writes events. It must come before any statement that writes or locks rows.</summary>
@@ -34,7 +37,7 @@ internal static class FeedOrder
     /// </summary>
     internal static NpgsqlBatchCommand Settle() => Sql.Command(
         $"""
-        select set_config('actors.settled', (x - behind)::text, true), behind > 0 from (
+        select set_config('actors.settled', (x - behind + {Offset})::text, true), behind > 0 from (
             select s.x, coalesce(max((s.x - l.objid::bigint) & 4294967295) filter (where (s.x - l.objid::bigint) & 4294967295 < 2147483648), 0) as behind
             from (select pg_snapshot_xmax(pg_current_snapshot())::text::bigint as x) s left join pg_locks l on l.locktype = 'advisory' and l.objsubid = 1
                 and l.classid = {Class} and l.database = (select oid from pg_database where datname = current_database())

@@ -11,12 +11,19 @@ internal static class FenceFunction
     /// <summary>The SQLSTATE for a token that is not current.</summary>
     internal const string StaleToken = "AC001";
 
+    internal static string Create { get; } = Define("create", isCurrent: "");
+
+    /// <summary>After a recovery, a lease from before it may have had a successor that the database has lost.</summary>
+    internal static string Replace { get; } = Define(
+        "create or replace",
+        $" and check_fence.token > coalesce((select m.value::bigint from actors.meta m where m.key = '{MetaKeys.Epoch}'), 0)");
+
     // Volatile, so that under "read committed" it sees the newest row however long the transaction has run; under a stricter
     // level a row that has changed since its snapshot is an error of its own (40001). Security definer, so that callers need no
     // right on the table but only usage of the schema. A lock has its grants in "holders"; "holder" is how older rows have it.
-    internal const string Create =
+    private static string Define(string verb, string isCurrent) =>
         $"""
-        create function actors.check_fence(name text, token bigint) returns void
+        {verb} function actors.check_fence(name text, token bigint) returns void
         language plpgsql volatile security definer set search_path = pg_catalog, pg_temp as $function$
         declare
             lock_state jsonb;
@@ -25,7 +32,7 @@ internal static class FenceFunction
             where r.kind = 'lock' and r.key = check_fence.name for share;
             if not exists (
                 select from jsonb_array_elements(coalesce(lock_state -> 'holders', '[]') || jsonb_build_array(lock_state -> 'holder')) as held
-                where (held ->> 'token')::bigint = check_fence.token)
+                where (held ->> 'token')::bigint = check_fence.token{isCurrent})
             then
                 raise exception 'The token % of lock "%" is not that of a present grant: %. Roll back and stop the work that it stands for.',
                     check_fence.token, check_fence.name, coalesce('the last one is ' || (lock_state ->> 'lastToken'), 'this database has no such lock')

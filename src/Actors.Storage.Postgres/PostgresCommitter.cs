@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Actors.Hosting;
 using Npgsql;
 
 namespace Actors.Storage.Postgres;
@@ -8,7 +9,7 @@ namespace Actors.Storage.Postgres;
 /// again: without the rows that are locked, and if that fails, in halves. After any other failure, such as a broken connection, the
 /// outcome is unknown; it is thrown, and nothing is repeated.
 /// </summary>
-internal sealed class PostgresCommitter(NpgsqlDataSource source, PostgresStorageOptions options)
+internal sealed class PostgresCommitter(NpgsqlDataSource source, PostgresMember member, PostgresStorageOptions options)
 {
     private readonly ConcurrentDictionary<string, bool> _kindsWithFloors = new(StringComparer.Ordinal);
 
@@ -24,11 +25,39 @@ internal sealed class PostgresCommitter(NpgsqlDataSource source, PostgresStorage
     /// <summary>Commits a batch, and blocks until the response arrives.</summary>
     internal IReadOnlyList<WriteResult> Commit(IReadOnlyList<RecordWrite> writes)
     {
+        var server = member.Guard.Server ?? Verify(failed: null);
+        for (var attempt = 1; attempt <= ServerGuard.AttemptsMax; attempt++)
+        {
+            if (TryCommit(server, writes) is { } results) return results;
+            _kindsWithFloors.Clear();
+            server = Verify(server);
+        }
+
+        throw new StoreOverloadedException("The database keeps changing.");
+    }
+
+    private VerifiedServer Verify(VerifiedServer? failed)
+    {
+        try
+        {
+            // This thread exists to wait for the database.
+            return member.Guard.VerifyAsync(failed).GetAwaiter().GetResult();
+        }
+        catch (Exception exception) when (exception is ActorsSetupException or NpgsqlException)
+        {
+            // The guard has logged the cause. It names the server, which callers need not know.
+            throw new StoreOverloadedException("The database cannot be used at the moment. The log of the silo has the reason.");
+        }
+    }
+
+    /// <summary>Returns null if the guard has failed, and nothing was written.</summary>
+    private IReadOnlyList<WriteResult>? TryCommit(VerifiedServer server, IReadOnlyList<RecordWrite> writes)
+    {
         using var connection = new CommitConnection(source, options.CommandTimeout);
         RefuseWithoutStandby(connection);
         try
         {
-            return Commit(connection, writes);
+            return TryCommit(connection, server, writes);
         }
         finally
         {
@@ -36,10 +65,29 @@ internal sealed class PostgresCommitter(NpgsqlDataSource source, PostgresStorage
         }
     }
 
-    private IReadOnlyList<WriteResult> Commit(CommitConnection connection, IReadOnlyList<RecordWrite> writes)
+    private IReadOnlyList<WriteResult>? TryCommit(CommitConnection connection, VerifiedServer server, IReadOnlyList<RecordWrite> writes)
     {
-        EnsureFloors(connection, writes);
-        var attempt = new Attempt(writes, connection, options);
+        var attempt = new Attempt(writes, connection, member.Guard, server, options);
+        attempt.LeaveOutOutdated();
+        try
+        {
+            EnsureFloors(connection, server, writes);
+            Send(attempt);
+        }
+        catch (PostgresException exception) when (ServerGuard.HasFailed(exception) && attempt.FindCommitted() is null)
+        {
+            return null;
+        }
+
+        if (attempt.FindCommitted() is { } committed) member.LastCommits.Add(committed, server.Epoch.Number);
+        if (attempt.LacksFloors) _kindsWithFloors.Clear();
+        attempt.FindReceipts();
+        return attempt.Errors.Count == 0 ? attempt.Results : throw new WritesFailedException(attempt.Results, attempt.Errors);
+    }
+
+    private void Send(Attempt attempt)
+    {
+        var writes = attempt.Writes;
         if (!_heldLately.IsEmpty && writes.Any(write => _heldLately.ContainsKey(write.Key))) LeaveOutHeld(attempt);
         try
         {
@@ -50,10 +98,6 @@ internal sealed class PostgresCommitter(NpgsqlDataSource source, PostgresStorage
             if (exception.SqlState == PostgresErrorCodes.LockNotAvailable) LeaveOutHeld(attempt);
             SendAgain(attempt, [.. attempt.Pending]);
         }
-
-        if (attempt.LacksFloors) _kindsWithFloors.Clear();
-        attempt.FindReceipts();
-        return attempt.Errors.Count == 0 ? attempt.Results : throw new WritesFailedException(attempt.Results, attempt.Errors);
     }
 
     // A commit that waits for a standby occupies its server process until one responds. Further commits would use up all connections of
@@ -73,9 +117,10 @@ internal sealed class PostgresCommitter(NpgsqlDataSource source, PostgresStorage
         Interlocked.CompareExchange(ref _unanswered, 0, process);
     }
 
-    /// <summary>Whether the server itself reported an error that certainly rolled back the transaction.</summary>
+    /// <summary>Whether the server itself reported an error about the writes that certainly rolled back the transaction.</summary>
     private static bool IsDefinite(PostgresException exception)
         => exception.InvariantSeverity == "ERROR"
+            && !ServerGuard.HasFailed(exception)
             && !exception.SqlState.StartsWith("08", StringComparison.Ordinal)
             && !exception.SqlState.StartsWith("57P", StringComparison.Ordinal)
             && !exception.SqlState.StartsWith("58", StringComparison.Ordinal)
@@ -146,13 +191,13 @@ internal sealed class PostgresCommitter(NpgsqlDataSource source, PostgresStorage
     }
 
     // Creates the floors before the first insert or delete of a kind, so that there always is one to lock.
-    private void EnsureFloors(CommitConnection connection, IReadOnlyList<RecordWrite> writes)
+    private void EnsureFloors(CommitConnection connection, VerifiedServer server, IReadOnlyList<RecordWrite> writes)
     {
         foreach (var write in writes)
         {
             if (write.Action == WriteAction.Update || _kindsWithFloors.ContainsKey(write.Key.Kind)) continue;
             using var batch = new NpgsqlBatch();
-            batch.BatchCommands.Add(Sql.LockTimeout(TimeSpan.Zero));
+            batch.BatchCommands.Add(ServerGuard.Command(server, lockTimeout: TimeSpan.Zero));
             batch.BatchCommands.Add(Sql.Command(
                 $"insert into actors.slot_floor (kind, slot) select $1, slot from generate_series(0, {Slots.Count - 1}) slot order by slot on conflict do nothing",
                 Sql.Text(write.Key.Kind)));

@@ -11,6 +11,8 @@ namespace Actors.Storage.Postgres;
 public sealed class PostgresDatabase : IRecordDatabase
 {
     private readonly PostgresSources _sources;
+    private readonly PostgresMember _member;
+    private readonly GuardedSource _lists;
     private readonly CommitThreads _commits;
     private readonly PostgresStart _start;
     private readonly PostgresStorageOptions _options;
@@ -26,7 +28,6 @@ public sealed class PostgresDatabase : IRecordDatabase
     {
         ArgumentNullException.ThrowIfNull(options);
         _sources = new PostgresSources(options);
-        _commits = new CommitThreads(new PostgresCommitter(_sources.Commits, options), options.Lanes);
         _logger = logger ?? NullLogger<PostgresDatabase>.Instance;
         _start = new PostgresStart(
             _sources.Start,
@@ -34,16 +35,21 @@ public sealed class PostgresDatabase : IRecordDatabase
             time ?? TimeProvider.System,
             _logger);
         _options = options;
-        _feed = new PostgresFeed(_sources.Reads, options.HalfSentAge);
+        _member = new PostgresMember(_sources, _start, options, time ?? TimeProvider.System, _logger);
+        _lists = new GuardedSource(_sources.Lists, _member.Guard);
+        _commits = new CommitThreads(new PostgresCommitter(_sources.Commits, _member, options), options.Lanes);
+        _feed = new PostgresFeed(_member.Reads, options.HalfSentAge);
         _indexes = new ListIndexBuilder(_sources.Start, options, _logger);
         Lanes = options.Lanes;
     }
 
     public int Lanes { get; }
 
-    public string Id { get; private set; } = "";
+    public string Id => _member.Id;
 
-    IStartIndex? IRecordDatabase.Starts => _indexes.IsComplete ? new PostgresStartIndex(_sources.Lists) : null;
+    IStoreMember IRecordDatabase.Member => _member;
+
+    IStartIndex? IRecordDatabase.Starts => _indexes.IsComplete ? new PostgresStartIndex(_lists) : null;
 
     public async Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
     {
@@ -51,7 +57,10 @@ public sealed class PostgresDatabase : IRecordDatabase
         await _indexes.StartAsync(cancellationToken).ConfigureAwait(false);
 
         async Task MigrateAsync(NpgsqlConnection connection, CancellationToken cancel)
-            => Id = await PostgresSchema.MigrateAsync(connection, slots, _options, _logger, cancel).ConfigureAwait(false);
+        {
+            await PostgresSchema.MigrateAsync(connection, slots, _options, _logger, cancel).ConfigureAwait(false);
+            await _member.Guard.OpenAsync(connection, cancel).ConfigureAwait(false);
+        }
     }
 
     public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
@@ -61,25 +70,25 @@ public sealed class PostgresDatabase : IRecordDatabase
     }
 
     public async Task<IReadOnlyList<RecordSnapshot>> ReadAsync(IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
-        => await PostgresReader.ReadAsync(_sources.Reads, keys, cancellationToken).ConfigureAwait(false);
+        => await PostgresReader.ReadAsync(_member.Reads, keys, cancellationToken).ConfigureAwait(false);
 
     public Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
-        => PostgresReader.ReadReceiptAsync(_sources.Reads, key, requestId, cancellationToken);
+        => PostgresReader.ReadReceiptAsync(_member.Reads, key, requestId, cancellationToken);
 
     public Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)
-        => PostgresReader.ScanDueAsync(_sources.Reads, slots, limit, cancellationToken);
+        => PostgresReader.ScanDueAsync(_member.Reads, slots, limit, cancellationToken);
 
     public Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken)
-        => PostgresListing.ListAsync(_sources.Lists, query, _indexes.IsComplete, cancellationToken);
+        => PostgresListing.ListAsync(_lists, query, _indexes.IsComplete, cancellationToken);
 
     public Task<IReadOnlyList<string>> ListKindsAsync(string prefix, CancellationToken cancellationToken)
-        => PostgresListing.KindsAsync(_sources.Lists, prefix, cancellationToken);
+        => PostgresListing.KindsAsync(_lists, prefix, cancellationToken);
 
     public Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken)
-        => PostgresListing.CountAsync(_sources.Lists, query, _indexes.IsComplete, cancellationToken);
+        => PostgresListing.CountAsync(_lists, query, _indexes.IsComplete, cancellationToken);
 
     public Task<IReadOnlyList<StatusCount>> CountByStatusAsync(RecordQuery query, CancellationToken cancellationToken)
-        => PostgresListing.CountByStatusAsync(_sources.Lists, query, _indexes.IsComplete, cancellationToken);
+        => PostgresListing.CountByStatusAsync(_lists, query, _indexes.IsComplete, cancellationToken);
 
     public Task<FeedPage> ReadFeedAsync(FeedPosition after, FeedFilter filter, int limit, CancellationToken cancellationToken)
         => _feed.ReadAsync(after, filter, limit, cancellationToken);
@@ -90,27 +99,20 @@ public sealed class PostgresDatabase : IRecordDatabase
 
     public async Task PurgeAsync(TimeSpan eventRetention, CancellationToken cancellationToken)
     {
-        const int chunk = 1000;
-        int receipts;
-        do
-        {
-            var command = _sources.Reads.CreateCommand(
-                $"delete from actors.receipt where ctid = any (array (select ctid from actors.receipt where expires_at <= now() order by expires_at limit {chunk} for update skip locked))");
-            await using (command.ConfigureAwait(false)) receipts = await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
-        }
-        while (receipts == chunk);
+        while (await _member.Reads.UseAsync(PurgeReceiptsAsync, cancellationToken).ConfigureAwait(false)) { }
         while (await _feed.PurgeAsync(eventRetention, cancellationToken).ConfigureAwait(false)) { }
+
+        async Task<bool> PurgeReceiptsAsync(NpgsqlConnection connection, VerifiedServer server)
+        {
+            const int chunk = 1000;
+            var command = new NpgsqlCommand(
+                $"delete from actors.receipt where ctid = any (array (select ctid from actors.receipt where expires_at <= now() order by expires_at limit {chunk} for update skip locked))",
+                connection);
+            await using (command.ConfigureAwait(false)) return await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false) == chunk;
+        }
     }
 
-    public async Task PingAsync(CancellationToken cancellationToken)
-    {
-        var command = _sources.Reads.CreateCommand("select pg_is_in_recovery()");
-        await using (command.ConfigureAwait(false))
-        {
-            if (await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is not true) return;
-            throw new NpgsqlException("The PostgreSQL server is a replica (pg_is_in_recovery), which accepts no writes. Use the primary in the connection string.");
-        }
-    }
+    public Task PingAsync(CancellationToken cancellationToken) => _member.Reads.QueryAsync(static _ => Task.FromResult(true), cancellationToken);
 
     public async ValueTask DisposeAsync()
     {

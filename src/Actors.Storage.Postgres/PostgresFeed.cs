@@ -4,7 +4,7 @@ using Npgsql;
 namespace Actors.Storage.Postgres;
 
 /// <summary>Reads events in commit order. See <see cref="FeedOrder"/>.</summary>
-internal sealed class PostgresFeed(NpgsqlDataSource source, TimeSpan halfSentAge)
+internal sealed class PostgresFeed(GuardedSource source, TimeSpan halfSentAge)
 {
     private const int PurgeChunk = 1000;
     private const string Floor = "select value from actors.meta where key = 'feed_floor'";
@@ -15,8 +15,8 @@ internal sealed class PostgresFeed(NpgsqlDataSource source, TimeSpan halfSentAge
 
     internal async Task<FeedPage> ReadAsync(FeedPosition after, FeedFilter filter, int limit, CancellationToken cancellationToken)
     {
-        var page = await PostgresReader.QueryAsync(
-            source, ReadAsync, cancellationToken,
+        var page = await source.QueryAsync(
+            ReadAsync, cancellationToken,
             FeedOrder.Settle(),
             Sql.Command(
                 $"""
@@ -59,8 +59,7 @@ internal sealed class PostgresFeed(NpgsqlDataSource source, TimeSpan halfSentAge
     }
 
     /// <summary>Returns the position before the events that are wanted. By default it is that of the last event that can be read.</summary>
-    internal Task<FeedPosition> StartAsync(FeedStart start, CancellationToken cancellationToken) => PostgresReader.QueryAsync(
-        source,
+    internal Task<FeedPosition> StartAsync(FeedStart start, CancellationToken cancellationToken) => source.QueryAsync(
         async reader =>
         {
             await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
@@ -77,10 +76,11 @@ internal sealed class PostgresFeed(NpgsqlDataSource source, TimeSpan halfSentAge
         Sql.Command(Floor));
 
     /// <summary>Removes one chunk of old events. Returns whether there may be more.</summary>
-    internal async Task<bool> PurgeAsync(TimeSpan retention, CancellationToken cancellationToken)
+    internal Task<bool> PurgeAsync(TimeSpan retention, CancellationToken cancellationToken)
+        => source.UseAsync((connection, _) => PurgeAsync(connection, retention, cancellationToken), cancellationToken);
+
+    private static async Task<bool> PurgeAsync(NpgsqlConnection connection, TimeSpan retention, CancellationToken cancellationToken)
     {
-        var connection = await source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-        await using var closing = connection.ConfigureAwait(false);
         var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
         await using var ending = transaction.ConfigureAwait(false);
         // Only one node purges at a time, so that the floor only rises.
@@ -134,7 +134,7 @@ internal sealed class PostgresFeed(NpgsqlDataSource source, TimeSpan halfSentAge
             _looked = Stopwatch.GetTimestamp();
         }
 
-        await PostgresReader.QueryAsync(source, static _ => Task.FromResult(true), cancellationToken, HalfSentCommits.End(halfSentAge)).ConfigureAwait(false);
+        await source.QueryAsync(static _ => Task.FromResult(true), cancellationToken, HalfSentCommits.End(halfSentAge)).ConfigureAwait(false);
     }
 
     private static async Task<FeedPosition> FloorAsync(NpgsqlDataReader reader, CancellationToken cancellationToken)

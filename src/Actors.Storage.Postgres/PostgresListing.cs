@@ -41,7 +41,7 @@ internal sealed class PostgresListing
     private string Plan => _sorts ? PostgresPages.PlanForValues : PostgresPages.PlanInIndexOrder;
 
     internal static Task<IReadOnlyList<StoredRecord>> ListAsync(
-        NpgsqlDataSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
+        GuardedSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
     {
         var listing = new PostgresListing(query, hasTagTable);
         var order = $"order by {listing._key}.kind, {listing._key}.key limit {listing.Number(query.Limit)}";
@@ -51,9 +51,8 @@ internal sealed class PostgresListing
     }
 
     // Each step jumps to the next kind in the index, instead of reading all records.
-    internal static Task<IReadOnlyList<string>> KindsAsync(NpgsqlDataSource source, string prefix, CancellationToken cancellationToken)
-        => PostgresReader.QueryAsync<IReadOnlyList<string>>(
-            source,
+    internal static Task<IReadOnlyList<string>> KindsAsync(GuardedSource source, string prefix, CancellationToken cancellationToken)
+        => source.QueryAsync<IReadOnlyList<string>>(
             async reader =>
             {
                 var kinds = new List<string>();
@@ -72,7 +71,7 @@ internal sealed class PostgresListing
                 Sql.Text(prefix)));
 
     internal static async Task<long> CountAsync(
-        NpgsqlDataSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
+        GuardedSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
     {
         var listing = ForCount(query, hasTagTable);
         var command = listing.Command($"select count(*) from ({listing.Counted(query)}) found");
@@ -81,7 +80,7 @@ internal sealed class PostgresListing
     }
 
     internal static Task<IReadOnlyList<StatusCount>> CountByStatusAsync(
-        NpgsqlDataSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
+        GuardedSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
     {
         var listing = ForCount(query, hasTagTable);
         listing.And("r.status <> ''");

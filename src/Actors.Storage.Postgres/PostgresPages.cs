@@ -27,9 +27,9 @@ internal static class PostgresPages
         => PostgresReader.Record(row, 2, RecordKey.Create(row.GetString(0), row.GetString(1)));
 
     internal static Task<IReadOnlyList<T>> ReadAsync<T>(
-        NpgsqlDataSource source, string plan, NpgsqlBatchCommand query, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
+        GuardedSource source, string plan, NpgsqlBatchCommand query, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
     {
-        return PostgresReader.QueryAsync(source, ReadRowsAsync, cancellationToken, Sql.Command(plan), query);
+        return source.QueryAsync(ReadRowsAsync, cancellationToken, Sql.Command(plan), query);
 
         async Task<IReadOnlyList<T>> ReadRowsAsync(NpgsqlDataReader reader)
         {

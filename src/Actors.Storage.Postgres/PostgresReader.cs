@@ -5,25 +5,9 @@ namespace Actors.Storage.Postgres;
 /// <summary>Reads single records and due times.</summary>
 internal static class PostgresReader
 {
-    internal static async Task<T> QueryAsync<T>(
-        NpgsqlDataSource source, Func<NpgsqlDataReader, Task<T>> read, CancellationToken cancellationToken, params NpgsqlBatchCommand[] commands)
+    internal static Task<RecordSnapshot[]> ReadAsync(GuardedSource source, IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
     {
-        var connection = await source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-        await using (connection.ConfigureAwait(false))
-        {
-            var batch = new NpgsqlBatch();
-            await using (batch.ConfigureAwait(false))
-            {
-                foreach (var command in commands) batch.BatchCommands.Add(command);
-                var reader = await Sql.RunAsync(connection, batch, cancellationToken).ConfigureAwait(false);
-                await using (reader.ConfigureAwait(false)) return await read(reader).ConfigureAwait(false);
-            }
-        }
-    }
-
-    internal static Task<RecordSnapshot[]> ReadAsync(NpgsqlDataSource source, IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
-    {
-        return QueryAsync(source, ReadAsync, cancellationToken, Sql.Command(
+        return source.QueryAsync(ReadAsync, cancellationToken, Sql.Command(
             """
             select i.ord, f.floor, now(), r.version, r.state, r.status, r.due_at, r.tags, r.updated_at
             from unnest($1, $2, $3) with ordinality as i (kind, key, slot, ord)
@@ -48,9 +32,8 @@ internal static class PostgresReader
         }
     }
 
-    internal static Task<ReceiptSnapshot> ReadReceiptAsync(NpgsqlDataSource source, RecordKey key, string requestId, CancellationToken cancellationToken)
-        => QueryAsync(
-            source,
+    internal static Task<ReceiptSnapshot> ReadReceiptAsync(GuardedSource source, RecordKey key, string requestId, CancellationToken cancellationToken)
+        => source.QueryAsync(
             async reader =>
             {
                 await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
@@ -67,9 +50,8 @@ internal static class PostgresReader
                 Sql.Ids([ReceiptId.Of(key, requestId)]), Sql.Text(key.Kind), Sql.Text(key.Key)));
 
     // Slot by slot, so that only due rows are read.
-    internal static Task<IReadOnlyList<DueRecord>> ScanDueAsync(NpgsqlDataSource source, SlotRange slots, int limit, CancellationToken cancellationToken)
-        => QueryAsync<IReadOnlyList<DueRecord>>(
-            source,
+    internal static Task<IReadOnlyList<DueRecord>> ScanDueAsync(GuardedSource source, SlotRange slots, int limit, CancellationToken cancellationToken)
+        => source.QueryAsync<IReadOnlyList<DueRecord>>(
             async reader =>
             {
                 var due = new List<DueRecord>();

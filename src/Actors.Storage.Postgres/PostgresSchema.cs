@@ -42,15 +42,7 @@ internal static class PostgresSchema
         PostgresUpgrade.Step,
     ];
 
-    // Events that were restored on another server, or into a newer one, can have transaction numbers that its next commits get too.
-    private const string RenumberRestoredEvents = """
-        with restored as (
-            update actors.event set txid = '0' where exists (select from actors.event where txid >= pg_snapshot_xmax(pg_current_snapshot())) returning 1)
-        update actors.meta set value = '0.0.0' where key = 'feed_floor' and exists (select from restored)
-        """;
-
-    /// <summary>Returns the id of the database.</summary>
-    internal static async Task<string> MigrateAsync(
+    internal static async Task MigrateAsync(
         NpgsqlConnection connection, SlotRange slots, PostgresStorageOptions options, ILogger logger, CancellationToken cancellationToken)
     {
         var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
@@ -62,12 +54,13 @@ internal static class PostgresSchema
             await PinAsync(connection, "slot_hash", Slots.HashVersion.ToString(CultureInfo.InvariantCulture), cancellationToken).ConfigureAwait(false);
             await PinAsync(connection, "slots", slots.ToString(), cancellationToken).ConfigureAwait(false);
             if (options.ClusterId is { } cluster) await PinClusterAsync(connection, cluster, options.AllowOtherCluster, cancellationToken).ConfigureAwait(false);
-            await migration.RunAsync(RenumberRestoredEvents, cancellationToken).ConfigureAwait(false);
-            var id = (await MetaAsync(connection, "id", cancellationToken).ConfigureAwait(false))!;
             await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
-            return id;
         }
     }
+
+    /// <summary>Gives a migrated database the highest number, which earlier builds refuse.</summary>
+    internal static Task ExcludeEarlierBuildsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+        => SetMetaAsync(connection, "schema", Steps.Length.ToString(CultureInfo.InvariantCulture), cancellationToken);
 
     /// <summary>Returns the version of the schema; null if the database has none yet.</summary>
     /// <exception cref="ActorsSetupException">This build does not know the version, or cannot migrate it while it is in use.</exception>
@@ -97,11 +90,7 @@ internal static class PostgresSchema
     {
         // Checked first, so that a node needs no right to create the schema once it exists.
         var found = await CheckVersionAsync(connection, cancellationToken).ConfigureAwait(false);
-        if (found is null)
-        {
-            await ExecuteAsync(
-                connection, "create schema if not exists actors; create table actors.meta (key text primary key, value text not null)", cancellationToken).ConfigureAwait(false);
-        }
+        if (found is null) await CreateMetaAsync(connection, cancellationToken).ConfigureAwait(false);
 
         foreach (var (index, step) in Steps.Index().Skip(found ?? 0))
         {
@@ -114,6 +103,15 @@ internal static class PostgresSchema
         }
 
         if (found is null) await migration.RunAsync(ListIndexSchema.All, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task CreateMetaAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        // "If not exists" needs the right to create schemas, which the owner of this one may lack.
+        var schema = await ScalarAsync(connection, "select to_regnamespace('actors')::text", cancellationToken).ConfigureAwait(false);
+        if (schema is not string) await ExecuteAsync(connection, "create schema actors", cancellationToken).ConfigureAwait(false);
+        await ExecuteAsync(connection, "create table actors.meta (key text primary key, value text not null)", cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private static async Task PinAsync(NpgsqlConnection connection, string key, string value, CancellationToken cancellationToken)
@@ -142,22 +140,15 @@ internal static class PostgresSchema
         await SetMetaAsync(connection, "cluster", cluster, cancellationToken).ConfigureAwait(false);
     }
 
-    private static async Task<string?> MetaAsync(NpgsqlConnection connection, string key, CancellationToken cancellationToken)
+    internal static async Task<string?> MetaAsync(NpgsqlConnection connection, string key, CancellationToken cancellationToken)
         => (string?)await ScalarAsync(connection, "select value from actors.meta where key = $1", cancellationToken, key).ConfigureAwait(false);
 
-    private static Task<object?> SetMetaAsync(NpgsqlConnection connection, string key, string value, CancellationToken cancellationToken)
+    internal static Task<object?> SetMetaAsync(NpgsqlConnection connection, string key, string value, CancellationToken cancellationToken)
         => ScalarAsync(connection, "insert into actors.meta values ($1, $2) on conflict (key) do update set value = excluded.value", cancellationToken, key, value);
 
     private static Task<object?> ExecuteAsync(NpgsqlConnection connection, string sql, CancellationToken cancellationToken)
         => ScalarAsync(connection, sql, cancellationToken);
 
-    private static async Task<object?> ScalarAsync(NpgsqlConnection connection, string sql, CancellationToken cancellationToken, params string[] arguments)
-    {
-        var command = new NpgsqlCommand(sql, connection);
-        await using (command.ConfigureAwait(false))
-        {
-            foreach (var argument in arguments) command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = argument });
-            return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
-        }
-    }
+    private static Task<object?> ScalarAsync(NpgsqlConnection connection, string sql, CancellationToken cancellationToken, params string[] arguments)
+        => Sql.ScalarAsync(connection, sql, cancellationToken, [.. arguments.Select(Sql.Text)]);
 }

@@ -62,6 +62,14 @@ internal sealed class PostgresSources : IAsyncDisposable
         }
     }
 
+    /// <summary>Closes the connections that serve requests, each when it is idle. New ones look the address up again.</summary>
+    internal void Clear()
+    {
+        Commits.Clear();
+        Reads.Clear();
+        Lists.Clear();
+    }
+
     public async ValueTask DisposeAsync()
     {
         await Commits.DisposeAsync().ConfigureAwait(false);

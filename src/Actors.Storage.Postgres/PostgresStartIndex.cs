@@ -5,7 +5,7 @@ namespace Actors.Storage.Postgres;
 /// <summary>
 /// Finds sagas by their start: it merges the first entries of each range of the index, and then reads only the page's rows.
 /// </summary>
-internal sealed class PostgresStartIndex(NpgsqlDataSource source) : IStartIndex
+internal sealed class PostgresStartIndex(GuardedSource source) : IStartIndex
 {
     private const string Ranges = "from unnest($1) k (name) cross join unnest($2) s (name) cross join lateral";
     private const string Range =
@@ -50,8 +50,7 @@ internal sealed class PostgresStartIndex(NpgsqlDataSource source) : IStartIndex
     }
 
     // It waits for no row, so it cannot deadlock with a batch.
-    public Task SetAsync(IReadOnlyList<StoredRecord> records, CancellationToken cancellationToken) => PostgresReader.QueryAsync(
-        source,
+    public Task SetAsync(IReadOnlyList<StoredRecord> records, CancellationToken cancellationToken) => source.QueryAsync(
         reader => reader.NextResultAsync(cancellationToken),
         cancellationToken,
         Sql.Command(

@@ -42,6 +42,16 @@ internal static class Sql
         return await batch.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Runs one statement, and returns the first value of its result.</summary>
+    internal static async Task<object?> ScalarAsync(
+        NpgsqlConnection connection, string text, CancellationToken cancellationToken, params NpgsqlParameter[] parameters)
+    {
+        var command = new NpgsqlCommand(text, connection);
+        await using var disposing = command.ConfigureAwait(false);
+        command.Parameters.AddRange(parameters);
+        return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     private static NpgsqlParameter<T[]> Array<T>(T[] values, NpgsqlDbType type) => Value(values, NpgsqlDbType.Array | type);
 
     private static NpgsqlParameter<T> Value<T>(T value, NpgsqlDbType type) => new() { TypedValue = value, NpgsqlDbType = type };

@@ -1,0 +1,137 @@
+using Actors.Hosting;
+using Microsoft.Extensions.Logging;
+using Npgsql;
+
+namespace Actors.Storage.Postgres;
+
+/// <summary>A PostgreSQL database as a member of its store. See src/Actors.Storage/Recovery/README.md.</summary>
+internal sealed class PostgresMember : IStoreMember
+{
+    private const string Location = "select concat(extract(epoch from pg_postmaster_start_time()), '/', current_database())";
+    private const string IsUsed = "select exists (select from actors.record) or exists (select from actors.slot_floor)";
+    private const string HighestVersion =
+        "select greatest((select max(version) from actors.record), (select max(floor) from actors.slot_floor), 0)";
+
+    // The epoch's row is locked, so that a recovery cannot start another hold in between.
+    private const string EndHold =
+        $"""
+        delete from actors.meta where key = '{MetaKeys.Hold}'
+            and exists (select from actors.meta where key = '{MetaKeys.Epoch}' and value = $1::text for share)
+        """;
+
+    private readonly PostgresStart _start;
+    private readonly RecoveryWrites _writes;
+    private readonly ServerCheck _check;
+    private string _expectedId = "";
+
+    internal PostgresMember(PostgresSources sources, PostgresStart start, PostgresStorageOptions options, TimeProvider time, ILogger logger)
+    {
+        _start = start;
+        Place = PostgresFaults.Place(new NpgsqlConnectionStringBuilder(sources.Start.ConnectionString));
+        _writes = new RecoveryWrites(Place, options.HalfSentAge, logger);
+        _check = new ServerCheck(Place, _writes, LastCommits, logger);
+        Guard = new ServerGuard(sources, _check, Place, time, logger);
+        Reads = new GuardedSource(sources.Reads, Guard);
+    }
+
+    public string Place { get; }
+
+    public DatabaseEpoch? Epoch => Guard.Server?.Epoch;
+
+    internal string Id => Guard.Server?.Id ?? _expectedId;
+
+    internal ServerGuard Guard { get; }
+
+    internal GuardedSource Reads { get; }
+
+    internal LastCommits LastCommits { get; } = new();
+
+    public async Task<DatabaseFacts> InspectAsync(CancellationToken cancellationToken)
+    {
+        DatabaseFacts? facts = null;
+        await _start.RunAsync(ReadAsync, cancellationToken).ConfigureAwait(false);
+        return facts!;
+
+        async Task ReadAsync(NpgsqlConnection connection, CancellationToken cancel)
+        {
+            facts = new DatabaseFacts((string)(await Sql.ScalarAsync(connection, Location, cancel).ConfigureAwait(false))!);
+            if (await PostgresSchema.CheckVersionAsync(connection, cancel).ConfigureAwait(false) is null) return;
+            facts = facts with
+            {
+                Id = await PostgresSchema.MetaAsync(connection, "id", cancel).ConfigureAwait(false),
+                Slots = await PostgresSchema.MetaAsync(connection, "slots", cancel).ConfigureAwait(false),
+                Members = await PostgresSchema.MetaAsync(connection, MetaKeys.Members, cancel).ConfigureAwait(false),
+            };
+
+            // Only then is it needed. The tables may be locked by the migration of another silo, which can take long.
+            if (facts.Members is not null || facts.Slots == SlotRange.All.ToString()) return;
+            facts = facts with { IsUsed = await ScanAsync(connection, IsUsed, cancel).ConfigureAwait(false) is true };
+        }
+    }
+
+    public bool IsOutage(Exception exception) => exception switch
+    {
+        ActorsSetupException { InnerException: NpgsqlException cause } => PostgresFaults.MayPass(cause),
+        NpgsqlException cause => PostgresFaults.MayPass(cause),
+        _ => false,
+    };
+
+    public void Expect(string id)
+    {
+        _expectedId = id;
+        Guard.IsAwaited = true;
+    }
+
+    public void DeferRecovery() => _check.DefersRecovery = true;
+
+    public Task JoinAsync(string members, CancellationToken cancellationToken) => ExecuteAsync(
+        $"insert into actors.meta values ('{MetaKeys.Members}', $1) on conflict do nothing", Sql.Text(members), cancellationToken);
+
+    public async Task<DatabaseReport> RefreshAsync(CancellationToken cancellationToken)
+    {
+        var reading = Reads.QueryAsync(reader => StoredFacts.ReadAsync(reader, cancellationToken), cancellationToken, StoredFacts.Command());
+        var facts = await reading.ConfigureAwait(false);
+        Guard.Update(facts.Epoch);
+        return facts.Report;
+    }
+
+    public Task<long> HighestVersionAsync(CancellationToken cancellationToken) => Reads.UseAsync(
+        async (connection, _) => (long)(await ScanAsync(connection, HighestVersion, cancellationToken).ConfigureAwait(false))!,
+        cancellationToken);
+
+    public async Task RecoverAsync(long epoch, TimeSpan? hold, CancellationToken cancellationToken)
+    {
+        while (!await Reads.UseAsync(TryRecoverAsync, cancellationToken).ConfigureAwait(false))
+        {
+        }
+
+        _check.DefersRecovery = false;
+        await RefreshAsync(cancellationToken).ConfigureAwait(false);
+
+        async Task<bool> TryRecoverAsync(NpgsqlConnection connection, VerifiedServer server)
+        {
+            var facts = await StoredFacts.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+            if (facts.Token != server.Token) return false;
+            if (facts.Epoch.Number >= epoch) return true;
+            var next = facts.Epoch.Next(epoch, hold);
+            return await _writes.RecoverAsync(connection, facts, server.Stamp, next, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    public async Task EndHoldAsync(long epoch, CancellationToken cancellationToken)
+    {
+        await ExecuteAsync(EndHold, Sql.Long(epoch), cancellationToken).ConfigureAwait(false);
+        await RefreshAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    public Exception Refuse(string message) => new ActorsSetupException(message);
+
+    private Task<object?> ExecuteAsync(string sql, NpgsqlParameter value, CancellationToken cancellationToken)
+        => Reads.UseAsync((connection, _) => Sql.ScalarAsync(connection, sql, cancellationToken, value), cancellationToken);
+
+    private static async Task<object?> ScanAsync(NpgsqlConnection connection, string sql, CancellationToken cancellationToken)
+    {
+        var command = new NpgsqlCommand(sql, connection) { CommandTimeout = 0 };
+        await using (command.ConfigureAwait(false)) return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,120 @@
+using System.Globalization;
+using Microsoft.Extensions.Logging;
+using Npgsql;
+
+namespace Actors.Storage.Postgres;
+
+/// <summary>
+/// Changes the epoch, the stamp and the offset of events. Each change is a compare-and-set on the facts that it was decided on, and
+/// returns false if another silo was first.
+/// </summary>
+internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge, ILogger logger)
+{
+    // Commits wait behind the gate, so neither a long wait for it nor a frozen holder may last.
+    private const string Limits =
+        "select set_config('lock_timeout', '3000', true), set_config('idle_in_transaction_session_timeout', '5000', true)";
+
+    // The transaction number is taken behind the gate, so every later commit has a higher one.
+    private const string RaiseOffset =
+        $"""
+        insert into actors.meta select '{MetaKeys.EventOffset}', greatest(
+            {FeedOrder.Offset}, greatest($1, {StoredFacts.LastPositionSql} + 1) - pg_current_xact_id()::text::bigint)::text
+        on conflict (key) do update set value = excluded.value
+        """;
+
+    private const string RefuseEarlierBuilds =
+        $"""
+        create or replace function actors.refuse_earlier_build() returns trigger language plpgsql as $function$
+        begin
+            raise exception 'This store was restored or moved, and this release of Actors would misuse it. Upgrade the silo.';
+        end
+        $function$;
+        create or replace trigger refuse_earlier_build before insert or update on actors.record for each statement
+            when (current_setting('application_name') = '{PostgresSources.CommitsName}' and not ({CommitGate.IsEntered}))
+            execute function actors.refuse_earlier_build();
+        """;
+
+    internal Task<bool> RecoverAsync(
+        NpgsqlConnection connection, StoredFacts facts, ServerStamp stamp, DatabaseEpoch next, CancellationToken cancellationToken)
+    {
+        return ChangeAsync(connection, facts, closesGate: true, WriteAsync, cancellationToken);
+
+        async Task WriteAsync()
+        {
+            var epoch = next.Number.ToString(CultureInfo.InvariantCulture);
+            await PostgresSchema.SetMetaAsync(connection, MetaKeys.Epoch, epoch, cancellationToken).ConfigureAwait(false);
+            await PostgresSchema.SetMetaAsync(connection, MetaKeys.Hold, next.HoldText, cancellationToken).ConfigureAwait(false);
+            await Sql.ScalarAsync(connection, $"delete from actors.meta where key = '{MetaKeys.Restored}'", cancellationToken)
+                .ConfigureAwait(false);
+            await MoveAsync(connection, stamp, next.Number, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Puts new events after the stored ones, without a recovery.</summary>
+    internal Task<bool> OffsetEventsAsync(NpgsqlConnection connection, StoredFacts facts, ServerStamp stamp, CancellationToken cancellationToken)
+        => ChangeAsync(connection, facts, closesGate: true, () => MoveAsync(connection, stamp, 0, cancellationToken), cancellationToken);
+
+    internal Task<bool> StampAsync(NpgsqlConnection connection, StoredFacts facts, ServerStamp stamp, CancellationToken cancellationToken)
+    {
+        return ChangeAsync(connection, facts, closesGate: false, WriteAsync, cancellationToken);
+
+        Task WriteAsync() => PostgresSchema.SetMetaAsync(connection, MetaKeys.Stamp, stamp.ToString(), cancellationToken);
+    }
+
+    private async Task<bool> ChangeAsync(
+        NpgsqlConnection connection, StoredFacts facts, bool closesGate, Func<Task> write, CancellationToken cancellationToken)
+    {
+        // The commit of a frozen silo would keep the gate.
+        if (closesGate) await EndHalfSentAsync(connection, cancellationToken).ConfigureAwait(false);
+        var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
+        await using var ending = transaction.ConfigureAwait(false);
+        await Sql.ScalarAsync(connection, Limits, cancellationToken).ConfigureAwait(false);
+
+        // One change at a time. Silos that are late find that out here, and do not delay commits at the gate.
+        await Sql.ScalarAsync(connection, "select from actors.meta where key = 'id' for update", cancellationToken).ConfigureAwait(false);
+        var now = await StoredFacts.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (now.Token != facts.Token || now.Stamp != facts.Stamp) return false;
+
+        if (closesGate) await Sql.ScalarAsync(connection, CommitGate.Close, cancellationToken).ConfigureAwait(false);
+        await write().ConfigureAwait(false);
+        await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+
+    private async Task EndHalfSentAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        var batch = new NpgsqlBatch(connection) { BatchCommands = { HalfSentCommits.End(halfSentAge) } };
+        await using (batch.ConfigureAwait(false)) await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task MoveAsync(NpgsqlConnection connection, ServerStamp stamp, long positionMin, CancellationToken cancellationToken)
+    {
+        await PostgresSchema.SetMetaAsync(connection, MetaKeys.Stamp, stamp.ToString(), cancellationToken).ConfigureAwait(false);
+        await Sql.ScalarAsync(connection, RaiseOffset, cancellationToken, Sql.Long(positionMin)).ConfigureAwait(false);
+        await PostgresSchema.ExcludeEarlierBuildsAsync(connection, cancellationToken).ConfigureAwait(false);
+        await TryAlterAsync(connection, FenceFunction.Replace, "actors.check_fence accepts lost leases until they expire", cancellationToken)
+            .ConfigureAwait(false);
+        await TryAlterAsync(connection, RefuseEarlierBuilds, "silos of 0.2.0 that still run must be stopped", cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    // The store is safe for this build without these, so they must not prevent its recovery.
+    private async Task TryAlterAsync(NpgsqlConnection connection, string sql, string consequence, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Sql.ScalarAsync(connection, $"savepoint altering; {sql}", cancellationToken).ConfigureAwait(false);
+        }
+        catch (PostgresException exception)
+            when (exception.SqlState is PostgresErrorCodes.InsufficientPrivilege or PostgresErrorCodes.LockNotAvailable)
+        {
+            await Sql.ScalarAsync(connection, "rollback to savepoint altering", cancellationToken).ConfigureAwait(false);
+            LogNotAltered(place, exception.MessageText, consequence);
+        }
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Place} could not be altered ({Fault}), so {Consequence}. To correct this, run 'actors store restored' as its owner.")]
+    private partial void LogNotAltered(string place, string fault, string consequence);
+}
