@@ -48,6 +48,7 @@ public static class ActorsServerWebApplicationBuilderExtensions
         builder.UseActorsUrls();
         builder.AddActorsHttp();
         MisplacedSettings.AddCheck<RecordStoreOptions>(services, Protection.Encryption, options => options.SecretKeys.Count > 0);
+        ForgottenFileCheck.Add(services, configuration);
         services.AddOrleansLogLevels().BindClusteringOptions(configuration, ClusteringProvider.Embedded, ClusteringProvider.Redis, ClusteringProvider.Postgres);
         builder.UseOrleans(silo =>
         {

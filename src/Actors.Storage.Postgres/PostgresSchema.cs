@@ -12,6 +12,8 @@ namespace Actors.Storage.Postgres;
 /// </summary>
 internal static class PostgresSchema
 {
+    internal static int Latest => Steps.Length;
+
     // Columns that change with every write (version, state, updated_at) are in no index, and the fillfactor leaves room on
     // the page: so a hot write is heap-only. PostgreSQL compares indexed values, so assigning an equal one costs nothing.
     // Every further index is partial: none can pass for the primary key in a plan made while the table was tiny.
@@ -86,7 +88,7 @@ internal static class PostgresSchema
         return version;
     }
 
-    private static async Task StepAsync(NpgsqlConnection connection, PostgresMigration migration, CancellationToken cancellationToken)
+    internal static async Task StepAsync(NpgsqlConnection connection, PostgresMigration migration, CancellationToken cancellationToken)
     {
         // Checked first, so that a node needs no right to create the schema once it exists.
         var found = await CheckVersionAsync(connection, cancellationToken).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Actors.Hosting;
+using Actors.Storage.Sqlite.Import;
 using Actors.Upgrades;
 
 namespace Actors.Storage.Sqlite;
@@ -76,6 +77,7 @@ internal static class SqliteSchema
     {
         if (session.Scalar("select 1 from sqlite_schema where name = 'meta'") is null) return 0;
 
+        Retirement.Refuse(session, path);
         var text = Meta(session, "schema");
         if (SchemaVersion.TryParse(text, Latest, out var version)) return version;
         throw new ActorsSetupException(SchemaVersion.ExplainUnknown($"The file '{path}'", text, Latest));

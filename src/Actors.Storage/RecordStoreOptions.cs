@@ -61,4 +61,7 @@ public sealed class RecordStoreOptions
     /// Default: none, and secrets are stored in clear text.
     /// </summary>
     public IReadOnlyList<string> SecretKeys { get; set; } = [];
+
+    /// <summary>Runs if all databases are empty, before the store is created in them. It throws to prevent that. Default: none.</summary>
+    internal Action? BeforeCreate { get; set; }
 }

@@ -14,6 +14,7 @@ internal static class StoreCommand
     {
         var store = new Command("store", "The databases that keep all state: show, back up, restore and import.");
         store.Add(ShowCommand.Create(global));
+        store.Add(ImportCommand.Create(global));
         return store;
     }
 

@@ -17,7 +17,7 @@ internal sealed class StoreMembers : IAsyncDisposable
     {
         _databases = databases;
         _members = [.. databases.Select(database => database.Member ?? new PlainMember(time))];
-        _opening = new StoreOpening(databases, _members, logger);
+        _opening = new StoreOpening(databases, _members, logger) { BeforeCreate = options.BeforeCreate };
         Recovery = new StoreRecovery(_members, options.RestoreHold, time, logger);
     }
 

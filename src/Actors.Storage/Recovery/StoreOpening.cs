@@ -11,10 +11,13 @@ internal sealed partial class StoreOpening(IReadOnlyList<IRecordDatabase> databa
     private readonly IReadOnlyList<SlotRange> _ranges = SlotRange.Split(databases.Count);
     private string[]? _ids;
 
+    internal Action? BeforeCreate { get; init; }
+
     /// <summary>Returns the positions of the databases that are down. Call <see cref="OpenLaterAsync"/> for each.</summary>
     internal async Task<IReadOnlyList<int>> OpenAsync(CancellationToken cancellationToken)
     {
         var found = await CheckAsync(cancellationToken).ConfigureAwait(false);
+        if (found.All(database => database.Facts is { IsEmpty: true })) BeforeCreate?.Invoke();
         List<int> down = [];
         foreach (var (index, database) in found.Index())
         {

@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
+using Actors.Tests.Import;
 using Actors.Tests.Storage;
 
 namespace Actors.Tests.Releases;
@@ -20,6 +21,20 @@ public sealed class ReleasedStoreTests(SharedPostgres postgres)
         using var copy = await StoreCopy.OfAsync(store, postgres);
 
         await PlayAsync(copy, Recording.Of(store));
+    }
+
+    [Theory]
+    [InlineData("0.1.0/sqlite.db.gz", "5")]
+    [InlineData("0.2.0/sqlite.db.gz", "4")]
+    public async Task Every_recorded_story_holds_after_an_import(string store, string schema)
+    {
+        using var file = await StoreCopy.OfAsync(store, postgres);
+        using var imported = await StoreCopy.EmptyAsync("postgres", postgres);
+
+        await ImportTests.ImportAsync(file.SqlitePath, imported.Postgres!);
+
+        Assert.Equal([schema], await imported.QueryAsync("select value from meta where key = 'schema'"));
+        await PlayAsync(imported, Recording.Of(store));
     }
 
     [Theory]

@@ -1,0 +1,119 @@
+using System.Globalization;
+using Actors.Hosting;
+using Actors.Storage.Backups;
+using Actors.Storage.Import;
+using Microsoft.Extensions.Logging.Abstractions;
+using Npgsql;
+
+namespace Actors.Storage.Postgres.Import;
+
+/// <summary>The transaction of an import. It has the lock of migrations, so no silo and no other import can create a store beside it.</summary>
+internal sealed class ImportTarget
+{
+    private const string Schema = "actors";
+    private const string ImportKey = "import";
+
+    private readonly NpgsqlConnection _connection;
+    private readonly PostgresMigration _migration;
+
+    private ImportTarget(NpgsqlConnection connection)
+    {
+        _connection = connection;
+        _migration = new PostgresMigration(connection, NullLogger.Instance);
+        Place = PostgresFaults.Place(new NpgsqlConnectionStringBuilder(connection.ConnectionString)).TrimEnd(',');
+        Rows = new ImportCopy(connection);
+    }
+
+    /// <summary>The server and the database, for people.</summary>
+    internal string Place { get; }
+
+    internal ImportCopy Rows { get; }
+
+    /// <summary>Checks the server as a silo does, and runs the import. Unless that commits, nothing is left in the database.</summary>
+    /// <exception cref="StoreTaskException">The server cannot be reached, or has refused a statement.</exception>
+    /// <exception cref="ActorsSetupException">The server is not safe.</exception>
+    internal static async Task RunAsync(PostgresStorageOptions options, Func<ImportTarget, Task> import, CancellationToken cancellationToken)
+    {
+        var sources = new PostgresSources(options);
+        await using var closing = sources.ConfigureAwait(false);
+        var rules = new PostgresStartRules("Actors:Storage", Schema, StartTimeout: TimeSpan.Zero, options.AllowUnsafe);
+        try
+        {
+            await new PostgresStart(sources.Start, rules, TimeProvider.System, NullLogger.Instance)
+                .RunAsync(BeginAsync, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ActorsSetupException exception) when (exception.InnerException is NpgsqlException cause)
+        {
+            throw new StoreTaskException(FaultOf(cause), exception.Message, exception);
+        }
+
+        async Task BeginAsync(NpgsqlConnection connection, CancellationToken cancel)
+        {
+            var target = new ImportTarget(connection);
+
+            // The transaction is idle while the file is checked, which takes as long as the file is large.
+            await target._migration.RunAsync("begin; set local idle_in_transaction_session_timeout = 0", cancel).ConfigureAwait(false);
+            await target._migration.BeginAsync(cancel).ConfigureAwait(false);
+            await import(target).ConfigureAwait(false);
+        }
+    }
+
+    internal async Task<TargetState> InspectAsync(CancellationToken cancellationToken)
+    {
+        var identity = await ScalarAsync(
+            "select system_identifier || '/' || oid from pg_control_system(), pg_database where datname = current_database()").ConfigureAwait(false);
+        var isEmpty = await ScalarAsync($"select not exists (select from pg_class where relnamespace = to_regnamespace('{Schema}'))").ConfigureAwait(false);
+        var hasMeta = await ScalarAsync("select to_regclass('actors.meta') is not null").ConfigureAwait(false) is true;
+        var importId = hasMeta ? await ScalarAsync($"select value from actors.meta where key = '{ImportKey}'").ConfigureAwait(false) : null;
+        return new TargetState((string)identity!, isEmpty is true, (string?)importId);
+
+        Task<object?> ScalarAsync(string sql) => _migration.RunAsync(sql, cancellationToken);
+    }
+
+    /// <summary>Creates the tables of a new store.</summary>
+    /// <param name="importId">The id that <see cref="InspectAsync"/> finds after the commit.</param>
+    /// <param name="meta">The entries of the file, which replace those of the new store.</param>
+    /// <param name="excludesEarlierBuilds">Whether to raise the number of the schema.</param>
+    /// <param name="cancellationToken">Cancels the import.</param>
+    internal async Task CreateAsync(
+        string importId, IEnumerable<(string Key, string Value)> meta, bool excludesEarlierBuilds, CancellationToken cancellationToken)
+    {
+        await PostgresSchema.StepAsync(_connection, _migration, cancellationToken).ConfigureAwait(false);
+        List<(string Key, string Value)> entries = [.. meta, (ImportKey, importId)];
+        if (excludesEarlierBuilds) entries.Add(("schema", PostgresSchema.Latest.ToString(CultureInfo.InvariantCulture)));
+        using var batch = new NpgsqlBatch(_connection);
+        foreach (var (key, value) in entries)
+        {
+            batch.BatchCommands.Add(Sql.Command(
+                "insert into actors.meta values ($1, $2) on conflict (key) do update set value = excluded.value", Sql.Text(key), Sql.Text(value)));
+        }
+
+        await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Numbers new events above the imported ones, and gives the planner its statistics.</summary>
+    internal async Task CompleteAsync(long lastPosition, CancellationToken cancellationToken)
+    {
+        var restart = string.Create(CultureInfo.InvariantCulture, $"alter table actors.event alter position restart with {lastPosition + 1}");
+        await _migration.RunAsync(restart, cancellationToken).ConfigureAwait(false);
+        var tables = ImportTable.All.Select(table => $"actors.{table.Name}").Append("actors.record_tag");
+        await _migration.RunAsync($"analyze {string.Join(", ", tables)}", cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Has no timeout and cannot be cancelled: the server would then stop waiting for a synchronous standby, and succeed.</summary>
+    internal Task CommitAsync() => _migration.RunAsync("commit", CancellationToken.None);
+
+    private static StoreTaskFault FaultOf(NpgsqlException exception) => (exception as PostgresException)?.SqlState switch
+    {
+        ['2', '8', ..] or PostgresErrorCodes.InsufficientPrivilege => StoreTaskFault.NotAllowed,
+        PostgresErrorCodes.InvalidCatalogName => StoreTaskFault.NotFound,
+        _ when PostgresFaults.MayPass(exception) => StoreTaskFault.Unavailable,
+        _ => StoreTaskFault.Failed,
+    };
+}
+
+/// <summary>What an import finds in its target.</summary>
+/// <param name="Identity">Identifies the server and the database, whatever their address is. A standby has that of its primary.</param>
+/// <param name="IsEmpty">Whether the schema is missing or has no tables.</param>
+/// <param name="ImportId">The import that has created the store, if one has.</param>
+internal sealed record TargetState(string Identity, bool IsEmpty, string? ImportId);

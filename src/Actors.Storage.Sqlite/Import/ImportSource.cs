@@ -1,0 +1,132 @@
+using Actors.Hosting;
+using Actors.Storage.Backups;
+using Actors.Storage.Import;
+using Microsoft.Data.Sqlite;
+
+namespace Actors.Storage.Sqlite.Import;
+
+/// <summary>The file of an import. No other process can use it until this is disposed.</summary>
+internal sealed class ImportSource : IDisposable
+{
+    // The number of a file that 0.2.0 can use.
+    private const int SharedSchema = 2;
+
+    private static readonly string[] CopiedMeta =
+        ["id", "slots", "slot_hash", "feed_floor", MetaKeys.Epoch, MetaKeys.Hold, MetaKeys.Restored];
+
+    private readonly FileStream _owner;
+    private readonly SqliteSession _session;
+
+    private ImportSource(string path, FileStream owner, SqliteSession session) => (Path, _owner, _session) = (path, owner, session);
+
+    internal string Path { get; }
+
+    /// <summary>Null unless an import has retired the file.</summary>
+    internal Retirement? Retirement => Retirement.Parse(SqliteSchema.Meta(_session, Retirement.Key), Path);
+
+    /// <summary>The number of the schema, apart from a retirement.</summary>
+    internal int Schema => Retirement?.Schema ?? SqliteSchema.ReadVersion(_session, Path);
+
+    /// <summary>Whether 0.2.0 would misread the data, because it is from 0.1.0 or was recovered.</summary>
+    internal bool ExcludesEarlierBuilds => Schema > SharedSchema;
+
+    /// <summary>The highest position that an event ever had.</summary>
+    internal long LastPosition => (long?)_session.Scalar("select seq from sqlite_sequence where name = 'event'") ?? 0;
+
+    /// <exception cref="StoreTaskException">The file is missing, is no store, or is in use.</exception>
+    /// <exception cref="SqliteException">The file is damaged, or cannot be written.</exception>
+    internal static ImportSource Open(string path)
+    {
+        if (!File.Exists(path))
+        {
+            throw new StoreTaskException(
+                StoreTaskFault.NotFound, $"There is no file '{path}'. Name the file actors.db in the node's folder (Actors:Data).");
+        }
+
+        FileStream? owner = null;
+        SqliteSession? session = null;
+        try
+        {
+            if (StoreFile.Inspect(path) is null)
+            {
+                throw new StoreTaskException(
+                    StoreTaskFault.Invalid, $"The file '{path}' is not a store of Actors. Name the file actors.db in the node's folder (Actors:Data).");
+            }
+
+            owner = TakeOwnerLock(path);
+            session = new SqliteSession(path);
+
+            // A node that knows the file by another name has another lock file. SQLite notices every open connection.
+            session.Once("pragma locking_mode = exclusive");
+            session.Transaction(static () => true);
+            return new ImportSource(path, owner, session);
+        }
+        catch (Exception exception)
+        {
+            session?.Dispose();
+            owner?.Dispose();
+            if (exception is SqliteException { SqliteErrorCode: SQLitePCL.raw.SQLITE_BUSY }) throw InUse(path, exception);
+            throw;
+        }
+    }
+
+    /// <summary>Refuses a damaged file, and upgrades one of an earlier release as a node would.</summary>
+    internal void Prepare()
+    {
+        if (_session.Scalar("pragma quick_check(1)") is string fault and not "ok")
+        {
+            throw new StoreTaskException(
+                StoreTaskFault.Failed, $"The file '{Path}' is damaged: {fault.ReplaceLineEndings(" ")}. Restore a backup, and import that.");
+        }
+
+        // A retired file was upgraded before.
+        if (Retirement is null) SqliteSchema.Migrate(_session, Path, SlotRange.All);
+        if (Schema > SqliteSchema.Latest)
+        {
+            throw new ActorsSetupException(SchemaVersion.ExplainUnknown($"The file '{Path}'", $"{Schema}", SqliteSchema.Latest));
+        }
+    }
+
+    /// <summary>Returns the entries of <c>meta</c> that describe the data, and not the file or its backups.</summary>
+    internal IEnumerable<(string Key, string Value)> ReadMeta()
+    {
+        foreach (var key in CopiedMeta)
+        {
+            if (SqliteSchema.Meta(_session, key) is { } value) yield return (key, value);
+        }
+    }
+
+    internal long Count(ImportTable table) => (long)_session.Scalar($"select count(*) from {table.Name}")!;
+
+    /// <summary>Reads the rows one at a time.</summary>
+    /// <exception cref="StoreTaskException">PostgreSQL cannot store a value.</exception>
+    internal IEnumerable<object?[]> Read(ImportTable table)
+    {
+        var columns = table.Columns.Select(column => column.Type == ImportType.Transaction ? "0" : column.Name);
+        using var reader = _session.Query($"select {string.Join(", ", columns)} from {table.Name}");
+        while (reader.Read()) yield return ImportValues.ReadRow(reader, table);
+    }
+
+    internal void Retire(Retirement retirement) => retirement.Write(_session);
+
+    public void Dispose()
+    {
+        _session.Dispose();
+        _owner.Dispose();
+    }
+
+    private static FileStream TakeOwnerLock(string path)
+    {
+        try
+        {
+            return OwnerLock.Take(path);
+        }
+        catch (ActorsSetupException exception)
+        {
+            throw InUse(path, exception);
+        }
+    }
+
+    private static StoreTaskException InUse(string path, Exception cause)
+        => new(StoreTaskFault.Conflict, $"The file '{path}' is in use by a node or another program. Stop it, then import again.", cause);
+}
