@@ -12,8 +12,6 @@ namespace Actors.Storage.Postgres;
 /// </summary>
 internal static class PostgresSchema
 {
-    internal static int Latest => Steps.Length;
-
     // Columns that change with every write (version, state, updated_at) are in no index, and the fillfactor leaves room on
     // the page: so a hot write is heap-only. PostgreSQL compares indexed values, so assigning an equal one costs nothing.
     // Every further index is partial: none can pass for the primary key in a plan made while the table was tiny.

@@ -60,12 +60,12 @@ internal sealed class ImportTarget
 
     internal async Task<TargetState> InspectAsync(CancellationToken cancellationToken)
     {
-        var identity = await ScalarAsync(
-            "select system_identifier || '/' || oid from pg_control_system(), pg_database where datname = current_database()").ConfigureAwait(false);
-        var isEmpty = await ScalarAsync($"select not exists (select from pg_class where relnamespace = to_regnamespace('{Schema}'))").ConfigureAwait(false);
+        var server = await IdentifyServerAsync(cancellationToken).ConfigureAwait(false);
+        var database = await ScalarAsync("select oid from pg_database where datname = current_database()").ConfigureAwait(false);
+        var table = await ScalarAsync($"select 1 from pg_class where relnamespace = to_regnamespace('{Schema}')").ConfigureAwait(false);
         var hasMeta = await ScalarAsync("select to_regclass('actors.meta') is not null").ConfigureAwait(false) is true;
-        var importId = hasMeta ? await ScalarAsync($"select value from actors.meta where key = '{ImportKey}'").ConfigureAwait(false) : null;
-        return new TargetState((string)identity!, isEmpty is true, (string?)importId);
+        var importId = hasMeta ? await PostgresSchema.MetaAsync(_connection, ImportKey, cancellationToken).ConfigureAwait(false) : null;
+        return new TargetState($"{server}/{database}", IsEmpty: table is null, importId);
 
         Task<object?> ScalarAsync(string sql) => _migration.RunAsync(sql, cancellationToken);
     }
@@ -79,16 +79,16 @@ internal sealed class ImportTarget
         string importId, IEnumerable<(string Key, string Value)> meta, bool excludesEarlierBuilds, CancellationToken cancellationToken)
     {
         await PostgresSchema.StepAsync(_connection, _migration, cancellationToken).ConfigureAwait(false);
-        List<(string Key, string Value)> entries = [.. meta, (ImportKey, importId)];
-        if (excludesEarlierBuilds) entries.Add(("schema", PostgresSchema.Latest.ToString(CultureInfo.InvariantCulture)));
-        using var batch = new NpgsqlBatch(_connection);
-        foreach (var (key, value) in entries)
+        foreach (var (key, value) in meta.Append((ImportKey, importId)))
         {
-            batch.BatchCommands.Add(Sql.Command(
-                "insert into actors.meta values ($1, $2) on conflict (key) do update set value = excluded.value", Sql.Text(key), Sql.Text(value)));
+            await PostgresSchema.SetMetaAsync(_connection, key, value, cancellationToken).ConfigureAwait(false);
         }
 
-        await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
+        if (!excludesEarlierBuilds) return;
+        await PostgresSchema.ExcludeEarlierBuildsAsync(_connection, cancellationToken).ConfigureAwait(false);
+
+        // The file may have an epoch, and leases from before it.
+        await _migration.RunAsync(FenceFunction.Replace, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Numbers new events above the imported ones, and gives the planner its statistics.</summary>
@@ -102,6 +102,22 @@ internal sealed class ImportTarget
 
     /// <summary>Has no timeout and cannot be cancelled: the server would then stop waiting for a synchronous standby, and succeed.</summary>
     internal Task CommitAsync() => _migration.RunAsync("commit", CancellationToken.None);
+
+    private async Task<object?> IdentifyServerAsync(CancellationToken cancellationToken)
+    {
+        await _migration.RunAsync("savepoint identify", cancellationToken).ConfigureAwait(false);
+        try
+        {
+            const string identify = "select system_identifier from pg_control_system(); release savepoint identify";
+            return await _migration.RunAsync(identify, cancellationToken).ConfigureAwait(false);
+        }
+        catch (PostgresException exception) when (ServerStamp.IsWithheld(exception))
+        {
+            // An interrupted import must then be repeated with the same address.
+            await _migration.RunAsync("rollback to savepoint identify; release savepoint identify", cancellationToken).ConfigureAwait(false);
+            return Place;
+        }
+    }
 
     private static StoreTaskFault FaultOf(NpgsqlException exception) => (exception as PostgresException)?.SqlState switch
     {

@@ -47,7 +47,7 @@ internal sealed record ServerStamp(string System, string Timeline, string Tables
     }
 
     // Managed servers revoke or lack such functions. Another error must not be taken for that, or a restore could be overlooked.
-    private static bool IsWithheld(PostgresException exception) => exception.SqlState is PostgresErrorCodes.InsufficientPrivilege
+    internal static bool IsWithheld(PostgresException exception) => exception.SqlState is PostgresErrorCodes.InsufficientPrivilege
         or PostgresErrorCodes.UndefinedFunction
         or PostgresErrorCodes.FeatureNotSupported
         or PostgresErrorCodes.ObjectNotInPrerequisiteState;

@@ -7,6 +7,7 @@ using Actors.Tests.Cli;
 using Actors.Tests.Releases;
 using Actors.Tests.Storage;
 using Actors.Tests.Support;
+using Npgsql;
 
 namespace Actors.Tests.Import;
 
@@ -85,6 +86,34 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
         Assert.Equal(5, before.Count);
         Assert.Equal(before, await _target.QueryAsync(kept));
         Assert.Equal(["5"], await _target.QueryAsync("select value from meta where key in ('schema', 'backup_at', 'members')"));
+    }
+
+    [Fact]
+    public async Task A_lease_from_before_a_recovery_of_the_file_passes_no_fence()
+    {
+        await using (var store = await OpenAsync(_file))
+        {
+            await store.CommitAsync(Write(RecordKey.Create("lock", "a"), WriteAction.Insert, 0) with { State = """{"holders":[{"token":1}]}""" });
+            await store.RecoverAsync(hold: null, above: null, Cancel);
+        }
+
+        await ImportAsync();
+
+        var refused = await Assert.ThrowsAsync<PostgresException>(() => _target.QueryAsync("select check_fence('a', 1)"));
+        Assert.Equal(FenceFunction.StaleToken, refused.SqlState);
+    }
+
+    [Fact]
+    public async Task A_role_that_owns_only_the_schema_can_import()
+    {
+        var role = $"importer_{Guid.NewGuid():N}";
+        await _target.QueryAsync(
+            $"create role {role} login; create schema actors authorization {role}; revoke execute on function pg_control_system from public");
+
+        var result = await ImportAsync(_file.SqlitePath, $"{_target.Postgres};Username={role}");
+
+        Assert.Equal(1, result.Records);
+        Assert.Equal([Kept.Key], await _target.QueryAsync("select key from record"));
     }
 
     [Fact]
