@@ -42,6 +42,10 @@ internal static class PostgresSchema
         PostgresUpgrade.Step,
     ];
 
+    // Not to_regclass: after the wait for the migration's lock, it can still answer from what this session has cached before.
+    private const string HasMeta =
+        "select c.relname::text from pg_class c join pg_namespace n on n.oid = c.relnamespace where (n.nspname, c.relname) = ('actors', 'meta')";
+
     internal static async Task MigrateAsync(
         NpgsqlConnection connection, SlotRange slots, PostgresStorageOptions options, ILogger logger, CancellationToken cancellationToken)
     {
@@ -66,7 +70,7 @@ internal static class PostgresSchema
     /// <exception cref="ActorsSetupException">This build does not know the version, or cannot migrate it while it is in use.</exception>
     internal static async Task<int?> CheckVersionAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        var meta = await ScalarAsync(connection, "select to_regclass('actors.meta')::text", cancellationToken).ConfigureAwait(false);
+        var meta = await ScalarAsync(connection, HasMeta, cancellationToken).ConfigureAwait(false);
         if (meta is not string) return null;
 
         var place = $"The database '{connection.Database}'";

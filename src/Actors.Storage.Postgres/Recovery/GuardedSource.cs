@@ -7,7 +7,18 @@ internal sealed class GuardedSource(NpgsqlDataSource source, ServerGuard guard)
 {
     /// <summary>Runs the commands after the guard, in one round trip and one transaction.</summary>
     internal Task<T> QueryAsync<T>(Func<NpgsqlDataReader, Task<T>> read, CancellationToken cancellationToken, params NpgsqlBatchCommand[] commands)
-        => RepeatAsync((connection, server) => QueryAsync(connection, server, read, commands, cancellationToken), cancellationToken);
+    {
+        var isRepeat = false;
+        return RepeatAsync(AttemptAsync, cancellationToken);
+
+        Task<T> AttemptAsync(NpgsqlConnection connection, VerifiedServer server)
+        {
+            // A command that was sent remembers the prepared statement of its connection.
+            NpgsqlBatchCommand[] unsent = isRepeat ? [.. commands.Select(Copy)] : commands;
+            isRepeat = true;
+            return QueryAsync(connection, server, read, unsent, cancellationToken);
+        }
+    }
 
     /// <summary>Gives a connection that has just passed the guard to work of several round trips.</summary>
     internal Task<T> UseAsync<T>(Func<NpgsqlConnection, VerifiedServer, Task<T>> work, CancellationToken cancellationToken) => RepeatAsync(
@@ -17,6 +28,9 @@ internal sealed class GuardedSource(NpgsqlDataSource source, ServerGuard guard)
             return await work(connection, server).ConfigureAwait(false);
         },
         cancellationToken);
+
+    private static NpgsqlBatchCommand Copy(NpgsqlBatchCommand command)
+        => Sql.Command(command.CommandText, [.. command.Parameters.Select(parameter => parameter.Clone())]);
 
     private async Task<T> RepeatAsync<T>(Func<NpgsqlConnection, VerifiedServer, Task<T>> work, CancellationToken cancellationToken)
     {
