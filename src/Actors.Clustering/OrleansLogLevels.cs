@@ -18,6 +18,7 @@ internal static class OrleansLogLevels
         ("Orleans.Connections.Security", LogLevel.Error),
 
         // Orleans logs with the name of this class which grains it watches.
+        ("Actors.Cluster.StoreIdService", LogLevel.Warning),
         ("Actors.Locks.LockQueueService", LogLevel.Warning),
 
         // Twice a second while a client waits for its silos. SiloRetryFilter logs it once, with the name of the cluster.

@@ -43,6 +43,13 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     public int Databases => _databases.Count;
 
+    /// <summary>The ids of the databases, if several silos can use them; otherwise null. Known after <see cref="MigrateAsync"/>.</summary>
+    internal string? SharedIds
+        => _databases[0].Member is { IsShared: true } ? string.Join(',', _databases.Select(database => database.Id)) : null;
+
+    /// <summary>Names the first database as the subject of a sentence.</summary>
+    internal string? Place => _databases[0].Member?.Place;
+
     IStartIndex? IRecordStore.Starts
     {
         get

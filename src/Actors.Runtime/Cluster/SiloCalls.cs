@@ -12,11 +12,19 @@ internal sealed class SiloCalls<TService>(IServiceProvider services, IClusterMem
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns the answers of all silos that answer within a second.</summary>
-    internal async Task<SiloAnswers<T>> AskAsync<T>(Func<TService, Task<T>> ask, CancellationToken cancellationToken)
+    internal Task<SiloAnswers<T>> AskAsync<T>(Func<TService, Task<T>> ask, CancellationToken cancellationToken)
     {
-        var answers = await Task.WhenAll(membership.CurrentSnapshot.Members.Values
+        var silos = membership.CurrentSnapshot.Members.Values
             .Where(member => member.Status is SiloStatus.Active or SiloStatus.ShuttingDown)
-            .Select(member => AskAsync(GetGrainService(member.SiloAddress), ask, cancellationToken)));
+            .Select(member => member.SiloAddress);
+        return AskAsync(silos, ask, cancellationToken);
+    }
+
+    /// <summary>Returns the answers of those of the given silos that answer within a second.</summary>
+    internal async Task<SiloAnswers<T>> AskAsync<T>(
+        IEnumerable<SiloAddress> silos, Func<TService, Task<T>> ask, CancellationToken cancellationToken)
+    {
+        var answers = await Task.WhenAll(silos.Select(silo => AskAsync(GetGrainService(silo), ask, cancellationToken)));
         return new SiloAnswers<T>([.. answers.SelectMany(answer => answer)], answers.All(answer => answer.Length == 1));
     }
 

@@ -81,6 +81,7 @@ public static class ActorsSiloBuilderExtensions
         services.TryAddSingleton(CreateStore);
         services.TryAddSingleton<IRecordStore>(provider => provider.GetRequiredService<RecordStore>());
         services.AddHostedService<StorageStartup>();
+        services.AddGrainService<StoreIdService>().AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SameStoreCheck>();
         return services;
     }
 

@@ -36,6 +36,8 @@ internal sealed class PostgresMember : IStoreMember
 
     public string Place { get; }
 
+    public bool IsShared => true;
+
     public DatabaseEpoch? Epoch => Guard.Server?.Epoch;
 
     internal string Id => Guard.Server?.Id ?? _expectedId;

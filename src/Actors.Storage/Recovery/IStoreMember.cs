@@ -8,6 +8,9 @@ internal interface IStoreMember
     /// <summary>Names the database as the subject of a sentence, without secrets.</summary>
     string Place { get; }
 
+    /// <summary>Whether it is on a server, which all silos of a cluster must share.</summary>
+    bool IsShared => false;
+
     /// <summary>The epoch that this process last saw; null until the database is open.</summary>
     DatabaseEpoch? Epoch { get; }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Actors.Storage;
 using Actors.Testing;
 using Actors.Tests.Support;
 using StackExchange.Redis;
@@ -32,6 +33,46 @@ public sealed class ClusterStartupTests(StartupServers servers) : IClassFixture<
         {
             await servers.RedisAsync("CONFIG", "SET", "maxmemory-policy", "noeviction");
             await servers.RedisAsync("CONFIG", "SET", "appendonly", "yes");
+        }
+    }
+
+    [Fact]
+    [Seconds(10)]
+    [AlwaysRun]
+    public async Task A_silo_with_an_empty_database_does_not_join_a_running_cluster()
+    {
+        var settings = await servers.ClusterAsync();
+        await using var running = await NodeProcess.StartSiloAsync(settings, Cancel);
+        await running.Http.OkAsync(HttpMethod.Post, "/v1/entities/counter/hits/commands/add", new { amount = 7 });
+
+        var empty = (await servers.EmbeddedAsync())["ConnectionStrings:actors-postgres"];
+        var said = await RefusedAsync(new Dictionary<string, string>(settings) { ["ConnectionStrings:actors-postgres"] = empty });
+        Assert.Contains($"database '{empty.Split("Database=")[1]}', is not the database of this cluster", said, StringComparison.Ordinal);
+        Assert.Equal(7, (await running.Http.OkAsync(HttpMethod.Post, "/v1/entities/counter/hits/commands/get", new { })).Number("value"));
+    }
+
+    [Fact]
+    [Seconds(20)]
+    [AlwaysRun]
+    public async Task A_silo_starts_with_one_of_two_databases_down_and_serves_both_when_it_is_back()
+    {
+        var settings = await servers.ClusterAsync(("Actors:Storage:StartTimeout", "0s"));
+        await using var second = (await PostgresServer.TryStartAsync(Cancel))!;
+        settings["Actors:Storage:Databases:0"] = settings["ConnectionStrings:actors-postgres"];
+        settings["Actors:Storage:Databases:1"] = second.ConnectionString;
+        await using (var first = await NodeProcess.StartSiloAsync(settings, Cancel)) Assert.Equal(0, await first.StopAsync(Cancel));
+        await second.StopAsync(Cancel);
+
+        await using var silo = await NodeProcess.StartSiloAsync(settings, Cancel);
+        Assert.Equal((HttpStatusCode.NotFound, HttpStatusCode.ServiceUnavailable), (await ReadAsync(0), await ReadAsync(1)));
+        await second.StartAsync(Cancel);
+        await Eventually.HoldsAsync(async () => await ReadAsync(1) == HttpStatusCode.NotFound);
+
+        async Task<HttpStatusCode> ReadAsync(int database)
+        {
+            var key = Enumerable.Range(0, 100).Select(n => $"k{n}").First(key => Slots.Of(key) / (Slots.Count / 2) == database);
+            using var response = await silo.Http.GetAsync(new Uri($"/v1/entities/document/{key}", UriKind.Relative), Cancel);
+            return response.StatusCode;
         }
     }
 
