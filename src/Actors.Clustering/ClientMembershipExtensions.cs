@@ -44,8 +44,8 @@ internal static class ClientMembershipExtensions
                 client.UseConnectionRetryFilter<SiloRetryFilter>();
                 break;
             case ClusteringProvider.Postgres:
-                client.Services.AddSingleton(
-                    services => new PostgresMembership(services.GetRequiredService<IOptions<ClusteringOptions>>(), services, isClient: true));
+                client.Services.AddSingleton(services => new PostgresMembership(
+                    services.GetRequiredService<IOptions<ClusteringOptions>>(), services, isClient: true));
                 client.UseAdoNetClustering(options => options.Configure<PostgresMembership>((bound, membership) =>
                 {
                     bound.Invariant = PostgresMembership.Invariant;

@@ -8,7 +8,7 @@ internal static class PostgresFaults
     /// <summary>Returns the beginning of the messages.</summary>
     internal static string Place(NpgsqlConnectionStringBuilder to) => $"PostgreSQL at {to.Host}:{to.Port}, database '{to.Database}',";
 
-    /// <summary>Whether a retry may help: the server cannot be reached, is starting or stopping, is a standby, or has no free connections.</summary>
+    /// <summary>Whether a retry may help: the server is down, is starting or stopping, is a standby, or has no free connections.</summary>
     internal static bool MayPass(NpgsqlException exception)
     {
         if (FindUnusable(exception) is { } unusable) return unusable.MayPass;

@@ -16,7 +16,7 @@ internal sealed class PostgresSession(string settings, bool needsPrimary, Func<N
 
     private volatile bool _isPoolerChecked;
 
-    /// <summary>Uses only blocking calls: after one asynchronous call, every later commit on the socket would need the thread pool.</summary>
+    /// <summary>Uses only blocking calls: one asynchronous call would make the socket non-blocking for all later commits.</summary>
     internal void Prepare(NpgsqlConnection connection) => PrepareAsync(connection, isAsync: false).GetAwaiter().GetResult();
 
     internal Task PrepareAsync(NpgsqlConnection connection) => PrepareAsync(connection, isAsync: true);

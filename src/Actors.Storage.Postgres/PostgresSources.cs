@@ -33,7 +33,8 @@ internal sealed class PostgresSources : IAsyncDisposable
         Reads = Build(options, options.ReadConnectionsMax, options.CommandTimeout, "");
         Start = Build(options, 1, options.CommandTimeout, "", StartName);
         // Also limited by the server, so that a count does not outlive its caller.
-        Lists = Build(options, ListConnectionsMax, options.CommandTimeout, $"set statement_timeout = {Milliseconds(options.CommandTimeout)}");
+        var limit = $"set statement_timeout = {Milliseconds(options.CommandTimeout)}";
+        Lists = Build(options, ListConnectionsMax, options.CommandTimeout, limit);
     }
 
     internal NpgsqlDataSource Commits { get; }

@@ -41,7 +41,8 @@ internal sealed partial class PostgresStart(NpgsqlDataSource source, PostgresSta
             catch (NpgsqlException exception)
             {
                 var waits = PostgresFaults.MayPass(exception) && time.GetElapsedTime(started) < rules.StartTimeout;
-                if (!waits) throw new ActorsSetupException($"{Place} cannot be used: {PostgresFaults.Explain(exception, rules.Schema)}", exception);
+                var fault = PostgresFaults.Explain(exception, rules.Schema);
+                if (!waits) throw new ActorsSetupException($"{Place} cannot be used: {fault}", exception);
                 if (attempt == 0) LogWaiting(logger, Place, rules.StartTimeout, exception.Message);
             }
 

@@ -12,8 +12,8 @@ public sealed class PostgresStorageOptions
     public string ConnectionString { get; set; } = "";
 
     /// <summary>
-    /// Returns the password for a new connection, such as a token of AWS IAM or Microsoft Entra. It is called for each one, so it should cache
-    /// what is slow to get. It replaces a password in <see cref="ConnectionString"/>. Default: none.
+    /// Returns the password for a new connection, such as a token of AWS IAM or Microsoft Entra. It is called for each one, so it
+    /// should cache what is slow to get. It replaces a password in <see cref="ConnectionString"/>. Default: none.
     /// </summary>
     public Func<CancellationToken, ValueTask<string>>? PasswordProvider { get; set; }
 

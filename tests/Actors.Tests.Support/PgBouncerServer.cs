@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace Actors.Tests.Support;
 
-/// <summary>A PgBouncer of our own on a free loopback port, in front of one database. Settings that are not given have their defaults.</summary>
+/// <summary>A PgBouncer of our own on a free loopback port, in front of one database. Other settings have their defaults.</summary>
 public sealed class PgBouncerServer : ServerProcess
 {
     private readonly string _program;

@@ -10,7 +10,7 @@ internal static class ImportCommand
     internal static Command Create(GlobalOptions global)
     {
         var file = new Argument<string>("FILE") { Description = "The SQLite file of a stopped node, or its folder." };
-        var import = new Command("import", "Moves a SQLite store into an empty PostgreSQL database. No node opens the file afterwards.") { file };
+        var import = new Command("import", "Moves a SQLite store into an empty PostgreSQL database, and retires its file.") { file };
         var location = new LocationOptions(import, postgresOnly: true);
         import.SetDirectAction(global, (parsed, progress) => RunAsync(PathOf(parsed.GetValue(file)), location.Find(parsed), progress));
         return import;
@@ -51,7 +51,7 @@ internal static class ImportCommand
         if (File.Exists(Path.Combine(Path.GetDirectoryName(path)!, "manifest.json")))
         {
             throw new UsageException(
-                $"The file '{path}' is in a backup, which an import would change. Run 'actors store restore' first, and import its result.");
+                $"The file '{path}' is in a backup, which an import would change. Run 'actors store restore', and import its result.");
         }
 
         return path;

@@ -7,7 +7,7 @@ using Npgsql;
 
 namespace Actors.Storage.Postgres.Import;
 
-/// <summary>The transaction of an import. It has the lock of migrations, so no silo and no other import can create a store beside it.</summary>
+/// <summary>The transaction of an import. It has the lock of migrations, so nobody else can create a store beside it.</summary>
 internal sealed class ImportTarget
 {
     private const string Schema = "actors";
@@ -32,7 +32,8 @@ internal sealed class ImportTarget
     /// <summary>Checks the server as a silo does, and runs the import. Unless that commits, nothing is left in the database.</summary>
     /// <exception cref="StoreTaskException">The server cannot be reached, or has refused a statement.</exception>
     /// <exception cref="ActorsSetupException">The server is not safe.</exception>
-    internal static async Task RunAsync(PostgresStorageOptions options, Func<ImportTarget, Task> import, CancellationToken cancellationToken)
+    internal static async Task RunAsync(
+        PostgresStorageOptions options, Func<ImportTarget, Task> import, CancellationToken cancellationToken)
     {
         var sources = new PostgresSources(options);
         await using var closing = sources.ConfigureAwait(false);
@@ -94,13 +95,14 @@ internal sealed class ImportTarget
     /// <summary>Numbers new events above the imported ones, and gives the planner its statistics.</summary>
     internal async Task CompleteAsync(long lastPosition, CancellationToken cancellationToken)
     {
-        var restart = string.Create(CultureInfo.InvariantCulture, $"alter table actors.event alter position restart with {lastPosition + 1}");
+        var next = (lastPosition + 1).ToString(CultureInfo.InvariantCulture);
+        var restart = $"alter table actors.event alter position restart with {next}";
         await _migration.RunAsync(restart, cancellationToken).ConfigureAwait(false);
         var tables = ImportTable.All.Select(table => $"actors.{table.Name}").Append("actors.record_tag");
         await _migration.RunAsync($"analyze {string.Join(", ", tables)}", cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Has no timeout and cannot be cancelled: the server would then stop waiting for a synchronous standby, and succeed.</summary>
+    /// <summary>Is never cancelled: the server would then stop waiting for a synchronous standby, and succeed.</summary>
     internal Task CommitAsync() => _migration.RunAsync("commit", CancellationToken.None);
 
     private async Task<object?> IdentifyServerAsync(CancellationToken cancellationToken)
@@ -108,13 +110,13 @@ internal sealed class ImportTarget
         await _migration.RunAsync("savepoint identify", cancellationToken).ConfigureAwait(false);
         try
         {
-            const string identify = "select system_identifier from pg_control_system(); release savepoint identify";
+            const string identify = "select system_identifier from pg_control_system(); release identify";
             return await _migration.RunAsync(identify, cancellationToken).ConfigureAwait(false);
         }
         catch (PostgresException exception) when (ServerStamp.IsWithheld(exception))
         {
             // An interrupted import must then be repeated with the same address.
-            await _migration.RunAsync("rollback to savepoint identify; release savepoint identify", cancellationToken).ConfigureAwait(false);
+            await _migration.RunAsync("rollback to identify; release identify", cancellationToken).ConfigureAwait(false);
             return Place;
         }
     }

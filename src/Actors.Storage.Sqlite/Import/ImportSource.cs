@@ -50,7 +50,8 @@ internal sealed class ImportSource : IDisposable
             if (StoreFile.Inspect(path) is null)
             {
                 throw new StoreTaskException(
-                    StoreTaskFault.Invalid, $"The file '{path}' is not a store of Actors. Name the file actors.db in the node's folder (Actors:Data).");
+                    StoreTaskFault.Invalid,
+                    $"The file '{path}' is not a store of Actors. Name the file actors.db in the node's folder (Actors:Data).");
             }
 
             owner = TakeOwnerLock(path);
@@ -76,7 +77,8 @@ internal sealed class ImportSource : IDisposable
         if (_session.Scalar("pragma quick_check(1)") is string fault and not "ok")
         {
             throw new StoreTaskException(
-                StoreTaskFault.Failed, $"The file '{Path}' is damaged: {fault.ReplaceLineEndings(" ")}. Restore a backup, and import that.");
+                StoreTaskFault.Failed,
+                $"The file '{Path}' is damaged: {fault.ReplaceLineEndings(" ")}. Restore a backup, and import that.");
         }
 
         // A retired file was upgraded before.

@@ -6,7 +6,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Actors.Storage.Sqlite.Import;
 
-/// <summary>Reads values strictly. SQLite stores anything in any column, and its driver would convert or replace what does not fit.</summary>
+/// <summary>Reads values strictly. SQLite stores anything in any column, and its driver would convert what does not fit.</summary>
 internal static class ImportValues
 {
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);

@@ -15,7 +15,13 @@ internal sealed record StoreFile(bool HasRecords, Retirement? Retirement)
     internal static StoreFile? Inspect(string path)
     {
         // A read-only connection would leave the files of the log behind.
-        var address = new SqliteConnectionStringBuilder { DataSource = path, Mode = SqliteOpenMode.ReadWrite, Pooling = false, DefaultTimeout = 5 };
+        var address = new SqliteConnectionStringBuilder
+        {
+            DataSource = path,
+            Mode = SqliteOpenMode.ReadWrite,
+            Pooling = false,
+            DefaultTimeout = 5,
+        };
         using var connection = new SqliteConnection(address.ToString());
         try
         {

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Actors.Storage.Import;
 
-/// <summary>The number of some rows and the sum of their hashes. It does not depend on their order, so neither database has to sort.</summary>
+/// <summary>The number of some rows and the sum of their hashes. It does not depend on their order, so nothing is sorted.</summary>
 internal sealed class RowDigest
 {
     private readonly XxHash128 _hash = new();

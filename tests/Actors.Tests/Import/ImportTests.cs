@@ -78,7 +78,8 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
     {
         await using (var store = await OpenAsync(_file)) await store.RecoverAsync(TimeSpan.FromHours(1), above: null, Cancel);
         await _file.QueryAsync("insert into meta values ('backup_at', '2026-01-01T00:00:00Z'), ('restored', '1')");
-        const string kept = "select key || '=' || value from meta where key in ('id', 'feed_floor', 'epoch', 'hold', 'restored') order by 1";
+        const string kept =
+            "select key || '=' || value from meta where key in ('id', 'feed_floor', 'epoch', 'hold', 'restored') order by 1";
         var before = await _file.QueryAsync(kept);
 
         await ImportAsync();
@@ -93,7 +94,8 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
     {
         await using (var store = await OpenAsync(_file))
         {
-            await store.CommitAsync(Write(RecordKey.Create("lock", "a"), WriteAction.Insert, 0) with { State = """{"holders":[{"token":1}]}""" });
+            var grant = Write(RecordKey.Create("lock", "a"), WriteAction.Insert, 0) with { State = """{"holders":[{"token":1}]}""" };
+            await store.CommitAsync(grant);
             await store.RecoverAsync(hold: null, above: null, Cancel);
         }
 
@@ -108,7 +110,8 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
     {
         var role = $"importer_{Guid.NewGuid():N}";
         await _target.QueryAsync(
-            $"create role {role} login; create schema actors authorization {role}; revoke execute on function pg_control_system from public");
+            $"create role {role} login; create schema actors authorization {role}; "
+            + "revoke execute on function pg_control_system from public");
 
         var result = await ImportAsync(_file.SqlitePath, $"{_target.Postgres};Username={role}");
 

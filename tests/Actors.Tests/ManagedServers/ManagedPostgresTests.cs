@@ -120,7 +120,8 @@ public sealed class ManagedPostgresTests(ManagedPostgresTests.Servers servers) :
     {
         var address = $"{await CreateUserAsync("tokens")};Password=ignored";
         var token = "first";
-        await using var database = await StartStoreAsync(new PostgresStorageOptions { ConnectionString = address, PasswordProvider = GetAsync });
+        var options = new PostgresStorageOptions { ConnectionString = address, PasswordProvider = GetAsync };
+        await using var database = await StartStoreAsync(options);
         var services = new ServiceCollection();
         new ActorsBuilder(services).UsePostgresClustering(address, GetAsync);
         await using var membership = await StartMembershipAsync(services.GetClusteringOptions());
@@ -197,7 +198,8 @@ public sealed class ManagedPostgresTests(ManagedPostgresTests.Servers servers) :
     private async Task RotateAsync(string user, string password)
     {
         await servers.Primary.ExecuteAsync($"alter role {user} password '{password}'", Cancel);
-        await servers.Primary.ExecuteAsync($"select pg_terminate_backend(pid, 5000) from pg_stat_activity where usename = '{user}'", Cancel);
+        await servers.Primary.ExecuteAsync(
+            $"select pg_terminate_backend(pid, 5000) from pg_stat_activity where usename = '{user}'", Cancel);
     }
 
     public sealed class Servers : IAsyncLifetime

@@ -47,7 +47,8 @@ public sealed class ManagedRedisTests
         {
             using var client = await listener.AcceptTcpClientAsync(over);
             await using var tls = new SslStream(client.GetStream());
-            var handshake = tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions { ServerCertificateContext = certificate }, over);
+            var offer = new SslServerAuthenticationOptions { ServerCertificateContext = certificate };
+            var handshake = tls.AuthenticateAsServerAsync(offer, over);
 
             // The client ends it.
             await handshake.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

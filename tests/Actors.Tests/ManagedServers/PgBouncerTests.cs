@@ -123,7 +123,8 @@ public sealed class PgBouncerTests(SharedPostgres postgres)
     {
         await using var pooler = await StartAsync(await postgres.CreateDatabaseAsync(Cancel), "");
 
-        var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => StartStoreAsync($"{pooler.ConnectionString};Options=-c jit=off"));
+        var refused = await Assert.ThrowsAsync<ActorsSetupException>(
+            () => StartStoreAsync($"{pooler.ConnectionString};Options=-c jit=off"));
 
         Assert.Contains("Remove Options", refused.Message, StringComparison.Ordinal);
     }

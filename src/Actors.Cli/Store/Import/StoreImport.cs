@@ -9,10 +9,11 @@ using Microsoft.Data.Sqlite;
 
 namespace Actors.Cli.Store.Import;
 
-/// <summary>Moves a store from a SQLite file into an empty PostgreSQL database. README.md says why the order of the steps is safe.</summary>
+/// <summary>Moves a store from a SQLite file into an empty PostgreSQL database. README.md says why this order is safe.</summary>
 internal sealed class StoreImport
 {
     private const int RowsPerReport = 1000;
+    private const string Unfinished = "The import is not finished, and the file may be retired. Run this command again.";
 
     private readonly ImportSource _source;
     private readonly IProgress<StoreProgress> _progress;
@@ -33,14 +34,15 @@ internal sealed class StoreImport
             import = new StoreImport(source, progress, cancellationToken);
             progress.Report(new StoreProgress("Checking the database"));
             await ImportTarget.RunAsync(database, import.RunAsync, cancellationToken);
+            var place = source.Retirement!.Place;
             return new ImportResult(
-                source.Retirement!.Place, source.Count(ImportTable.Records), source.Count(ImportTable.Receipts), source.Count(ImportTable.Events));
+                place, source.Count(ImportTable.Records), source.Count(ImportTable.Receipts), source.Count(ImportTable.Events));
         }
         catch (Exception exception) when (exception is StoreTaskException or DbException)
         {
             var fault = (exception as StoreTaskException)?.Fault ?? StoreTaskFault.Failed;
             var message = exception is SqliteException sqlite ? Explain(path, sqlite) : exception.Message;
-            if (import is { _mayBeRetired: true }) message += "\nThe import is not finished, and the file may be retired. Run this command again.";
+            if (import is { _mayBeRetired: true }) message += $"\n{Unfinished}";
             throw new StoreTaskException(fault, message, exception);
         }
     }
@@ -74,7 +76,8 @@ internal sealed class StoreImport
 
         if (retirement is not null && retirement.Identity != found.Identity)
         {
-            throw Conflict($"{retirement.Explain(_source.Path)} It cannot be imported into another one, because that one may have the data.");
+            throw Conflict(
+                $"{retirement.Explain(_source.Path)} That database may have the data, so the file cannot be imported into another one.");
         }
 
         if (!found.IsEmpty)
