@@ -21,6 +21,9 @@ internal static class PostgresMembershipSchema
     private const int Version = 1;
     private const long AdvisoryLock = 0x4D656D62657273; // "Members"
 
+    // Not to_regclass: after the wait for the lock, it can still answer from what this session has cached before.
+    private const string HasVersion = $"select tablename::text from pg_tables where (schemaname, tablename) = ('{Name}', 'schema_version')";
+
     private const string Tables = """
         create table cluster_version (deployment_id text primary key, version integer not null default 0);
         create table silo (deployment_id text not null references cluster_version, address text not null, port integer not null,
@@ -82,8 +85,9 @@ internal static class PostgresMembershipSchema
             // Held until the commit. If several silos start at the same time, one creates the tables and the others find them.
             await ScalarAsync(connection, $"select pg_advisory_xact_lock({AdvisoryLock})", cancellationToken).ConfigureAwait(false);
             // Check first, so that a silo needs no permission to create tables if the schema exists.
-            var found = await ScalarAsync(connection, "select to_regclass('schema_version')::text", cancellationToken).ConfigureAwait(false) is string
-                ? (int)(await ScalarAsync(connection, "select version from schema_version", cancellationToken).ConfigureAwait(false))!
+            const string read = $"select version from {Name}.schema_version";
+            var found = await ScalarAsync(connection, HasVersion, cancellationToken).ConfigureAwait(false) is string
+                ? (int)(await ScalarAsync(connection, read, cancellationToken).ConfigureAwait(false))!
                 : 0;
             if (found > Version)
             {
