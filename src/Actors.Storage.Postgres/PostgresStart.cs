@@ -13,6 +13,8 @@ internal sealed partial class PostgresStart(NpgsqlDataSource source, PostgresSta
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
+    private bool _wasChecked;
+
     private string Place { get; } = PostgresFaults.Place(new NpgsqlConnectionStringBuilder(source.ConnectionString));
 
     /// <summary>Selects the primary if there are several hosts. A standby would also answer reads, but with outdated data.</summary>
@@ -54,7 +56,11 @@ internal sealed partial class PostgresStart(NpgsqlDataSource source, PostgresSta
     {
         var server = await PostgresServerState.ReadAsync(connection, time, cancellationToken).ConfigureAwait(false);
         if (server.Faults() is { Count: > 0 } faults) throw new ActorsSetupException(Lines(faults, "."));
-        if (server.ClockIsOff) LogClock(logger, Place, server.Clock);
+
+        // A start has several steps, and each checks its connection.
+        var warns = !_wasChecked;
+        _wasChecked = true;
+        if (warns && server.ClockIsOff) LogClock(logger, Place, server.Clock);
         if (server.Risks() is not { Count: > 0 } risks) return;
         if (!rules.AllowUnsafe)
         {
@@ -62,6 +68,7 @@ internal sealed partial class PostgresStart(NpgsqlDataSource source, PostgresSta
                 Lines(risks, $". To use it anyway, set {rules.Section}:AllowUnsafe ({rules.Section.Replace(":", "__", StringComparison.Ordinal)}__AllowUnsafe) to true."));
         }
 
+        if (!warns) return;
         foreach (var risk in risks) LogUnsafe(logger, Place, risk, rules.Section);
     }
 

@@ -27,6 +27,7 @@ public sealed class RestoreTests
             new Dictionary<string, string>
             {
                 ["Actors:Clustering:Provider"] = "Redis",
+                ["Actors:Storage:RestoreHold"] = "2s",
                 ["ConnectionStrings:actors-redis"] = redis.ConnectionString,
                 ["ConnectionStrings:actors-postgres"] = await postgres.CreateDatabaseAsync("actors", Cancel),
             },

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Actors.Hosting;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 
@@ -10,6 +11,8 @@ namespace Actors.Storage.Postgres;
 /// </summary>
 internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge, ILogger logger)
 {
+    private const int AttemptsMax = 4;
+
     // Commits wait behind the gate, so neither a long wait for it nor a frozen holder may last.
     private const string Limits =
         "select set_config('lock_timeout', '3000', true), set_config('idle_in_transaction_session_timeout', '5000', true)";
@@ -62,6 +65,26 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
     }
 
     private async Task<bool> ChangeAsync(
+        NpgsqlConnection connection, StoredFacts facts, bool closesGate, Func<Task> write, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await ChangeOnceAsync(connection, facts, closesGate, write, cancellationToken).ConfigureAwait(false);
+            }
+            catch (PostgresException exception) when (exception.SqlState == PostgresErrorCodes.LockNotAvailable)
+            {
+                if (attempt < AttemptsMax) continue;
+                throw new ActorsSetupException(
+                    $"{place} cannot be recovered now, because a transaction on it does not end. Nothing was changed. Look for it in "
+                    + "pg_stat_activity: it may wait for a synchronous standby.",
+                    exception);
+            }
+        }
+    }
+
+    private async Task<bool> ChangeOnceAsync(
         NpgsqlConnection connection, StoredFacts facts, bool closesGate, Func<Task> write, CancellationToken cancellationToken)
     {
         // The commit of a frozen silo would keep the gate.

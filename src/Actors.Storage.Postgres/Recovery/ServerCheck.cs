@@ -67,7 +67,7 @@ internal sealed partial class ServerCheck(string place, RecoveryWrites writes, L
             return true;
         }
 
-        if (facts.Stamp is { } stored && !stored.HasOtherTimeline(stamp)) return false;
+        if (facts.Stamp is { } stored && !stored.IsOutdatedBy(stamp)) return false;
         await writes.StampAsync(connection, facts, stamp, cancellationToken).ConfigureAwait(false);
         return true;
     }

@@ -29,6 +29,9 @@ internal sealed record ServerStamp(string System, string Timeline, string Tables
 
     internal bool HasOtherTimeline(ServerStamp other) => Differs(Timeline, other.Timeline);
 
+    /// <summary>Whether a stamp of the same tables should replace this one.</summary>
+    internal bool IsOutdatedBy(ServerStamp other) => HasOtherTimeline(other) || (other.IsComplete && !IsComplete);
+
     public override string ToString() => $"{System}/{Timeline}/{Tables}";
 
     private static bool Differs(string one, string other) => one != other && one != Unknown && other != Unknown;

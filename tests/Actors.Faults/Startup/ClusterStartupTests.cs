@@ -46,13 +46,15 @@ public sealed class ClusterStartupTests(StartupServers servers) : IClassFixture<
         await running.Http.OkAsync(HttpMethod.Post, "/v1/entities/counter/hits/commands/add", new { amount = 7 });
 
         var empty = (await servers.EmbeddedAsync())["ConnectionStrings:actors-postgres"];
-        var said = await RefusedAsync(new Dictionary<string, string>(settings) { ["ConnectionStrings:actors-postgres"] = empty });
-        Assert.Contains($"database '{empty.Split("Database=")[1]}', is not the database of this cluster", said, StringComparison.Ordinal);
+        await using var joining = NodeProcess.Silo(new Dictionary<string, string>(settings) { ["ConnectionStrings:actors-postgres"] = empty });
+        joining.Launch();
+        Assert.Equal(2, await joining.EndAsync(Cancel));
+        Assert.Contains($"'{empty.Split("Database=")[1]}', is not the database of this cluster", joining.Output, StringComparison.Ordinal);
         Assert.Equal(7, (await running.Http.OkAsync(HttpMethod.Post, "/v1/entities/counter/hits/commands/get", new { })).Number("value"));
     }
 
     [Fact]
-    [Seconds(20)]
+    [Seconds(15)]
     [AlwaysRun]
     public async Task A_silo_starts_with_one_of_two_databases_down_and_serves_both_when_it_is_back()
     {
