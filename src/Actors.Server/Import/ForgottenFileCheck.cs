@@ -4,43 +4,48 @@ using Actors.Storage.Postgres;
 using Actors.Storage.Sqlite.Import;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Hosting;
 
 /// <summary>
-/// Refuses to create a PostgreSQL store beside a SQLite file with records. After a mere change of the provider, all records would seem to
-/// be gone, and fencing tokens would begin at 1 again.
+/// Warns when a PostgreSQL store is created beside a SQLite file with records: after a mere change of the provider, they seem to be gone.
+/// It is no error, because scripts may run a single node and then a cluster in one folder.
 /// </summary>
-internal static class ForgottenFileCheck
+internal static partial class ForgottenFileCheck
 {
     internal static void Add(IServiceCollection services, IConfiguration configuration)
         => services.AddOptions<RecordStoreOptions>().Configure<IServiceProvider>((options, provider) => options.BeforeCreate = () =>
         {
             if (!provider.GetServices<IRecordDatabase>().OfType<PostgresDatabase>().Any()) return;
             var folder = configuration["Actors:Data"] ?? new StorageOptions().Data;
-            if (Explain(Path.GetFullPath(Path.Combine(folder, "actors.db"))) is { } fault) throw new ActorsSetupException(fault);
+            var path = Path.GetFullPath(Path.Combine(folder, "actors.db"));
+            if (FindRecords(path) is { } state) LogForgotten(provider.GetRequiredService<ILogger<RecordStore>>(), path, state);
         });
 
-    /// <summary>Returns why no store may be created beside this path, or null.</summary>
-    internal static string? Explain(string path)
+    /// <summary>Says that the file has records, as the end of a sentence. Returns null if it has none that are not imported.</summary>
+    /// <exception cref="ActorsSetupException">Its import was interrupted. A new store would keep that from being completed.</exception>
+    internal static string? FindRecords(string path)
     {
         if (!File.Exists(path)) return null;
         try
         {
             return StoreFile.Inspect(path) switch
             {
-                { Retirement: { IsComplete: false } retirement } => retirement.Explain(path),
-                { Retirement: null, HasRecords: true } => Refuse(path, "has records"),
+                { Retirement: { IsComplete: false } retirement } => throw new ActorsSetupException(retirement.Explain(path)),
+                { Retirement: null, HasRecords: true } => "has records",
                 _ => null,
             };
         }
         catch (DbException exception)
         {
-            return Refuse(path, $"may have records ({exception.Message.TrimEnd('.')})");
+            return $"may have records ({exception.Message.TrimEnd('.')})";
         }
     }
 
-    private static string Refuse(string path, string state)
-        => $"PostgreSQL has no store yet, but the file '{path}' {state}. Nothing was changed. To keep them, run 'actors store import' "
-            + "with that file. To start empty, move the file, or set Actors:Data (Actors__Data) to another folder.";
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Creating an empty store in PostgreSQL, although the file '{Path}' {State}. They are not used, and fencing tokens begin "
+            + "at 1. To keep them, stop all silos, and run 'actors store import' with that file and an empty database.")]
+    private static partial void LogForgotten(ILogger logger, string path, string state);
 }

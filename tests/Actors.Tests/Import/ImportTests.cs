@@ -131,7 +131,7 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
         Assert.Contains("is retired: its data was imported into PostgreSQL at 127.0.0.1", node.Message, StringComparison.Ordinal);
         Assert.Contains("was already imported", again.Message, StringComparison.Ordinal);
         Assert.Equal(["1000000"], await _file.QueryAsync("select value from meta where key = 'schema'"));
-        Assert.Null(ForgottenFileCheck.Explain(_file.SqlitePath));
+        Assert.Null(ForgottenFileCheck.FindRecords(_file.SqlitePath));
     }
 
     [Theory]
@@ -147,7 +147,7 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
         await InterruptAsync(step);
 
         Assert.Equal((fileOpens, targetHasStore), (await Record.ExceptionAsync(() => ReadAsync(_file)) is null, await HasStoreAsync()));
-        Assert.NotNull(ForgottenFileCheck.Explain(_file.SqlitePath));
+        Assert.Equal(!fileOpens, Record.Exception(() => ForgottenFileCheck.FindRecords(_file.SqlitePath)) is ActorsSetupException);
         await ImportAsync();
         await ImportAsync();
         Assert.Equal(before.Events, (await ReadAsync(_target)).Events);
@@ -257,13 +257,14 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_silo_creates_no_store_beside_the_file_and_the_command_imports_it()
+    public async Task A_silo_that_creates_a_store_beside_the_file_warns_and_the_command_imports_it()
     {
+        using var other = await StoreCopy.EmptyAsync("postgres", postgres);
         await using var silo = _file.CreateSilo(new Recording(null, default, [], []));
         silo.Set("Actors:Storage:Provider", "Postgres");
-        silo.Set("ConnectionStrings:actors-postgres", _target.Postgres!);
-        silo.Launch();
-        Assert.Equal(2, await silo.EndAsync(Cancel));
+        silo.Set("ConnectionStrings:actors-postgres", other.Postgres!);
+        await silo.StartAsync(Cancel);
+        await silo.StopAsync(Cancel);
         Assert.Contains("run 'actors store import'", silo.Output, StringComparison.Ordinal);
 
         using var script = new Script();
