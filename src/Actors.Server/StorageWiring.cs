@@ -42,7 +42,8 @@ internal static class StorageWiring
     }
 
     /// <summary>Reads and checks the settings, for programs that work on the databases without a silo.</summary>
-    internal static (StorageOptions Options, SettingsSection[] Sections) ReadChecked(IConfiguration configuration, ClusteringOptions clustering)
+    internal static (StorageOptions Options, SettingsSection[] Sections) ReadChecked(
+        IConfiguration configuration, ClusteringOptions clustering)
     {
         var settings = new SettingsSection("Actors", configuration);
         var options = Read(settings, configuration, clustering);

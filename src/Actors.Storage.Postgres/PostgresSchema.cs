@@ -42,6 +42,8 @@ internal static class PostgresSchema
         PostgresUpgrade.Step,
     ];
 
+    internal static int Latest => Steps.Length;
+
     // Not to_regclass: after the wait for the migration's lock, it can still answer from what this session has cached before.
     private const string HasMeta =
         "select c.relname::text from pg_class c join pg_namespace n on n.oid = c.relnamespace where (n.nspname, c.relname) = ('actors', 'meta')";

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Actors.Hosting;
+using Actors.Storage.Postgres.Backups;
 using Npgsql;
 
 namespace Actors.Storage.Postgres;
@@ -29,7 +30,8 @@ internal sealed class PostgresSources : IAsyncDisposable
     {
         options.Check();
         // No timeout in the driver; see CommitConnection.
-        Commits = Build(options, options.Lanes, TimeSpan.Zero, $"set lock_timeout = {Milliseconds(options.LockTimeout)}", CommitsName);
+        var forCommits = $"set lock_timeout = {Milliseconds(options.LockTimeout)}; {GatedMark.Take}";
+        Commits = Build(options, options.Lanes, TimeSpan.Zero, forCommits, CommitsName);
         Reads = Build(options, options.ReadConnectionsMax, options.CommandTimeout, "");
         Start = Build(options, 1, options.CommandTimeout, "", StartName);
         // Also limited by the server, so that a count does not outlive its caller.

@@ -31,6 +31,9 @@ public sealed class TcpProxy : IAsyncDisposable
 
     public int Port { get; }
 
+    /// <summary>How long each piece of a request takes to arrive.</summary>
+    public TimeSpan Latency { get; init; }
+
     /// <summary>How many answers were lost.</summary>
     public int AnswersLost => _answersLost;
 
@@ -105,6 +108,7 @@ public sealed class TcpProxy : IAsyncDisposable
         {
             if (!_open.Task.IsCompleted) Interlocked.Increment(ref _requestsKept);
             await _open.Task;
+            await Task.Delay(Latency);
             if (!await TryWriteAsync(server, bytes)) break;
         }
 

@@ -31,7 +31,7 @@ internal sealed class LocationOptions
     {
         var data = parsed.GetValue(_data);
         var databases = parsed.GetValue(_databases) ?? [];
-        if (data is not null && databases.Length > 0) throw new UsageException("Use --data for SQLite or --database for PostgreSQL, not both.");
+        if (data is not null && databases.Length > 0) throw new UsageException("Use --data or --database, not both.");
         if (data is not null && string.IsNullOrWhiteSpace(data)) throw new UsageException("--data is empty. Use the path of a folder.");
         return StoreLocation.Find(data, databases);
     }

@@ -10,20 +10,27 @@ namespace Actors.Cli.Store;
 /// <summary><c>actors store</c>: the commands for the store as a whole.</summary>
 internal static class StoreCommand
 {
+    /// <summary>Not a <c>Func</c>, whose type arguments would load the assembly of the store for every command.</summary>
+    internal delegate Task<JsonObject> DirectAction(ParseResult parsed, ProgressLine progress);
+
     internal static Command Create(GlobalOptions global)
     {
         var store = new Command("store", "The databases that keep all state: show, back up, restore and import.");
         store.Add(ShowCommand.Create(global));
+        store.Add(BackupCommand.Create(global));
+        store.Add(VerifyCommand.Create(global));
+        store.Add(RestoreCommand.Create(global));
+        store.Add(RestoredCommand.Create(global));
         store.Add(ImportCommand.Create(global));
         return store;
     }
 
     /// <summary>Sets the action of a command that works on databases or files directly. Its result is printed.</summary>
-    internal static void SetDirectAction(this Command command, GlobalOptions global, Func<ParseResult, ProgressLine, Task<JsonObject>> run)
+    internal static void SetDirectAction(this Command command, GlobalOptions global, DirectAction run)
         => command.SetAction(parsed => RunAsync(global, parsed, run));
 
     // A method of its own, so that other commands do not load the assemblies that it names.
-    private static async Task<int> RunAsync(GlobalOptions global, ParseResult parsed, Func<ParseResult, ProgressLine, Task<JsonObject>> run)
+    private static async Task<int> RunAsync(GlobalOptions global, ParseResult parsed, DirectAction run)
     {
         if (global.NamesServer(parsed) || global.Curl(parsed))
         {

@@ -1,0 +1,32 @@
+using System.CommandLine;
+
+namespace Actors.Cli.Store;
+
+/// <summary>The options of the commands that recover a store.</summary>
+internal sealed class RecoveryOptions
+{
+    private static readonly TimeSpan HoldMax = TimeSpan.FromHours(24);
+
+    private readonly Option<TimeSpan?> _hold = Duration.Option(
+        "--hold", "How long no lock or role is granted: the longest TTL in use. [default: the silos' Actors:Storage:RestoreHold, 60s]");
+
+    private readonly Option<long?> _above = new("--above")
+    {
+        Description = "Only if the database's clock is wrong: a number above every token and version that was ever issued.",
+        HelpName = "N",
+    };
+
+    internal RecoveryOptions(Command command)
+    {
+        command.Add(_hold);
+        command.Add(_above);
+    }
+
+    internal Recovery Read(ParseResult parsed)
+    {
+        var (hold, above) = (parsed.GetValue(_hold), parsed.GetValue(_above));
+        if (hold < TimeSpan.Zero || hold > HoldMax) throw new UsageException("--hold is out of range. Use a time from 0s to 24h.");
+        if (above is < 1 or > Storage.Epochs.Max) throw new UsageException($"--above is out of range. Use 1 to {Storage.Epochs.Max}.");
+        return new Recovery(hold, above);
+    }
+}

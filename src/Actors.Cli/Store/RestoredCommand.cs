@@ -1,0 +1,34 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Actors.Storage.Backups;
+using Actors.Storage.Postgres.Backups;
+using Actors.Storage.Sqlite.Backups;
+
+namespace Actors.Cli.Store;
+
+/// <summary><c>actors store restored</c>: recovers a store that another tool has restored.</summary>
+internal static class RestoredCommand
+{
+    internal static Command Create(GlobalOptions global)
+    {
+        var command = new Command("restored", "Run this after a restore by other tools, so that no token repeats and old leases end.");
+        var location = new LocationOptions(command);
+        var recovery = new RecoveryOptions(command);
+        command.SetDirectAction(global, async (parsed, progress) =>
+            new JsonObject { ["epoch"] = await RunAsync(location.Find(parsed), recovery.Read(parsed), progress) });
+        return command;
+    }
+
+    /// <summary>Returns the new epoch.</summary>
+    internal static Task<long> RunAsync(StoreLocation store, Recovery recovery, IProgress<StoreProgress> progress)
+    {
+        if (store.SqlitePath is { } path)
+        {
+            SqliteBackup.CheckSource(path);
+            return recovery.RunAsync(path, progress);
+        }
+
+        using (var links = PostgresLinks.Open(store.Databases)) PostgresBackup.RequireStore(links);
+        return recovery.RunAsync(store.Databases, progress);
+    }
+}

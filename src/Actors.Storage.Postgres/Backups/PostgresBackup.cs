@@ -1,0 +1,90 @@
+using Actors.Storage.Backups;
+
+namespace Actors.Storage.Postgres.Backups;
+
+/// <summary>Dumps the databases of a store as they were at one instant. It migrates nothing.</summary>
+internal sealed class PostgresBackup : IDisposable
+{
+    private readonly IReadOnlyList<PostgresStorageOptions> _databases;
+    private readonly PostgresLinks _readers;
+    private readonly List<PostgresProgram> _programs = [];
+    private IReadOnlyList<string> _snapshots = [];
+
+    /// <summary>Connects, and throws unless the databases are one whole store, and pg_dump can read them.</summary>
+    internal PostgresBackup(IReadOnlyList<PostgresStorageOptions> databases)
+    {
+        _databases = databases;
+        _readers = PostgresLinks.Open(databases);
+        try
+        {
+            RequireStore(_readers);
+            var programs = _readers.Select(MajorOf).Distinct()
+                .ToDictionary(major => major, major => PostgresProgram.Find("pg_dump", major, PostgresProgram.UsualFolders()));
+            _programs.AddRange(_readers.Select(reader => programs[MajorOf(reader)]));
+        }
+        catch
+        {
+            _readers.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Throws unless the databases are one whole store that this build knows.</summary>
+    internal static void RequireStore(PostgresLinks links)
+    {
+        List<Inspected> found = [.. links.Select(Inspect)];
+        var fault = MemberRules.Explain(found, MemberRules.RecordedIds(found));
+        if (fault is not null) throw new StoreTaskException(StoreTaskFault.Invalid, fault);
+    }
+
+    /// <summary>Fixes the instant of the backup, and returns it by the clock of the first database.</summary>
+    internal DateTimeOffset Cut()
+    {
+        _snapshots = PostgresCut.Take(_databases, _readers);
+        return new DateTimeOffset((DateTime)_readers[0].Run("select clock_timestamp()")!);
+    }
+
+    /// <summary>Returns the major version of the pg_dump for a database. No older pg_restore can read its file.</summary>
+    internal int DumpVersionOf(int index) => _programs[index].Major;
+
+    /// <summary>Dumps one database after <see cref="Cut"/>.</summary>
+    internal DatabaseContents Dump(int index, Stream file)
+    {
+        var reader = _readers[index];
+        string[] arguments = ["--format=custom", "--schema=actors", "--encoding=UTF8", "--no-password", $"--snapshot={_snapshots[index]}"];
+        _programs[index].Run(arguments, LibpqVariables.Of(reader.Address, reader.Connection), dump => dump.CopyTo(file));
+
+        // Only now: with our locks on the tables, a migration would wait for us, and pg_dump for the migration.
+        var contents = reader.ReadContents();
+        reader.Run("commit");
+        return contents;
+    }
+
+    /// <summary>Records the time of a complete backup in its source.</summary>
+    internal void RecordBackup(string time)
+    {
+        foreach (var reader in _readers) reader.SetMeta(MetaKeys.BackupAt, time);
+    }
+
+    public void Dispose() => _readers.Dispose();
+
+    private static int MajorOf(PostgresLink link) => link.Connection.PostgreSqlVersion.Major;
+
+    private static Inspected Inspect(PostgresLink link)
+    {
+        var meta = link.ReadMeta();
+        if (!meta.TryGetValue("schema", out var schema))
+        {
+            throw new StoreTaskException(StoreTaskFault.NotFound, $"{link.Place} has no store. Use the addresses that the silos use.");
+        }
+
+        if (!SchemaVersion.TryParse(schema, PostgresSchema.Latest, out _))
+        {
+            throw new StoreTaskException(StoreTaskFault.Conflict, SchemaVersion.ExplainUnknown(link.Place, schema, PostgresSchema.Latest));
+        }
+
+        var members = meta.GetValueOrDefault(MetaKeys.Members);
+        return new Inspected(
+            link.Place, new DatabaseFacts(link.Place, meta.GetValueOrDefault("id"), meta.GetValueOrDefault("slots", ""), members));
+    }
+}
