@@ -8,6 +8,8 @@ internal sealed class Script : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-script-");
 
+    internal TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(2);
+
     public void Dispose() => _folder.Delete(recursive: true);
 
     /// <summary>Returns standard output and error together.</summary>
@@ -28,7 +30,7 @@ internal sealed class Script : IDisposable
             Environment = { ["ACTORS_URL"] = server.AbsoluteUri, ["XDG_CONFIG_HOME"] = _folder.CreateSubdirectory("settings").FullName },
         };
         using var shell = Process.Start(start)!;
-        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        using var deadline = new CancellationTokenSource(Timeout);
         await using var kill = deadline.Token.Register(() => shell.Kill(entireProcessTree: true));
         return await shell.StandardOutput.ReadToEndAsync(deadline.Token);
     }
