@@ -2,7 +2,7 @@ namespace Actors.Locks;
 
 /// <summary>
 /// The refusal of a lock during the hold after a restore. It travels as <see cref="ActorsErrorCode.LockHeld"/> with a mark, because clients
-/// and front ends of release 0.2.0 fail on a code that they do not know. Later clients turn it into <see cref="ActorsErrorCode.Recovering"/>.
+/// and front ends of release 0.2.0 fail on a code that they do not know. Later clients report <see cref="ActorsErrorCode.Recovering"/>.
 /// </summary>
 internal static class HoldRefusals
 {

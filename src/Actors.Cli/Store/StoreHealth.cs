@@ -14,7 +14,8 @@ internal static class StoreHealth
     {
         try
         {
-            return (await api.SendAsync(new ApiRequest(HttpMethod.Get, "/store"), cancellationToken).ConfigureAwait(false)).With("databases");
+            var answer = await api.SendAsync(new ApiRequest(HttpMethod.Get, "/store"), cancellationToken).ConfigureAwait(false);
+            return answer.With("databases");
         }
         catch (ApiException refusal) when (refusal.Code == "not-found")
         {
@@ -30,7 +31,7 @@ internal static class StoreHealth
         {
             yield return new Finding(
                 IsGood: false,
-                $"The database '{database["id"]}' is down: {database["fault"]}",
+                $"The database '{database["id"]}' is down: {database["fault"]?.ToString().TrimEnd('.')}.",
                 $"Check it. Until it answers, the records of the slots {database["slots"]}, lists and events are unavailable.");
         }
 

@@ -30,7 +30,9 @@ public sealed class LockClient
     /// <param name="cancellationToken">Cancels the request, which then leaves the queue.</param>
     /// <returns>The handle, or null if the lock did not become available in time.</returns>
     /// <exception cref="ArgumentOutOfRangeException">The wait is negative, or longer than 2,147,483,647 ms. Thrown synchronously.</exception>
-    /// <exception cref="ActorsException">The request is invalid, the queue is full, or the service does not answer.</exception>
+    /// <exception cref="ActorsException">
+    /// The request is invalid, the queue is full, the service does not answer, or it is <see cref="ActorsErrorCode.Recovering"/>.
+    /// </exception>
     public Task<LockHandle?> TryAcquireAsync(
         string name, LockRequest? request = null, TimeSpan wait = default, CancellationToken cancellationToken = default)
     {
@@ -45,7 +47,9 @@ public sealed class LockClient
     /// <inheritdoc cref="TryAcquireAsync" path="/param"/>
     /// <exception cref="ArgumentOutOfRangeException">The wait is negative, or longer than 2,147,483,647 ms. Thrown synchronously.</exception>
     /// <exception cref="TimeoutException">The lock did not become available in time.</exception>
-    /// <exception cref="ActorsException">The request is invalid, the queue is full, or the service does not answer.</exception>
+    /// <exception cref="ActorsException">
+    /// The request is invalid, the queue is full, the service does not answer, or it is <see cref="ActorsErrorCode.Recovering"/>.
+    /// </exception>
     public Task<LockHandle> AcquireAsync(
         string name, LockRequest? request = null, TimeSpan wait = default, CancellationToken cancellationToken = default)
         => OrTimeoutAsync(TryAcquireAsync(name, request, wait, cancellationToken), $"lock '{name}' was", wait);

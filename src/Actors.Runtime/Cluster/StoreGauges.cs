@@ -28,7 +28,7 @@ internal sealed class StoreGauges(IRecordStore store, TimeProvider time) : Backg
         meter.CreateObservableGauge(
             "actors.store.backup.age", () => Measure(BackupAge()), "s", "Age of the last backup that 'actors store backup' has made.");
         meter.CreateObservableGauge(
-            "actors.store.hold", () => Measure(HoldLeft()), "s", "Time until locks, roles and partitions are granted again after a restore.");
+            "actors.store.hold", () => Measure(HoldLeft()), "s", "Time until locks, roles and partitions are granted after a restore.");
         try
         {
             while (true)

@@ -17,7 +17,7 @@ internal static class LeaderMachine
         RecordImage<LeaderState> image, LeaderQueue queue, Campaign command, Moment now, LeaderOptions options, CalledBy by = default)
     {
         if (LeaderRules.Validate(command) is { } invalid) return Refuse(queue, invalid);
-        if (command.ExpectedTerm is { } former && image.IsVoid(former)) return Refuse(queue, Restored(command.Candidate, former, image.State));
+        if (command.ExpectedTerm is { } term && image.IsVoid(term)) return Refuse(queue, Restored(command.Candidate, term, image.State));
         var draft = new LeaderDraft(image, queue, now, options);
         if (draft.SeatOf(command) is { } seat && (command.ExpectedTerm ?? seat.Term) == seat.Term)
         {

@@ -110,7 +110,7 @@ internal sealed class RecordCommits<TState>(
     /// <summary>Ends the activation because another one has replaced it. All waiting commands fail.</summary>
     internal void End(RecordFaultException fault) => End([], fault, fault);
 
-    /// <summary>Ends the activation if the store was recovered since the load, because it may have lost the state that is in memory.</summary>
+    /// <summary>Ends the activation if the store was recovered since the load, because it may have lost the state in memory.</summary>
     internal void EndIfRecovered()
     {
         if (store.EpochOf(key) != Committed.Epoch) End(RecordFaults.Fenced(key, "the store was restored"));

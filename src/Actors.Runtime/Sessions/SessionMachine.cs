@@ -72,7 +72,11 @@ internal static class SessionMachine
     /// <summary>Checks whether a lease may join the session. The right to operate the lock does not count here.</summary>
     internal static Decision<SessionState, SessionReply> Join(
         RecordImage<SessionState> image, bool fits, SessionOptions options, Moment now, string? by = null)
-        => WhileUsable(image, options, now, state => !new CalledBy(by).Owns(state.Lease.By) ? Keep(LeaseMachine.NotYours) : fits ? Keep(state, now) : Keep(TooMany(options.LeasesMax)));
+        => WhileUsable(image, options, now, state =>
+        {
+            if (!new CalledBy(by).Owns(state.Lease.By)) return Keep(LeaseMachine.NotYours);
+            return fits ? Keep(state, now) : Keep(TooMany(options.LeasesMax));
+        });
 
     /// <summary>Adds a note. A repeated note for the same lease is ignored, except a question: a later one needs an answer of its own.</summary>
     internal static Decision<SessionState, SessionReply> Note(
@@ -126,10 +130,14 @@ internal static class SessionMachine
     }
 
     /// <summary>
-    /// For the owner's commands. To its owner a void session has ended. To locks it is open until it expires, because the owner may not know yet.
+    /// For the owner's commands. To its owner a void session has ended. To locks it is open until it expires, because
+    /// the owner may not know yet.
     /// </summary>
     private static Decision<SessionState, SessionReply> WhileUsable(
-        RecordImage<SessionState> image, SessionOptions options, Moment now, Func<SessionState, Decision<SessionState, SessionReply>> decide)
+        RecordImage<SessionState> image,
+        SessionOptions options,
+        Moment now,
+        Func<SessionState, Decision<SessionState, SessionReply>> decide)
     {
         if (image.State is null && image.Epoch > 0) return Keep(UnknownOrLost());
         return WhileOpen(image, token: null, options, now, state => image.IsVoid(state.Lease.Token) ? Keep(Restored()) : decide(state));
@@ -180,7 +188,8 @@ internal static class SessionMachine
 
     private static Refusal Restored() => new(
         ActorsErrorCode.SessionEnded,
-        $"{Recovery.Reason} That has ended the session and all its leases. Stop the work that they protect, then open a session with a new id.");
+        $"{Recovery.Reason} That has ended the session and all its leases. "
+        + "Stop the work that they protect, then open a session with a new id.");
 
     private static Refusal UnknownOrLost() => new(
         ActorsErrorCode.SessionEnded,

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Actors.GrainStorage;
 using Actors.Leaders;
@@ -75,7 +76,8 @@ public sealed class RestoreTests
         await using var node = await RestoredNode.StartAsync();
         var epoch = await node.RecoverAsync(RestoredNode.Hold);
         var request = new AcquireLock { RequestId = "same", Owner = "me" };
-        var refused = await Assert.ThrowsAsync<ActorsException>(() => node.Client.Locks.AcquireLeaseAsync("l", request, Short / 10, Cancel));
+        var refused = await Assert.ThrowsAsync<ActorsException>(
+            () => node.Client.Locks.AcquireLeaseAsync("l", request, Short / 10, Cancel));
         Assert.Equal((ActorsErrorCode.Recovering, true), (refused.Code, refused.IsTransient));
         await node.EndHoldAsync();
         Assert.Equal(epoch + 1, (await node.Client.Locks.AcquireLeaseAsync("l", request, TimeSpan.Zero, Cancel)).FencingToken);
@@ -115,6 +117,27 @@ public sealed class RestoreTests
         await using var elected = await leaders.CampaignAsync("r", "me", cancellationToken: Cancel).WaitAsync(Patience, Cancel);
         Assert.All([next.FencingToken, again.FencingToken, elected.Term], token => Assert.True(token > epoch));
         await Eventually.HoldsAsync(() => member.Owned is [var owned] && owned.Term > epoch);
+    }
+
+    [Fact]
+    public async Task A_leader_service_stops_and_runs_again_in_a_new_term()
+    {
+        var terms = new ConcurrentQueue<long>();
+        await using var node = await RestoredNode.StartAsync(silo => silo.Services.AddSingleton(terms)
+            .AddLeaderService<TermRecorder>("r", options => options.Campaign = new CampaignOptions { Ttl = Short * 3 }));
+        await Eventually.HoldsAsync(() => !terms.IsEmpty);
+        var epoch = await node.RecoverAsync(Short);
+        await Eventually.HoldsAsync(() => terms.Last() > epoch);
+    }
+
+    [Fact]
+    public async Task Sagas_run_during_the_hold()
+    {
+        await using var node = await RestoredNode.StartAsync();
+        var epoch = await node.RecoverAsync(RestoredNode.Hold);
+        var saga = await node.Client.Sagas.StartAsync<ArchiveNote>("s", new Noted(7), cancellationToken: Cancel);
+        Assert.True((await saga.ResultAsync(Cancel).WaitAsync(Patience, Cancel)).Version > epoch);
+        await Copies.UntilAsync(node.Host, "s", [7]);
     }
 
     [Fact]
@@ -164,7 +187,8 @@ public sealed class RestoreTests
             silo.Services.AddSubscriber<Copier>("copy", options => options.On<Note, Noted>().FromOldest());
             silo.AddActorsStreams("actors");
         });
-        await node.SendAsync(HttpMethod.Put, "subscriptions/hook", new { events = DeliveryNode.Notes("n"), to = DeliveryNode.Webhook(receiver) });
+        var events = DeliveryNode.Notes("n");
+        await node.SendAsync(HttpMethod.Put, "subscriptions/hook", new { events, to = DeliveryNode.Webhook(receiver) });
         await node.SendAsync(HttpMethod.Put, "subscriptions/pull", new { events = DeliveryNode.Notes("n3"), to = new { pull = new { } } });
         await DeliverAsync(1);
         node.BackUp();
@@ -173,7 +197,8 @@ public sealed class RestoreTests
 
         await DeliverAsync(3);
         await Eventually.ReadAsync(
-            () => node.SendAsync(HttpMethod.Post, "subscriptions/pull/pull", new { }), pulled => $"{pulled.Body}".Contains("n3", StringComparison.Ordinal));
+            () => node.SendAsync(HttpMethod.Post, "subscriptions/pull/pull", new { }),
+            pulled => pulled.Body["events"]!.AsArray().Count == 1);
 
         async Task DeliverAsync(int number)
         {
@@ -227,5 +252,14 @@ public sealed class RestoreTests
             member.Body["assigned"]![0]!["term"]!.GetValue<long>(), session.Token, subscription.Number("version"),
             long.Parse(document.ETag!.Trim('"'), CultureInfo.InvariantCulture),
         ];
+    }
+
+    private sealed class TermRecorder(ConcurrentQueue<long> terms) : ILeaderService
+    {
+        public Task RunAsync(LeaderContext context, CancellationToken stopping)
+        {
+            terms.Enqueue(context.Term);
+            return Task.Delay(Timeout.Infinite, stopping);
+        }
     }
 }

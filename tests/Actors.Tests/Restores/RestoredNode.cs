@@ -52,7 +52,7 @@ internal sealed class RestoredNode : IAsyncDisposable
         await StartHostAsync();
     }
 
-    /// <summary>Puts the backup's rows back while all activations and clients go on, as after a failover to a standby that was behind.</summary>
+    /// <summary>Puts the backup's rows back while activations and clients go on, as in a failover to a standby that was behind.</summary>
     internal Task<long> RestoreBeneathAsync(TimeSpan hold)
     {
         string[] tables = ["record", "slot_floor", "receipt", "event"];
@@ -90,7 +90,7 @@ internal sealed class RestoredNode : IAsyncDisposable
     }
 
     private async Task StartHostAsync() => Host = await ActorsTestHost.StartAsync(
-        actors => actors.UseSqlite(Live).AddEntity<Note>().AddEntity<Copy>(),
+        actors => actors.UseSqlite(Live).AddEntity<Note>().AddEntity<Copy>().AddSaga<ArchiveNote>(),
         silo =>
         {
             silo.Configuration["Actors:Storage:RestoreHold"] = $"{Hold}";

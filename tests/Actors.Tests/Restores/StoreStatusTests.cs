@@ -26,7 +26,8 @@ public sealed class StoreStatusTests
         Assert.Empty(gauges.BackupAge());
 
         using var script = new Script();
-        Assert.Matches(@"(?s)ok +No backup is recorded.*exit 0", await script.RunAsync(node.Host.Http.BaseAddress!, "actors doctor; echo exit $?"));
+        var output = await script.RunAsync(node.Host.Http.BaseAddress!, "actors doctor; echo exit $?");
+        Assert.Matches("(?s)ok +No backup is recorded.*exit 0", output);
     }
 
     [Fact]
@@ -63,9 +64,10 @@ public sealed class StoreStatusTests
 
         using var script = new Script();
         var output = await script.RunAsync(node.Host.Http.BaseAddress!, "actors doctor");
-        Assert.Contains($"The database '{database["id"]}' is down: {database["fault"]}", output, StringComparison.Ordinal);
+        Assert.Contains($"The database '{database["id"]}' is down: SQLite Error", output, StringComparison.Ordinal);
         Assert.DoesNotContain("backup", output, StringComparison.Ordinal);
     }
 
-    private static StoreGauges GaugesOf(RestoredNode node) => node.Host.Services.GetServices<IHostedService>().OfType<StoreGauges>().Single();
+    private static StoreGauges GaugesOf(RestoredNode node)
+        => node.Host.Services.GetServices<IHostedService>().OfType<StoreGauges>().Single();
 }

@@ -23,6 +23,15 @@ public sealed class SubscriptionMachineTests
     }
 
     [Fact]
+    public void An_owner_from_before_a_restore_moves_nothing()
+    {
+        Sync(term: 1);
+        _image = _image with { Epoch = 1000 };
+        Assert.Equal(ActorsErrorCode.StaleFencingToken, Refused(term: 7, "9").Code);
+        Assert.Equal("0", Sync(term: 1001).Position);
+    }
+
+    [Fact]
     public void A_report_that_arrives_again_after_newer_ones_changes_nothing()
     {
         Sync(term: 1);
