@@ -77,7 +77,7 @@ test('A change by somebody else is not overwritten', async t => {
 
 test('A silo is killed while somebody looks', async t => {
   const page = await open(t, '/cluster');
-  const silos = page.locator('tbody tr');
+  const silos = page.getByRole('table').first().locator('tbody tr');
   await silos.nth(2).waitFor();
   await fetch(`${url}/test/kill-silo`, { method: 'POST' });
   await silos.nth(2).waitFor({ state: 'detached', timeout: 30_000 });
