@@ -1,5 +1,6 @@
 using System.Globalization;
 using Actors.Benchmarks;
+using Actors.Benchmarks.Backups;
 using Actors.Benchmarks.Clusters;
 using Actors.Benchmarks.Databases;
 using Actors.Benchmarks.Events;
@@ -31,6 +32,7 @@ else if (options.Cluster) await ClusterBench.RunAsync(options.Length, interrupte
 else if (options.Node) await RunNodesAsync(interrupted.Token);
 else if (options.Events) await EventLines.RunAsync(options, interrupted.Token);
 else if (options.Memory) return await MemoryBench.RunAsync(interrupted.Token) ? 0 : 1;
+else if (options.Backup) await BackupLines.RunAsync(options, interrupted.Token);
 else if (options.Pages) await PageLines.RunAsync(options, interrupted.Token);
 else if (options.Webhooks) await WebhookLines.RunAsync(options.Length, interrupted.Token);
 else if (options.SagaSteps || options.SagaWaits) await RunSagasAsync(options, interrupted.Token);

@@ -14,6 +14,7 @@ internal static class PageLines
 {
     internal const int SmallStore = 30_000;
 
+    private const int LargeStore = 3_000_000;
     private const int PageSize = 100;
     private const int WarmUps = 200;
     private const int Samples = 51;
@@ -36,7 +37,7 @@ internal static class PageLines
         }
 
         Console.WriteLine(
-            string.Create(CultureInfo.InvariantCulture, $"\n| store | page | {SmallStore:N0} records | {options.Records:N0} | ratio |"));
+            string.Create(CultureInfo.InvariantCulture, $"\n| store | page | {SmallStore:N0} records | {options.Records ?? LargeStore:N0} | ratio |"));
         Console.WriteLine("|---|---|---:|---:|---:|");
         foreach (var line in tables) Console.WriteLine(line);
     }
@@ -53,7 +54,7 @@ internal static class PageLines
         // The first round runs code that is not optimized yet, which would make the small store look slow.
         await MeasureAsync(SmallStore);
         var small = await MeasureAsync(SmallStore);
-        var large = await MeasureAsync(options.Records);
+        var large = await MeasureAsync(options.Records ?? LargeStore);
         return small.Zip(large, (one, other) => string.Create(
             CultureInfo.InvariantCulture,
             $"| {database.Name} | {one.Name} | {one.Time:0.0} ms | {other.Time:0.0} ms | {other.Time / one.Time:0.00} |"));
