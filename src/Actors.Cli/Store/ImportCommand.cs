@@ -48,7 +48,7 @@ internal static class ImportCommand
     {
         if (string.IsNullOrWhiteSpace(file)) throw new UsageException("FILE is empty. Use a path such as data/actors.db.");
         var path = Path.GetFullPath(Directory.Exists(file) ? Path.Combine(file, "actors.db") : file);
-        if (File.Exists(Path.Combine(Path.GetDirectoryName(path)!, "manifest.json")))
+        if (File.Exists(Path.Combine(Path.GetDirectoryName(path)!, BackupManifest.FileName)))
         {
             throw new UsageException(
                 $"The file '{path}' is in a backup, which an import would change. Run 'actors store restore', and import its result.");
