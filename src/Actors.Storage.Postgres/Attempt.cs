@@ -4,7 +4,11 @@ namespace Actors.Storage.Postgres;
 
 /// <summary>A batch that is being committed: the results so far, and the writes that must still be sent.</summary>
 internal sealed class Attempt(
-    IReadOnlyList<RecordWrite> writes, CommitConnection connection, ServerGuard guard, VerifiedServer server, PostgresStorageOptions options)
+    IReadOnlyList<RecordWrite> writes,
+    CommitConnection connection,
+    ServerGuard guard,
+    VerifiedServer server,
+    PostgresStorageOptions options)
 {
     private readonly WriteResult[] _results = new WriteResult[writes.Count];
     private readonly Dictionary<int, Exception> _errors = [];
@@ -27,7 +31,7 @@ internal sealed class Attempt(
         return place < 0 ? null : writes[place];
     }
 
-    /// <summary>Refuses the writes that were decided before a recovery. The guard ensures that the others are committed in their epoch.</summary>
+    /// <summary>Refuses the writes that were decided before a recovery. The guard keeps the others in their epoch.</summary>
     internal void LeaveOutOutdated()
     {
         for (var place = 0; place < writes.Count; place++)

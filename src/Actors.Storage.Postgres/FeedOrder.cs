@@ -22,7 +22,7 @@ internal static class FeedOrder
     /// <summary>True for events that can be read, after <see cref="Settle"/> in the same transaction.</summary>
     internal const string Settled = "txid < current_setting('actors.settled')::xid8";
 
-    /// <summary>What is added to transaction numbers, so that positions rise on any server. See src/Actors.Storage/Recovery/README.md.</summary>
+    /// <summary>Added to transaction numbers, so that positions rise on any server. See src/Actors.Storage/Recovery/README.md.</summary>
     internal const string Offset = $"coalesce((select value::bigint from actors.meta where key = '{MetaKeys.EventOffset}'), 0)";
 
     private const long Class = 0x46656564; // "Feed"

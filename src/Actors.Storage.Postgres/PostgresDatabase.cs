@@ -105,14 +105,20 @@ public sealed class PostgresDatabase : IRecordDatabase
         async Task<bool> PurgeReceiptsAsync(NpgsqlConnection connection, VerifiedServer server)
         {
             const int chunk = 1000;
-            var command = new NpgsqlCommand(
-                $"delete from actors.receipt where ctid = any (array (select ctid from actors.receipt where expires_at <= now() order by expires_at limit {chunk} for update skip locked))",
-                connection);
-            await using (command.ConfigureAwait(false)) return await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false) == chunk;
+            var purge =
+                $"""
+                with purged as (
+                    delete from actors.receipt where ctid = any (array (
+                        select ctid from actors.receipt where expires_at <= now() order by expires_at limit {chunk} for update skip locked))
+                    returning 1)
+                select count(*) = {chunk} from purged
+                """;
+            return await Sql.ScalarAsync(connection, purge, cancellationToken).ConfigureAwait(false) is true;
         }
     }
 
-    public Task PingAsync(CancellationToken cancellationToken) => _member.Reads.QueryAsync(static _ => Task.FromResult(true), cancellationToken);
+    public Task PingAsync(CancellationToken cancellationToken)
+        => _member.Reads.QueryAsync(static _ => Task.FromResult(true), cancellationToken);
 
     public async ValueTask DisposeAsync()
     {

@@ -134,7 +134,8 @@ internal sealed class PostgresFeed(GuardedSource source, TimeSpan halfSentAge)
             _looked = Stopwatch.GetTimestamp();
         }
 
-        await source.QueryAsync(static _ => Task.FromResult(true), cancellationToken, HalfSentCommits.End(halfSentAge)).ConfigureAwait(false);
+        await source.QueryAsync(static _ => Task.FromResult(true), cancellationToken, HalfSentCommits.End(halfSentAge))
+            .ConfigureAwait(false);
     }
 
     private static async Task<FeedPosition> FloorAsync(NpgsqlDataReader reader, CancellationToken cancellationToken)

@@ -5,7 +5,8 @@ namespace Actors.Storage.Postgres;
 /// <summary>Reads single records and due times.</summary>
 internal static class PostgresReader
 {
-    internal static Task<RecordSnapshot[]> ReadAsync(GuardedSource source, IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
+    internal static Task<RecordSnapshot[]> ReadAsync(
+        GuardedSource source, IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
     {
         return source.QueryAsync(ReadAsync, cancellationToken, Sql.Command(
             """
@@ -32,7 +33,8 @@ internal static class PostgresReader
         }
     }
 
-    internal static Task<ReceiptSnapshot> ReadReceiptAsync(GuardedSource source, RecordKey key, string requestId, CancellationToken cancellationToken)
+    internal static Task<ReceiptSnapshot> ReadReceiptAsync(
+        GuardedSource source, RecordKey key, string requestId, CancellationToken cancellationToken)
         => source.QueryAsync(
             async reader =>
             {
@@ -50,7 +52,8 @@ internal static class PostgresReader
                 Sql.Ids([ReceiptId.Of(key, requestId)]), Sql.Text(key.Kind), Sql.Text(key.Key)));
 
     // Slot by slot, so that only due rows are read.
-    internal static Task<IReadOnlyList<DueRecord>> ScanDueAsync(GuardedSource source, SlotRange slots, int limit, CancellationToken cancellationToken)
+    internal static Task<IReadOnlyList<DueRecord>> ScanDueAsync(
+        GuardedSource source, SlotRange slots, int limit, CancellationToken cancellationToken)
         => source.QueryAsync<IReadOnlyList<DueRecord>>(
             async reader =>
             {

@@ -46,7 +46,10 @@ internal static class PostgresSchema
 
     // Not to_regclass: after the wait for the migration's lock, it can still answer from what this session has cached before.
     private const string HasMeta =
-        "select c.relname::text from pg_class c join pg_namespace n on n.oid = c.relnamespace where (n.nspname, c.relname) = ('actors', 'meta')";
+        """
+        select c.relname::text from pg_class c join pg_namespace n on n.oid = c.relnamespace
+        where n.nspname = 'actors' and c.relname = 'meta'
+        """;
 
     internal static async Task MigrateAsync(
         NpgsqlConnection connection, SlotRange slots, PostgresStorageOptions options, ILogger logger, CancellationToken cancellationToken)
@@ -155,6 +158,7 @@ internal static class PostgresSchema
     private static Task<object?> ExecuteAsync(NpgsqlConnection connection, string sql, CancellationToken cancellationToken)
         => ScalarAsync(connection, sql, cancellationToken);
 
-    private static Task<object?> ScalarAsync(NpgsqlConnection connection, string sql, CancellationToken cancellationToken, params string[] arguments)
+    private static Task<object?> ScalarAsync(
+        NpgsqlConnection connection, string sql, CancellationToken cancellationToken, params string[] arguments)
         => Sql.ScalarAsync(connection, sql, cancellationToken, [.. arguments.Select(Sql.Text)]);
 }

@@ -5,7 +5,8 @@ internal static class SqliteWriter
 {
     private const int PurgeChunk = 1000;
 
-    internal static IReadOnlyList<WriteResult> Commit(SqliteSession session, IReadOnlyList<RecordWrite> writes, long epoch, DateTimeOffset now)
+    internal static IReadOnlyList<WriteResult> Commit(
+        SqliteSession session, IReadOnlyList<RecordWrite> writes, long epoch, DateTimeOffset now)
         => session.Transaction(() =>
         {
             var results = new WriteResult[writes.Count];

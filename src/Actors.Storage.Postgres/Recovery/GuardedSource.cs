@@ -2,11 +2,12 @@ using Npgsql;
 
 namespace Actors.Storage.Postgres;
 
-/// <summary>A pool whose statements only run on the verified server. After a change they are repeated, when the new one is verified.</summary>
+/// <summary>A pool whose statements only run on the verified server. After a change they are repeated on the new one.</summary>
 internal sealed class GuardedSource(NpgsqlDataSource source, ServerGuard guard)
 {
     /// <summary>Runs the commands after the guard, in one round trip and one transaction.</summary>
-    internal Task<T> QueryAsync<T>(Func<NpgsqlDataReader, Task<T>> read, CancellationToken cancellationToken, params NpgsqlBatchCommand[] commands)
+    internal Task<T> QueryAsync<T>(
+        Func<NpgsqlDataReader, Task<T>> read, CancellationToken cancellationToken, params NpgsqlBatchCommand[] commands)
     {
         var isRepeat = false;
         return RepeatAsync(AttemptAsync, cancellationToken);

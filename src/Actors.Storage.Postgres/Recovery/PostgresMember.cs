@@ -91,7 +91,7 @@ internal sealed class PostgresMember : IStoreMember
 
     public async Task<DatabaseReport> RefreshAsync(CancellationToken cancellationToken)
     {
-        var reading = Reads.QueryAsync(reader => StoredFacts.ReadAsync(reader, cancellationToken), cancellationToken, StoredFacts.Command());
+        var reading = Reads.QueryAsync(row => StoredFacts.ReadAsync(row, cancellationToken), cancellationToken, StoredFacts.Command());
         var facts = await reading.ConfigureAwait(false);
         Guard.Update(facts.Epoch);
         return facts.Report;

@@ -54,7 +54,8 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
     }
 
     /// <summary>Puts new events after the stored ones, without a recovery.</summary>
-    internal Task<bool> OffsetEventsAsync(NpgsqlConnection connection, StoredFacts facts, ServerStamp stamp, CancellationToken cancellationToken)
+    internal Task<bool> OffsetEventsAsync(
+        NpgsqlConnection connection, StoredFacts facts, ServerStamp stamp, CancellationToken cancellationToken)
         => ChangeAsync(connection, facts, closesGate: true, () => MoveAsync(connection, stamp, 0, cancellationToken), cancellationToken);
 
     internal Task<bool> StampAsync(NpgsqlConnection connection, StoredFacts facts, ServerStamp stamp, CancellationToken cancellationToken)
@@ -115,7 +116,7 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
         await PostgresSchema.SetMetaAsync(connection, MetaKeys.Stamp, stamp.ToString(), cancellationToken).ConfigureAwait(false);
         await Sql.ScalarAsync(connection, RaiseOffset, cancellationToken, Sql.Long(positionMin)).ConfigureAwait(false);
         await PostgresSchema.ExcludeEarlierBuildsAsync(connection, cancellationToken).ConfigureAwait(false);
-        await TryAlterAsync(connection, FenceFunction.Replace, "actors.check_fence accepts lost leases until they expire", cancellationToken)
+        await TryAlterAsync(connection, FenceFunction.Replace, "check_fence accepts old leases until they expire", cancellationToken)
             .ConfigureAwait(false);
         await TryAlterAsync(connection, RefuseEarlierBuilds, "silos of 0.2.0 that still run must be stopped", cancellationToken)
             .ConfigureAwait(false);

@@ -4,7 +4,7 @@ using Npgsql;
 
 namespace Actors.Storage.Postgres;
 
-/// <summary>Verifies what a connection leads to, and recovers a store that was restored. See src/Actors.Storage/Recovery/README.md.</summary>
+/// <summary>Verifies what a connection leads to, and recovers a restored store. See src/Actors.Storage/Recovery/README.md.</summary>
 internal sealed partial class ServerCheck(string place, RecoveryWrites writes, LastCommits commits, ILogger logger)
 {
     /// <summary>Whether a restored store is accepted as it is, because the operator's recovery follows.</summary>
@@ -57,7 +57,8 @@ internal sealed partial class ServerCheck(string place, RecoveryWrites writes, L
             var highest = Math.Max(facts.Epoch.Number, seen?.Server.Epoch.Number ?? 0);
             if (Epochs.ExplainClock(place, facts.Now, highest, facts.LastEventAt) is { } fault) throw new ActorsSetupException(fault);
             var next = facts.Epoch.Next(Epochs.At(facts.Now), hold: null);
-            if (await writes.RecoverAsync(connection, facts, stamp, next, cancellationToken).ConfigureAwait(false)) LogRecovered(place, sign);
+            var wasFirst = await writes.RecoverAsync(connection, facts, stamp, next, cancellationToken).ConfigureAwait(false);
+            if (wasFirst) LogRecovered(place, sign);
             return true;
         }
 

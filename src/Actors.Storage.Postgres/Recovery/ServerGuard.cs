@@ -59,7 +59,7 @@ internal sealed partial class ServerGuard(PostgresSources sources, ServerCheck c
     }
 
     /// <summary>Returns another verified server than <paramref name="failed"/>, or that one if it is still right.</summary>
-    /// <exception cref="ActorsSetupException">The address does not lead to the store's primary, or the store needs the operator.</exception>
+    /// <exception cref="ActorsSetupException">It is not the store's primary, or the store needs the operator.</exception>
     internal Task<VerifiedServer> VerifyAsync(VerifiedServer? failed)
     {
         if (IsAwaited) throw new ActorsSetupException($"{place} could not be used since this silo started. Its log has the reason.");

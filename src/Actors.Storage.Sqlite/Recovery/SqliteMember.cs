@@ -16,7 +16,8 @@ internal sealed class SqliteMember(SqliteDatabase database, TimeProvider clock) 
     internal DatabaseEpoch Open(SqliteSession session)
         => _epoch = _defersRecovery ? SqliteMeta.Epoch(session) : SqliteMeta.RecoverIfRestored(session, Place, clock.GetUtcNow());
 
-    public Task<DatabaseFacts> InspectAsync(CancellationToken cancellationToken) => database.OpenAsync(SqliteMeta.Inspect, cancellationToken);
+    public Task<DatabaseFacts> InspectAsync(CancellationToken cancellationToken)
+        => database.OpenAsync(SqliteMeta.Inspect, cancellationToken);
 
     public void DeferRecovery() => _defersRecovery = true;
 

@@ -13,7 +13,8 @@ internal static class SqliteMeta
         return new DatabaseFacts(path, Get(session, "id"), Get(session, "slots"), Get(session, MetaKeys.Members), isUsed);
     }
 
-    internal static DatabaseEpoch Epoch(SqliteSession session) => DatabaseEpoch.Parse(Get(session, MetaKeys.Epoch), Get(session, MetaKeys.Hold));
+    internal static DatabaseEpoch Epoch(SqliteSession session)
+        => DatabaseEpoch.Parse(Get(session, MetaKeys.Epoch), Get(session, MetaKeys.Hold));
 
     internal static DatabaseReport Report(SqliteSession session, DateTimeOffset now)
     {

@@ -1,6 +1,6 @@
 namespace Actors.Storage;
 
-/// <summary>Stands for a database of another driver, which records nothing about its store, and so cannot be checked or recovered.</summary>
+/// <summary>A database of another driver. It records nothing about its store, and so cannot be checked or recovered.</summary>
 internal sealed class PlainMember(TimeProvider time) : IStoreMember
 {
     public string Place => "The database";

@@ -56,7 +56,7 @@ internal sealed class StoreMembers : IAsyncDisposable
         var epoch = _members.Max(member => member.Epoch?.Number ?? 0);
 
         // The oldest, in case a backup ended before it had told all databases.
-        var backup = answers.Select(answer => answer.Report).Where(report => report?.BackupAt is not null).MinBy(report => report!.BackupAt);
+        var backup = answers.Select(answer => answer.Report).MinBy(report => report?.BackupAt);
         var age = backup?.Now - backup?.BackupAt;
         return new StoreStatus(databases, epoch, Recovery.HoldLeft(epoch), backup?.BackupAt, age < TimeSpan.Zero ? TimeSpan.Zero : age);
     }

@@ -46,7 +46,8 @@ public sealed class ClusterStartupTests(StartupServers servers) : IClassFixture<
         await running.Http.OkAsync(HttpMethod.Post, "/v1/entities/counter/hits/commands/add", new { amount = 7 });
 
         var empty = (await servers.EmbeddedAsync())["ConnectionStrings:actors-postgres"];
-        await using var joining = NodeProcess.Silo(new Dictionary<string, string>(settings) { ["ConnectionStrings:actors-postgres"] = empty });
+        settings["ConnectionStrings:actors-postgres"] = empty;
+        await using var joining = NodeProcess.Silo(settings);
         joining.Launch();
         Assert.Equal(2, await joining.EndAsync(Cancel));
         Assert.Contains($"'{empty.Split("Database=")[1]}', is not the database of this cluster", joining.Output, StringComparison.Ordinal);

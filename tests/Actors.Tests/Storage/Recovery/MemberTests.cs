@@ -141,7 +141,7 @@ public sealed class MemberTests(SharedPostgres postgres)
         var foreign = await Assert.ThrowsAsync<ActorsSetupException>(() => silo.Store.PurgeAsync(TimeSpan.Zero, Cancel));
         Assert.Contains("belongs to another store", foreign.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<StoreOverloadedException>(() => silo.Store.CommitAsync(insert));
-        Assert.Equal("0", await SqlAsync(address, "select (select count(*) from actors.record) + (select count(*) from actors.slot_floor)"));
+        Assert.Equal("0", await SqlAsync(address, "select count(*) + (select count(*) from actors.slot_floor) from actors.record"));
     }
 
     [Fact]

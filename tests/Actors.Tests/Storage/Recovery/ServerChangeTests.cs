@@ -74,9 +74,11 @@ public sealed class ServerChangeTests : IAsyncLifetime
         await second.ExecuteAsync("truncate actors.meta, actors.record, actors.event, actors.slot_floor", Cancel);
         await second.ExecuteAsync("alter table actors.event alter position restart", Cancel);
         await _first.ExecuteAsync("create publication everything for all tables", Cancel);
-        await second.ExecuteAsync($"create subscription moving connection '{ServerCopies.Url(_first, "postgres")}' publication everything", Cancel);
+        var source = ServerCopies.Url(_first, "postgres");
+        await second.ExecuteAsync($"create subscription moving connection '{source}' publication everything", Cancel);
         await silo.WriteAsync("a", "old2");
-        const string isCopied = "select bool_and(srsubstate in ('s', 'r')) and (select count(*) = 2 from actors.event) from pg_subscription_rel";
+        const string isCopied =
+            "select bool_and(srsubstate in ('s', 'r')) and (select count(*) = 2 from actors.event) from pg_subscription_rel";
         await Eventually.HoldsAsync(async () => await second.ScalarAsync("postgres", isCopied, Cancel) == "True");
 
         SwitchTo(second);
@@ -113,7 +115,7 @@ public sealed class ServerChangeTests : IAsyncLifetime
     [InlineData(true, true, false)]
     [InlineData(false, true, true)]
     [InlineData(true, false, true)]
-    public async Task A_failover_needs_a_recovery_unless_a_running_silo_knew_it_to_be_synchronous(bool isSynchronous, bool runs, bool recovers)
+    public async Task A_failover_recovers_unless_a_running_silo_knew_it_to_be_synchronous(bool isSynchronous, bool runs, bool recovers)
     {
         await using var running = await OnPostgresAsync(Address);
         await using var standby = await ServerCopies.CloneAsync(_first, follows: true);
