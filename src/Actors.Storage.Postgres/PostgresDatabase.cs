@@ -38,7 +38,7 @@ public sealed class PostgresDatabase : IRecordDatabase
         _member = new PostgresMember(_sources, _start, options, time ?? TimeProvider.System, _logger);
         _lists = new GuardedSource(_sources.Lists, _member.Guard);
         _commits = new CommitThreads(new PostgresCommitter(_sources.Commits, _member, options), options.Lanes);
-        _feed = new PostgresFeed(_member.Reads, options.HalfSentAge);
+        _feed = new PostgresFeed(_member.Reads, _member.Guard, options.HalfSentAge);
         _indexes = new ListIndexBuilder(_sources.Start, options, _logger);
         Lanes = options.Lanes;
     }

@@ -4,7 +4,7 @@ using Npgsql;
 namespace Actors.Storage.Postgres;
 
 /// <summary>Reads events in commit order. See <see cref="FeedOrder"/>.</summary>
-internal sealed class PostgresFeed(GuardedSource source, TimeSpan halfSentAge)
+internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, TimeSpan halfSentAge)
 {
     private const int PurgeChunk = 1000;
     private const string Floor = "select value from actors.meta where key = 'feed_floor'";
@@ -53,6 +53,9 @@ internal sealed class PostgresFeed(GuardedSource source, TimeSpan halfSentAge)
             var floor = await FloorAsync(reader, cancellationToken).ConfigureAwait(false);
             await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
             FeedPosition? present = await reader.ReadAsync(cancellationToken).ConfigureAwait(false) ? Position(reader) : null;
+
+            // All positions since a recovery are above its epoch, so nothing new can come before an earlier position.
+            if (filter.PassesLostEvents && after.Transaction < guard.Server?.Epoch.Number) present = after;
             if (after.IsGone(floor, present)) return new FeedPage([], after, Gone: true);
             return new FeedPage(events, FeedPosition.Later(next, floor), Gone: false, isCut || examined == limit, held);
         }

@@ -44,6 +44,12 @@ internal static class PostgresSchema
 
     internal static int Latest => Steps.Length;
 
+    private const string CreateMeta =
+        $"""
+        create table actors.meta (key text primary key, value text not null);
+        insert into actors.meta values ('{MetaKeys.CreatedAt}', to_char(now() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"'));
+        """;
+
     // Not to_regclass: after the wait for the migration's lock, it can still answer from what this session has cached before.
     private const string HasMeta =
         """
@@ -119,8 +125,7 @@ internal static class PostgresSchema
         // "If not exists" needs the right to create schemas, which the owner of this one may lack.
         var schema = await ScalarAsync(connection, "select to_regnamespace('actors')::text", cancellationToken).ConfigureAwait(false);
         if (schema is not string) await ExecuteAsync(connection, "create schema actors", cancellationToken).ConfigureAwait(false);
-        await ExecuteAsync(connection, "create table actors.meta (key text primary key, value text not null)", cancellationToken)
-            .ConfigureAwait(false);
+        await ExecuteAsync(connection, CreateMeta, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task PinAsync(NpgsqlConnection connection, string key, string value, CancellationToken cancellationToken)

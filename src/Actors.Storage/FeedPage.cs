@@ -48,6 +48,9 @@ public sealed record FeedFilter(string? Kind = null, string KeyPrefix = "")
     /// <summary>Whether to leave the events of the last moments for the next read. This saves a query if the reader waits for more anyway.</summary>
     public bool MayLag { get; init; }
 
+    /// <summary>Whether to continue after an event that a recovered database has lost, if no other event is skipped by that.</summary>
+    internal bool PassesLostEvents { get; init; }
+
     internal EventMatch Match => new(Kind, Types, KeyPrefix);
 
     public bool Matches(RecordKey key, string type)

@@ -47,6 +47,9 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     internal string? SharedIds
         => _databases[0].Member is { IsShared: true } ? string.Join(',', _databases.Select(database => database.Id)) : null;
 
+    /// <inheritdoc cref="IStoreMember.CreatedAt"/>
+    internal DateTimeOffset? CreatedAt => _databases.Max(database => database.Member?.CreatedAt);
+
     /// <summary>Names the first database as the subject of a sentence.</summary>
     internal string? Place => _databases[0].Member?.Place;
 

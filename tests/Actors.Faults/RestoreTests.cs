@@ -49,6 +49,44 @@ public sealed class RestoreTests
         await subscriber.StopAsync(Cancel);
     }
 
+    [Fact]
+    [Seconds(25)]
+    [AlwaysRun]
+    public async Task A_subscriber_goes_on_when_only_one_of_two_databases_loses_events_that_it_has_handled()
+    {
+        await using var redis = await RedisServer.TryStartAsync(Cancel);
+        await using var postgres = await PostgresServer.TryStartAsync(Cancel);
+        if (redis is null) Assert.Skip(ServerBinaries.RedisMissing);
+        if (postgres is null) Assert.Skip(ServerBinaries.PostgresMissing);
+        await using var silo = await NodeProcess.StartSiloAsync(
+            new Dictionary<string, string>
+            {
+                ["Actors:Clustering:Provider"] = "Redis",
+                ["Actors:Storage:RestoreHold"] = "2s",
+                ["ConnectionStrings:actors-redis"] = redis.ConnectionString,
+                ["Actors:Storage:Databases:0"] = await postgres.CreateDatabaseAsync("d0", Cancel),
+                ["Actors:Storage:Databases:1"] = await postgres.CreateDatabaseAsync("d1", Cancel),
+            },
+            Cancel);
+        var handled = new Collector();
+        using var subscriber = await SubscribeAsync(redis, handled);
+        await AddAsync(silo, handled);
+        var hasProgress = await postgres.ScalarAsync("d0", "select count(*) from actors.record where key = 'copy'", Cancel) == "1";
+        var other = hasProgress ? "d1" : "d0";
+
+        await RestartAsync(silo, () => postgres.ExecuteAsync($"create database backup template {other}", Cancel));
+        await AddAsync(silo, handled);
+        await RestartAsync(silo, async () =>
+        {
+            await postgres.ExecuteAsync($"drop database {other}", Cancel);
+            await postgres.ExecuteAsync($"alter database backup rename to {other}", Cancel);
+        });
+        await AddAsync(silo, handled);
+
+        Assert.Equal("active", (await silo.Http.OkAsync(HttpMethod.Get, "/v1/subscriptions/copy")).Text("status"));
+        await subscriber.StopAsync(Cancel);
+    }
+
     /// <summary>Adds to each counter, and waits until the subscriber has handled these events.</summary>
     private static async Task AddAsync(NodeProcess silo, Collector handled)
     {

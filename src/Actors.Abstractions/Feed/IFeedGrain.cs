@@ -45,6 +45,12 @@ public sealed record ReadFeed
     /// <summary>Reads only one lane, which contains a part of the keys. Null: all keys.</summary>
     [Id(6)]
     public FeedLane? Lane { get; init; }
+
+    /// <summary>
+    /// Whether to continue after an event that a restore has lost. A subscription's progress can be in another database than the event.
+    /// </summary>
+    [Id(7)]
+    internal bool PassesLostEvents { get; init; }
 }
 
 /// <summary>A batch of events in commit order.</summary>

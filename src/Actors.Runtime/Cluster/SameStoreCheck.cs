@@ -30,17 +30,29 @@ internal sealed class SameStoreCheck(IServiceProvider services, RecordStore stor
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
         if (store.SharedIds is not { } ours) return;
+        var others = await ReadOthersAsync(cancellationToken);
+
+        // Silos of 0.2.0 cannot read the request. But one that is older than this store cannot be using it.
+        var answering = others.Where(silo => silo.Value.Metadata.ContainsKey(LegacySilos.ReleaseItem)).Select(silo => silo.Key).ToList();
+        if (others.Any(silo => !answering.Contains(silo.Key) && SiloMetadataItems.StartOf(silo.Value) < store.CreatedAt))
+        {
+            throw Refuse("its store was created after the running silos had started");
+        }
+
         var calls = services.GetRequiredService<SiloCalls<IStoreIdService>>();
-        var silos = await FindSilosThatAnswerAsync(cancellationToken);
-        var theirs = await calls.AskAsync(silos, silo => silo.GetAsync(), cancellationToken);
-        if (theirs.Answers.FirstOrDefault(ids => ids is not null && ids != ours) is not { } other) return;
-        throw new ActorsSetupException(
-            $"{store.Place} is not the database of this cluster: it has the store {ours}, but the running silos use {other}. Locks would "
-            + "be granted twice. Give all silos the same addresses of PostgreSQL. To change the store, stop all silos first.");
+        var theirs = await calls.AskAsync(answering, silo => silo.GetAsync(), cancellationToken);
+        if (theirs.Answers.FirstOrDefault(ids => ids is not null && ids != ours) is { } other)
+        {
+            throw Refuse($"it has the store {ours}, but the running silos use {other}");
+        }
     }
 
-    // Silos of 0.2.0 cannot read the request. Their metadata tells them apart, and arrives in the background.
-    private async Task<List<SiloAddress>> FindSilosThatAnswerAsync(CancellationToken cancellationToken)
+    private ActorsSetupException Refuse(string reason) => new(
+        $"{store.Place} is not the database of this cluster: {reason}. Locks would be granted twice. Give all silos the same addresses "
+        + "of PostgreSQL. To change the store, stop all silos first.");
+
+    /// <summary>Returns the other active silos with their metadata, which arrives in the background.</summary>
+    private async Task<Dictionary<SiloAddress, SiloMetadata>> ReadOthersAsync(CancellationToken cancellationToken)
     {
         var metadata = services.GetRequiredService<ISiloMetadataCache>();
         var others = services.GetRequiredService<IClusterMembershipService>().CurrentSnapshot.Members.Values
@@ -54,7 +66,7 @@ internal sealed class SameStoreCheck(IServiceProvider services, RecordStore stor
             await Task.Delay(Pause, clock, cancellationToken);
         }
 
-        return others.FindAll(silo => metadata.GetSiloMetadata(silo).Metadata.ContainsKey(LegacySilos.ReleaseItem));
+        return others.ToDictionary(silo => silo, metadata.GetSiloMetadata);
     }
 }
 

@@ -26,10 +26,13 @@ internal static class SiloMetadataItems
         return items;
     }
 
+    internal static DateTimeOffset? StartOf(SiloMetadata metadata)
+        => metadata.Metadata.TryGetValue(StartedAt, out var at) ? DateTimeOffset.Parse(at, CultureInfo.InvariantCulture) : null;
+
     internal static SiloDescription Describe(ClusterMember silo, SiloMetadata metadata) => new(silo.SiloAddress.ToString(), WireNames.Of(silo.Status))
     {
         Host = metadata.Metadata.GetValueOrDefault(Host),
-        StartedAt = metadata.Metadata.TryGetValue(StartedAt, out var at) ? DateTimeOffset.Parse(at, CultureInfo.InvariantCulture) : null,
+        StartedAt = StartOf(metadata),
         Version = metadata.Metadata.GetValueOrDefault(Version),
     };
 }

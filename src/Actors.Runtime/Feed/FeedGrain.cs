@@ -23,6 +23,7 @@ internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEndin
             Types = AuditEvents.Expand(request.Types),
             Slots = request.Lane is { } lane ? SlotRange.Split(lane.Count)[lane.Number] : SlotRange.All,
             MayLag = request.Wait > TimeSpan.Zero,
+            PassesLostEvents = request.PassesLostEvents,
         };
         var limit = Math.Clamp(request.Limit, 1, RecordQuery.LimitMax);
         var wait = request.Wait < WaitMax ? request.Wait : WaitMax;
@@ -36,7 +37,8 @@ internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEndin
                 FeedInstruments.Expired();
                 return new FeedBatch([], "", new Refusal(
                     ActorsErrorCode.CursorExpired,
-                    "Events after this cursor were deleted. Start again without a cursor, then read the current state."));
+                    "Events after this cursor were deleted, or a restore has lost its event. "
+                    + "Start again without a cursor, then read the current state."));
             }
 
             if (read.Events is [.., var newest]) FeedInstruments.Sent(read.Events.Count, time.GetUtcNow() - newest.Event.At);

@@ -50,6 +50,7 @@ internal sealed class SubscriptionLagReader(IGrainFactory grains)
                 Prefix = state.Events.Prefix,
                 Lane = new FeedLane(lane, state.Lanes.Length),
                 Limit = FirstPageSize,
+                PassesLostEvents = true,
             };
             while (!isEnd && (found == 0 || events < countMax))
             {
@@ -81,7 +82,7 @@ internal sealed class SubscriptionLagReader(IGrainFactory grains)
         DateTimeOffset? oldest = null;
         foreach (var position in state.Lanes.SelectMany(lane => lane.Failed.Select(failed => failed.After).Append(lane.Position)).Distinct())
         {
-            var batch = await Feed.ReadAsync(new ReadFeed { After = position, Limit = 1 }, cancellationToken);
+            var batch = await ReadFirstAsync(position, cancellationToken);
             if (batch.Refusal is not null) return DateTimeOffset.UnixEpoch;
             if (batch.Events is [var first, ..] && (oldest is null || first.At < oldest)) oldest = first.At;
         }
@@ -91,5 +92,8 @@ internal sealed class SubscriptionLagReader(IGrainFactory grains)
 
     /// <summary>Whether events were deleted that a lane has not read.</summary>
     internal async Task<bool> HasLostAsync(LaneState lane, CancellationToken cancellationToken)
-        => (await Feed.ReadAsync(new ReadFeed { After = lane.Position, Limit = 1 }, cancellationToken)).Refusal?.Code == ActorsErrorCode.CursorExpired;
+        => (await ReadFirstAsync(lane.Position, cancellationToken)).Refusal?.Code == ActorsErrorCode.CursorExpired;
+
+    private Task<FeedBatch> ReadFirstAsync(string? position, CancellationToken cancellationToken)
+        => Feed.ReadAsync(new ReadFeed { After = position, Limit = 1, PassesLostEvents = true }, cancellationToken);
 }

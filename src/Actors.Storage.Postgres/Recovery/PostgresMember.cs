@@ -38,6 +38,8 @@ internal sealed class PostgresMember : IStoreMember
 
     public bool IsShared => true;
 
+    public DateTimeOffset? CreatedAt => Guard.Server?.CreatedAt;
+
     public DatabaseEpoch? Epoch => Guard.Server?.Epoch;
 
     internal string Id => Guard.Server?.Id ?? _expectedId;

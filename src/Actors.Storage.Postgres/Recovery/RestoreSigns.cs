@@ -16,7 +16,7 @@ internal static class RestoreSigns
         var isSynchronousFailover = seen is { HadSynchronousStandby: true } && seen.Server.Stamp == stamp;
         if (stamp.HasOtherTimeline(current) && !isSynchronousFailover) return "has a new timeline, after a recovery or a failover";
         if (facts.Epoch.Number < seen?.Server.Epoch.Number) return "is from before its last recovery";
-        if (seen is { LacksCommit: true }) return "has lost a commit of this silo";
+        if (seen is { LacksCommit: true }) return "has lost a commit that this silo saw";
         return facts.HasEventsAhead ? "has events of another server" : null;
     }
 }
@@ -24,7 +24,7 @@ internal static class RestoreSigns
 /// <summary>What a running silo knows when its database has changed.</summary>
 /// <param name="Server">The server that it last verified.</param>
 /// <param name="HadSynchronousStandby">Whether that server waited for a standby before it confirmed a commit.</param>
-/// <param name="LacksCommit">Whether a write that this silo has committed in the database's epoch is missing.</param>
+/// <param name="LacksCommit">Whether a commit that this silo made or saw in the database's epoch is missing.</param>
 internal sealed record SeenBefore(VerifiedServer Server, bool HadSynchronousStandby, bool LacksCommit);
 
 /// <summary>A server that has the store, and on which no recovery is due.</summary>
@@ -33,4 +33,8 @@ internal sealed record SeenBefore(VerifiedServer Server, bool HadSynchronousStan
 /// <param name="Stamp">Where the tables are.</param>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="EventOffset">See <see cref="MetaKeys.EventOffset"/>.</param>
-internal sealed record VerifiedServer(string Token, string Id, ServerStamp Stamp, DatabaseEpoch Epoch, long EventOffset);
+internal sealed record VerifiedServer(string Token, string Id, ServerStamp Stamp, DatabaseEpoch Epoch, long EventOffset)
+{
+    /// <inheritdoc cref="IStoreMember.CreatedAt"/>
+    internal DateTimeOffset? CreatedAt { get; init; }
+}

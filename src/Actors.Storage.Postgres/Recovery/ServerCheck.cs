@@ -12,13 +12,14 @@ internal sealed partial class ServerCheck(string place, RecoveryWrites writes, L
 
     /// <param name="connection">A connection outside a transaction.</param>
     /// <param name="before">The server that was verified last, if any.</param>
-    /// <param name="hadSynchronousStandby">Whether that one had a synchronous standby.</param>
+    /// <param name="standby">What was seen of its synchronous standbys.</param>
     /// <param name="cancellationToken">Cancels the check.</param>
     /// <exception cref="ActorsSetupException">It is not the store, or it needs the operator.</exception>
     internal async Task<VerifiedServer> RunAsync(
-        NpgsqlConnection connection, VerifiedServer? before, bool hadSynchronousStandby, CancellationToken cancellationToken)
+        NpgsqlConnection connection, VerifiedServer? before, StandbyWitness standby, CancellationToken cancellationToken)
     {
         var id = await IdentifyAsync(connection, before?.Id, cancellationToken).ConfigureAwait(false);
+        bool? lacksReplicated = null;
 
         // Each round that changes nothing returns. Another round follows only a change, by this silo or another.
         while (true)
@@ -26,11 +27,18 @@ internal sealed partial class ServerCheck(string place, RecoveryWrites writes, L
             var facts = await StoredFacts.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
             var stamp = await ServerStamp.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
             var lacksCommit = await commits.IsAnyMissingAsync(connection, facts.Epoch.Number, cancellationToken).ConfigureAwait(false);
-            var seen = before is null ? null : new SeenBefore(before, hadSynchronousStandby, lacksCommit);
+            if (before is not null && before.Epoch.Number == facts.Epoch.Number && before.Stamp.HasOtherTimeline(stamp))
+            {
+                // Only once: a change by this silo takes a transaction number.
+                lacksReplicated ??= await standby.IsMissingAsync(connection, cancellationToken).ConfigureAwait(false);
+                lacksCommit |= lacksReplicated.Value;
+            }
+
+            var seen = before is null ? null : new SeenBefore(before, standby.HasStandby, lacksCommit);
             if (!DefersRecovery && await ChangeAsync(connection, facts, stamp, seen, cancellationToken).ConfigureAwait(false)) continue;
 
             if (before is null && !stamp.IsComplete) LogWithheld(place);
-            return new VerifiedServer(facts.Token, id, stamp, facts.Epoch, facts.EventOffset);
+            return new VerifiedServer(facts.Token, id, stamp, facts.Epoch, facts.EventOffset) { CreatedAt = facts.CreatedAt };
         }
     }
 

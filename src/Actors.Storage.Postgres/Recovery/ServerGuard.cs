@@ -18,13 +18,12 @@ internal sealed partial class ServerGuard(PostgresSources sources, ServerCheck c
     // Plain SQL has no statement that raises an error, and a function would need a migration. Reading an unknown setting does.
     private const string Guard =
         $"""
-        select case when {StoredFacts.TokenSql} = $1 then current_setting('synchronous_standby_names') <> ''
-            else current_setting('{Changed}')::boolean end
+        select case when {StoredFacts.TokenSql} = $1 then {StandbyWitness.LastCommitSql} else current_setting('{Changed}')::bigint end
         """;
 
     private readonly Lock _gate = new();
+    private readonly StandbyWitness _standby = new();
     private volatile VerifiedServer? _server;
-    private volatile bool _hasSynchronousStandby;
     private Task<VerifiedServer>? _verifying;
     private string? _logged;
 
@@ -49,7 +48,7 @@ internal sealed partial class ServerGuard(PostgresSources sources, ServerCheck c
     };
 
     /// <summary>Takes the guard's result from a reader that is at its row.</summary>
-    internal void Note(NpgsqlDataReader row) => _hasSynchronousStandby = row.GetBoolean(0);
+    internal void Note(NpgsqlDataReader row) => _standby.Note(row.IsDBNull(0) ? null : row.GetInt64(0));
 
     /// <summary>Verifies the server at the start, on the connection that has just migrated it.</summary>
     internal async Task OpenAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
@@ -107,9 +106,8 @@ internal sealed partial class ServerGuard(PostgresSources sources, ServerCheck c
 
     private async Task<VerifiedServer> AcceptAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        var server = await check.RunAsync(connection, _server, _hasSynchronousStandby, cancellationToken).ConfigureAwait(false);
-        var standbys = await Sql.ScalarAsync(connection, "show synchronous_standby_names", cancellationToken).ConfigureAwait(false);
-        _hasSynchronousStandby = standbys is string { Length: > 0 };
+        var server = await check.RunAsync(connection, _server, _standby, cancellationToken).ConfigureAwait(false);
+        await _standby.ResetAsync(connection, cancellationToken).ConfigureAwait(false);
         lock (_gate) return _server = server;
     }
 

@@ -39,6 +39,8 @@ internal sealed record StoredFacts(
 
     internal long EventOffset => long.Parse(Get(MetaKeys.EventOffset) ?? "0", CultureInfo.InvariantCulture);
 
+    internal DateTimeOffset? CreatedAt => DatabaseReport.ParseTime(Get(MetaKeys.CreatedAt));
+
     internal DatabaseReport Report => new(Epoch, Now, LastEventAt, DatabaseReport.ParseTime(Get(MetaKeys.BackupAt)));
 
     internal string? Get(string key) => Meta.GetValueOrDefault(key);

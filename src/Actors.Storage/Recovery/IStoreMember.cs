@@ -11,6 +11,9 @@ internal interface IStoreMember
     /// <summary>Whether it is on a server, which all silos of a cluster must share.</summary>
     bool IsShared => false;
 
+    /// <summary>When a shared database was created; null if an earlier release did that.</summary>
+    DateTimeOffset? CreatedAt => null;
+
     /// <summary>The epoch that this process last saw; null until the database is open.</summary>
     DatabaseEpoch? Epoch { get; }
 
@@ -65,7 +68,7 @@ internal sealed record DatabaseFacts(string Location, string? Id = null, string?
 /// <summary>The state of an open database. All times are by its clock.</summary>
 internal sealed record DatabaseReport(DatabaseEpoch Epoch, DateTimeOffset Now, DateTimeOffset? LastEventAt, DateTimeOffset? BackupAt)
 {
-    /// <summary>Reads <see cref="MetaKeys.BackupAt"/>. It is only shown, so an unreadable value counts as no backup.</summary>
+    /// <summary>Reads a time in <c>meta</c>. No number depends on one, so an unreadable value counts as none.</summary>
     internal static DateTimeOffset? ParseTime(string? text)
         => DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
 }

@@ -18,6 +18,9 @@ internal static class MetaKeys
     /// <summary>When the last complete backup was made, as RFC 3339 in UTC.</summary>
     internal const string BackupAt = "backup_at";
 
+    /// <summary>PostgreSQL: when the tables were created, as RFC 3339. Absent if an earlier release did that.</summary>
+    internal const string CreatedAt = "created_at";
+
     /// <summary>PostgreSQL: the server and the tables on which the store was last verified.</summary>
     internal const string Stamp = "stamp";
 

@@ -157,6 +157,8 @@ internal sealed partial class SubscriptionLane(
             Lane = new FeedLane(owned.Partition, SubscriptionRules.Lanes),
             Limit = PageSize,
             Wait = read.WaitMax,
+            // A backlog ends at one of its events, so it must notice that they are lost.
+            PassesLostEvents = read.Backlog is null,
         };
         while (true)
         {

@@ -135,6 +135,24 @@ public sealed class ServerChangeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_silo_that_wrote_nothing_does_not_take_the_promotion_of_an_old_copy_for_a_synchronous_failover()
+    {
+        await (await OnPostgresAsync(Address)).DisposeAsync();
+        await using var old = await ServerCopies.CloneAsync(_first, follows: false);
+        await old.BecomeReplicaAsync(Cancel);
+        await using var standby = await ServerCopies.CloneAsync(_first, follows: true);
+        await _first.ExecuteAsync("alter system set synchronous_standby_names = '*'", Cancel);
+        await _first.ExecuteAsync("select pg_reload_conf()", Cancel);
+        await Eventually.HoldsAsync(async () => await SqlAsync(Address, "select sync_state from pg_stat_replication") == "sync");
+        await using (var gone = await OnPostgresAsync(Address)) await gone.WriteAsync("a");
+        await using var idle = await OnPostgresAsync(Address);
+
+        SwitchTo(old);
+        await old.ExecuteAsync("select pg_promote()", Cancel);
+        Assert.True(await idle.WriteSoonAsync("a") > 1);
+    }
+
+    [Fact]
     public async Task A_name_that_leads_to_a_standby_for_a_while_gives_no_stale_read_and_no_lasting_outage()
     {
         await using var silo = await OnPostgresAsync(Address);
