@@ -58,7 +58,10 @@ internal sealed class StoreMembers : IAsyncDisposable
         // The oldest, in case a backup ended before it had told all databases.
         var backup = answers.Select(answer => answer.Report).MinBy(report => report?.BackupAt);
         var age = backup?.Now - backup?.BackupAt;
-        return new StoreStatus(databases, epoch, Recovery.HoldLeft(epoch), backup?.BackupAt, age < TimeSpan.Zero ? TimeSpan.Zero : age);
+        return new StoreStatus(databases, epoch, Recovery.HoldLeft(epoch), backup?.BackupAt, age < TimeSpan.Zero ? TimeSpan.Zero : age)
+        {
+            Now = answers.Max(answer => answer.Report?.Now),
+        };
     }
 
     public async ValueTask DisposeAsync()

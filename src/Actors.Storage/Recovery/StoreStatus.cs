@@ -9,7 +9,11 @@ namespace Actors.Storage;
 internal sealed record StoreStatus(
     IReadOnlyList<DatabaseStatus> Databases, long Epoch, TimeSpan HoldLeft, DateTimeOffset? BackupAt, TimeSpan? BackupAge)
 {
-    internal DateTimeOffset? RecoveredAt => Epoch > 0 ? Epochs.TimeOf(Epoch) : null;
+    /// <summary>The latest clock of the databases; null if none answers.</summary>
+    internal DateTimeOffset? Now { get; init; }
+
+    /// <summary>An epoch that is well ahead of the clock was given with <c>--above</c>, and is no time.</summary>
+    internal DateTimeOffset? RecoveredAt => Epoch > 0 && Epochs.TimeOf(Epoch) <= Now?.AddMinutes(1) ? Epochs.TimeOf(Epoch) : null;
 }
 
 /// <summary>One database. <paramref name="Fault"/> says why it cannot be used now, and is null if it can.</summary>
