@@ -6,7 +6,7 @@ namespace Actors.Storage.Postgres;
 /// <summary>The transaction of a migration. It has no time limit, because a step takes as long as its tables are large.</summary>
 internal sealed partial class PostgresMigration(NpgsqlConnection connection, ILogger logger)
 {
-    private const long AdvisoryLock = 0x4163746F7273; // "Actors"
+    internal const long AdvisoryLock = 0x4163746F7273; // "Actors"
 
     // The role or the database may have such limits. Not every version of PostgreSQL has all three.
     private const string LiftLimits =

@@ -15,7 +15,7 @@ internal static class OwnerLock
         {
             return PrivateFiles.Open(path);
         }
-        catch (IOException exception)
+        catch (IOException exception) when (PrivateFiles.IsTaken(exception))
         {
             throw new ActorsSetupException(
                 $"The database file '{databasePath}' is in use by another node, which holds the lock file '{path}'. Only one node can use a file. "

@@ -20,6 +20,9 @@ internal static class PrivateFiles
         if (!File.Exists(path)) Open(path).Dispose();
     }
 
+    /// <summary>Whether an open failed because another process has the file: EWOULDBLOCK of Linux or macOS, or Windows' error.</summary>
+    internal static bool IsTaken(IOException exception) => exception.HResult is 11 or 35 or unchecked((int)0x80070020);
+
     /// <summary>Opens a file exclusively.</summary>
     internal static FileStream Open(string path)
     {

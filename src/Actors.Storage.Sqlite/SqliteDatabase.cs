@@ -1,4 +1,5 @@
 using Actors.Hosting;
+using Actors.Storage.Sqlite.Backups;
 using Microsoft.Data.Sqlite;
 
 namespace Actors.Storage.Sqlite;
@@ -128,7 +129,11 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
         try
         {
             PrivateFiles.CreateFolder(Path.GetDirectoryName(path)!);
+
+            // Before the lock for a restore that holds it, and after it for one that was killed in between.
+            SqliteRestore.RefuseMarked(path);
             _owner ??= OwnerLock.Take(path);
+            SqliteRestore.RefuseMarked(path);
             PrivateFiles.CreateDatabase(path);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Actors.Storage.Backups;
 
 namespace Actors.Storage;
 
@@ -21,6 +22,7 @@ internal static class SchemaVersion
         => int.TryParse(text ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out version) && version <= latest;
 
     internal static string ExplainUnknown(string place, string? text, int latest)
-        => $"{place} has schema version {text}, but this program only supports versions up to {latest}. Nothing was changed. "
+        => Unfinished.Find(text)?.Explain(place, "drop the schema 'actors' in each database")
+        ?? $"{place} has schema version {text}, but this program only supports versions up to {latest}. Nothing was changed. "
             + "Run the newer program, or restore a backup from before the upgrade.";
 }

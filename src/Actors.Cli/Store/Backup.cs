@@ -24,7 +24,8 @@ internal sealed class Backup(string folder, BackupManifest manifest)
     internal static Backup Open(string folder)
     {
         var path = Path.Combine(folder, BackupManifest.FileName);
-        if (!File.Exists(path)) throw ExplainMissing(folder);
+        if (!Paths.Exists(path)) throw ExplainMissing(folder);
+        Paths.RequireReadable(path);
         try
         {
             return new Backup(folder, BackupManifest.Parse(
@@ -91,7 +92,8 @@ internal sealed class Backup(string folder, BackupManifest manifest)
     private void CheckBytes(int index)
     {
         var part = manifest.Databases[index];
-        if (!File.Exists(PathOf(index))) throw Damaged(index, "is missing");
+        if (!Paths.Exists(PathOf(index))) throw Damaged(index, "is missing");
+        Paths.RequireReadable(PathOf(index));
         using var file = File.OpenRead(PathOf(index));
         if (file.Length != part.Bytes)
         {

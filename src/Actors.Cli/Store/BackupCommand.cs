@@ -29,7 +29,11 @@ internal static class BackupCommand
                 : FromPostgres(store.Databases, folder, progress);
             return new Backup(folder, manifest);
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        catch (UnauthorizedAccessException fault)
+        {
+            throw Paths.Denied(folder, fault);
+        }
+        catch (IOException fault)
         {
             throw new StoreTaskException(
                 StoreTaskFault.Failed, $"The backup cannot be written: {fault.Message}\nCheck the free space and your rights.", fault);
@@ -38,7 +42,13 @@ internal static class BackupCommand
 
     private static BackupManifest FromSqlite(string path, string folder, IProgress<StoreProgress> progress)
     {
-        SqliteBackup.CheckSource(path);
+        if (SqliteBackup.CheckSource(path) is { } retirement)
+        {
+            Messages.Write(
+                $"The file '{path}' is retired, so this backup lacks all that was written to {retirement.Place} since the import. "
+                + "Stop the silos of that database for good before you restore it.");
+        }
+
         using var draft = new BackupDraft(folder);
         var name = BackupManifest.FileOf(BackupManifest.Sqlite, 0);
         draft.Create(name).Dispose();
@@ -56,7 +66,16 @@ internal static class BackupCommand
     private static BackupManifest FromPostgres(
         IReadOnlyList<PostgresStorageOptions> databases, string folder, IProgress<StoreProgress> progress)
     {
+        progress.Report(new StoreProgress("Checking the databases"));
         using var source = new PostgresBackup(databases);
+        for (var index = 0; index < databases.Count; index++)
+        {
+            foreach (var other in source.FindOthers(index))
+            {
+                Messages.Write($"Not in the backup of database {index + 1}, because it is no part of the store: {other}");
+            }
+        }
+
         using var draft = new BackupDraft(folder);
         progress.Report(new StoreProgress("Taking a snapshot"));
         var now = source.Cut();
@@ -77,6 +96,7 @@ internal static class BackupCommand
 
         var manifest = new BackupManifest(BackupManifest.CurrentFormat, Guid.NewGuid(), now, BackupManifest.Postgres, parts);
         draft.Complete(manifest);
+        progress.Report(new StoreProgress("Recording the time of the backup"));
         Record(now, source.RecordBackup);
         return manifest;
     }

@@ -96,7 +96,7 @@ internal sealed partial class BackupDraft : IDisposable
         {
             return new FileStream(PathOf(UnfinishedName), options);
         }
-        catch (IOException) when (File.Exists(PathOf(UnfinishedName)))
+        catch (IOException fault) when (PrivateFiles.IsTaken(fault))
         {
             throw Refuse("is being written by another backup");
         }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
 using Microsoft.Win32.SafeHandles;
 
 namespace Actors.Cli.Store;
@@ -7,9 +8,19 @@ namespace Actors.Cli.Store;
 internal static partial class Folders
 {
     /// <summary>Returns the full path of the argument DIR.</summary>
-    internal static string Resolve(string? argument) => string.IsNullOrWhiteSpace(argument)
-        ? throw new UsageException("DIR is empty. Use the path of a folder.")
-        : Path.TrimEndingDirectorySeparator(Path.GetFullPath(argument));
+    internal static string Resolve(string? argument)
+    {
+        if (string.IsNullOrWhiteSpace(argument)) throw new UsageException("DIR is empty. Use the path of a folder.");
+        RefuseAddress("DIR", argument);
+        return Path.TrimEndingDirectorySeparator(Path.GetFullPath(argument));
+    }
+
+    /// <summary>Messages show paths, so an address must not become one: it may have a password.</summary>
+    internal static void RefuseAddress(string name, string path)
+    {
+        if (!Address().IsMatch(path)) return;
+        throw new UsageException($"{name} is the address of a database or server, but must be a path. For PostgreSQL, use --database.");
+    }
 
     /// <summary>Puts the names in a folder on the disk. .NET cannot open a folder, and Windows has no such call.</summary>
     internal static void Flush(string folder)
@@ -23,6 +34,9 @@ internal static partial class Folders
         using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
         RandomAccess.FlushToDisk(handle);
     }
+
+    [GeneratedRegex(@"^\s*[a-z][a-z0-9+:]+://|(^|[;\s])(host|server|password|pwd)\s*=", RegexOptions.IgnoreCase)]
+    private static partial Regex Address();
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int open(string path, int flags);

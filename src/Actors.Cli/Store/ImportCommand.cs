@@ -33,7 +33,8 @@ internal static class ImportCommand
         }
 
         DevCommand.RequireSqlite();
-        var result = await StoreImport.RunAsync(path, target.Databases[0], progress, CancellationToken.None);
+        using var file = new FileToChange(path);
+        var result = await StoreImport.RunAsync(file.RealPath, target.Databases[0], progress, CancellationToken.None);
         return new JsonObject
         {
             ["retired"] = path,
@@ -47,13 +48,7 @@ internal static class ImportCommand
     private static string PathOf(string? file)
     {
         if (string.IsNullOrWhiteSpace(file)) throw new UsageException("FILE is empty. Use a path such as data/actors.db.");
-        var path = Path.GetFullPath(Directory.Exists(file) ? Path.Combine(file, "actors.db") : file);
-        if (File.Exists(Path.Combine(Path.GetDirectoryName(path)!, BackupManifest.FileName)))
-        {
-            throw new UsageException(
-                $"The file '{path}' is in a backup, which an import would change. Run 'actors store restore', and import its result.");
-        }
-
-        return path;
+        Folders.RefuseAddress("FILE", file);
+        return Path.GetFullPath(Directory.Exists(file) ? Path.Combine(file, "actors.db") : file);
     }
 }

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Globalization;
 
 namespace Actors.Cli.Store;
 
@@ -14,6 +16,7 @@ internal sealed class RecoveryOptions
     {
         Description = "Only if the database's clock is wrong: a number above every token and version that was ever issued.",
         HelpName = "N",
+        CustomParser = ParseNumber,
     };
 
     internal RecoveryOptions(Command command)
@@ -28,5 +31,13 @@ internal sealed class RecoveryOptions
         if (hold < TimeSpan.Zero || hold > HoldMax) throw new UsageException("--hold is out of range. Use a time from 0s to 24h.");
         if (above is < 1 or > Storage.Epochs.Max) throw new UsageException($"--above is out of range. Use 1 to {Storage.Epochs.Max}.");
         return new Recovery(hold, above);
+    }
+
+    private static long? ParseNumber(ArgumentResult result)
+    {
+        var text = result.Tokens[0].Value;
+        if (long.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number)) return number;
+        result.AddError($"'{text}' is not a whole number for --above. Use only digits, from 1 to {Storage.Epochs.Max}.");
+        return null;
     }
 }

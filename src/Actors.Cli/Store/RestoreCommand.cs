@@ -51,7 +51,9 @@ internal static class RestoreCommand
     private static async Task<long> ToSqliteAsync(Backup backup, string path, Recovery recovery, IProgress<StoreProgress> progress)
     {
         using var restore = new SqliteRestore(path);
-        backup.Verify(progress);
+        restore.Mark();
+        Folders.Flush(Path.GetDirectoryName(path)!);
+        Verify(backup, progress, restore.Unmark);
         using (new FileProgress(progress, $"Restoring '{path}'", restore.Draft)) restore.Load(backup.PathOf(0));
         var epoch = await recovery.RunAsync(restore.Draft, progress);
         restore.Complete();
@@ -63,8 +65,10 @@ internal static class RestoreCommand
         Backup backup, IReadOnlyList<PostgresStorageOptions> databases, Recovery recovery, IProgress<StoreProgress> progress)
     {
         var manifest = backup.Manifest;
+        progress.Report(new StoreProgress("Checking the databases"));
         using var restore = new PostgresRestore(databases, $"{manifest.Id}", [.. manifest.Databases.Select(part => part.Contents)]);
-        backup.Verify(progress);
+        restore.Mark();
+        Verify(backup, progress, restore.Unmark);
         foreach (var index in Enumerable.Range(0, databases.Count).Where(index => !restore.IsLoaded(index)))
         {
             var step = $"Restoring database {index + 1} of {databases.Count}";
@@ -74,5 +78,18 @@ internal static class RestoreCommand
 
         restore.Open();
         return await recovery.RunAsync(databases, progress);
+    }
+
+    private static void Verify(Backup backup, IProgress<StoreProgress> progress, Action unmark)
+    {
+        try
+        {
+            backup.Verify(progress);
+        }
+        catch (Exception fault) when (fault is not OperationCanceledException)
+        {
+            unmark();
+            throw;
+        }
     }
 }

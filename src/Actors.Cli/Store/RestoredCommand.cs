@@ -22,13 +22,17 @@ internal static class RestoredCommand
     /// <summary>Returns the new epoch.</summary>
     internal static Task<long> RunAsync(StoreLocation store, Recovery recovery, IProgress<StoreProgress> progress)
     {
-        if (store.SqlitePath is { } path)
-        {
-            SqliteBackup.CheckSource(path);
-            return recovery.RunAsync(path, progress);
-        }
-
+        if (store.SqlitePath is { } path) return RecoverFileAsync(path, recovery, progress);
+        progress.Report(new StoreProgress("Checking the databases"));
         using (var links = PostgresLinks.Open(store.Databases)) PostgresBackup.RequireStore(links);
         return recovery.RunAsync(store.Databases, progress);
+    }
+
+    private static async Task<long> RecoverFileAsync(string path, Recovery recovery, IProgress<StoreProgress> progress)
+    {
+        if (SqliteBackup.CheckSource(path) is { } retired) throw new StoreTaskException(StoreTaskFault.Conflict, retired.Explain(path));
+        using var file = new FileToChange(path);
+        CommandLock.RequireUnused(file.RealPath);
+        return await recovery.RunAsync(file.RealPath, progress);
     }
 }

@@ -4,6 +4,8 @@ using System.Text.Json.Nodes;
 using Actors.Cli.Output;
 using Actors.Hosting;
 using Actors.Storage.Backups;
+using Actors.Storage.Postgres.Backups;
+using Npgsql;
 
 namespace Actors.Cli.Store;
 
@@ -42,9 +44,14 @@ internal static class StoreCommand
         try
         {
             JsonObject result;
-            using (var progress = new ProgressLine()) result = await run(parsed, progress);
+            using (var progress = new ProgressLine(Messages.Write, TimeProvider.System)) result = await run(parsed, progress);
             new Printer(global.Json(parsed)).Write(result);
             return ExitCodes.Done;
+        }
+        catch (UnauthorizedAccessException fault)
+        {
+            Messages.Write($"Permission denied. {fault.Message} Run the command as the owner of the files.");
+            return ExitCodes.NotAllowed;
         }
         catch (Exception fault) when (fault is StoreTaskException or ActorsSetupException or DbException)
         {
@@ -53,13 +60,24 @@ internal static class StoreCommand
         }
     }
 
-    private static int ExitCodeOf(Exception fault) => fault switch
+    private static int ExitCodeOf(Exception fault) => KindOf(fault) switch
     {
-        StoreTaskException { Fault: StoreTaskFault.Invalid } or ActorsSetupException => ExitCodes.Usage,
-        StoreTaskException { Fault: StoreTaskFault.NotFound } => ExitCodes.NotFound,
-        StoreTaskException { Fault: StoreTaskFault.Conflict } => ExitCodes.Conflict,
-        StoreTaskException { Fault: StoreTaskFault.NotAllowed } => ExitCodes.NotAllowed,
-        StoreTaskException { Fault: StoreTaskFault.Unavailable } => ExitCodes.Unavailable,
+        StoreTaskFault.Invalid => ExitCodes.Usage,
+        StoreTaskFault.NotFound => ExitCodes.NotFound,
+        StoreTaskFault.Conflict => ExitCodes.Conflict,
+        StoreTaskFault.NotAllowed => ExitCodes.NotAllowed,
+        StoreTaskFault.Unavailable => ExitCodes.Unavailable,
         _ => ExitCodes.Failed,
+    };
+
+    // A recovery opens the store as a silo does, which reports every cause as a fault of its setup.
+    private static StoreTaskFault KindOf(Exception fault) => fault switch
+    {
+        StoreTaskException task => task.Fault,
+        ActorsSetupException { InnerException: DbException or IOException or UnauthorizedAccessException } => KindOf(fault.InnerException),
+        ActorsSetupException => StoreTaskFault.Invalid,
+        NpgsqlException server => PostgresLink.Explain(server).Fault,
+        UnauthorizedAccessException => StoreTaskFault.NotAllowed,
+        _ => StoreTaskFault.Failed,
     };
 }

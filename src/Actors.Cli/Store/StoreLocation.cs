@@ -22,6 +22,7 @@ internal sealed class StoreLocation
         switch (options.Provider)
         {
             case StorageProvider.Sqlite:
+                Folders.RefuseAddress(data is null ? "Actors:Data" : "--data", options.Data);
                 DevCommand.RequireSqlite();
                 return new StoreLocation(Path.GetFullPath(Path.Combine(options.Data, "actors.db")), []);
             case StorageProvider.Postgres:

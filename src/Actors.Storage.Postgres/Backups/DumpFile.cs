@@ -30,7 +30,7 @@ internal sealed partial class DumpFile(string path, PostgresProgram pgRestore)
         return DatabaseContents.Of(meta, table => counts.GetValueOrDefault(table));
     }
 
-    /// <summary>Creates and fills the tables in the current transaction. Reports the number of rows so far.</summary>
+    /// <summary>Creates the tables except <c>meta</c>, and fills all, in the current transaction. Reports the rows so far.</summary>
     internal void Load(PostgresLink target, Action<long> report) => Play(sql => target.Run(sql), report, (copy, _, rows) => target.Use(() =>
     {
         using var writer = target.Connection.BeginTextImport(copy);
@@ -43,9 +43,27 @@ internal sealed partial class DumpFile(string path, PostgresProgram pgRestore)
     /// <param name="copy">Gets a COPY statement, its table, and its rows, which it must read to their end.</param>
     private void Play(Action<string> run, Action<long> report, Action<string, string, IEnumerable<string>> copy)
     {
+        var list = Path.GetTempFileName();
+        try
+        {
+            pgRestore.Run(["--list", path], new Dictionary<string, string?>(), output =>
+            {
+                using var entries = new StreamReader(output);
+                File.WriteAllLines(list, entries.ReadToEnd().Split('\n').Where(StoreObjects.IsRestored));
+            });
+            Play(list, run, report, copy);
+        }
+        finally
+        {
+            File.Delete(list);
+        }
+    }
+
+    private void Play(string list, Action<string> run, Action<long> report, Action<string, string, IEnumerable<string>> copy)
+    {
         long total = 0;
         var statements = new StringBuilder();
-        string[] arguments = ["--file=-", "--schema=actors", "--no-owner", "--no-privileges", "--no-tablespaces", path];
+        string[] arguments = ["--file=-", $"--use-list={list}", "--no-owner", "--no-privileges", "--no-tablespaces", path];
         pgRestore.Run(arguments, new Dictionary<string, string?>(), output =>
         {
             using var script = new StreamReader(output, Encoding.UTF8, detectEncodingFromByteOrderMarks: false, bufferSize: 64 * 1024);

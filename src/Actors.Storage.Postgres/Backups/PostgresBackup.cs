@@ -5,9 +5,12 @@ namespace Actors.Storage.Postgres.Backups;
 /// <summary>Dumps the databases of a store as they were at one instant. It migrates nothing.</summary>
 internal sealed class PostgresBackup : IDisposable
 {
+    private static readonly string[] LostConnection = ["terminating connection", "server closed the connection"];
+
     private readonly IReadOnlyList<PostgresStorageOptions> _databases;
     private readonly PostgresLinks _readers;
     private readonly List<PostgresProgram> _programs = [];
+    private readonly List<List<string>> _exclusions = [];
     private IReadOnlyList<string> _snapshots = [];
 
     /// <summary>Connects, and throws unless the databases are one whole store, and pg_dump can read them.</summary>
@@ -18,6 +21,8 @@ internal sealed class PostgresBackup : IDisposable
         try
         {
             RequireStore(_readers);
+            foreach (var reader in _readers) RequireRestorable(reader);
+            _exclusions.AddRange(_readers.Select(StoreObjects.Exclusions));
             var programs = _readers.Select(MajorOf).Distinct()
                 .ToDictionary(major => major, major => PostgresProgram.Find("pg_dump", major, PostgresProgram.UsualFolders()));
             _programs.AddRange(_readers.Select(reader => programs[MajorOf(reader)]));
@@ -37,6 +42,9 @@ internal sealed class PostgresBackup : IDisposable
         if (fault is not null) throw new StoreTaskException(StoreTaskFault.Invalid, fault);
     }
 
+    /// <summary>Names the objects of users that are in the store's schema, and not in its backup.</summary>
+    internal IEnumerable<string> FindOthers(int index) => StoreObjects.FindOthers(_readers[index]);
+
     /// <summary>Fixes the instant of the backup, and returns it by the clock of the first database.</summary>
     internal DateTimeOffset Cut()
     {
@@ -52,7 +60,17 @@ internal sealed class PostgresBackup : IDisposable
     {
         var reader = _readers[index];
         string[] arguments = ["--format=custom", "--schema=actors", "--encoding=UTF8", "--no-password", $"--snapshot={_snapshots[index]}"];
-        _programs[index].Run(arguments, LibpqVariables.Of(reader.Address, reader.Connection), dump => dump.CopyTo(file));
+        arguments = [.. arguments, .. _exclusions[index]];
+        try
+        {
+            _programs[index].Run(arguments, LibpqVariables.Of(reader.Address, reader.Connection), dump => dump.CopyTo(file));
+        }
+        catch (StoreTaskException fault) when (fault.Fault == StoreTaskFault.Failed)
+        {
+            // pg_dump has one exit code for everything. Our own session tells of a lost server in any language.
+            if (!LostConnection.Any(fault.Message.Contains) && !IsLost(reader)) throw;
+            throw new StoreTaskException(StoreTaskFault.Unavailable, fault.Message, fault);
+        }
 
         // Only now: with our locks on the tables, a migration would wait for us, and pg_dump for the migration.
         var contents = reader.ReadContents();
@@ -69,6 +87,28 @@ internal sealed class PostgresBackup : IDisposable
     public void Dispose() => _readers.Dispose();
 
     private static int MajorOf(PostgresLink link) => link.Connection.PostgreSqlVersion.Major;
+
+    private static bool IsLost(PostgresLink link)
+    {
+        try
+        {
+            link.Run("select 1");
+            return false;
+        }
+        catch (StoreTaskException fault)
+        {
+            return fault.Fault == StoreTaskFault.Unavailable;
+        }
+    }
+
+    private static void RequireRestorable(PostgresLink link)
+    {
+        if (StoreObjects.FindNeeded(link) is not { Count: > 0 } needed) return;
+        throw new StoreTaskException(
+            StoreTaskFault.Conflict,
+            $"{link.Place} could not be restored from a backup, because the store's tables were altered to need: "
+            + $"{string.Join(", ", needed)}. Remove these columns, defaults or checks, or back up the whole database with pg_dump.");
+    }
 
     private static Inspected Inspect(PostgresLink link)
     {

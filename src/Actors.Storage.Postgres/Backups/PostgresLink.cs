@@ -68,6 +68,19 @@ internal sealed class PostgresLink : IDisposable
         return meta;
     }
 
+    /// <summary>Returns the first column of a query.</summary>
+    internal List<string> ReadTexts(string sql)
+    {
+        List<string> texts = [];
+        Use(() =>
+        {
+            using var command = new NpgsqlCommand(sql, Connection);
+            using var reader = command.ExecuteReader();
+            while (reader.Read()) texts.Add(reader.GetString(0));
+        });
+        return texts;
+    }
+
     internal void SetMeta(string key, string value)
         => Run("insert into actors.meta values ($1, $2) on conflict (key) do update set value = excluded.value", key, value);
 
@@ -112,7 +125,7 @@ internal sealed class PostgresLink : IDisposable
         return builder.Build();
     }
 
-    private static (StoreTaskFault Fault, string Advice) Explain(NpgsqlException exception) => exception.SqlState switch
+    internal static (StoreTaskFault Fault, string Advice) Explain(NpgsqlException exception) => exception.SqlState switch
     {
         ['2', '8', ..] => (StoreTaskFault.NotAllowed, "Check the user and its password, and that pg_hba.conf allows this machine."),
         PostgresErrorCodes.InsufficientPrivilege

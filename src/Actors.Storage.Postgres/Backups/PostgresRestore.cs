@@ -5,19 +5,13 @@ namespace Actors.Storage.Postgres.Backups;
 /// <summary>Loads a backup into empty databases, or continues such a run. See README.md in this folder.</summary>
 internal sealed class PostgresRestore : IDisposable
 {
-    // Follows the version of the schema. So silos of every release refuse the database, and their message shows why.
-    private const string Unfinished = " (of an unfinished restore: repeat 'actors store restore')";
-
-    private const string HasObjects =
-        """
-        select exists (select from pg_class where relnamespace = to_regnamespace('actors'))
-            or exists (select from pg_proc where pronamespace = to_regnamespace('actors'))
-        """;
+    private const string HasFunctions = "select exists (select from pg_proc where pronamespace = to_regnamespace('actors'))";
 
     private readonly PostgresLinks _targets;
     private readonly string _backup;
     private readonly IReadOnlyList<DatabaseContents> _contents;
     private readonly Stage[] _stages;
+    private readonly TargetMark[] _marks;
 
     /// <summary>Connects, and throws unless every target is empty or has a part of an unfinished restore of this backup.</summary>
     /// <param name="databases">The targets.</param>
@@ -27,6 +21,7 @@ internal sealed class PostgresRestore : IDisposable
     {
         (_backup, _contents) = (backup, contents);
         _targets = PostgresLinks.Open(databases);
+        _marks = [.. _targets.Select(target => new TargetMark(target))];
         try
         {
             foreach (var target in _targets) Reserve(target);
@@ -44,6 +39,8 @@ internal sealed class PostgresRestore : IDisposable
     {
         /// <summary>It has something else.</summary>
         Unknown = 0,
+
+        /// <summary>It has nothing, or only a <see cref="TargetMark"/>.</summary>
         Empty = 1,
 
         /// <summary>Loaded, and refused by silos.</summary>
@@ -58,13 +55,29 @@ internal sealed class PostgresRestore : IDisposable
 
     internal bool IsLoaded(int index) => _stages[index] != Stage.Empty;
 
+    /// <summary>Keeps silos out of the empty targets.</summary>
+    internal void Mark()
+    {
+        foreach (var (index, mark) in _marks.Index().Where(mark => !IsLoaded(mark.Index)))
+        {
+            if (mark.TrySet(Unfinished.Restore)) continue;
+            Unmark();
+            throw NotEmpty(_targets[index]);
+        }
+    }
+
+    /// <summary>Gives the targets back, unless one is loaded.</summary>
+    internal void Unmark()
+    {
+        if (_stages.Any(stage => stage != Stage.Empty)) return;
+        foreach (var mark in _marks) mark.Remove();
+    }
+
     internal void Load(int index, DumpFile dump, Action<long> report)
     {
         var target = _targets[index];
         target.Run("begin");
-
-        // Checked first, so that a role that owns only the schema needs no right to create one.
-        if (target.Run("select to_regnamespace('actors') is null") is true) target.Run("create schema actors");
+        target.Run("delete from actors.meta");
         dump.Load(target, report);
         if (target.ReadContents().DifferenceFrom(_contents[index]) is { } difference)
         {
@@ -74,7 +87,7 @@ internal sealed class PostgresRestore : IDisposable
         // A dump has no statistics.
         foreach (var table in DatabaseContents.Tables) target.Run($"analyze actors.{table}");
         target.SetMeta(MetaKeys.Restored, _backup);
-        target.SetMeta("schema", _contents[index].Schema + Unfinished);
+        target.SetMeta("schema", _contents[index].Schema + Unfinished.Restore.Suffix);
         target.Run("commit");
         _stages[index] = Stage.Loaded;
     }
@@ -118,12 +131,12 @@ internal sealed class PostgresRestore : IDisposable
             throw new StoreTaskException(StoreTaskFault.Invalid, $"{target.Place} has another encoding. Create it with ENCODING 'UTF8'.");
         }
 
-        if (target.Run(HasObjects) is false) return Stage.Empty;
+        if (target.Run(HasFunctions) is false && new TargetMark(target).IsFree()) return Stage.Empty;
         var meta = target.ReadMeta();
         if (meta.GetValueOrDefault("slots") != contents.Slots) return Stage.Unknown;
         if (meta.GetValueOrDefault(MetaKeys.Restored) == _backup)
         {
-            return meta.GetValueOrDefault("schema") == contents.Schema + Unfinished ? Stage.Loaded : Stage.Opened;
+            return meta.GetValueOrDefault("schema") == contents.Schema + Unfinished.Restore.Suffix ? Stage.Loaded : Stage.Opened;
         }
 
         // A store of 0.1.0 gets its ids only when it is opened.
@@ -137,9 +150,10 @@ internal sealed class PostgresRestore : IDisposable
         var isOpening = _stages.All(stage => stage is Stage.Loaded or Stage.Opened);
         var used = Array.FindIndex(_stages, stage => stage is not (Stage.Empty or Stage.Loaded));
         if (isRecovering || isOpening || used < 0) return;
-        throw new StoreTaskException(
-            StoreTaskFault.Conflict,
-            $"{_targets[used].Place} is not empty: the schema 'actors' has tables or functions. Nothing was changed. "
-            + "Restore into new databases.");
+        throw NotEmpty(_targets[used]);
     }
+
+    private static StoreTaskException NotEmpty(PostgresLink target) => new(
+        StoreTaskFault.Conflict,
+        $"{target.Place} is not empty: the schema 'actors' has tables or functions. Nothing was changed. Restore into new databases.");
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using Actors.Hosting;
 using Actors.Storage.Backups;
 using Actors.Storage.Import;
+using Actors.Storage.Postgres.Backups;
 using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 
@@ -63,15 +64,16 @@ internal sealed class ImportTarget
     {
         var server = await IdentifyServerAsync(cancellationToken).ConfigureAwait(false);
         var database = await ScalarAsync("select oid from pg_database where datname = current_database()").ConfigureAwait(false);
-        var table = await ScalarAsync($"select 1 from pg_class where relnamespace = to_regnamespace('{Schema}')").ConfigureAwait(false);
+        var hasTables = await ScalarAsync(TargetMark.HasOtherTables).ConfigureAwait(false) is true;
         var hasMeta = await ScalarAsync("select to_regclass('actors.meta') is not null").ConfigureAwait(false) is true;
         var importId = hasMeta ? await PostgresSchema.MetaAsync(_connection, ImportKey, cancellationToken).ConfigureAwait(false) : null;
-        return new TargetState($"{server}/{database}", IsEmpty: table is null, importId);
+        var isEmpty = !hasTables && (!hasMeta || await ScalarAsync(TargetMark.IsMark).ConfigureAwait(false) is true);
+        return new TargetState($"{server}/{database}", isEmpty, importId);
 
         Task<object?> ScalarAsync(string sql) => _migration.RunAsync(sql, cancellationToken);
     }
 
-    /// <summary>Creates the tables of a new store.</summary>
+    /// <summary>Creates the tables of a new store, in place of the mark.</summary>
     /// <param name="importId">The id that <see cref="InspectAsync"/> finds after the commit.</param>
     /// <param name="meta">The entries of the file, which replace those of the new store.</param>
     /// <param name="excludesEarlierBuilds">Whether to raise the number of the schema.</param>
@@ -79,6 +81,7 @@ internal sealed class ImportTarget
     internal async Task CreateAsync(
         string importId, IEnumerable<(string Key, string Value)> meta, bool excludesEarlierBuilds, CancellationToken cancellationToken)
     {
+        await _migration.RunAsync("drop table if exists actors.meta", cancellationToken).ConfigureAwait(false);
         await PostgresSchema.StepAsync(_connection, _migration, cancellationToken).ConfigureAwait(false);
         foreach (var (key, value) in meta.Append((ImportKey, importId)))
         {
@@ -132,6 +135,6 @@ internal sealed class ImportTarget
 
 /// <summary>What an import finds in its target.</summary>
 /// <param name="Identity">Identifies the server and the database, whatever their address is. A standby has that of its primary.</param>
-/// <param name="IsEmpty">Whether the schema is missing or has no tables.</param>
+/// <param name="IsEmpty">Whether the schema is missing, or has no tables but a mark.</param>
 /// <param name="ImportId">The import that has created the store, if one has.</param>
 internal sealed record TargetState(string Identity, bool IsEmpty, string? ImportId);

@@ -9,21 +9,17 @@ internal static class SqliteBackup
 {
     private const int DiskFull = 13;
 
-    /// <summary>Throws unless the file is a store that this build knows.</summary>
-    internal static void CheckSource(string path)
+    /// <summary>Throws unless the file is a store that this build knows. Returns its retirement, if it has one.</summary>
+    internal static Retirement? CheckSource(string path)
     {
         var missing = new StoreTaskException(
             StoreTaskFault.NotFound, $"There is no store in '{path}'. Use --data for the node's folder, or --database for PostgreSQL.");
-        if (!Path.Exists(path)) throw missing;
+        if (!Paths.Exists(path)) throw missing;
 
         var meta = Use(path, SqliteOpenMode.ReadOnly, file => file.ReadMeta());
-        if (Retirement.Parse(meta.GetValueOrDefault(Retirement.Key), path) is { } retirement)
-        {
-            throw new StoreTaskException(StoreTaskFault.Conflict, retirement.Explain(path));
-        }
-
-        var schema = meta.GetValueOrDefault("schema") ?? throw missing;
-        if (SchemaVersion.TryParse(schema, SqliteSchema.Latest, out _)) return;
+        var retirement = Retirement.Parse(meta.GetValueOrDefault(Retirement.Key), path);
+        var schema = retirement?.SchemaText ?? meta.GetValueOrDefault("schema") ?? throw missing;
+        if (SchemaVersion.TryParse(schema, SqliteSchema.Latest, out _)) return retirement;
         throw new StoreTaskException(
             StoreTaskFault.Conflict, SchemaVersion.ExplainUnknown($"The file '{path}'", schema, SqliteSchema.Latest));
     }
@@ -39,6 +35,12 @@ internal static class SqliteBackup
             // The copy is of no use until it is complete, so it needs no journal. The mark recovers it, however it is put in place.
             file.Run("pragma journal_mode = off");
             file.SetMeta(MetaKeys.Restored, "backup");
+            if (Retirement.Parse(file.ReadMeta().GetValueOrDefault(Retirement.Key), path) is { } retirement)
+            {
+                file.SetMeta("schema", retirement.SchemaText);
+                file.Run("delete from meta where key = $1", Retirement.Key);
+            }
+
             return file.ReadContents();
         }
         catch (SqliteException fault)
@@ -74,6 +76,8 @@ internal static class SqliteBackup
         }
         catch (SqliteException fault)
         {
+            // SQLite does not say why it cannot open a file.
+            if (fault.SqliteErrorCode == SQLitePCL.raw.SQLITE_CANTOPEN) Paths.RequireReadable(path);
             throw new StoreTaskException(
                 StoreTaskFault.Failed, $"The file '{path}' cannot be used. {fault.Message} Check its path and your rights.", fault);
         }

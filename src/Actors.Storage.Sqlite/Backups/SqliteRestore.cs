@@ -17,20 +17,29 @@ internal sealed class SqliteRestore : IDisposable
         _path = path;
         RequireEmpty();
         PrivateFiles.CreateFolder(Path.GetDirectoryName(path)!);
-        try
-        {
-            _owner = OwnerLock.Take(path);
-        }
-        catch (ActorsSetupException fault)
-        {
-            throw new StoreTaskException(StoreTaskFault.Conflict, $"A node or another restore is using '{path}'. Stop it first.", fault);
-        }
-
-        RemoveDraft();
+        _owner = CommandLock.Take(path);
     }
 
-    /// <summary>Where the store is until <see cref="Complete"/>.</summary>
-    internal string Draft => $"{_path}.restoring";
+    /// <summary>Where the store is until <see cref="Complete"/>. Even when it is empty, this file is the mark that nodes refuse.</summary>
+    internal string Draft => DraftOf(_path);
+
+    /// <exception cref="ActorsSetupException">A restore to this place is not finished.</exception>
+    internal static void RefuseMarked(string path)
+    {
+        if (!File.Exists(DraftOf(path))) return;
+        throw new ActorsSetupException(Unfinished.Restore.Explain($"The file '{path}'", $"delete '{DraftOf(path)}'"));
+    }
+
+    /// <summary>Creates the draft, or empties that of an earlier run.</summary>
+    internal void Mark()
+    {
+        using var draft = PrivateFiles.Open(Draft);
+        draft.SetLength(0);
+        draft.Flush(flushToDisk: true);
+        RemoveSideFiles();
+    }
+
+    internal void Unmark() => File.Delete(Draft);
 
     internal void Load(string backup)
     {
@@ -56,21 +65,25 @@ internal sealed class SqliteRestore : IDisposable
 
     public void Dispose()
     {
-        RemoveDraft();
+        // The mark stays after a failure, but not the data, which may have filled the disk.
+        if (File.Exists(Draft)) Mark();
+        else RemoveSideFiles();
         _owner.Dispose();
     }
 
     // SQLite would apply the log of a deleted store to the restored one.
     private void RequireEmpty()
     {
-        if (Suffixes.Select(suffix => _path + suffix).FirstOrDefault(Path.Exists) is not { } found) return;
+        if (Suffixes.Select(suffix => _path + suffix).FirstOrDefault(Paths.Exists) is not { } found) return;
         throw new StoreTaskException(
             StoreTaskFault.Conflict,
             $"The target is not empty: '{found}' exists. Nothing was changed. Move the old store's files away, or use another folder.");
     }
 
-    private void RemoveDraft()
+    private static string DraftOf(string path) => $"{path}.restoring";
+
+    private void RemoveSideFiles()
     {
-        foreach (var suffix in Suffixes.Append(".lock")) File.Delete(Draft + suffix);
+        foreach (var suffix in Suffixes.Skip(1).Append(".lock")) File.Delete(Draft + suffix);
     }
 }

@@ -1,6 +1,7 @@
 using Actors.Hosting;
 using Actors.Storage.Backups;
 using Actors.Storage.Import;
+using Actors.Storage.Sqlite.Backups;
 using Microsoft.Data.Sqlite;
 
 namespace Actors.Storage.Sqlite.Import;
@@ -37,7 +38,7 @@ internal sealed class ImportSource : IDisposable
     /// <exception cref="SqliteException">The file is damaged, or cannot be written.</exception>
     internal static ImportSource Open(string path)
     {
-        if (!File.Exists(path))
+        if (!Paths.Exists(path))
         {
             throw new StoreTaskException(
                 StoreTaskFault.NotFound, $"There is no file '{path}'. Name the file actors.db in the node's folder (Actors:Data).");
@@ -54,19 +55,17 @@ internal sealed class ImportSource : IDisposable
                     $"The file '{path}' is not a store of Actors. Name the file actors.db in the node's folder (Actors:Data).");
             }
 
-            owner = TakeOwnerLock(path);
+            owner = CommandLock.Take(path);
             session = new SqliteSession(path);
-
-            // A node that knows the file by another name has another lock file. SQLite notices every open connection.
-            session.Once("pragma locking_mode = exclusive");
-            session.Transaction(static () => true);
+            CommandLock.Exclude(session, path);
             return new ImportSource(path, owner, session);
         }
         catch (Exception exception)
         {
             session?.Dispose();
             owner?.Dispose();
-            if (exception is SqliteException { SqliteErrorCode: SQLitePCL.raw.SQLITE_BUSY }) throw InUse(path, exception);
+            if (exception is SqliteException { SqliteErrorCode: SQLitePCL.raw.SQLITE_BUSY }) throw CommandLock.InUse(path, exception);
+            if (exception is SqliteException { SqliteErrorCode: SQLitePCL.raw.SQLITE_CANTOPEN }) RequireAccess(path);
             throw;
         }
     }
@@ -117,18 +116,10 @@ internal sealed class ImportSource : IDisposable
         _owner.Dispose();
     }
 
-    private static FileStream TakeOwnerLock(string path)
+    /// <summary>SQLite does not say why it cannot open a file.</summary>
+    private static void RequireAccess(string path)
     {
-        try
-        {
-            return OwnerLock.Take(path);
-        }
-        catch (ActorsSetupException exception)
-        {
-            throw InUse(path, exception);
-        }
+        Paths.RequireReadable(path);
+        CommandLock.Take(path).Dispose();
     }
-
-    private static StoreTaskException InUse(string path, Exception cause)
-        => new(StoreTaskFault.Conflict, $"The file '{path}' is in use by a node or another program. Stop it, then import again.", cause);
 }

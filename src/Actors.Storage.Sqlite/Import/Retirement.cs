@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using Actors.Hosting;
 
@@ -13,8 +14,14 @@ internal sealed record Retirement(string ImportId, string Place, string Identity
 {
     internal const string Key = "retired";
 
+    internal const string WayBack =
+        "If that database is lost and has no backup, stop its silos, run 'actors store backup' on this file's folder, "
+        + "and 'actors store restore' into an empty folder. A node or a new import can use the result.";
+
     // Every release refuses a number above its own.
     private const string RetiredSchema = "1000000";
+
+    internal string SchemaText => Schema.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Returns the retirement with this text in the table <c>meta</c>; null without a text.</summary>
     /// <exception cref="ActorsSetupException">The text is invalid.</exception>
@@ -46,7 +53,7 @@ internal sealed record Retirement(string ImportId, string Place, string Identity
     internal string Explain(string path) => IsComplete
         ? $"The file '{path}' is retired: its data was imported into {Place}. To use it, set Actors:Storage:Provider "
             + "(Actors__Storage__Provider) to Postgres, and ConnectionStrings:actors-postgres to that database. "
-            + "To start empty, move the file."
+            + $"To start empty, move the file. {WayBack}"
         : $"The import of the file '{path}' into {Place} was interrupted. "
-            + "Run 'actors store import' again, with this file and that database.";
+            + $"Run 'actors store import' again, with this file and that database. {WayBack}";
 }

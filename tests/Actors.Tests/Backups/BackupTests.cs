@@ -155,6 +155,7 @@ public sealed class BackupTests(SharedPostgres server)
         var failure = Assert.Throws<StoreTaskException>(() => BackupCommand.Run(source.Location, source.Folder, steps));
 
         Assert.Contains("pg_dump' failed", failure.Message);
+        Assert.Equal(StoreTaskFault.Unavailable, failure.Fault);
         Assert.False(Path.Exists(source.Folder));
         Assert.Empty(await source.MetaAsync(MetaKeys.BackupAt));
     }

@@ -315,13 +315,13 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
             if (progress.Step == step) throw new OperationCanceledException();
         }));
 
-    private async Task<bool> HasStoreAsync() => (await _target.QueryAsync("select 1 from pg_namespace where nspname = 'actors'")).Count > 0;
+    private async Task<bool> HasStoreAsync() => (await _target.QueryAsync("select 1 from pg_class where relname = 'record'")).Count > 0;
 
     private async Task AssertRefusedAsync(string fault)
     {
         var refused = await Assert.ThrowsAsync<StoreTaskException>(ImportAsync);
         Assert.True(refused.Message.Contains(fault, StringComparison.Ordinal), refused.ToString());
-        Assert.False(await HasStoreAsync());
+        Assert.Empty(await _target.QueryAsync("select 1 from pg_namespace where nspname = 'actors'"));
         await _file.MigrateAsync();
     }
 

@@ -1,8 +1,10 @@
 using System.Data.Common;
 using System.Globalization;
+using Actors.Hosting;
 using Actors.Storage.Backups;
 using Actors.Storage.Import;
 using Actors.Storage.Postgres;
+using Actors.Storage.Postgres.Backups;
 using Actors.Storage.Postgres.Import;
 using Actors.Storage.Sqlite.Import;
 using Microsoft.Data.Sqlite;
@@ -13,7 +15,7 @@ namespace Actors.Cli.Store.Import;
 internal sealed class StoreImport
 {
     private const int RowsPerReport = 1000;
-    private const string Unfinished = "The import is not finished, and the file may be retired. Run this command again.";
+    private const string RunAgain = "The import is not finished, and the file may be retired. Run this command again.";
 
     private readonly ImportSource _source;
     private readonly IProgress<StoreProgress> _progress;
@@ -33,7 +35,7 @@ internal sealed class StoreImport
             using var source = ImportSource.Open(path);
             import = new StoreImport(source, progress, cancellationToken);
             progress.Report(new StoreProgress("Checking the database"));
-            await ImportTarget.RunAsync(database, import.RunAsync, cancellationToken);
+            await import.RunAsync(database);
             var place = source.Retirement!.Place;
             return new ImportResult(
                 place, source.Count(ImportTable.Records), source.Count(ImportTable.Receipts), source.Count(ImportTable.Events));
@@ -42,16 +44,47 @@ internal sealed class StoreImport
         {
             var fault = (exception as StoreTaskException)?.Fault ?? StoreTaskFault.Failed;
             var message = exception is SqliteException sqlite ? Explain(path, sqlite) : exception.Message;
-            if (import is { _mayBeRetired: true }) message += $"\n{Unfinished}";
+            if (import is { _mayBeRetired: true }) message += $"\n{RunAgain}";
             throw new StoreTaskException(fault, message, exception);
         }
     }
+
+    private async Task RunAsync(PostgresStorageOptions database)
+    {
+        // A refused import marks nothing. The mark needs a commit of its own, so the import checks again afterwards.
+        await ImportTarget.RunAsync(database, CheckAsync, _cancellationToken);
+        using var link = PostgresLink.Open(database.ConnectionString);
+        var mark = new TargetMark(link);
+        var isMarked = mark.TrySet(Unfinished.Import);
+        var wasRetired = _source.Retirement is not null;
+        try
+        {
+            await ImportTarget.RunAsync(database, RunAsync, _cancellationToken);
+        }
+        catch (Exception fault) when (isMarked && !wasRetired && !_mayBeRetired && IsRefusal(fault))
+        {
+            mark.Remove();
+            throw;
+        }
+    }
+
+    /// <summary>Whether the import has failed with the database still there. After an outage, it is to be repeated.</summary>
+    private static bool IsRefusal(Exception fault)
+        => fault is StoreTaskException { Fault: not StoreTaskFault.Unavailable } or SqliteException or ActorsSetupException;
+
+    private async Task CheckAsync(ImportTarget target)
+    {
+        var found = await target.InspectAsync(_cancellationToken);
+        if (!HasImport(found)) Check(target, found, _source.Retirement);
+    }
+
+    private bool HasImport(TargetState found) => _source.Retirement is { } retirement && retirement.ImportId == found.ImportId;
 
     private async Task RunAsync(ImportTarget target)
     {
         var found = await target.InspectAsync(_cancellationToken);
         var retirement = _source.Retirement;
-        if (retirement is null || retirement.ImportId != found.ImportId)
+        if (retirement is null || !HasImport(found))
         {
             Check(target, found, retirement);
             retirement = await CopyAsync(target, found);
@@ -71,13 +104,15 @@ internal sealed class StoreImport
         {
             throw Conflict(
                 $"The file '{_source.Path}' was already imported into {retirement.Place}, and may be outdated since. "
-                + "To move that store, use 'actors store backup' and 'actors store restore'.");
+                + $"To move that store, use 'actors store backup' and 'actors store restore'. {Retirement.WayBack}");
         }
 
         if (retirement is not null && retirement.Identity != found.Identity)
         {
             throw Conflict(
-                $"{retirement.Explain(_source.Path)} That database may have the data, so the file cannot be imported into another one.");
+                $"The import of the file '{_source.Path}' into {retirement.Place} was interrupted. That database may have the data, so "
+                + "the file cannot be imported into another one, even if it has the same name. Repeat the import with the first one. "
+                + Retirement.WayBack);
         }
 
         if (!found.IsEmpty)
