@@ -34,7 +34,12 @@ internal sealed class ProgressLine : IProgress<StoreProgress>, IDisposable
         lock (_gate)
         {
             var isNew = value.Step != _last?.Step;
-            if (value != _last) (_last, _changedAt) = (value, _time.GetTimestamp());
+            if (value != _last)
+            {
+                (_last, _changedAt) = (value, _time.GetTimestamp());
+                _stall.Change(Patience, Patience);
+            }
+
             if (!isNew && (value.Amount.Length == 0 || _time.GetElapsedTime(_shownAt) < Interval)) return;
 
             _shownAt = _time.GetTimestamp();
@@ -56,7 +61,7 @@ internal sealed class ProgressLine : IProgress<StoreProgress>, IDisposable
         lock (_gate)
         {
             var waited = _time.GetElapsedTime(_changedAt);
-            if (_last is null || waited < Patience) return;
+            if (_last is null) return;
             ClearAmount();
             _write(
                 $"{_last.Step}: waiting for the database or the disk for {waited.TotalSeconds:0} s. "

@@ -102,14 +102,14 @@ public sealed class StoreCommandTests(SharedPostgres server)
         List<string> lines = [];
         using var progress = new ProgressLine(lines.Add, time);
 
-        foreach (var amount in new[] { "1 MB", "2 MB", "2 MB", "2 MB" })
+        foreach (var amount in new[] { "1 MB", "2 MB", "2 MB" })
         {
             progress.Report(new StoreProgress("Dumping", amount));
             time.Advance(TimeSpan.FromSeconds(10));
         }
 
         Assert.Single(lines, line => line.Contains("waiting", StringComparison.Ordinal));
-        Assert.StartsWith("Dumping: waiting for the database or the disk for 30 s", lines[^1]);
+        Assert.StartsWith("Dumping: waiting for the database or the disk for 20 s", lines[^1]);
     }
 
     /// <summary>Runs commands with a stopped SQLite store in $data, its $backup, and an empty $database.</summary>
