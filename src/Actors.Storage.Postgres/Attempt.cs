@@ -44,7 +44,8 @@ internal sealed class Attempt(
     {
         if (places.Count == 0) return;
         var pipeline = new CommitPipeline(writes, places, dropExpired: again);
-        var written = pipeline.Run(connection, guard, server, again ? TimeSpan.Zero : options.CommandTimeout / 2, options.LockTimeout);
+        var written = again ? null : pipeline.TryRunAsOne(connection, guard, server);
+        written ??= pipeline.Run(connection, guard, server, again ? TimeSpan.Zero : options.CommandTimeout / 2, options.LockTimeout);
         LacksFloors |= pipeline.LacksFloors;
         foreach (var place in places) _results[place] = written[place] ? WriteResult.Committed : WriteResult.Conflict;
         if (places.Count == Pending.Count) Pending.Clear();

@@ -5,7 +5,7 @@ namespace Actors.Storage.Postgres;
 
 /// <summary>
 /// A batch as a pipeline of statements that are sent together: one round trip and one transaction, in which each statement has its own
-/// snapshot (read committed). It begins with the gate and the guard. A batch of plain updates has one more statement.
+/// snapshot (read committed). It begins with the gate and the guard. A batch of plain updates is first tried as a single statement.
 /// <para>
 /// All batches take their locks in the same order, so they never deadlock: (1) slot floors, sorted; (2) rows, in the order of the batch;
 /// (3) inserted keys, in the order of the batch. Receipts belong to rows that are already locked. Only batches lock floors, each for at
@@ -71,6 +71,27 @@ internal sealed class CommitPipeline
         return connection.Run(batch, reader => Read(reader, guard));
     }
 
+    /// <summary>
+    /// Sends plain updates with gate and guard in one statement: the driver sends a second one through the thread pool, which costs a third of
+    /// the rate. Returns null if nothing was written, for whatever reason. Then <see cref="Run"/> decides.
+    /// </summary>
+    internal bool[]? TryRunAsOne(CommitConnection connection, ServerGuard guard, VerifiedServer server)
+    {
+        if (LocksFloors || _attaches) return null;
+        var command = _hot ? WriteHot(isAlone: true) : Write(isAlone: true);
+        command.Parameters.Add(Sql.Text(server.Token));
+        using var batch = new NpgsqlBatch { BatchCommands = { command } };
+        return connection.Run(batch, reader =>
+        {
+            if (!reader.Read()) return null;
+            guard.Note(reader, column: 1);
+            var written = new bool[_writes.Count];
+            do written[_updates[(int)reader.GetInt64(0) - 1]] = true;
+            while (reader.Read());
+            return written;
+        });
+    }
+
     private void Compose(NpgsqlBatchCommandCollection commands, VerifiedServer server, TimeSpan floorTimeout, TimeSpan rowTimeout)
     {
         commands.Add(CommitGate.Enter(floorTimeout));
@@ -82,7 +103,7 @@ internal sealed class CommitPipeline
             commands.Add(Sql.LockTimeout(rowTimeout));
         }
 
-        if (_updates.Count > 0) commands.Add(_hot ? WriteHot() : Write());
+        if (_updates.Count > 0) commands.Add(_hot ? WriteHot(isAlone: false) : Write(isAlone: false));
         if (_inserts.Count > 0) commands.Add(Insert());
         if (_attaches) Attach(commands, server.EventOffset);
         if (_deletes.Count > 0) commands.Add(Delete());
@@ -147,18 +168,18 @@ internal sealed class CommitPipeline
         => write.Action == WriteAction.Update && write.KeepsFacets && !write.Due.Changes && write.Receipts.IsEmpty;
 
     // Only states: half the columns to send, read and store.
-    private NpgsqlBatchCommand WriteHot() => Sql.Command(
+    private NpgsqlBatchCommand WriteHot(bool isAlone) => Sql.Command(
         $"""
         update actors.record r set version = i.version, updated_at = now(), state = i.state
         from unnest($1, $2, $3, $4, $5) with ordinality as i (kind, key, expected, version, state, ord)
         where {SameRow} and r.version = i.expected
-        returning i.ord
+        {Ending(isAlone, parameters: 5)}
         """,
         [.. IdentityColumns(_updates), Sql.Texts([.. _updates.Select(i => _writes[i].State)])]);
 
     // A delete first only marks its row with its last version. So it takes its lock in the order of the rows, and its events and
     // receipts find their row. The last statement removes the marked rows.
-    private NpgsqlBatchCommand Write()
+    private NpgsqlBatchCommand Write(bool isAlone)
     {
         var deletes = _deletes.Count > 0;
 
@@ -174,7 +195,7 @@ internal sealed class CommitPipeline
             from unnest($1, $2, $3, $4, $5, $6, $7, $8, $9{(deletes ? ", $10" : "")}) with ordinality
                 as i (kind, key, expected, version, state, status, tags, due, receipts{(deletes ? ", deletes" : "")}, ord)
             where {SameRow} and r.version = i.expected and {NoReceipt}
-            returning i.ord
+            {Ending(isAlone, parameters: starts ? 10 : 9)}
             """,
             Columns(_updates));
         if (deletes) command.Parameters.Add(Sql.Flags([.. _updates.Select(i => _writes[i].Action == WriteAction.Delete)]));
@@ -183,6 +204,10 @@ internal sealed class CommitPipeline
 
         string Keeping(string column, string value) => deletes ? $"case when i.deletes then r.{column} else {value} end" : value;
     }
+
+    // A statement that is alone has no deletes, and the token as its last parameter.
+    private static string Ending(bool isAlone, int parameters)
+        => isAlone ? $"and {CommitGate.TryEnter(parameters + 1)} returning i.ord, (select {StandbyWitness.LastCommitSql})" : "returning i.ord";
 
     private NpgsqlBatchCommand Insert()
     {

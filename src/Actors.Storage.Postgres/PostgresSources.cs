@@ -30,7 +30,7 @@ internal sealed class PostgresSources : IAsyncDisposable
     {
         options.Check();
         // No timeout in the driver; see CommitConnection.
-        var forCommits = $"set lock_timeout = {Milliseconds(options.LockTimeout)}; {GatedMark.Take}";
+        var forCommits = $"{CommitGate.Declare}; set lock_timeout = {Milliseconds(options.LockTimeout)}; {GatedMark.Take}";
         Commits = Build(options, options.Lanes, TimeSpan.Zero, forCommits, CommitsName);
         Reads = Build(options, options.ReadConnectionsMax, options.CommandTimeout, "");
         Start = Build(options, 1, options.CommandTimeout, "", StartName);

@@ -10,16 +10,28 @@ internal static class CommitGate
 {
     internal const long Key = 0x4163746F727347; // "ActorsG"
 
-    /// <summary>True in a transaction that has entered. The commits of earlier builds never do.</summary>
-    internal const string IsEntered = "current_setting('actors.entered', true) is not distinct from 'on'";
+    /// <summary>Tells the server that the commits of a session take the gate.</summary>
+    internal const string Declare = "set actors.gated = on";
+
+    /// <summary>False in the sessions of earlier builds.</summary>
+    internal const string IsDeclared = "current_setting('actors.gated', true) is not distinct from 'on'";
 
     internal static readonly string Close = $"select pg_advisory_xact_lock({Key})";
 
+    private static readonly string EnterText = $"select set_config('lock_timeout', $1, true), pg_advisory_xact_lock_shared({Key})";
+
     /// <summary>The first statement of a commit. The guard must be another one, because it needs a snapshot from after the wait.</summary>
     /// <param name="timeout">How long this and later statements wait for a lock. Zero disables the limit.</param>
-    internal static NpgsqlBatchCommand Enter(TimeSpan timeout) => Sql.Command(
-        EnterText, Sql.Text(PostgresSources.Milliseconds(timeout)));
+    internal static NpgsqlBatchCommand Enter(TimeSpan timeout) => Sql.Command(EnterText, Sql.Text(PostgresSources.Milliseconds(timeout)));
 
-    private static readonly string EnterText =
-        $"select set_config('lock_timeout', $1, true), set_config('actors.entered', 'on', true), pg_advisory_xact_lock_shared({Key})";
+    /// <summary>
+    /// Gate and guard as a condition of a commit's only statement. It is false if the gate is not open at once, if the guard would fail, or
+    /// if the stamp was replaced since the statement's snapshot: <c>xmax</c> shows that regardless of the snapshot.
+    /// </summary>
+    /// <param name="token">The number of the parameter that has <see cref="VerifiedServer.Token"/>.</param>
+    internal static string TryEnter(int token) =>
+        $"""
+        (select case when pg_try_advisory_xact_lock_shared({Key}) then (
+            select m.xmax = 0 and {StoredFacts.TokenSql} = ${token} from actors.meta m where m.key = '{MetaKeys.Stamp}') end)
+        """;
 }

@@ -33,7 +33,7 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
         end
         $function$;
         create or replace trigger refuse_earlier_build before insert or update on actors.record for each statement
-            when (current_setting('application_name') = '{PostgresSources.CommitsName}' and not ({CommitGate.IsEntered}))
+            when (current_setting('application_name') = '{PostgresSources.CommitsName}' and not ({CommitGate.IsDeclared}))
             execute function actors.refuse_earlier_build();
         """;
 

@@ -48,7 +48,7 @@ internal sealed partial class ServerGuard(PostgresSources sources, ServerCheck c
     };
 
     /// <summary>Takes the guard's result from a reader that is at its row.</summary>
-    internal void Note(NpgsqlDataReader row) => _standby.Note(row.IsDBNull(0) ? null : row.GetInt64(0));
+    internal void Note(NpgsqlDataReader row, int column = 0) => _standby.Note(row.IsDBNull(column) ? null : row.GetInt64(column));
 
     /// <summary>Verifies the server at the start, on the connection that has just migrated it.</summary>
     internal async Task OpenAsync(NpgsqlConnection connection, CancellationToken cancellationToken)

@@ -5,7 +5,6 @@ using Actors.Leaders;
 using Actors.Leaders.Partitions;
 using Actors.Locks;
 using Actors.Storage;
-using Actors.Subscriptions;
 using Actors.Tests.Cli;
 using Actors.Tests.Outbound;
 using Actors.Tests.Streams;

@@ -70,6 +70,35 @@ public sealed class EpochTests(SharedPostgres postgres)
     }
 
     [Fact]
+    public async Task Gate_and_guard_in_one_statement_notice_a_recovery_that_their_snapshot_does_not_show()
+    {
+        var address = await postgres.CreateDatabaseAsync(Cancel);
+        await using var silo = await OnPostgresAsync(address);
+        var token = await SqlAsync(address, $"select {StoredFacts.TokenSql}");
+        await using var commit = new NpgsqlConnection(address + ";Pooling=false");
+        await commit.OpenAsync(Cancel);
+        Assert.Equal(true, await EnterAsync());
+
+        // The snapshot stays, as in a statement that was delayed between its snapshot and the gate.
+        await Sql.ScalarAsync(commit, "begin isolation level repeatable read; select 1", Cancel);
+        await silo.Store.RecoverAsync(hold: null, above: null, Cancel);
+        Assert.Equal(token, await Sql.ScalarAsync(commit, $"select {StoredFacts.TokenSql}", Cancel));
+        Assert.Equal(false, await EnterAsync());
+
+        Task<object?> EnterAsync() => Sql.ScalarAsync(commit, $"select {CommitGate.TryEnter(1)}", Cancel, Sql.Text(token));
+    }
+
+    [Fact]
+    public async Task Plain_updates_are_committed_after_a_recovery_that_was_rolled_back()
+    {
+        var address = await postgres.CreateDatabaseAsync(Cancel);
+        await using var silo = await OnPostgresAsync(address);
+        await silo.WriteAsync("a");
+        await SqlAsync(address, "begin; update actors.meta set value = value where key = 'stamp'; rollback");
+        Assert.Equal(2, await silo.WriteAsync("a"));
+    }
+
+    [Fact]
     public async Task A_recovery_waits_for_a_commit_that_has_passed_the_gate()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
