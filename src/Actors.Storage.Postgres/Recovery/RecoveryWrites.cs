@@ -59,10 +59,13 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
         => ChangeAsync(connection, facts, closesGate: true, () => MoveAsync(connection, stamp, 0, cancellationToken), cancellationToken);
 
     internal Task<bool> StampAsync(NpgsqlConnection connection, StoredFacts facts, ServerStamp stamp, CancellationToken cancellationToken)
-    {
-        return ChangeAsync(connection, facts, closesGate: false, WriteAsync, cancellationToken);
+        => ChangeAsync(connection, facts, closesGate: false, () => SetStampAsync(connection, stamp, cancellationToken), cancellationToken);
 
-        Task WriteAsync() => PostgresSchema.SetMetaAsync(connection, MetaKeys.Stamp, stamp.ToString(), cancellationToken);
+    // Not "on conflict do update": that leaves xmax set in the new row, and CommitGate.TryEnter would always fail.
+    private static async Task SetStampAsync(NpgsqlConnection connection, ServerStamp stamp, CancellationToken cancellationToken)
+    {
+        await Sql.ScalarAsync(connection, $"delete from actors.meta where key = '{MetaKeys.Stamp}'", cancellationToken).ConfigureAwait(false);
+        await PostgresSchema.SetMetaAsync(connection, MetaKeys.Stamp, stamp.ToString(), cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<bool> ChangeAsync(
@@ -113,7 +116,7 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
 
     private async Task MoveAsync(NpgsqlConnection connection, ServerStamp stamp, long positionMin, CancellationToken cancellationToken)
     {
-        await PostgresSchema.SetMetaAsync(connection, MetaKeys.Stamp, stamp.ToString(), cancellationToken).ConfigureAwait(false);
+        await SetStampAsync(connection, stamp, cancellationToken).ConfigureAwait(false);
         await Sql.ScalarAsync(connection, RaiseOffset, cancellationToken, Sql.Long(positionMin)).ConfigureAwait(false);
         await PostgresSchema.ExcludeEarlierBuildsAsync(connection, cancellationToken).ConfigureAwait(false);
         await TryAlterAsync(connection, FenceFunction.Replace, "check_fence accepts old leases until they expire", cancellationToken)

@@ -85,6 +85,10 @@ public sealed class EpochTests(SharedPostgres postgres)
         Assert.Equal(token, await Sql.ScalarAsync(commit, $"select {StoredFacts.TokenSql}", Cancel));
         Assert.Equal(false, await EnterAsync());
 
+        await Sql.ScalarAsync(commit, "rollback", Cancel);
+        token = await SqlAsync(address, $"select {StoredFacts.TokenSql}");
+        Assert.Equal(true, await EnterAsync());
+
         Task<object?> EnterAsync() => Sql.ScalarAsync(commit, $"select {CommitGate.TryEnter(1)}", Cancel, Sql.Text(token));
     }
 
