@@ -215,7 +215,7 @@ public sealed class RestoreTests
         await using var node = await RestoredNode.StartAsync();
         using var script = new Script();
         var server = node.Host.Http.BaseAddress!;
-        var first = script.RunAsync(server, "actors lock run l --ttl 6s -- sleep 1000");
+        var first = script.RunAsync(server, "actors lock run l --ttl 15s --grace 1s -- sleep 1000");
         await Eventually.ReadAsync(() => node.Client.Locks.DescribeAsync("l", null, Cancel), renewed => renewed.Version >= 3);
         var epoch = await node.RecoverAsync(RestoredNode.Hold);
         Assert.Contains("The store was restored from a backup.", await first, StringComparison.Ordinal);
