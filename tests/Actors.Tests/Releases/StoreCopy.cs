@@ -39,6 +39,9 @@ internal sealed class StoreCopy(string? postgres) : IDisposable
         if (postgres is not null)
         {
             await PostgresDump.LoadAsync(content, postgres, lastTransaction);
+
+            // A recording stands for a database that is upgraded in place. With the stamp of another one, it would count as restored.
+            await QueryAsync($"delete from actors.meta where key = '{MetaKeys.Stamp}'");
             return;
         }
 
