@@ -39,7 +39,7 @@ internal static class RecordWrites
             _ = command.Receipts();
             if (command.After.State is not { } state) return null;
             _ = type.Facets(state);
-            return TooLarge(StateJson.Write(state)) is { } large ? new RecordTooLargeException(large, RecordWrite.StateBytesMax) : null;
+            return TooLarge(SecondFormat.Write(state)) is { } large ? new RecordTooLargeException(large, RecordWrite.StateBytesMax) : null;
         }
         catch (Exception exception)
         {
@@ -66,7 +66,7 @@ internal static class RecordWrites
             ExpectedVersion = from.Image.Version,
             VersionStep = checked((int)(to.Version - Math.Max(from.Image.Version, from.Image.Epoch))),
             Epoch = from.Image.Epoch,
-            State = to.State is null ? "" : StateJson.Write(to.State),
+            State = to.State is null ? "" : SecondFormat.Write(to.State),
             Status = facets.Status,
             Tags = facets.Tags,
             Start = StoredStarts.Of(to.State),

@@ -16,8 +16,9 @@ internal static partial class StoredRows
     internal static TState Read<TState>(StoredRecord row, DateTimeOffset? now = null)
         where TState : class
     {
-        RefuseUnknownFormat(row);
-        var json = typeof(TState) == typeof(LockState) ? LegacyLocks.Upgrade(row.State) : row.State;
+        var json = SecondFormat.Unwrap(row.State);
+        RefuseUnknownFormat(row.Key, json);
+        if (typeof(TState) == typeof(LockState)) json = LegacyLocks.Upgrade(json);
         object state = StateJson.Read<TState>(json);
         return (TState)(state switch
         {
@@ -27,13 +28,13 @@ internal static partial class StoredRows
         });
     }
 
-    private static void RefuseUnknownFormat(StoredRecord row)
+    private static void RefuseUnknownFormat(RecordKey key, string json)
     {
-        var format = Format().Match(row.State).Groups[1];
+        var format = Format().Match(json).Groups[1];
         if (!format.Success || format.Value == "1") return;
         throw new RecordFaultException(
             ActorsErrorCode.Unavailable,
-            $"'{row.Key}' has the format {format.Value}, but this silo only reads format 1. Nothing was changed. "
+            $"'{key}' has the format {format.Value}, which this silo cannot read. Nothing was changed. "
             + "Upgrade all silos to the release that wrote it.");
     }
 
