@@ -7,7 +7,8 @@ ENV DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 COPY --chown=app:app . source/
 RUN dotnet publish source/silo/Actors.Silo.csproj -c Release -o publish -nologo && mkdir data
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0-noble-chiseled
+# "extra" has the time zones that schedules need.
+FROM mcr.microsoft.com/dotnet/aspnet:10.0-noble-chiseled-extra
 WORKDIR /app
 COPY --from=build /home/app/publish .
 # The only folder that is written to, and only by an embedded node. The silos of a cluster keep their state in PostgreSQL.

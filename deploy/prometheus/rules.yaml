@@ -166,6 +166,18 @@ groups:
           description: >-
             A commit does not end, so later events are held back. In PostgreSQL, look for sessions of the application 'actors-commits' in pg_stat_activity. With
             wait_event 'SyncRep', a synchronous standby does not respond.
+      - alert: ActorsTimersFail
+        expr: sum by (actors_entity_type) (increase(actors_entity_timers_total{outcome="failed"}[15m])) > 0
+        labels: {severity: warn}
+        annotations:
+          summary: Timers of {{ $labels.actors_entity_type }} fail, and are retried.
+          description: GET /v1/overview names the entities. Deploy a build that can execute their commands, or cancel the timers.
+      - alert: ActorsScheduledRunsFail
+        expr: sum by (outcome) (increase(actors_schedule_runs_total{outcome=~"failed|skipped"}[1h])) > 0
+        labels: {severity: warn}
+        annotations:
+          summary: Runs of schedules have ended as {{ $labels.outcome }}.
+          description: GET /v1/schedules shows their codes. Fix the cause, then run the schedule with 'actors schedule run'.
       - alert: ActorsSubscriptionLags
         expr: max by (subscription) (actors_subscription_lag_seconds) > 60
         for: 5m

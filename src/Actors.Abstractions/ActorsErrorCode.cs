@@ -126,6 +126,9 @@ public enum ActorsErrorCode
     /// <summary>The entity already keeps the tokens of the maximum number of fences.</summary>
     TooManyFences = 45,
 
+    /// <summary>The command would give the entity more timers than it can have.</summary>
+    TooManyTimers = 46,
+
     /// <summary>No saga definition with this name is registered.</summary>
     UnknownSagaDefinition = 50,
 
@@ -164,4 +167,10 @@ public enum ActorsErrorCode
 
     /// <summary>The token of a service is not valid, or was used before.</summary>
     InvalidToken = 82,
+
+    /// <summary>The schedule can never run, for example because of its cron expression or its time zone.</summary>
+    InvalidSchedule = 100,
+
+    /// <summary>The schedule's last run has not ended.</summary>
+    ScheduleBusy = 101,
 }

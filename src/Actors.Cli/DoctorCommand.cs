@@ -87,6 +87,22 @@ internal static class DoctorCommand
             var (finding, advice) = Explain(subscription!);
             add(false, $"The subscription '{subscription!["name"]}' {finding}. {subscription["detail"]}".TrimEnd(), advice);
         }
+
+        foreach (var timer in overview["timerProblems"]?.AsArray() ?? [])
+        {
+            add(
+                false,
+                $"The timer '{timer!["timer"]}' of the {timer["type"]} '{timer["id"]}' has failed with '{timer["code"]}', and is retried.",
+                $"See why: {Shell.Command("actors entity timers", $"{timer["type"]}", $"{timer["id"]}")}");
+        }
+
+        foreach (var schedule in overview["scheduleProblems"]?.AsArray() ?? [])
+        {
+            add(
+                false,
+                $"The last run of the schedule '{schedule!["name"]}' was not done: '{schedule["code"]}'.",
+                $"See why: {Shell.Command("actors schedule runs", $"{schedule["name"]}")}");
+        }
     }
 
     private static async Task ExamineStoreAsync(ApiClient api, Action<bool, string, string?> add, CancellationToken cancellationToken)

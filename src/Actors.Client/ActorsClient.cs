@@ -38,6 +38,7 @@ public sealed class ActorsClient : IAsyncDisposable, IDisposable
         Leaders = new Leaders.LeaderClient(held, time);
         Locks = new Locks.LockClient(held, time, _session);
         Sagas = new Sagas.SagaClient(calls, time);
+        Schedules = new Schedules.ScheduleClient(calls);
         Subscriptions = new Subscriptions.SubscriptionClient(calls, time);
     }
 
@@ -55,6 +56,9 @@ public sealed class ActorsClient : IAsyncDisposable, IDisposable
 
     /// <summary>Sagas: sequences of steps that either all complete or are compensated.</summary>
     public Sagas.SagaClient Sagas { get; }
+
+    /// <summary>Schedules, which start a saga or send a command at fixed times.</summary>
+    public Schedules.ScheduleClient Schedules { get; }
 
     /// <summary>Sessions that callers manage themselves. Locks use the client's own session.</summary>
     public Sessions.SessionClient Sessions { get; }

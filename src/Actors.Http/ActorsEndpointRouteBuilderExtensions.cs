@@ -9,6 +9,7 @@ using Actors.Locks;
 using Actors.Overview;
 using Actors.Requests;
 using Actors.Sagas;
+using Actors.Schedules;
 using Actors.Security;
 using Actors.Sessions;
 using Actors.Subscriptions;
@@ -100,6 +101,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         essential.MapOverview();
         essential.MapPartitions();
         v1.MapSagas();
+        v1.MapSchedules();
         v1.MapServices();
         essential.MapSubscriptions();
         essential.MapSessions();

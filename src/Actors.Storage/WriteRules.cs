@@ -7,7 +7,8 @@ internal static class WriteRules
 {
     internal const int RequestIdLengthMax = 512;
     private const int FacetLengthMax = 512;
-    private const int TagsMax = 32;
+    // Those of a user, and one that marks an entity with a failed timer.
+    private const int TagsMax = 33;
 
     // More than any use needs, and within the range of every database's calendar.
     private static readonly TimeSpan FarthestMax = TimeSpan.FromDays(36_500);

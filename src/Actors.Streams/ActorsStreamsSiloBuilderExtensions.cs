@@ -52,6 +52,7 @@ public static class ActorsStreamsSiloBuilderExtensions
             services.GetRequiredService<ActorsClient>().Events,
             services.GetRequiredService<TimeProvider>(),
             services.GetRequiredService<ILogger<StreamQueue>>()));
+        silo.Services.AddSingleton(new SubscriberName(SubscriptionPrefix + name));
         silo.Services.AddSingleton<IHostedService>(services => ActivatorUtilities.CreateInstance<StreamService>(
             services, SubscriptionPrefix + name, options, services.GetRequiredKeyedService<StreamAdapter>(name)));
         return silo.AddPersistentStreams(name, (services, _) => services.GetRequiredKeyedService<StreamAdapter>(name), Configure);

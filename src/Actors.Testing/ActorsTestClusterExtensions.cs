@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Actors;
+using Actors.Testing;
 using Actors.Testing.Storage;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -54,6 +55,21 @@ public static class ActorsTestClusterExtensions
     {
         ArgumentNullException.ThrowIfNull(client);
         return client.ServiceProvider.GetRequiredService<ActorsClient>();
+    }
+
+    /// <inheritdoc cref="ActorsTestHost.SettleAsync"/>
+    public static Task SettleAsync(this InProcessTestCluster cluster, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        return Settling.SettleAsync([.. cluster.GetActiveSilos().Select(silo => silo.ServiceProvider)], timeout, cancellationToken);
+    }
+
+    /// <inheritdoc cref="ActorsTestHost.SettleAsync"/>
+    public static Task SettleAsync(this TestCluster cluster, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        var silos = cluster.GetActiveSilos().OfType<InProcessSiloHandle>().Select(silo => silo.ServiceProvider);
+        return Settling.SettleAsync([.. silos], timeout, cancellationToken);
     }
 
     private static Action<ISiloBuilder> Silos(Action<ActorsBuilder>? configure)

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Actors.Calls;
+using Actors.Hosting;
 using Actors.Storage;
 using Actors.Testing.Storage;
 using Microsoft.AspNetCore.Builder;
@@ -26,7 +27,6 @@ namespace Actors.Testing;
 public sealed class ActorsTestHost : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan SettleMax = TimeSpan.FromSeconds(30);
 
     private readonly Action<ActorsBuilder>? _actors;
     private readonly Action<ISiloBuilder>? _silo;
@@ -99,8 +99,8 @@ public sealed class ActorsTestHost : IAsyncDisposable
 
     /// <summary>
     /// Moves the clock of the node and its client forward, as if the machine had been suspended for that time. Leases expire, also those of
-    /// locks that the test holds. Returns when expired entities are deleted, and sagas that were waiting have continued. Timers and
-    /// reminders of your own grains fire too, but may still be running.
+    /// locks that the test holds. Returns when due timers have fired, due schedules have run once, expired entities are deleted, and sagas
+    /// that were waiting have continued. Timers and reminders of your own grains fire too, but may still be running.
     /// </summary>
     /// <exception cref="InvalidOperationException">The test has registered its own <see cref="TimeProvider"/>.</exception>
     public async Task AdvanceAsync(TimeSpan time)
@@ -114,13 +114,18 @@ public sealed class ActorsTestHost : IAsyncDisposable
         while (_reminders.AreRunning(silo)) await Task.Delay(Pause).ConfigureAwait(false);
         _clock.Advance(time);
         var now = _clock.GetUtcNow();
-        var started = TimeProvider.System.GetTimestamp();
-        while (await FindDueAsync(now).ConfigureAwait(false) is { } due)
-        {
-            if (TimeProvider.System.GetElapsedTime(started) > SettleMax) throw new TimeoutException($"'{due.Key}' is due, but could not be handled.");
-            await Task.Delay(Pause).ConfigureAwait(false);
-        }
+        await Settling.UntilNoneAsync(() => FindDueAsync(now), timeout: null, CancellationToken.None).ConfigureAwait(false);
     }
+
+    /// <summary>
+    /// Waits until sagas, timers, schedules and subscribers have nothing to do. What needs time to pass, a signal or an operator counts as
+    /// settled: a saga that waits or is stuck, a timer that is not due, a dead letter, and a retry that is more than 4 s away.
+    /// </summary>
+    /// <param name="timeout">How long to wait. Default: 30 s.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="TimeoutException">Something is still at work. The message names it.</exception>
+    public Task SettleAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+        => Settling.SettleAsync([Services], timeout, cancellationToken);
 
     /// <summary>
     /// Loses the database's reply to the next change of an entity, lock, role, saga or grain: the change is stored, but the node cannot know.
@@ -163,6 +168,11 @@ public sealed class ActorsTestHost : IAsyncDisposable
         _node.MapServer();
         await _node.StartAsync().ConfigureAwait(false);
         Http = new HttpClient { BaseAddress = new Uri(_node.Urls.First()), Timeout = TimeSpan.FromSeconds(90) };
+
+        // Otherwise a test could move the clock before its schedules exist.
+        var work = new UnfinishedWork([Services]);
+        await Settling.UntilNoneAsync(() => Task.FromResult(work.FindUnstoredSchedule()), timeout: null, CancellationToken.None)
+            .ConfigureAwait(false);
     }
 
     // Handles of entities and sagas call the node that was started last. What a process holds ends with its own node.
@@ -216,10 +226,11 @@ public sealed class ActorsTestHost : IAsyncDisposable
         await node.DisposeAsync().ConfigureAwait(false);
     }
 
-    private async Task<DueRecord?> FindDueAsync(DateTimeOffset now)
+    private async Task<string?> FindDueAsync(DateTimeOffset now)
     {
         var scans = Services.GetRequiredService<IRecordStore>().ScanDue(SlotRange.All, 1, CancellationToken.None);
         var due = await Task.WhenAll(scans).ConfigureAwait(false);
-        return due.SelectMany(records => records).Where(record => record.DueAt <= now).Select(record => (DueRecord?)record).FirstOrDefault();
+        return due.SelectMany(records => records).Where(record => record.DueAt <= now)
+            .Select(record => $"'{record.Key}' is due, but could not be handled.").FirstOrDefault();
     }
 }

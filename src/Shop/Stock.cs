@@ -15,9 +15,12 @@ namespace Shop;
 public sealed class Stock : Entity<StockState>,
     IHandle<Restock, StockLevel>,
     IHandle<Reserve, StockLevel>,
+    IHandle<Hold, StockLevel>,
     IHandle<Release, StockLevel>,
     IHandle<Sell, StockLevel>
 {
+    private const int HoldMinutesMax = 24 * 60;
+
     public HandlerResult<StockLevel> Handle(Restock command)
     {
         if (command.Quantity < 1) return RefuseQuantity(command.Quantity);
@@ -34,23 +37,27 @@ public sealed class Stock : Entity<StockState>,
         if (command.Quantity < 1) return RefuseQuantity(command.Quantity);
         if (State.Reservations.TryGetValue(command.OrderId, out var reserved))
         {
-            // A repeat with the same quantity succeeds, because the pieces are already reserved.
-            return reserved == command.Quantity
-                ? Reply(State.ToLevel())
-                : Refuse("already-reserved", $"Order {command.OrderId} has already reserved {reserved} of {Id}. Release them first.");
+            if (reserved != command.Quantity) return RefuseReserved(command.OrderId, reserved);
+
+            // The pieces are already reserved. If they were only held, they now stay reserved.
+            return IsHeld(command.OrderId) ? Update(State).Unschedule(command.OrderId) : Reply(State.ToLevel());
         }
 
-        if (State.Available < command.Quantity)
-        {
-            return Refuse("out-of-stock", $"{command.Quantity} of {Id} were requested, but only {State.Available} are available.");
-        }
+        return State.Available < command.Quantity ? RefuseOutOfStock(command.Quantity) : Update(Take(command.OrderId, command.Quantity));
+    }
 
-        return Update(State with
-        {
-            Available = State.Available - command.Quantity,
-            Reserved = State.Reserved + command.Quantity,
-            Reservations = State.Reservations.Add(command.OrderId, command.Quantity),
-        });
+    public HandlerResult<StockLevel> Handle(Hold command)
+    {
+        if (command.Quantity < 1) return RefuseQuantity(command.Quantity);
+        if (command.Minutes is not (> 0 and <= HoldMinutesMax)) return Refuse("invalid-time", $"Hold for up to {HoldMinutesMax} minutes.");
+
+        // A hold can be extended, but a reservation without an end keeps that.
+        var isReserved = State.Reservations.TryGetValue(command.OrderId, out var reserved);
+        if (isReserved && (reserved != command.Quantity || !IsHeld(command.OrderId))) return RefuseReserved(command.OrderId, reserved);
+        if (!isReserved && State.Available < command.Quantity) return RefuseOutOfStock(command.Quantity);
+
+        return Update(isReserved ? State : Take(command.OrderId, command.Quantity))
+            .Schedule(command.OrderId, TimeSpan.FromMinutes(command.Minutes), new Release(command.OrderId));
     }
 
     public HandlerResult<StockLevel> Handle(Release command)
@@ -61,7 +68,7 @@ public sealed class Stock : Entity<StockState>,
             Available = State.Available + reserved,
             Reserved = State.Reserved - reserved,
             Reservations = State.Reservations.Remove(command.OrderId),
-        });
+        }).Unschedule(command.OrderId);
     }
 
     public HandlerResult<StockLevel> Handle(Sell command)
@@ -76,13 +83,28 @@ public sealed class Stock : Entity<StockState>,
             Reserved = State.Reserved - reserved,
             Sold = State.Sold + reserved,
             Reservations = State.Reservations.Remove(command.OrderId),
-        });
+        }).Unschedule(command.OrderId);
     }
 
     private static HandlerResult<StockLevel> Update(StockState next) => Update(next, next.ToLevel());
 
     private static HandlerRefusal RefuseQuantity(int quantity)
         => Refuse("invalid-quantity", $"The quantity must be at least 1, but is {quantity}.");
+
+    private bool IsHeld(string orderId) => Context.Timers.ContainsKey(orderId);
+
+    private StockState Take(string orderId, int quantity) => State with
+    {
+        Available = State.Available - quantity,
+        Reserved = State.Reserved + quantity,
+        Reservations = State.Reservations.Add(orderId, quantity),
+    };
+
+    private HandlerRefusal RefuseReserved(string orderId, int reserved)
+        => Refuse("already-reserved", $"Order {orderId} has already reserved {reserved} of {Id}. Release them first.");
+
+    private HandlerRefusal RefuseOutOfStock(int quantity)
+        => Refuse("out-of-stock", $"{quantity} of {Id} were requested, but only {State.Available} are available.");
 }
 
 /// <summary>Adds new pieces to the stock.</summary>
@@ -93,6 +115,12 @@ public sealed record Restock(int Quantity) : ICommand<Stock, StockLevel>;
 /// <param name="OrderId">The order's id.</param>
 /// <param name="Quantity">How many pieces, at least 1.</param>
 public sealed record Reserve(string OrderId, int Quantity) : ICommand<Stock, StockLevel>;
+
+/// <summary>Reserves pieces for a while. A timer releases them, unless they are reserved or sold before.</summary>
+/// <param name="OrderId">The order's id.</param>
+/// <param name="Quantity">How many pieces, at least 1.</param>
+/// <param name="Minutes">For how long, up to a day.</param>
+public sealed record Hold(string OrderId, int Quantity, double Minutes = 10) : ICommand<Stock, StockLevel>;
 
 /// <summary>Makes the pieces that an order has reserved available again.</summary>
 /// <param name="OrderId">The order's id.</param>

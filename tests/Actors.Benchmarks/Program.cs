@@ -11,6 +11,7 @@ using Actors.Benchmarks.Nodes;
 using Actors.Benchmarks.Pages;
 using Actors.Benchmarks.Reports;
 using Actors.Benchmarks.Sagas;
+using Actors.Benchmarks.Timers;
 using Actors.Benchmarks.Webhooks;
 using Actors.Benchmarks.Writes;
 
@@ -34,6 +35,7 @@ else if (options.Events) await EventLines.RunAsync(options, interrupted.Token);
 else if (options.Memory) return await MemoryBench.RunAsync(interrupted.Token) ? 0 : 1;
 else if (options.Backup) await BackupLines.RunAsync(options, interrupted.Token);
 else if (options.Pages) await PageLines.RunAsync(options, interrupted.Token);
+else if (options.Timers) await TimerLines.RunAsync(options, interrupted.Token);
 else if (options.Webhooks) await WebhookLines.RunAsync(options.Length, interrupted.Token);
 else if (options.SagaSteps || options.SagaWaits) await RunSagasAsync(options, interrupted.Token);
 else if (options.Locks != LockWork.None) await LockLines.RunAsync(options, interrupted.Token);

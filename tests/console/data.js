@@ -51,6 +51,8 @@ async function waitForStuck(count) {
 }
 
 export async function create() {
+  const leapDay = { type: 'counter', id: 'leap-days', name: 'add', body: { amount: 1 } };
+  await call('PUT', '/v1/schedules/count-leap-days', { cron: '0 12 29 2 *', to: { command: leapDay } });
   for (const sku of ['apple', 'basil', 'cherry']) await call('POST', `/v1/entities/stock/${sku}/commands/restock`, { quantity: 400 });
   await call('POST', '/v1/entities/carrier/alpine-post/commands/set-closed', { isClosed: true });
   await call('PUT', '/v1/entities/document/settings', { currency: 'CHF', shipping: { freeFrom: 60, carriers: ['blue-van', 'alpine-post'] } });

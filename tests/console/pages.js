@@ -23,6 +23,8 @@ const pages = {
   '/entities': ['td', 'settings'],
   '/entities/document/settings': ['.json', 'freeFrom'],
   '/entities/counter/visits': ['.json', '41'],
+  '/schedules': ['td', 'count-leap-days'],
+  '/schedules/count-leap-days': ['.details li', '29 Feb'],
   '/events?type=saga-stuck': ['td', 'saga-stuck'],
   '/events/page-on-call': ['.details td', 'The paging service has rejected the API key.'],
   '/cluster': ['td', 'active'],

@@ -15,6 +15,7 @@ after(async () => {
 
 await import('./pages.js');
 await import('./use.js');
+await import('./timers.js');
 await import('./numbers.js');
 await import('./problems.js');
 await import('./sign-in.js');

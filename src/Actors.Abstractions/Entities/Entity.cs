@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.ComponentModel;
 
 namespace Actors.Entities;
@@ -84,7 +85,11 @@ public abstract class Entity<TState>
 /// <param name="State">The state, or null if the entity does not exist yet.</param>
 /// <param name="Now">The current time of the database's clock.</param>
 public sealed record EntityContext<TState>(string Id = "", TState? State = null, DateTimeOffset Now = default)
-    where TState : class;
+    where TState : class
+{
+    /// <summary>When each of the entity's timers is due, by its name. A timer that is firing is no longer among them. Default: none.</summary>
+    public IReadOnlyDictionary<string, DateTimeOffset> Timers { get; init; } = ImmutableDictionary<string, DateTimeOffset>.Empty;
+}
 
 /// <summary>Implemented by an <see cref="Entity{TState}"/> for each command that it handles.</summary>
 /// <typeparam name="TCommand">The command: a plain record that implements <c>ICommand&lt;TEntity, TReply&gt;</c>.</typeparam>

@@ -24,4 +24,7 @@ public sealed record EntityDescription<TState>
 
     /// <summary>When the entity expires, by the database's clock; null if it never does.</summary>
     public required DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>The entity's timers, the next one first.</summary>
+    public ImmutableArray<TimerDescription> Timers { get; init; } = [];
 }

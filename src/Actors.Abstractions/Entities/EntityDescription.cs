@@ -7,6 +7,9 @@ namespace Actors.Entities;
 [GenerateSerializer, Immutable, Alias("Actors.Entities.EntityDescription")]
 public sealed record EntityDescription
 {
+    [Id(20)]
+    private readonly ImmutableArray<TimerDescription> _timers;
+
     /// <summary>The name of the entity type.</summary>
     [Id(0)]
     public required string Type { get; init; }
@@ -35,6 +38,14 @@ public sealed record EntityDescription
     [Id(6)]
     public required DateTimeOffset? ExpiresAt { get; init; }
 
+    /// <summary>The entity's timers, the next one first. A summary has none.</summary>
+    public ImmutableArray<TimerDescription> Timers
+    {
+        // A silo of an earlier release sends none.
+        get => _timers.IsDefault ? [] : _timers;
+        init => _timers = value;
+    }
+
     /// <summary>Reads the state. Unknown members are ignored, and missing ones get their default.</summary>
     /// <typeparam name="TState">The type of the state, as in <see cref="Entity{TState}"/>.</typeparam>
     /// <exception cref="JsonException">The state does not match <typeparamref name="TState"/>.</exception>
@@ -51,6 +62,7 @@ public sealed record EntityDescription
                 Tags = Tags,
                 UpdatedAt = UpdatedAt,
                 ExpiresAt = ExpiresAt,
+                Timers = Timers,
             };
         }
         catch (JsonException exception)

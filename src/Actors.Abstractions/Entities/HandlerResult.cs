@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Commands;
 
 namespace Actors.Entities;
 
@@ -24,8 +25,11 @@ public abstract record HandlerResult
     /// <summary>The new tags, at most 32 with 200 characters each; null keeps the current tags.</summary>
     public ImmutableArray<string>? Tags { get; init; }
 
-    /// <summary>The new time to live from now on; null keeps the current one.</summary>
+    /// <summary>The new time to live from now on; null keeps the current one, and <see cref="Timeout.InfiniteTimeSpan"/> removes it.</summary>
     public TimeSpan? Ttl { get; init; }
+
+    /// <summary>The timers that are set or cancelled with the change, in order. A result without a change cannot have any.</summary>
+    public ImmutableArray<HandlerTimer> Timers { get; init; } = [];
 }
 
 /// <summary>
@@ -65,6 +69,32 @@ public sealed record HandlerResult<TReply> : HandlerResult
     /// <summary>Sets the time to live from now on, 1 s to ten years. It replaces that of the entity type.</summary>
     public HandlerResult<TReply> ExpiringIn(TimeSpan ttl) => this with { Ttl = ttl };
 
+    /// <summary>Removes the time to live, also that of the entity type, until <see cref="ExpiringIn"/> sets one again.</summary>
+    public HandlerResult<TReply> NeverExpiring() => this with { Ttl = Timeout.InfiniteTimeSpan };
+
+    /// <summary>Sets a timer, which sends a command to this entity once. It replaces a timer of the same name.</summary>
+    /// <param name="name">The timer's name within the entity: 1 to 512 bytes of UTF-8 without control characters and '/'.</param>
+    /// <param name="delay">The time from now, up to ten years. With zero or less, the timer fires as soon as possible.</param>
+    /// <param name="command">A command that this entity handles.</param>
+    public HandlerResult<TReply> Schedule<TEntity>(string name, TimeSpan delay, ICommand<TEntity> command)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return With(new HandlerTimer(name) { Command = command, Delay = delay });
+    }
+
+    /// <summary>Sets a timer, which sends a command to this entity once. It replaces a timer of the same name.</summary>
+    /// <param name="name">The timer's name within the entity: 1 to 512 bytes of UTF-8 without control characters and '/'.</param>
+    /// <param name="at">The time, up to ten years from now. If it is in the past, the timer fires as soon as possible.</param>
+    /// <param name="command">A command that this entity handles.</param>
+    public HandlerResult<TReply> Schedule<TEntity>(string name, DateTimeOffset at, ICommand<TEntity> command)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return With(new HandlerTimer(name) { Command = command, At = at });
+    }
+
+    /// <summary>Cancels the timer of this name, if there is one.</summary>
+    public HandlerResult<TReply> Unschedule(string name) => With(new HandlerTimer(name));
+
     /// <summary>Converts a refusal to a result, so that handlers can return it.</summary>
     public static implicit operator HandlerResult<TReply>(HandlerRefusal refusal)
     {
@@ -79,6 +109,8 @@ public sealed record HandlerResult<TReply> : HandlerResult
     }
 
     private HandlerResult<TReply> With(HandlerEvent @event) => this with { Events = Events.Add(@event) };
+
+    private HandlerResult<TReply> With(HandlerTimer timer) => this with { Timers = Timers.Add(timer) };
 }
 
 /// <summary>What a handler's result does to the entity.</summary>
@@ -102,6 +134,20 @@ public enum HandlerChange
 /// <param name="Data">The event: a plain record.</param>
 /// <param name="LatestOnly">Whether only the last event of this type in a commit is published.</param>
 public sealed record HandlerEvent(string Type, object Data, bool LatestOnly);
+
+/// <summary>A timer that is set or cancelled with the change.</summary>
+/// <param name="Name">The timer's name within its entity.</param>
+public sealed record HandlerTimer(string Name)
+{
+    /// <summary>The command that the timer sends; null cancels the timer.</summary>
+    public object? Command { get; init; }
+
+    /// <summary>The time from now until the timer fires, unless <see cref="At"/> is set.</summary>
+    public TimeSpan Delay { get; init; }
+
+    /// <summary>When the timer fires; null if <see cref="Delay"/> says so.</summary>
+    public DateTimeOffset? At { get; init; }
+}
 
 /// <summary>Why a handler refused a command. A refusal changes nothing unless it is <see cref="Recording{TState}"/> a state.</summary>
 /// <param name="Code">A stable code in kebab case for the caller's program.</param>

@@ -16,7 +16,9 @@ public static class AuditEvents
         "lock-broken", "lock-permits-set", "lock-revoke-requested",
         "saga-cancelled", "saga-compensation-forced", "saga-defined", "saga-paused", "saga-resumed", "saga-retried",
         "saga-signalled", "saga-step-marked-done", "saga-terminated",
+        "schedule-created", "schedule-changed", "schedule-deleted", "schedule-paused", "schedule-resumed", "schedule-run-requested",
         "subscription-created", "subscription-changed", "subscription-deleted", "subscription-moved", "subscription-paused", "subscription-resumed",
+        "timer-cancelled", "timer-retried",
         "token-created", "token-revoked",
     ];
 

@@ -11,6 +11,12 @@ public sealed record ClusterOverview
     [Id(9)]
     private readonly ImmutableArray<SubscriptionProblem> _subscriptionProblems;
 
+    [Id(11)]
+    private readonly ImmutableArray<TimerProblem> _timerProblems;
+
+    [Id(12)]
+    private readonly ImmutableArray<ScheduleProblem> _scheduleProblems;
+
     /// <summary>When this was determined, by the clock of a silo. All callers within a second get the same overview, and callers of a large cluster for longer.</summary>
     [Id(0)]
     public required DateTimeOffset At { get; init; }
@@ -60,6 +66,20 @@ public sealed record ClusterOverview
         // A silo of an earlier release sends none.
         get => _subscriptionProblems.IsDefault ? [] : _subscriptionProblems;
         init => _subscriptionProblems = value;
+    }
+
+    /// <summary>The entities that have a failed timer, by type and id. At most 100.</summary>
+    public ImmutableArray<TimerProblem> TimerProblems
+    {
+        get => _timerProblems.IsDefault ? [] : _timerProblems;
+        init => _timerProblems = value;
+    }
+
+    /// <summary>The schedules that are not paused and whose last run was not done, by name. At most 100.</summary>
+    public ImmutableArray<ScheduleProblem> ScheduleProblems
+    {
+        get => _scheduleProblems.IsDefault ? [] : _scheduleProblems;
+        init => _scheduleProblems = value;
     }
 }
 

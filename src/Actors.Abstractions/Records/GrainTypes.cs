@@ -54,6 +54,12 @@ public static class GrainTypes
     /// <summary>Lists and counts sagas.</summary>
     public const string SagaIndex = "saga-index";
 
+    /// <summary>A schedule.</summary>
+    internal const string Schedule = "schedule";
+
+    /// <summary>Lists schedules.</summary>
+    internal const string ScheduleIndex = "schedule-index";
+
     /// <summary>A session.</summary>
     public const string Session = "session";
 

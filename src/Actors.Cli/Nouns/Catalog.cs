@@ -37,6 +37,13 @@ internal static class Catalog
             new("types", "Lists the types and their commands.", "GET /entity-types") { Items = "items", Columns = "type commands=commands.name" },
             new("list", "Lists the entities of a type.", "GET /entities/{TYPE}", Prefix, Tag) { Items = "items" },
             new("get", "Shows an entity.", "GET /entities/{TYPE}/{ID}"),
+            new("timers", "Lists the timers of an entity, the next one first.", "GET /entities/{TYPE}/{ID}/timers")
+            {
+                Items = "items",
+                Columns = "name command due=dueAt error=failure.code attempts=failure.attempts detail=failure.detail",
+            },
+            new("retry-timer", "Tries a failed timer again now.", "POST /entities/{TYPE}/{ID}/timers/{TIMER}/actions/retry", Why),
+            new("cancel-timer", "Removes a timer without firing it.", "POST /entities/{TYPE}/{ID}/timers/{TIMER}/actions/cancel", Why),
             new("send", "Sends a command to an entity, and prints its reply.", "POST /entities/{TYPE}/{ID}/commands/{COMMAND}", Version) { Json = "" }),
         new(
             "saga", "Sagas: steps that all complete, or are undone.", [new("DEFINITION", "definition", "/saga-definitions"), new("ID", "id", "/sagas?definition={DEFINITION}")],
@@ -64,6 +71,21 @@ internal static class Catalog
             new("cancel", "Undoes the steps that are done, and ends the saga.", "POST /sagas/{DEFINITION}/{ID}/actions/cancel", Why, Version),
             new("compensate", "Undoes the steps of a saga that is stuck at its pivot. Make sure that the pivot was not executed.", "POST /sagas/{DEFINITION}/{ID}/actions/compensate", Reason, Version),
             new("terminate", "Ends the saga as it is. Nothing is undone.", "POST /sagas/{DEFINITION}/{ID}/actions/terminate", Why, Version)),
+        new(
+            "schedule", "Schedules: start a saga or send a command at fixed times.", [new("NAME", "name", "/schedules?prefix=")],
+            "name status cron zone=timeZone seconds=intervalSeconds next=next.0 last=runs.0.status error=runs.0.code",
+            new("list", "Lists schedules.", "GET /schedules", Prefix) { Items = "items" },
+            new("get", "Shows a schedule with its next and last runs.", "GET /schedules/{NAME}"),
+            new("runs", "Lists the last runs, newest first.", "GET /schedules/{NAME}")
+            {
+                Items = "runs",
+                Columns = "id due=dueAt status missed code detail",
+            },
+            new("create", "Creates or replaces a schedule.", "PUT /schedules/{NAME}", Version) { Json = "" },
+            new("pause", "Leaves out all occurrences until it is resumed.", "POST /schedules/{NAME}/actions/pause", Why),
+            new("resume", "Continues with the next occurrence.", "POST /schedules/{NAME}/actions/resume", Why),
+            new("run", "Runs it once now.", "POST /schedules/{NAME}/actions/run", Why),
+            new("delete", "Deletes a schedule. Its sagas continue.", "DELETE /schedules/{NAME}")),
         new(
             "subscription", "Subscriptions: handle events, in order.", [new("NAME", "name", "/subscriptions?prefix=")],
             "name status events=events.types to failed=failed.key reason",

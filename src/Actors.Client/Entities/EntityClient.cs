@@ -80,6 +80,24 @@ public sealed class EntityClient
         };
     }
 
+    /// <summary>Cancels a timer of an entity, or retries one that has failed. Handlers set and cancel timers with their results.</summary>
+    /// <param name="type">The entity type, such as "stock".</param>
+    /// <param name="id">The entity's id.</param>
+    /// <param name="action">The timer, and what to do with it.</param>
+    /// <param name="cancellationToken">Stops waiting. The action may still be carried out.</param>
+    /// <exception cref="EntityRefusedException">The entity has no such timer, or the action is invalid.</exception>
+    /// <exception cref="ActorsException">The call failed; see <see cref="ActorsException.Code"/>.</exception>
+    public async Task ActOnTimerAsync(string type, string id, ActOnTimer action, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(action);
+        if (Validate(type, id) is { } wrong) throw new EntityRefusedException(type, id, wrong);
+        var grain = _calls.Grain<ITimerGrain>(EntityAttribute.KindOf(type), id);
+        var request = action with { RequestId = action.RequestId ?? RequestIds.New() };
+        var reply = await _calls.InvokeAsync(attempt => grain.ActOnTimerAsync(request, attempt), repeatable: true, cancellationToken)
+            .ConfigureAwait(false);
+        if (reply is CommandReply.Refused refused) throw new EntityRefusedException(type, id, refused.Refusal);
+    }
+
     /// <summary>Returns one page of entities, ordered by id. <see cref="EntityDescription.As{TState}"/> reads their states.</summary>
     /// <exception cref="ActorsException">The entity type is unknown, or the request is invalid.</exception>
     public Task<Page<EntityDescription>> ListAsync(ListEntities request, CancellationToken cancellationToken = default)

@@ -30,6 +30,7 @@ public static class SubscriberExtensions
         configure(options);
         options.Check(name);
         var settings = options.ToSettings(name, inBatches: typeof(TSubscriber).IsAssignableTo(typeof(IBatchSubscriber)));
+        services.AddSingleton(new SubscriberName(name));
         return services.AddSingleton<IHostedService>(provider => new SubscriberService(settings, options, HandleAsync, provider));
 
         static Task HandleAsync(IServiceProvider scope, IReadOnlyList<EventContext> events, CancellationToken cancellationToken)
@@ -39,3 +40,6 @@ public static class SubscriberExtensions
         }
     }
 }
+
+/// <summary>The name of a subscriber that this process has added.</summary>
+internal sealed record SubscriberName(string Name);

@@ -20,8 +20,18 @@ import { Leaders } from './pages/leaders.js';
 import { Locks } from './pages/locks.js';
 import { Overview } from './pages/overview.js';
 import { Sagas } from './pages/sagas.js';
+import { Schedules } from './pages/schedules.js';
 
-const pages = { overview: Overview, locks: Locks, leaders: Leaders, sagas: Sagas, entities: Entities, events: Events, cluster: Cluster };
+const pages = {
+  overview: Overview,
+  locks: Locks,
+  leaders: Leaders,
+  sagas: Sagas,
+  entities: Entities,
+  schedules: Schedules,
+  events: Events,
+  cluster: Cluster,
+};
 
 /** The right that each page needs, at least for some names. Others are left out of the navigation. */
 const needs = {
@@ -30,6 +40,7 @@ const needs = {
   leaders: 'roles:see:*',
   sagas: 'sagas:see:*',
   entities: 'entities:read:*',
+  schedules: 'schedules:see:*',
   events: '*:read:*',
   cluster: 'cluster:see:*',
 };

@@ -30,6 +30,8 @@ internal static class OverviewEndpoints
             [.. overview.VacantGroups.Select(group => new VacantGroupBody(group.Group, group.Partitions, group.Since))],
             [.. overview.ContendedLocks.Select(LockBodies.Of)],
             [.. overview.SubscriptionProblems.Select(problem => Of(problem, Caller.Of(http)))],
+            [.. overview.TimerProblems.Select(timer => new TimerProblemBody(timer.Type, timer.Id, timer.Timer, timer.Code, timer.Since))],
+            [.. overview.ScheduleProblems.Select(schedule => new ScheduleProblemBody(schedule.Name, schedule.Code, schedule.Since))],
             overview.EndedSagasCountedAt));
     }
 
@@ -70,6 +72,8 @@ internal static class OverviewEndpoints
     /// <param name="SubscriptionProblems">
     /// The first 100 subscriptions that have stopped, have dead letters, or are over a minute behind.
     /// </param>
+    /// <param name="TimerProblems">The first 100 entities with a timer whose command could not be executed.</param>
+    /// <param name="ScheduleProblems">The first 100 schedules whose last run has failed, was skipped, or is being retried.</param>
     /// <param name="EndedSagasCountedAt">
     /// When the sagas that have ended were counted, if that was before 'at'. With 10,000 sagas or more, this is done at most once a minute.
     /// </param>
@@ -84,7 +88,23 @@ internal static class OverviewEndpoints
         IReadOnlyList<VacantGroupBody> VacantGroups,
         IReadOnlyList<LockBodies.LockBody> ContendedLocks,
         IReadOnlyList<SubscriptionProblemBody> SubscriptionProblems,
+        IReadOnlyList<TimerProblemBody> TimerProblems,
+        IReadOnlyList<ScheduleProblemBody> ScheduleProblems,
         DateTimeOffset? EndedSagasCountedAt);
+
+    /// <summary>An entity with a timer that has failed.</summary>
+    /// <param name="Type">The entity's type.</param>
+    /// <param name="Id">The entity's id.</param>
+    /// <param name="Timer">The timer that has been due for the longest time.</param>
+    /// <param name="Code">Why it has failed.</param>
+    /// <param name="Since">When it was due.</param>
+    internal sealed record TimerProblemBody(string Type, string Id, string Timer, string Code, DateTimeOffset Since);
+
+    /// <summary>A schedule that needs attention.</summary>
+    /// <param name="Name">Its name.</param>
+    /// <param name="Code">Why its last run was not done.</param>
+    /// <param name="Since">When that run was due.</param>
+    internal sealed record ScheduleProblemBody(string Name, string Code, DateTimeOffset Since);
 
     /// <summary>A subscription that needs attention.</summary>
     /// <param name="Name">Its name.</param>

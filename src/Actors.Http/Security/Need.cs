@@ -17,6 +17,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
     internal const string Locks = "locks";
     internal const string Roles = "roles";
     internal const string Sagas = "sagas";
+    internal const string Schedules = "schedules";
     internal const string Services = "services";
     internal const string Sessions = "sessions";
     internal const string Signals = "signals";
@@ -75,6 +76,8 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["GetEntity"] = One(Entities, Verb.Read, "type", "id"),
         ["ListEntities"] = Many(Entities, Verb.Read, "type"),
         ["CountEntities"] = Many(Entities, Verb.See, "type"),
+        ["ListTimers"] = One(Entities, Verb.Read, "type", "id"),
+        ["ActOnTimer"] = One(Entities, Verb.Operate, "type", "id"),
         ["ListEntityTypes"] = One(Cluster, Verb.See),
 
         ["StartSaga"] = One(Sagas, Verb.Start, "definition", "id"),
@@ -92,6 +95,14 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
 
         // Its steps leave the cluster, or are commands to anything.
         ["PutSagaDefinition"] = One(Right.All, Verb.Write),
+
+        ["DescribeSchedule"] = One(Schedules, Verb.See, "name"),
+        ["ListSchedules"] = Many(Schedules, Verb.See),
+        ["ActOnSchedule"] = One(Schedules, Verb.Operate, "name"),
+        ["DeleteSchedule"] = One(Schedules, Verb.Operate, "name"),
+
+        // Its runs are commands to anything.
+        ["PutSchedule"] = One(Right.All, Verb.Write),
 
         ["DescribeSubscription"] = One(Subscriptions, Verb.See, "name"),
         ["ListSubscriptions"] = Many(Subscriptions, Verb.See),
@@ -163,6 +174,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
             GrainTypes.PartitionGroup => Groups,
             GrainTypes.Role => Roles,
             GrainTypes.Saga => Sagas,
+            GrainTypes.Schedule => Schedules,
             GrainTypes.Session => Sessions,
             GrainTypes.Subscription => Subscriptions,
             _ => Right.All,

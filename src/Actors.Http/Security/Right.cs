@@ -11,8 +11,8 @@ internal sealed record Right(string Area, Verb Verb, string Pattern)
     /// <summary>The areas, which are called like the addresses of the API.</summary>
     private static readonly FrozenSet<string> Areas = new[]
     {
-        All, Need.Cluster, Need.Entities, Need.Groups, Need.Locks, Need.Roles, Need.Sagas, Need.Services, Need.Sessions, Need.Signals,
-        Need.Subscriptions,
+        All, Need.Cluster, Need.Entities, Need.Groups, Need.Locks, Need.Roles, Need.Sagas, Need.Schedules, Need.Services, Need.Sessions,
+        Need.Signals, Need.Subscriptions,
     }.ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>Everything.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Reflection;
 using Actors.Commands;
 using Actors.Records;
@@ -12,7 +13,7 @@ internal abstract class EntityCommand
     internal abstract object Value { get; }
 
     /// <summary>Calls the user's handler and validates what it returns. Nothing is changed yet.</summary>
-    internal abstract EntityOutcome Handle(string id, EntityValue? state, DateTimeOffset now);
+    internal abstract EntityOutcome Handle(string id, EntityValue? state, DateTimeOffset now, ImmutableList<StoredTimer>? timers = null);
 }
 
 internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(TCommand command, string body) : EntityCommand
@@ -29,13 +30,15 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(TCommand 
 
     internal override object Value => command;
 
-    internal override EntityOutcome Handle(string id, EntityValue? state, DateTimeOffset now)
+    internal override EntityOutcome Handle(string id, EntityValue? state, DateTimeOffset now, ImmutableList<StoredTimer>? timers = null)
     {
-        var entity = new TEntity { Context = new EntityContext<TState>(id, state?.As<TState>(), now) };
+        var context = new EntityContext<TState>(id, state?.As<TState>(), now) { Timers = TimerList.DueTimes(timers) };
+        var entity = new TEntity { Context = context };
 
         // A handler may run more than once. If it can change the command, each run gets its own copy.
         var result = entity.Handle(Immutability.Of<TCommand>() ? command : ActorsJson.Read<TCommand>(body));
         var fault = result is null ? "The result is null." : HandlerResults.Validate(result) ?? ValidateState(result.State)
+            ?? ValidateTimers(result)
             ?? (result is { Change: HandlerChange.Keep, Refusal: null } && HasChanged(entity, state) ? LostChange : null);
         if (fault is not null)
         {
@@ -60,9 +63,34 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(TCommand 
         static string Write(TState state) => StateJson.WriteWhole(state, typeof(TState));
     }
 
+    private static string? ValidateTimers(HandlerResult result)
+    {
+        foreach (var timer in result.Timers)
+        {
+            if (result.Change == HandlerChange.Keep) return "It sets or cancels a timer without a change. Return Update(State, ...) with the timer.";
+            if (timer.Command is not { } command) continue;
+            if (result.Change == HandlerChange.Remove) return "It sets a timer for an entity that it removes. Timers end with their entity.";
+            if (HandledCommands<TEntity>.Types.Contains(command.GetType())) continue;
+            return $"The timer '{timer.Name}' has a {command.GetType().Name}, which this entity does not handle. Use one of its own commands.";
+        }
+
+        return null;
+    }
+
     private static string? ValidateState(object? state) => state is null or TState
         ? null
         : $"The state is a {state.GetType().Name} and must be a {typeof(TState).Name}.";
+}
+
+/// <summary>The commands that an entity class handles.</summary>
+internal static class HandledCommands<TEntity>
+{
+    internal static readonly ImmutableHashSet<Type> Types =
+    [
+        .. typeof(TEntity).GetInterfaces()
+            .Where(face => face.IsGenericType && face.GetGenericTypeDefinition() == typeof(IHandle<,>))
+            .Select(face => face.GetGenericArguments()[0]),
+    ];
 }
 
 /// <summary>A handler's result, the new state if there is one, and the reply as JSON text ("" for a refusal).</summary>
@@ -79,7 +107,8 @@ internal static class HandlerResults
     {
         if (result.Refusal is { } refusal && Names.ValidateType("refusal code", refusal.Code) is { } code) return code.Detail;
         if (result.Tags is { } tags && EntityRules.ValidateTags(tags) is { } wrongTags) return wrongTags.Detail;
-        if (result.Ttl is { } ttl && EntityRules.ValidateTtl(ttl.TotalSeconds) is { } wrongTtl) return wrongTtl.Detail;
+        var ttl = result.Ttl == Timeout.InfiniteTimeSpan ? null : result.Ttl;
+        if (ttl is not null && EntityRules.ValidateTtl(ttl.Value.TotalSeconds) is { } wrongTtl) return wrongTtl.Detail;
         if (result.Change == HandlerChange.Keep && result.Refusal is null && !result.Events.IsEmpty)
         {
             return "It has an event but no change. Return Update(...) or Remove(...) with the event.";

@@ -14,5 +14,6 @@ internal static class EntityDescriptions
         Tags = state.Tags,
         UpdatedAt = state.UpdatedAt,
         ExpiresAt = state.ExpiresAt,
+        Timers = state.Timers is { } timers ? [.. timers.Select(timer => timer.Describe())] : [],
     };
 }

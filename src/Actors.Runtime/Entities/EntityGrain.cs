@@ -18,7 +18,7 @@ internal sealed partial class EntityGrain(
     IOptions<EntityOptions> options,
     TimeProvider time,
     ILogger<EntityGrain> logger)
-    : RecordGrain<EntityState>(store, time, recordType), IEntityGrain
+    : RecordGrain<EntityState>(store, time, recordType), IEntityGrain, ITimerGrain
 {
     private readonly EntityOptions _options = options.Value;
 
@@ -55,8 +55,38 @@ internal sealed partial class EntityGrain(
 
     public override async Task WakeAsync(CancellationToken cancellationToken)
     {
-        if (await Cell.ExecuteAsync(EntityMachine.Wake)) EntityInstruments.Expired();
+        if (!await FireTimersAsync()) await ExpireAsync();
         RetireIfSpent();
+    }
+
+    public async Task<CommandReply> ActOnTimerAsync(ActOnTimer action, CancellationToken cancellationToken)
+    {
+        if (registry.Find(TypeName) is null) return new CommandReply.Refused(registry.RefuseUnknown(TypeName));
+
+        // No command can have this name, so the receipts cannot be confused.
+        var call = new CommandCall { Command = $"timer/{action.Verb}", Body = ActorsJson.Write(action.Timer), RequestId = action.RequestId };
+        if ((EntityRules.Validate(call) ?? TimerMachine.Validate(action)) is { } wrong) return new CommandReply.Refused(wrong);
+        try
+        {
+            var reply = await CommitAsync(call, (image, now) => TimerMachine.Act(image, action, now));
+            if (reply is CommandReply.Done && action.Verb == TimerVerb.Retry) await FireTimersAsync();
+            return reply;
+        }
+        catch (RequestIdReusedException exception)
+        {
+            return new CommandReply.Refused(new Refusal(ActorsErrorCode.RequestIdReused, exception.Message));
+        }
+    }
+
+    private Task<bool> FireTimersAsync() => new EntityTimers(Key, Cell, registry, logger).FireDueAsync();
+
+    private async Task ExpireAsync()
+    {
+        var version = Cell.Image.Version;
+        if (await Cell.ExecuteAsync(EntityMachine.Wake)) EntityInstruments.Expired();
+
+        // The row is due, but this activation knows of nothing. If another one has set a timer, this one must end.
+        if (Cell.Image.Version == version) await Cell.ConfirmAsync();
     }
 
     private async Task<CommandReply> ReadAndExecuteAsync(EntityType type, CommandCall call)

@@ -40,6 +40,6 @@ internal sealed class EntityIndexGrain(IRecordStore store, EntityRegistry regist
     private static EntityDescription Describe(StoredRecord record, ListEntities request)
     {
         var entity = EntityDescriptions.Of(record.Key, StoredRows.Read<EntityState>(record));
-        return request.IsSummary ? entity with { State = "" } : entity;
+        return request.IsSummary ? entity with { State = "", Timers = [] } : entity;
     }
 }

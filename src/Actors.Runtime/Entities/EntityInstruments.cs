@@ -20,6 +20,12 @@ public static class EntityInstruments
     private static readonly Counter<long> Expiries = Meter.CreateCounter<long>(
         "actors.entity.expiries", "{entity}", "Entity records that expired.");
 
+    private static readonly Counter<long> Timers = Meter.CreateCounter<long>(
+        "actors.entity.timers", "{timer}", "Timers that have fired, by entity type and outcome.");
+
+    private static readonly Histogram<double> TimerDelay = Meter.CreateDurationHistogram(
+        "actors.entity.timer.delay", "The time from when a timer was due until it fired.");
+
     /// <summary>Starts the series at 0, so that a rate includes the first expiry.</summary>
     internal static void Begin() => Expiries.Add(0);
 
@@ -28,6 +34,16 @@ public static class EntityInstruments
         var tags = new KeyValuePair<string, object?>("actors.entity.type", type);
         Commands.Add(1, tags, new KeyValuePair<string, object?>("outcome", outcome));
         Duration.Record(elapsed.TotalSeconds, tags);
+    }
+
+    /// <summary>Starts the series of a type's failed timers at 0, so that an alert sees the first one.</summary>
+    internal static void Begin(string type) => Timers.Add(0, new("actors.entity.type", type), new("outcome", "failed"));
+
+    internal static void TimerFired(string type, string outcome, TimeSpan delay)
+    {
+        var tags = new KeyValuePair<string, object?>("actors.entity.type", type);
+        Timers.Add(1, tags, new KeyValuePair<string, object?>("outcome", outcome));
+        TimerDelay.Record(delay.TotalSeconds, tags);
     }
 
     internal static void Expired() => Expiries.Add(1);

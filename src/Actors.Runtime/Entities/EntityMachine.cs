@@ -15,8 +15,18 @@ internal static class EntityMachine
     {
         var live = image.State?.IsLive(now.Utc) is true ? image.State : null;
         var refusal = EntityFences.Validate(image.State?.Fences, request.Fence) ?? ValidatePrecondition(live?.Version ?? 0, request);
-        if (refusal is not null) return Decide.Keep<EntityState, CommandReply>(new CommandReply.Refused(refusal));
-        var (result, state, body) = request.Command.Handle(request.Id, live?.State, now.Utc);
+        if (refusal is not null) return Refuse(refusal);
+        return Handle(image, live, request, now);
+    }
+
+    /// <summary>Calls the handler, and decides what its result writes.</summary>
+    /// <param name="image">The record.</param>
+    /// <param name="live">The entity that the handler sees; null if there is none.</param>
+    /// <param name="request">The command.</param>
+    /// <param name="now">The current time.</param>
+    internal static Decision<EntityState, CommandReply> Handle(RecordImage<EntityState> image, EntityState? live, EntityRequest request, Moment now)
+    {
+        var (result, state, body) = request.Command.Handle(request.Id, live?.State, now.Utc, live?.Timers);
         var fences = EntityFences.Add(image.State?.Fences, request.Fence);
         if (result.Change == HandlerChange.Keep || (result.Change == HandlerChange.Remove && live is null))
         {
@@ -25,10 +35,21 @@ internal static class EntityMachine
         }
 
         var reply = ReplyOf(result, body, image.VersionAfter(), unchanged: false);
-        var events = EventsOf(image.State, result, now.Utc);
+        var events = EventsOf(image.State, live, result);
         if (result.Change == HandlerChange.Remove) return Remove(fences, reply, events, now.Utc);
-        var (next, due) = Next(image.State, live, result, request.Lifetime, now.Utc);
-        return Decide.Write(next with { State = state, Fences = fences, Version = image.VersionAfter() }, reply, events, due);
+        if (TimerList.Validate(result.Timers, now.Utc) is { } wrong) return Refuse(wrong);
+        var timers = TimerList.Apply(live?.Timers, result.Timers, now.Utc);
+        if (timers?.Count > TimerList.CountMax) return Refuse(TimerList.RefuseCount(timers.Count));
+        var changed = Next(live, result, request.Lifetime, now.Utc) with
+        {
+            State = state,
+            Fences = fences,
+            Timers = timers,
+            Version = image.VersionAfter(),
+            DueAt = image.State?.DueAt,
+        };
+        var (next, due) = Due(image.State, changed, now.Utc);
+        return Decide.Write(next, reply, events, due);
     }
 
     /// <summary>
@@ -62,13 +83,22 @@ internal static class EntityMachine
         if (state.State is null) return Decide.Remove<EntityState, bool>(true);
         if (!state.IsLive(now.Utc)) return Remove(state.Fences, true, [Expired(state)], now.Utc);
         if (state.DueAt is null) return Decide.Keep<EntityState, bool>(false);
-        var (next, due) = state.DueOn(state.ExpiresAt, now.Utc);
+        var (next, due) = state.DueNext(now.Utc);
         return Decide.Write(next, false, due: due);
     }
 
     /// <summary>The columns that the row is listed by.</summary>
     internal static Facets Facets(EntityState state)
-        => state.State is null ? new Facets(EntityState.Absent, []) : new Facets(EntityState.Present, state.Tags);
+        => state.State is null ? new Facets(EntityState.Absent, []) : new Facets(EntityState.Present, TagsOf(state));
+
+    private static ImmutableArray<string> TagsOf(EntityState state)
+    {
+        var hasFailed = state.Timers?.Exists(timer => timer.Failure is not null) is true;
+        return hasFailed && !state.Tags.Contains(TimerMachine.FailedTag) ? state.Tags.Add(TimerMachine.FailedTag) : state.Tags;
+    }
+
+    private static Decision<EntityState, CommandReply> Refuse(Refusal refusal)
+        => Decide.Keep<EntityState, CommandReply>(new CommandReply.Refused(refusal));
 
     /// <summary>
     /// Stores the fencing token of a command that changes nothing else. Its sender may act on the reply, so lower tokens must be refused
@@ -107,40 +137,42 @@ internal static class EntityMachine
             : new Refusal(ActorsErrorCode.PreconditionFailed, $"{detail} Nothing was changed. Read the entity and decide again.").With("version", version);
     }
 
-    private static (EntityState Next, DueChange Due) Next(
-        EntityState? stored, EntityState? live, HandlerResult result, EntityLifetime lifetime, DateTimeOffset now)
+    private static EntityState Next(EntityState? live, HandlerResult result, EntityLifetime lifetime, DateTimeOffset now)
     {
         var created = live?.CreatedAt ?? now;
         var own = result.Ttl ?? live?.OwnTtl;
         DateTimeOffset? expires = (result.Ttl, own, lifetime) switch
         {
+            _ when own == Timeout.InfiniteTimeSpan => null,
             ({ } given, _, _) => now + given,
             (null, not null, { Sliding: false }) => live!.ExpiresAt,
             (null, { } kept, _) => now + kept,
             (null, null, { Ttl: { } ttl }) => (lifetime.Sliding ? now : created) + ttl,
             _ => null,
         };
-        var next = new EntityState
+        return new EntityState
         {
             Tags = result.Tags ?? live?.Tags ?? [],
             CreatedAt = created,
             UpdatedAt = now,
             ExpiresAt = expires,
             OwnTtl = own,
-            DueAt = stored?.DueAt,
         };
-
-        // A new row always sets its due time: it may replace a row in the same commit that had another one.
-        if (stored is null) return next.DueOn(expires, now);
-
-        // A due time that is too early is kept, which saves an index write.
-        return expires is { } at && !(stored.DueAt <= at) ? next.DueOn(at, now) : (next, DueChange.Keep);
     }
 
-    private static ImmutableArray<RecordEvent> EventsOf(EntityState? stored, HandlerResult result, DateTimeOffset now)
+    private static (EntityState Next, DueChange Due) Due(EntityState? stored, EntityState next, DateTimeOffset now)
+    {
+        // A new row always sets its due time: it may replace a row in the same commit that had another one.
+        if (stored is null) return next.DueNext(now);
+
+        // A due time that is too early is kept, which saves an index write.
+        return next.NextDueAt is { } at && !(stored.DueAt <= at) ? next.DueOn(at, now) : (next, DueChange.Keep);
+    }
+
+    private static ImmutableArray<RecordEvent> EventsOf(EntityState? stored, EntityState? live, HandlerResult result)
     {
         var events = result.Events.Select(each => new RecordEvent(each.Type, each.Data, each.LatestOnly));
-        return stored is { State: not null } && !stored.IsLive(now) ? [Expired(stored), .. events] : [.. events];
+        return stored is { State: not null } && live is null ? [Expired(stored), .. events] : [.. events];
     }
 
     private static RecordEvent Expired(EntityState state) => new(ExpiredEvent, new EntityExpired(state.ExpiresAt!.Value), IsDue: true);

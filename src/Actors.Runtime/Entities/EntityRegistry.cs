@@ -24,6 +24,8 @@ internal sealed class EntityRegistry : ICommandTargets
     /// <summary>The types with their schemas, by name.</summary>
     internal ImmutableArray<EntityTypeDescription> Descriptions => _descriptions.Value;
 
+    internal IEnumerable<string> TypeNamesOfUsers => _types.Keys.Where(type => !SecurityEntities.Contains(type));
+
     /// <summary>Returns everything that is wrong with the registered classes.</summary>
     internal static List<string> Check(IEnumerable<EntityRegistration> registrations, EntityOptions options)
     {
@@ -48,7 +50,7 @@ internal sealed class EntityRegistry : ICommandTargets
 
     internal Refusal RefuseUnknown(string name) => new(
         ActorsErrorCode.UnknownEntityType,
-        $"Unknown entity type '{name}'. Use one of: {string.Join(", ", _types.Keys.Where(type => !SecurityEntities.Contains(type)).Order(StringComparer.Ordinal))}. "
+        $"Unknown entity type '{name}'. Use one of: {string.Join(", ", TypeNamesOfUsers.Order(StringComparer.Ordinal))}. "
             + "Register your own types with AddEntity.");
 
     private static List<EntityType> Read(IEnumerable<EntityRegistration> registrations, EntityOptions options, List<string> wrong)

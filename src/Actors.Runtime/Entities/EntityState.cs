@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using Actors.Storage;
+using Actors.Upgrades;
 
 namespace Actors.Entities;
 
 /// <summary>The record of an entity: the user's state and what the grain needs to know.</summary>
-internal sealed record EntityState
+internal sealed record EntityState : ISecondFormat
 {
     /// <summary>The status of rows that have an entity.</summary>
     internal const string Present = "present";
@@ -30,7 +31,7 @@ internal sealed record EntityState
     /// <summary>When the entity expires; null if it never does.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>The time to live that a command has set; null if that of the type applies.</summary>
+    /// <summary>The time to live that a command has set; null if that of the type applies, and infinite if it was removed.</summary>
     public TimeSpan? OwnTtl { get; init; }
 
     /// <summary>
@@ -42,8 +43,33 @@ internal sealed record EntityState
     /// <summary>The highest token that the entity has received for each fence; null if there was none.</summary>
     public ImmutableSortedDictionary<string, long>? Fences { get; init; }
 
-    /// <summary>Whether the entity exists at the given time.</summary>
-    internal bool IsLive(DateTimeOffset now) => State is not null && !(ExpiresAt <= now);
+    /// <inheritdoc cref="TimerList"/>
+    public ImmutableList<StoredTimer>? Timers { get; init; }
+
+    bool ISecondFormat.IsNeeded => Timers is not null || OwnTtl == Timeout.InfiniteTimeSpan;
+
+    /// <summary>When the next timer fires or the entity expires; null if neither will happen.</summary>
+    internal DateTimeOffset? NextDueAt
+    {
+        get
+        {
+            if (Timers is null) return ExpiresAt;
+            return Timers.Find(timer => !ExpiresBefore(timer))?.NextAt ?? ExpiresAt;
+        }
+    }
+
+    /// <summary>Whether the entity exists at the given time. It does not expire before the timers that were due in its lifetime have fired.</summary>
+    internal bool IsLive(DateTimeOffset now)
+    {
+        if (State is null) return false;
+        return !(ExpiresAt <= now) || Timers?.Exists(timer => !ExpiresBefore(timer)) is true;
+    }
+
+    /// <summary>Whether the entity expires before the timer is due, which then never fires.</summary>
+    internal bool ExpiresBefore(StoredTimer timer) => ExpiresAt < timer.DueAt;
+
+    /// <summary>Makes the row due exactly at <see cref="NextDueAt"/>.</summary>
+    internal (EntityState State, DueChange Due) DueNext(DateTimeOffset now) => DueOn(NextDueAt, now);
 
     /// <summary>Sets <see cref="DueAt"/>, and returns the change of the row's due time.</summary>
     internal (EntityState State, DueChange Due) DueOn(DateTimeOffset? at, DateTimeOffset now) => (

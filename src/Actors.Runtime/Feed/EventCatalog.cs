@@ -24,6 +24,7 @@ internal static class EventCatalog
             ],
             Part: "definition"),
         new(GrainTypes.SagaDefinition, [SagaDefined]),
+        new(GrainTypes.Schedule, ["schedule-run-failed", "schedule-run-skipped", "schedule-runs-missed", .. Audited("schedule-")]),
         new(GrainTypes.Session, ["session-ended", "session-expired"]),
         new(GrainTypes.Stream, Types: [], Part: "namespace"),
         new(GrainTypes.Subscription, ["subscription-stopped", "event-dead-lettered", .. Audited("subscription-"), .. Audited("event-")]),

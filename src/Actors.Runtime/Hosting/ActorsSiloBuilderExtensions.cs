@@ -9,6 +9,7 @@ using Actors.Outbound;
 using Actors.Overview;
 using Actors.Placement;
 using Actors.Sagas;
+using Actors.Schedules;
 using Actors.Sessions;
 using Actors.Storage;
 using Actors.Streams;
@@ -59,6 +60,7 @@ public static class ActorsSiloBuilderExtensions
         silo.Services.AddMemoryGuard();
         silo.Services.AddOutbound();
         silo.Services.AddSagas();
+        silo.Services.AddSchedules();
         silo.Services.AddSessions();
         silo.Services.AddStreams();
         silo.Services.AddSubscriptions();

@@ -3,6 +3,7 @@ using Actors.Feed;
 using Actors.Leaders;
 using Actors.Leaders.Partitions;
 using Actors.Locks;
+using Actors.Schedules;
 using Actors.Sessions;
 using Actors.Storage;
 using Actors.Sweeping;
@@ -14,15 +15,17 @@ namespace Actors.Hosting;
 /// Starts all counters at 0 when the silo starts. Otherwise a counter would first appear with its first increment, and alerts, which
 /// compare values, would miss that increment.
 /// </summary>
-internal sealed class InstrumentsStartup : IHostedService
+internal sealed class InstrumentsStartup(EntityRegistry entities) : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken)
     {
         EntityInstruments.Begin();
+        foreach (var type in entities.TypeNamesOfUsers) EntityInstruments.Begin(type);
         FeedInstruments.Begin();
         LeaderInstruments.Begin();
         LockInstruments.Begin();
         PartitionInstruments.Begin();
+        ScheduleInstruments.Begin();
         SessionInstruments.Begin();
         StoreInstruments.Begin();
         SweepInstruments.Begin();

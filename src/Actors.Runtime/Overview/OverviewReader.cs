@@ -53,6 +53,8 @@ internal sealed class OverviewReader(
             VacantGroups = [.. WithoutDeleted(await vacantGroups, await measures).Take(ItemsMax)],
             ContendedLocks = (await contended).Items,
             SubscriptionProblems = [.. (await measures).Select(one => one.FindProblem()).OfType<SubscriptionProblem>().Take(ItemsMax)],
+            TimerProblems = await TimedProblems.FindTimersAsync(store),
+            ScheduleProblems = await TimedProblems.FindSchedulesAsync(store),
         };
     }
 

@@ -1,6 +1,7 @@
 using Actors.Benchmarks.Grains;
 using Actors.Benchmarks.Peers;
 using Actors.Benchmarks.Sagas;
+using Actors.Benchmarks.Timers;
 using Actors.Storage;
 using Actors.Testing;
 using Microsoft.Extensions.DependencyInjection;
@@ -34,7 +35,7 @@ internal sealed class BenchSilo : IAsyncDisposable
             .UseLocalhostClustering(LoopbackPorts.Next(), LoopbackPorts.Next())
             // The slowest line has calls that wait for seconds; none may be given up while it is measured.
             .Configure<SiloMessagingOptions>(options => options.ResponseTimeout = TimeSpan.FromMinutes(2))
-            .AddActors(actors => actors.AddEntity<Tally>().AddSaga<ThreeSteps>().AddSaga<AwaitsApproval>())
+            .AddActors(actors => actors.AddEntity<Tally>().AddEntity<Bell>().AddSaga<ThreeSteps>().AddSaga<AwaitsApproval>())
             .AddActorsGrainStorage(OurWriterGrain.Provider)
             .AddAdoNetGrainStorage(PeerWriterGrain.Provider, options =>
             {

@@ -27,9 +27,19 @@ public sealed class ApiCoverageTests
         ["entities"] = ["Entity", "HandlerResult", "HandlerRefusal", "EntityClient", "EntityHandle", "IEntityHandle"],
         ["sagas"] = ["SagaBuilder", "SagaStepBuilder", "SagaContext", "SagaHandle"],
         ["sagas-over-http"] = ["HttpCommand", "SagaStep"],
+        ["schedules"] = ["ScheduleClient", "ScheduleTarget"],
         ["events"] = ["EventFeed"],
         ["subscriptions"] = ["ISubscriber", "IBatchSubscriber", "EventContext", "SubscriberOptions", "SubscriptionClient"],
         ["testing"] = ["ActorsTestHost", "ActorsTestClusterExtensions", "SagaLab", "SagaLabRun"],
+    };
+
+    // These belong to a topic that has a page of its own.
+    private static readonly Dictionary<string, string> PagesOfMethods = new()
+    {
+        ["ActOnTimerAsync"] = "timers",
+        ["NeverExpiring"] = "timers",
+        ["Schedule"] = "timers",
+        ["Unschedule"] = "timers",
     };
 
     // Released as public, but only Actors and its own tests call them.
@@ -50,7 +60,7 @@ public sealed class ApiCoverageTests
             page => string.Concat(page.BlocksIn("csharp").Select(block => block.Code)));
         var missing = from method in methods
                       let type = NameOf(method.DeclaringType!)
-                      let page = PageOf(type)
+                      let page = PagesOfMethods.GetValueOrDefault(method.Name) ?? PageOf(type)
                       let code = page is null ? string.Concat(examples.Values) : examples.GetValueOrDefault(page, "")
                       where !Regex.IsMatch(code, $@"\b{method.Name}[(<]")
                       select $"{page ?? "any page"}: {type}.{method.Name}";

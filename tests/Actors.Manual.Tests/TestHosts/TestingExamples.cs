@@ -2,7 +2,6 @@ using Actors.Entities.Counters;
 using Actors.Manual.Tests.Entities;
 using Actors.Manual.Tests.Events;
 using Actors.Testing;
-using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.TestHosts;
@@ -24,11 +23,9 @@ public sealed class TestingExamples
             actors => actors.AddEntity<Wallet>(),
             silo => silo.Services.AddSubscriber<RevenueCounter>("count-revenue", options => options.On<Wallet, Paid>().FromOldest()));
         await host.Client.Entities.Get<Wallet>("ada").ExecuteAsync(new Deposit(500));
-
         await host.Client.Entities.Get<Wallet>("ada").ExecuteAsync(new Pay("bakery", 300));
 
-        var revenue = host.Client.Entities.Get<Counter>("bakery");
-        var counted = await Eventually.ReadAsync(() => revenue.ExecuteAsync(new Counter.Get()), counter => counter.Value > 0);
-        Assert.Equal(300, counted.Value);
+        await host.SettleAsync();
+        Assert.Equal(300, (await host.Client.Entities.Get<Counter>("bakery").DescribeAsync())?.State.Value);
     }
 }

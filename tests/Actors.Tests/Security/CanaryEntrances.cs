@@ -26,6 +26,7 @@ internal sealed class CanaryEntrances(GuardedSagaNode node)
         await PlantInCompiledSagaAsync();
         await PlantInJsonSagaAsync();
         await PlantInDocumentAsync();
+        await PlantInSchedulesAsync();
         await PlantInSubscriptionsAsync();
     }
 
@@ -86,6 +87,17 @@ internal sealed class CanaryEntrances(GuardedSagaNode node)
 
     private async Task PlantInDocumentAsync()
         => await SendAsync("POST entities/document/1/commands/patch", "{'value':{'a':{'x':1},'b':'HIDDEN-patch'}}");
+
+    private async Task PlantInSchedulesAsync()
+    {
+        await SendAsync("PUT schedules/command", """
+            {'intervalSeconds':86400,
+             'to':{'command':{'type':'vault','id':'4','name':'put','body':{'value':{'label':'READ-body','code':'HIDDEN-schedule'}}}}}
+            """);
+        await SendAsync("PUT schedules/saga", """
+            {'intervalSeconds':86400,'to':{'saga':{'definition':'json','input':{'card':'HIDDEN-scheduled-input','note':'READ-input'}}}}
+            """);
+    }
 
     private async Task PlantInSubscriptionsAsync()
     {

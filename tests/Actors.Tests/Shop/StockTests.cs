@@ -1,10 +1,31 @@
+using Actors.Commands;
 using Actors.Entities;
+using Actors.Testing;
 using Shop;
 
 namespace Actors.Tests.Shop;
 
 public sealed class StockTests
 {
+    [Fact]
+    public async Task A_hold_ends_by_itself_unless_it_is_extended_reserved_or_sold()
+    {
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Stock>());
+        var apples = host.Client.Entities.Get<Stock>("apple");
+        ICommand<Stock, StockLevel>[] commands =
+        [
+            new Restock(100), new Hold("lapses", 1),
+            new Hold("extended", 2), new Hold("extended", 2, Minutes: 60),
+            new Hold("reserved", 4), new Reserve("reserved", 4),
+            new Hold("sold", 8), new Sell("sold"), new Reserve("sold", 16),
+        ];
+        foreach (var command in commands) await apples.ExecuteAsync(command, cancellationToken: TestContext.Current.CancellationToken);
+
+        await host.AdvanceAsync(TimeSpan.FromMinutes(11));
+
+        Assert.Equal(new StockLevel(70, 22, 8), (await apples.DescribeAsync(TestContext.Current.CancellationToken))!.State.ToLevel());
+    }
+
     private static readonly StockState Empty = new();
 
     [Fact]

@@ -23,6 +23,9 @@ const statuses = {
   'saga-cancelled': 'undoing',
   'saga-compensation-forced': 'undoing',
   'saga-terminated': 'stopped',
+  'schedule-run-failed': 'attention',
+  'schedule-run-skipped': 'waiting',
+  'timer-failed': 'attention',
 };
 
 export const eventStatus = event => statuses[event.type] ?? 'none';
@@ -35,6 +38,7 @@ export function eventLink({ kind, key }) {
     role: () => link('leaders', [key]),
     'partition-group': () => link('leaders', ['groups', key]),
     saga: () => link('sagas', [type, key]),
+    schedule: () => link('schedules', [key]),
     entity: () => link('entities', [type, key]),
   };
   return links[root]?.();
@@ -47,6 +51,8 @@ export const isNotable = event => event.type === 'leader-elected' || ['attention
 export function describeEvent({ type, data }) {
   if (type.startsWith('leader-')) return join([data.leader, data.term && `term ${data.term}`, data.reason]);
   if (type.startsWith('lock-')) return join([data.owner, data.fencingToken && `token ${data.fencingToken}`, data.reason]);
+  if (type.startsWith('schedule-run-')) return join([data.run, data.code, data.reason]);
+  if (type === 'timer-failed') return join([data.timer, data.code]);
   if (type === 'saga-defined') return `version ${data.version}`;
   if (type.startsWith('saga-')) return data.error ? join([data.error.step, data.error.detail], ': ') : data.step ?? '';
   return undefined;

@@ -8,7 +8,7 @@ import { Icon } from './icons.js';
 
 const typingPause = 150;
 const resultsMax = 6;
-const pages = ['overview', 'locks', 'leaders', 'sagas', 'entities', 'events', 'cluster'];
+const pages = ['overview', 'locks', 'leaders', 'sagas', 'entities', 'schedules', 'events', 'cluster'];
 
 export const Search = () => html`<${Dialog} name="search" label="Search"><${SearchBox} /><//>`;
 

@@ -9,7 +9,7 @@ export const openDialog = observable(null);
 /** Whether shortcuts of a single character are on. Users of speech input turn them off. */
 export const hasShortcuts = observable(recall('actors.shortcuts') !== 'off');
 
-const pages = { o: 'overview', l: 'locks', r: 'leaders', s: 'sagas', e: 'entities', v: 'events', c: 'cluster' };
+const pages = { o: 'overview', l: 'locks', r: 'leaders', s: 'sagas', e: 'entities', d: 'schedules', v: 'events', c: 'cluster' };
 const pageKeyTimeout = 1500;
 let lastG = 0;
 
@@ -20,7 +20,7 @@ export const shortcuts = [
   ['j  k', 'Next or previous row'],
   ['Enter', 'Open the row'],
   ['Esc', 'Close the details'],
-  ['g then o l r s e v c', 'Go to Overview, Locks, Leaders, Sagas, Entities, Events or Cluster'],
+  ['g then o l r s e d v c', 'Go to Overview, Locks, Leaders, Sagas, Entities, Schedules, Events or Cluster'],
   ['t', 'Switch between exact and relative times'],
   ['?', 'Show this help'],
 ];

@@ -8,6 +8,7 @@ import { encode, link } from '../lib/route.js';
 import { Since, Time } from '../lib/time.js';
 import { html, useEffect, useState } from '../lib/ui.js';
 import { Commands, DocumentActions } from './entity-actions.js';
+import { Timers } from './entity-timers.js';
 
 const versionsMax = 12;
 const changesMax = 6;
@@ -25,6 +26,7 @@ export function Entity({ type, id }) {
     <//>
     ${entity.tags.length > 0 && html`<p class="tags">${entity.tags.map(tag => html`<a key=${tag} href=${link('entities', [], { type, tag })}>${tag}</a>`)}</p>`}
     <${Json} value=${entity.state} />
+    ${type !== 'document' && html`<${Timers} type=${type} id=${id} path=${path} />`}
     ${type !== 'document' && html`<${Commands} type=${type} id=${id} path=${path} />`}
     ${versions.length > 1 && html`<section class="block"><h2>Changes</h2> <small>since you opened this page</small>
       <ol class="versions">${versions.slice(0, -1).map((version, i) => html`<li key=${version.version}>

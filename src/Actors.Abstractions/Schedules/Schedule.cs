@@ -1,0 +1,86 @@
+using Actors.Commands;
+using Actors.Entities;
+using Actors.Sagas;
+
+namespace Actors.Schedules;
+
+/// <summary>
+/// What runs, and when. Set either <see cref="Cron"/> or <see cref="Interval"/>:
+/// <code>
+/// new Schedule(ScheduleTarget.Start&lt;Report&gt;()) { Cron = "0 2 * * *", TimeZone = "Europe/Berlin" }
+/// </code>
+/// </summary>
+/// <param name="Target">What each occurrence does.</param>
+[GenerateSerializer, Immutable, Alias("Actors.Schedules.Schedule")]
+public sealed record Schedule([property: Id(0)] ScheduleTarget Target)
+{
+    /// <summary>
+    /// A cron expression: minute, hour, day of the month, month and day of the week, optionally after the second. Or a macro such as
+    /// "@daily". Default: null.
+    /// </summary>
+    [Id(1)]
+    public string? Cron { get; init; }
+
+    /// <summary>The IANA time zone of <see cref="Cron"/>, such as "Europe/Berlin". Default: null, UTC.</summary>
+    [Id(2)]
+    public string? TimeZone { get; init; }
+
+    /// <summary>The time between occurrences, counted from when it was set. Whole seconds, from 1 s to 3,650 days. Default: null.</summary>
+    [Id(3)]
+    public TimeSpan? Interval { get; init; }
+
+    /// <summary>Whether a saga is started although that of the last run has not ended. Default: false, the occurrence is skipped.</summary>
+    [Id(4)]
+    public bool AllowsOverlap { get; init; }
+}
+
+/// <summary>What a schedule does: it starts a saga, or sends a command to an entity.</summary>
+[GenerateSerializer, Immutable, Alias("Actors.Schedules.ScheduleTarget")]
+public sealed record ScheduleTarget
+{
+    /// <summary>The definition of the saga to start; null for a command.</summary>
+    [Id(0)]
+    public string? Saga { get; init; }
+
+    /// <summary>The type of the entity that gets the command.</summary>
+    [Id(1)]
+    public string? EntityType { get; init; }
+
+    /// <summary>The id of the entity that gets the command.</summary>
+    [Id(2)]
+    public string? EntityId { get; init; }
+
+    /// <summary>The command's name in kebab case; null for a saga.</summary>
+    [Id(3)]
+    public string? Command { get; init; }
+
+    /// <summary>The saga's input or the command, as JSON text. Null: a saga gets the <see cref="Occurrence"/>, and a command is empty.</summary>
+    [Id(4)]
+    public string? Body { get; init; }
+
+    /// <summary>Starts a saga for each occurrence.</summary>
+    /// <param name="input">The input of every saga. Default: null, the <see cref="Occurrence"/>.</param>
+    public static ScheduleTarget Start<TDefinition>(object? input = null)
+        where TDefinition : SagaDefinition
+        => new() { Saga = SagaDefinition.NameOf(typeof(TDefinition)), Body = input is null ? null : ActorsJson.WriteRequest(input) };
+
+    /// <summary>Sends a command for each occurrence.</summary>
+    /// <param name="id">The entity's id.</param>
+    /// <param name="command">The command.</param>
+    public static ScheduleTarget Send<TEntity>(string id, ICommand<TEntity> command)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return new ScheduleTarget
+        {
+            EntityType = TargetAttribute.KindOf(typeof(TEntity))[EntityAttribute.KindPrefix.Length..],
+            EntityId = id,
+            Command = WireNames.Of(command.GetType()),
+            Body = ActorsJson.WriteRequest(command),
+        };
+    }
+}
+
+/// <summary>The input of a scheduled saga, unless its schedule has another one.</summary>
+/// <param name="Schedule">The schedule's name.</param>
+/// <param name="DueAt">When the saga was to start, in UTC. After downtime, that can be long ago.</param>
+public sealed record Occurrence(string Schedule, DateTimeOffset DueAt);

@@ -1,0 +1,66 @@
+import { confirmAction } from '../components/action-dialog.js';
+import { ActionButton } from '../components/controls.js';
+import { Status } from '../components/status.js';
+import { execute, useData } from '../lib/data.js';
+import { writeJson } from '../lib/json.js';
+import { encode } from '../lib/route.js';
+import { Time } from '../lib/time.js';
+import { html } from '../lib/ui.js';
+
+/**
+ * @typedef {object} Timer
+ * @property {string} name
+ * @property {string} command
+ * @property {unknown} body
+ * @property {string} dueAt
+ * @property {{ code: string, detail: string, attempts: number }} [failure]
+ */
+
+const timersMax = 100;
+
+/**
+ * The timers of an entity, the failed ones first.
+ * @param {{ type: string, id: string, path: string }} props
+ */
+export function Timers({ type, id, path }) {
+  /** @type {Timer[]} */
+  const all = useData(`${path}/timers`, 2).data?.items ?? [];
+  if (all.length === 0) return null;
+  const shown = [...all.filter(timer => timer.failure), ...all.filter(timer => !timer.failure)].slice(0, timersMax);
+  const needs = `entities:operate:${type}/${id}`;
+  return html`<section class="block timers"><h2>Timers</h2><div class="scroll"><table>
+    <thead><tr><th>Timer</th><th>Command</th><th class="number">Due</th><th><span class="hidden">Actions</span></th></tr></thead>
+    <tbody>${shown.map(timer => html`<${Row} key=${timer.name} timer=${timer} path=${path} needs=${needs} />`)}</tbody></table></div>
+    ${all.length > shown.length && html`<p class="more">The first ${timersMax} of ${all.length} are shown.</p>`}</section>`;
+}
+
+/** @param {{ timer: Timer, path: string, needs: string }} props */
+function Row({ timer: { name, command, body, dueAt, failure }, path, needs }) {
+  /** @type {(verb: string) => (values: { reason: string }) => Promise<any>} */
+  const send = verb => values => execute('POST', `${path}/timers/${encode(name)}/actions/${verb}`, { reason: values.reason || undefined });
+  const retry = () => confirmAction({
+    title: `Retry the timer ${name}`,
+    text: html`<p>Its command ${command} is tried again now.</p>`,
+    button: 'Retry',
+    reason: 'optional',
+    run: send('retry'),
+    done: 'The timer was retried.',
+  });
+  const cancel = () => confirmAction({
+    title: `Cancel the timer ${name}`,
+    text: html`<p>Its command ${command} is never executed.</p>`,
+    button: 'Cancel the timer',
+    isDangerous: true,
+    reason: 'optional',
+    run: send('cancel'),
+    done: 'The timer was cancelled.',
+  });
+  const detail = failure ? `has failed: ${failure.detail}` : writeJson(body);
+  return html`<tr>
+    <td class="cut"><${Status} status=${failure ? 'attention' : 'pending'}>${name}<//></td>
+    <td class="cut rest" title=${detail}><b>${command}</b> ${detail}</td>
+    <td class="number soft"><${Time} at=${dueAt} /></td>
+    <td>${failure && html`<${ActionButton} needs=${needs} onClick=${retry}>Retry…<//> `}
+      <${ActionButton} needs=${needs} class="danger" onClick=${cancel}>Cancel…<//></td>
+  </tr>`;
+}

@@ -1,0 +1,116 @@
+import { confirmAction } from '../components/action-dialog.js';
+import { ActionButton, ApiCall } from '../components/controls.js';
+import { DetailsHeader, NoDetails } from '../components/layout.js';
+import { RecentEvents } from '../components/recent-events.js';
+import { Status } from '../components/status.js';
+import { execute, useData } from '../lib/data.js';
+import { encode, link } from '../lib/route.js';
+import { Time, duration } from '../lib/time.js';
+import { html } from '../lib/ui.js';
+
+/**
+ * @typedef {object} Run
+ * @property {string} id
+ * @property {string} dueAt
+ * @property {'pending' | 'done' | 'skipped' | 'failed'} status
+ * @property {string} [saga]
+ * @property {number} missed
+ * @property {string} [code]
+ * @property {string} [detail]
+ */
+
+/**
+ * @typedef {object} ScheduleBody
+ * @property {string} name
+ * @property {'active' | 'paused'} status
+ * @property {string} [reason]
+ * @property {string} [cron]
+ * @property {string} [timeZone]
+ * @property {number} [intervalSeconds]
+ * @property {{ saga?: { definition: string }, command?: { type: string, id: string, name: string } }} to
+ * @property {string[]} next
+ * @property {Run[]} runs
+ */
+
+const runIcons = { pending: 'waiting', done: 'done', skipped: 'stopped', failed: 'attention' };
+const problems = { pending: 'retrying', done: 'active', skipped: 'last run skipped', failed: 'last run failed' };
+
+/**
+ * Returns a schedule's icon and text.
+ * @param {ScheduleBody} schedule
+ */
+export function scheduleStatus({ status, runs: [last] }) {
+  if (status === 'paused') return { status: 'stopped', text: 'paused' };
+  return last?.code ? { status: 'attention', text: problems[last.status] } : { status: 'active', text: 'active' };
+}
+
+/** @param {ScheduleBody} schedule */
+export function timesOf({ cron, timeZone = 'UTC', intervalSeconds = 0 }) {
+  if (cron) return `${cron} (${timeZone})`;
+
+  // Longer durations are rounded.
+  const isExact = intervalSeconds % 60 === 0 && intervalSeconds < 36000;
+  return `every ${isExact ? duration(intervalSeconds * 1000) : `${intervalSeconds.toLocaleString('en')} s`}`;
+}
+
+/** @param {ScheduleBody} schedule */
+const targetOf = ({ to: { saga, command } }) => saga
+  ? `starts ${saga.definition}`
+  : `sends ${command?.name} to ${command?.type} ${command?.id}`;
+
+/**
+ * A schedule with its next and last runs.
+ * @param {{ name: string }} props
+ */
+export function Schedule({ name }) {
+  const path = `/v1/schedules/${encode(name)}`;
+  const { data, problem } = useData(path, 2);
+  if (!data) return html`<${NoDetails} kind="Schedule" name=${name} problem=${problem} />`;
+  const schedule = /** @type {ScheduleBody} */ (data);
+  const { status, text } = scheduleStatus(schedule);
+  const sentence = html`<${Status} status=${status}><b>${text}</b><//>${schedule.reason && `: ${schedule.reason}`}
+    ${` It ${targetOf(schedule)}, ${schedule.cron ? 'at ' : ''}${timesOf(schedule)}.`}`;
+  return html`
+    <${DetailsHeader} kind="Schedule" name=${name} status=${sentence}><${Actions} schedule=${schedule} path=${path} /><//>
+    ${schedule.next.length > 0 && html`<section class="block"><h2>Next runs</h2>
+      <ul class="recent">${schedule.next.map(at => html`<li key=${at}><${Time} at=${at} /></li>`)}</ul></section>`}
+    ${schedule.runs.length > 0 && html`<section class="block"><h2>Last runs</h2><div class="scroll"><table>
+      <thead><tr><th>Due</th><th>Status</th><th>Details</th></tr></thead>
+      <tbody>${schedule.runs.map(run => html`<${RunRow} key=${run.id} run=${run} />`)}</tbody></table></div></section>`}
+    <${RecentEvents} kind="schedule" name=${name} onlyByCallers=${true} />
+    <${ApiCall} path=${path} />`;
+}
+
+/** @param {{ schedule: ScheduleBody, path: string }} props */
+function Actions({ schedule: { name, status }, path }) {
+  const needs = `schedules:operate:${name}`;
+
+  /** @type {(verb: string, button: string, text: string, done: string) => unknown} */
+  const action = (verb, button, text, done) => {
+    const confirm = () => confirmAction({
+      title: `${button}: ${name}`,
+      text: html`<p>${text}</p>`,
+      button,
+      reason: 'optional',
+      run: values => execute('POST', `${path}/actions/${verb}`, { reason: values.reason || undefined }),
+      done,
+    });
+    return html`<${ActionButton} needs=${needs} onClick=${confirm}>${button}…<//>`;
+  };
+  return html`
+    ${action('run', 'Run now', 'It runs once. Its next runs stay as they are.', 'The run has begun.')}
+    ${status === 'paused'
+      ? action('resume', 'Resume', 'It continues with its next occurrence.', 'The schedule continues.')
+      : action('pause', 'Pause', 'Occurrences during the pause are left out.', 'The schedule is paused.')}`;
+}
+
+/** @param {{ run: Run }} props */
+function RunRow({ run: { id, dueAt, status, saga, missed, code, detail } }) {
+  const isStarted = saga && status === 'done';
+  const notes = [detail ?? code, missed > 0 && `It stands for ${missed.toLocaleString('en')} missed before it.`].filter(Boolean).join(' ');
+  return html`<tr>
+    <td class="soft"><${Time} at=${dueAt} /></td>
+    <td><${Status} status=${runIcons[status]}>${isStarted ? 'started' : status}<//></td>
+    <td class="cut rest" title=${notes}>${isStarted && html`<a href=${link('sagas', [saga, id])}>${id}</a> `}${notes}</td>
+  </tr>`;
+}

@@ -1,0 +1,65 @@
+using System.Text.Json;
+using Actors.Requests;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+namespace Actors.Entities;
+
+/// <summary>The timers of entities over HTTP. They are no part of the entity's body, because they change without its version.</summary>
+internal static class TimerEndpoints
+{
+    internal static void MapTimers(this IEndpointRouteBuilder entities)
+    {
+        entities.MapGet("/{id}/timers", ListAsync).WithName("ListTimers")
+            .WithSummary("Lists the timers of an entity, the next one first.").ProducesProblems(ActorsErrorCode.NotFound);
+        entities.MapPost("/{id}/timers/{name}/actions/{verb}", ActAsync).WithName("ActOnTimer")
+            .WithSummary("Cancels a timer ('cancel'), or tries one that has failed again now ('retry').")
+            .ProducesProblems(ActorsErrorCode.NotFound, ActorsErrorCode.RequestIdReused);
+    }
+
+    private static async Task<Ok<ListBody<TimerBody>>> ListAsync(
+        ActorsClient actors, string type, string id, CancellationToken cancellationToken)
+    {
+        var entity = await actors.Entities.DescribeAsync(type, id, cancellationToken).ConfigureAwait(false)
+            ?? throw new RefusedException(new Refusal(ActorsErrorCode.NotFound, $"No {type} '{id}' was found."));
+        return TypedResults.Ok(new ListBody<TimerBody>([.. entity.Timers.Select(Of)]));
+    }
+
+    private static async Task<NoContent> ActAsync(
+        HttpContext http, ActorsClient actors, string type, string id, string name, string verb, IdempotencyKey key, OptionalBody<TimerActionBody> body)
+    {
+        var known = WireWords.Read<TimerVerb>(verb) ?? throw new RefusedException(
+            new Refusal(ActorsErrorCode.NotFound, $"Unknown timer action '{verb}'. Use {WireWords.Of(typeof(TimerVerb))}."));
+        var action = new ActOnTimer(name, known) { Reason = body.Value?.Reason, RequestId = key.Value };
+        await actors.Entities.ActOnTimerAsync(type, id, action, http.RequestAborted).ConfigureAwait(false);
+        return TypedResults.NoContent();
+    }
+
+    private static TimerBody Of(TimerDescription timer) => new(
+        timer.Name,
+        timer.Command,
+        JsonElement.Parse(timer.Body),
+        timer.DueAt.ToUniversalTime(),
+        timer.Failure is { } failure ? new TimerFailureBody(failure.Code, failure.Detail, failure.Attempts, failure.RetryAt.ToUniversalTime()) : null);
+
+    /// <summary>A timer: a command that its entity will get once.</summary>
+    /// <param name="Name">Its name within the entity.</param>
+    /// <param name="Command">The command's name.</param>
+    /// <param name="Body">The command, with '***' instead of secrets.</param>
+    /// <param name="DueAt">When it is due.</param>
+    /// <param name="Failure">Why the command could not be executed. Missing: the timer has not fired yet.</param>
+    internal sealed record TimerBody(string Name, string Command, JsonElement Body, DateTimeOffset DueAt, TimerFailureBody? Failure);
+
+    /// <summary>Why a timer's command could not be executed. It has changed nothing, and is retried.</summary>
+    /// <param name="Code">An error code, or 'handler-failed' if the handler has thrown an exception.</param>
+    /// <param name="Detail">What went wrong in the last attempt.</param>
+    /// <param name="Attempts">How often it was tried.</param>
+    /// <param name="RetryAt">When it is tried again.</param>
+    internal sealed record TimerFailureBody(string Code, string Detail, int Attempts, DateTimeOffset RetryAt);
+
+    /// <summary>What an action on a timer needs.</summary>
+    /// <param name="Reason">Why, for the audit event.</param>
+    internal sealed record TimerActionBody(string? Reason = null);
+}

@@ -1,0 +1,141 @@
+using System.Text.Json;
+using Actors.Requests;
+
+namespace Actors.Schedules;
+
+/// <summary>The JSON of schedules over HTTP.</summary>
+internal static class ScheduleBodies
+{
+    /// <param name="description">The schedule.</param>
+    /// <param name="showsContents">Whether the caller may read the input and the messages, which can quote it.</param>
+    internal static ScheduleBody Of(ScheduleDescription description, bool showsContents)
+    {
+        var schedule = description.Schedule;
+        var target = showsContents ? schedule.Target : schedule.Target with { Body = null };
+        return new ScheduleBody(
+            description.Name,
+            description.IsPaused ? ScheduleStatus.Paused : ScheduleStatus.Active,
+            description.Reason,
+            schedule.Cron,
+            schedule.TimeZone,
+            schedule.Interval?.TotalSeconds,
+            schedule.AllowsOverlap,
+            Of(target),
+            description.Next,
+            [.. description.Runs.Select(run => Of(run, showsContents))],
+            description.Version);
+    }
+
+    private static ScheduleRunBody Of(ScheduleRun run, bool showsContents)
+        => new(run.Id, run.DueAt.ToUniversalTime(), run.Status, run.Saga, run.Missed, run.Code, showsContents ? run.Detail : null);
+
+    private static ScheduleTargetBody Of(ScheduleTarget target)
+    {
+        JsonElement? body = target.Body is { } json ? JsonElement.Parse(json) : null;
+        return target.Saga is { } definition
+            ? new ScheduleTargetBody(Saga: new ScheduledSagaBody(definition, body))
+            : new ScheduleTargetBody(Command: new ScheduledCommandBody(target.EntityType!, target.EntityId!, target.Command!, body));
+    }
+
+    /// <summary>Whether a schedule runs.</summary>
+    internal enum ScheduleStatus
+    {
+        /// <summary>Never used.</summary>
+        Unknown = 0,
+
+        /// <summary>It runs at its times.</summary>
+        Active = 1,
+
+        /// <summary>It leaves out all occurrences until it is resumed.</summary>
+        Paused = 2,
+    }
+
+    /// <summary>What runs, and when. It has either 'cron' or 'intervalSeconds'.</summary>
+    /// <param name="To">What each occurrence does.</param>
+    /// <param name="Cron">Minute, hour, day of the month, month and day of the week, optionally after the second.</param>
+    /// <param name="TimeZone">The IANA time zone of 'cron', such as 'Europe/Berlin'. Default: UTC.</param>
+    /// <param name="IntervalSeconds">The time between occurrences in whole seconds, counted from now.</param>
+    /// <param name="AllowsOverlap">Whether a saga is started although that of the last run has not ended.</param>
+    internal sealed record PutScheduleBody(
+        ScheduleTargetBody To, string? Cron = null, string? TimeZone = null, double? IntervalSeconds = null, bool AllowsOverlap = false)
+    {
+        /// <summary>Larger numbers may not fit into a TimeSpan.</summary>
+        private const double SecondsMax = 1e11;
+
+        internal Schedule Read()
+        {
+            if (Math.Abs(IntervalSeconds ?? 0) > SecondsMax)
+            {
+                throw new RefusedException(ScheduleRules.Invalid("'intervalSeconds' is out of range. Use 1 second to 3,650 days."));
+            }
+
+            var target = new ScheduleTarget
+            {
+                Saga = To.Saga?.Definition,
+                EntityType = To.Command?.Type,
+                EntityId = To.Command?.Id,
+                Command = To.Command?.Name,
+                Body = (To.Saga?.Input ?? To.Command?.Body)?.GetRawText(),
+            };
+            var interval = IntervalSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : (TimeSpan?)null;
+            return new Schedule(target) { Cron = Cron, TimeZone = TimeZone, Interval = interval, AllowsOverlap = AllowsOverlap };
+        }
+    }
+
+    /// <summary>A schedule.</summary>
+    /// <param name="Name">Its name.</param>
+    /// <param name="Status">Whether it runs.</param>
+    /// <param name="Reason">Why it was paused.</param>
+    /// <param name="Cron">Its cron expression.</param>
+    /// <param name="TimeZone">The time zone of 'cron'. Missing: UTC.</param>
+    /// <param name="IntervalSeconds">The time between its occurrences.</param>
+    /// <param name="AllowsOverlap">Whether a saga is started although that of the last run has not ended.</param>
+    /// <param name="To">What each occurrence does.</param>
+    /// <param name="Next">The next five occurrences.</param>
+    /// <param name="Runs">The last 20 runs, the newest first.</param>
+    /// <param name="Version">Rises when it is replaced, paused or resumed, but not with its runs.</param>
+    internal sealed record ScheduleBody(
+        string Name,
+        ScheduleStatus Status,
+        string? Reason,
+        string? Cron,
+        string? TimeZone,
+        double? IntervalSeconds,
+        bool AllowsOverlap,
+        ScheduleTargetBody To,
+        IReadOnlyList<DateTimeOffset> Next,
+        IReadOnlyList<ScheduleRunBody> Runs,
+        long Version);
+
+    /// <summary>What a schedule does: one of these members.</summary>
+    /// <param name="Saga">Starts a saga, with the id of the run.</param>
+    /// <param name="Command">Sends a command to an entity.</param>
+    internal sealed record ScheduleTargetBody(ScheduledSagaBody? Saga = null, ScheduledCommandBody? Command = null);
+
+    /// <summary>The saga that a schedule starts.</summary>
+    /// <param name="Definition">The saga definition.</param>
+    /// <param name="Input">The input of every saga. Default: an object with 'schedule' and 'dueAt'.</param>
+    internal sealed record ScheduledSagaBody(string Definition, JsonElement? Input = null);
+
+    /// <summary>The command that a schedule sends.</summary>
+    /// <param name="Type">The entity type, such as 'counter'.</param>
+    /// <param name="Id">The entity.</param>
+    /// <param name="Name">The command, such as 'add'.</param>
+    /// <param name="Body">The body of the command. Default: an empty object.</param>
+    internal sealed record ScheduledCommandBody(string Type, string Id, string Name, JsonElement? Body = null);
+
+    /// <summary>What became of an occurrence, or of a request to run now.</summary>
+    /// <param name="Id">The run's id, which is also that of its saga.</param>
+    /// <param name="DueAt">When it was due, or was requested.</param>
+    /// <param name="Status">How far it is. 'done' means that the saga was started, or the command executed.</param>
+    /// <param name="Saga">The definition of its saga.</param>
+    /// <param name="Missed">The number of earlier occurrences that it stands for, because they could not run in time.</param>
+    /// <param name="Code">Why it has failed, was skipped, or is retried.</param>
+    /// <param name="Detail">The message of 'code'. Only with the right to read the schedule.</param>
+    internal sealed record ScheduleRunBody(
+        string Id, DateTimeOffset DueAt, ScheduleRunStatus Status, string? Saga, int Missed, string? Code, string? Detail);
+
+    /// <summary>What an action on a schedule needs.</summary>
+    /// <param name="Reason">Why, for the audit event.</param>
+    internal sealed record ScheduleActionBody(string? Reason = null);
+}

@@ -1,0 +1,45 @@
+using Actors.Records;
+using Actors.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace Actors.Entities;
+
+/// <summary>Fires the due timers of one entity, and reports what became of them.</summary>
+internal sealed partial class EntityTimers(RecordKey key, RecordCell<EntityState> cell, EntityRegistry registry, ILogger logger)
+{
+    private string TypeName => key.Kind[EntityAttribute.KindPrefix.Length..];
+
+    /// <summary>
+    /// Fires the timers that are due now. They share commits. A timer that their commands set waits for the next sweep, so that a handler
+    /// which always sets one cannot keep the sweeper.
+    /// </summary>
+    /// <returns>Whether any was due.</returns>
+    internal async Task<bool> FireDueAsync()
+    {
+        var due = TimerMachine.Due(cell.Image.State, cell.Now.Utc);
+        await Task.WhenAll(due.Select(FireAsync));
+        return !due.IsEmpty;
+    }
+
+    private async Task FireAsync(string name)
+    {
+        TimerOutcome outcome;
+        try
+        {
+            outcome = await cell.ExecuteAsync((image, now) => registry.Find(TypeName) is { } type
+                ? TimerMachine.Fire(image, type, key.Key, name, now)
+                : TimerMachine.Fail(image, name, registry.RefuseUnknown(TypeName), now));
+        }
+        catch (Exception exception) when (exception is not RecordFaultException)
+        {
+            // The handler has succeeded, but its result cannot be stored.
+            outcome = await cell.ExecuteAsync((image, now) => TimerMachine.Fail(image, name, exception, now));
+        }
+
+        if (outcome.Name is not null) EntityInstruments.TimerFired(TypeName, outcome.Name, outcome.Delay);
+        if (outcome.Failure is { } failure) LogFailed(outcome.Exception, name, key, failure.Code, failure.Attempts);
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The timer '{Timer}' of '{Key}' has failed with '{Code}' (attempt {Attempts}). Retrying.")]
+    private partial void LogFailed(Exception? exception, string timer, RecordKey key, string code, int attempts);
+}

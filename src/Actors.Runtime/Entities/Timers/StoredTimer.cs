@@ -1,0 +1,22 @@
+namespace Actors.Entities;
+
+/// <summary>A timer in the record of its entity.</summary>
+internal sealed record StoredTimer
+{
+    public required string Name { get; init; }
+
+    /// <summary>The command's name.</summary>
+    public required string Command { get; init; }
+
+    /// <summary>The command as JSON text, with its secrets marked.</summary>
+    public required string Body { get; init; }
+
+    public required DateTimeOffset DueAt { get; init; }
+
+    public TimerFailure? Failure { get; init; }
+
+    /// <summary>When the timer fires next.</summary>
+    internal DateTimeOffset NextAt => Failure?.RetryAt ?? DueAt;
+
+    internal TimerDescription Describe() => new() { Name = Name, Command = Command, Body = Body, DueAt = DueAt, Failure = Failure };
+}

@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+
+namespace Actors.Entities;
+
+/// <summary>
+/// The timers of an entity, ordered by when they fire next, and then by when they were set. Null stands for none, so that the record of an
+/// entity without timers is the same as in earlier releases.
+/// </summary>
+internal static class TimerList
+{
+    internal const int CountMax = 1000;
+
+    private static readonly TimeSpan DelayMax = TimeSpan.FromDays(3650);
+
+    /// <summary>Returns what is wrong with the timers that a handler sets, or null. Their names and times often come from callers.</summary>
+    internal static Refusal? Validate(ImmutableArray<HandlerTimer> changes, DateTimeOffset now)
+    {
+        foreach (var timer in changes)
+        {
+            if (timer.Command is null) continue;
+            if (Names.Validate("timer name", timer.Name) is { } wrong) return wrong;
+            if (DelayOf(timer, now) <= DelayMax) continue;
+            return new Refusal(
+                ActorsErrorCode.InvalidRequest,
+                $"The timer '{timer.Name}' is too far in the future. Use at most {DelayMax.TotalDays} days. Nothing was changed.");
+        }
+
+        return null;
+    }
+
+    /// <summary>Sets and cancels timers, in order.</summary>
+    internal static ImmutableList<StoredTimer>? Apply(
+        ImmutableList<StoredTimer>? timers, ImmutableArray<HandlerTimer> changes, DateTimeOffset now)
+    {
+        foreach (var change in changes)
+        {
+            timers = change.Command is { } command ? Set(timers, Create(change, command, now)) : Remove(timers, change.Name);
+        }
+
+        return timers;
+    }
+
+    internal static Refusal RefuseCount(int count) => new Refusal(
+        ActorsErrorCode.TooManyTimers,
+        $"The entity would have {count} timers, but can have at most {CountMax}. Nothing was changed. Cancel some, or use more entities.")
+        .With("timersMax", CountMax);
+
+    internal static StoredTimer? Find(ImmutableList<StoredTimer>? timers, string name) => timers?.Find(timer => timer.Name == name);
+
+    internal static ImmutableList<StoredTimer> Set(ImmutableList<StoredTimer>? timers, StoredTimer timer)
+    {
+        var others = Remove(timers, timer.Name) ?? [];
+        return others.Insert(others.FindLastIndex(other => other.NextAt <= timer.NextAt) + 1, timer);
+    }
+
+    internal static ImmutableList<StoredTimer>? Remove(ImmutableList<StoredTimer>? timers, string name)
+    {
+        var others = timers?.RemoveAll(timer => timer.Name == name);
+        return others is { IsEmpty: true } ? null : others;
+    }
+
+    /// <summary>What a handler sees of the timers.</summary>
+    internal static IReadOnlyDictionary<string, DateTimeOffset> DueTimes(ImmutableList<StoredTimer>? timers)
+    {
+        if (timers is null) return ImmutableDictionary<string, DateTimeOffset>.Empty;
+        return timers.ToDictionary(timer => timer.Name, timer => timer.DueAt);
+    }
+
+    private static StoredTimer Create(HandlerTimer timer, object command, DateTimeOffset now)
+    {
+        var delay = DelayOf(timer, now);
+        return new StoredTimer
+        {
+            Name = timer.Name,
+            Command = WireNames.Of(command.GetType()),
+            Body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options),
+            DueAt = delay > TimeSpan.Zero ? now + delay : now,
+        };
+    }
+
+    private static TimeSpan DelayOf(HandlerTimer timer, DateTimeOffset now) => timer.At - now ?? timer.Delay;
+}

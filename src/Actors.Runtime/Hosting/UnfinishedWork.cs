@@ -1,0 +1,85 @@
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Schedules;
+using Actors.Storage;
+using Actors.Subscriptions;
+using Actors.Upgrades;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Actors.Hosting;
+
+/// <summary>Finds the background work that will happen without a caller and without time passing. Test hosts wait for it.</summary>
+/// <param name="silos">The services of the running silos, which share a store.</param>
+internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
+{
+    /// <summary>Retries that come sooner are waited for. A saga does not store shorter delays, so they look like a running step.</summary>
+    private static readonly TimeSpan RetryHorizon = TimeSpan.FromSeconds(4);
+
+    private readonly IRecordStore _store = silos[0].GetRequiredService<IRecordStore>();
+    private readonly TimeProvider _time = silos[0].GetRequiredService<TimeProvider>();
+    private readonly SubscriptionLagReader _lag = new(silos[0].GetRequiredService<IGrainFactory>());
+
+    /// <summary>Returns why a schedule that a silo registers is not stored yet, or null.</summary>
+    internal string? FindUnstoredSchedule()
+        => silos.Select(silo => silo.GetRequiredService<DeclaredSchedules>().Fault).FirstOrDefault(fault => fault is not null);
+
+    /// <summary>Describes one piece of unfinished work. Returns null if there is none.</summary>
+    internal async Task<string?> FindAsync(CancellationToken cancellationToken)
+    {
+        // Work can move from one kind to another between two looks. It then leaves an event, or the second round finds it.
+        var before = await _store.FeedEndAsync(cancellationToken).ConfigureAwait(false);
+        var found = await LookAsync(cancellationToken).ConfigureAwait(false) ?? await LookAsync(cancellationToken).ConfigureAwait(false);
+        var after = await _store.FeedEndAsync(cancellationToken).ConfigureAwait(false);
+        return found ?? (before.ToString() == after.ToString() ? null : "New events keep coming.");
+    }
+
+    private async Task<string?> LookAsync(CancellationToken cancellationToken) => FindUnstoredSchedule()
+        ?? await FindDueAsync(cancellationToken).ConfigureAwait(false)
+        ?? await FindSagaAsync(cancellationToken).ConfigureAwait(false)
+        ?? await FindSubscriptionAsync(cancellationToken).ConfigureAwait(false);
+
+    private async Task<string?> FindDueAsync(CancellationToken cancellationToken)
+    {
+        var scans = await Task.WhenAll(_store.ScanDue(SlotRange.All, limit: 1, cancellationToken)).ConfigureAwait(false);
+        return scans.SelectMany(records => records).Select(record => $"'{record.Key}' is due.").FirstOrDefault();
+    }
+
+    private async Task<string?> FindSagaAsync(CancellationToken cancellationToken)
+    {
+        var query = new RecordQuery { Kind = SagaKeys.KindPrefix, KindIsPrefix = true };
+        var statuses = new[] { SagaStatus.Running, SagaStatus.Compensating }.Select(status => WireNames.Of(status));
+        await foreach (var record in RecordScans.ByKey(_store, query, [.. statuses], after: null, cancellationToken).ConfigureAwait(false))
+        {
+            var saga = SagaDescriptions.Of(record.Key.Key, StoredRows.Read<SagaState>(record));
+            if (saga.NextAttemptAt is { } retry && IsLate(retry)) continue;
+            return $"The saga '{saga.Definition}/{saga.Id}' is at the step '{saga.Step}'. {saga.Error?.Detail}".TrimEnd();
+        }
+
+        return null;
+    }
+
+    private async Task<string?> FindSubscriptionAsync(CancellationToken cancellationToken)
+    {
+        var missing = silos.SelectMany(silo => silo.GetServices<SubscriberName>()).Select(subscriber => subscriber.Name).ToHashSet();
+        var query = new RecordQuery { Kind = GrainTypes.Subscription };
+        await foreach (var record in RecordScans.ByKey(_store, query, cancellationToken).ConfigureAwait(false))
+        {
+            missing.Remove(record.Key.Key);
+            var state = StoredRows.Read<SubscriptionState>(record);
+            if (await HasWorkAsync(state, cancellationToken).ConfigureAwait(false)) return $"The subscription '{record.Key.Key}' has events to handle.";
+        }
+
+        return missing.Select(name => $"The subscriber '{name}' has not started.").FirstOrDefault();
+    }
+
+    private async Task<bool> HasWorkAsync(SubscriptionState state, CancellationToken cancellationToken)
+    {
+        // Only the test itself pulls events.
+        if (state.Status != SubscriptionStatus.Active || state.To is { IsPulled: true }) return false;
+        var backlogs = state.Lanes.SelectMany(lane => lane.Failed).Where(backlog => backlog.Undelivered > 0);
+        if (backlogs.Any(backlog => !backlog.HasFailed || (backlog.RetryAt is { } retry && !IsLate(retry)))) return true;
+        return (await _lag.CountAsync(state, cancellationToken).ConfigureAwait(false)).Count > 0;
+    }
+
+    private bool IsLate(DateTimeOffset retry) => retry - _time.GetUtcNow() > RetryHorizon;
+}

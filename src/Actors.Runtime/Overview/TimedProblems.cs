@@ -1,0 +1,44 @@
+using System.Collections.Immutable;
+using Actors.Entities;
+using Actors.Records;
+using Actors.Schedules;
+using Actors.Storage;
+using Actors.Upgrades;
+
+namespace Actors.Overview;
+
+/// <summary>Finds the timers and schedules that need attention. Both are in an index, so healthy ones cost nothing.</summary>
+internal static class TimedProblems
+{
+    private const int ItemsMax = 100;
+
+    internal static async Task<ImmutableArray<TimerProblem>> FindTimersAsync(IRecordStore store)
+    {
+        var query = new RecordQuery { Kind = EntityAttribute.KindPrefix, KindIsPrefix = true, Tag = TimerMachine.FailedTag };
+        return [.. await Scan(store, query).Select(TimerOf).OfType<TimerProblem>().ToListAsync()];
+    }
+
+    internal static async Task<ImmutableArray<ScheduleProblem>> FindSchedulesAsync(IRecordStore store)
+    {
+        var query = new RecordQuery { Kind = GrainTypes.Schedule, Status = ScheduleState.Failing };
+        return [.. await Scan(store, query).Select(ScheduleOf).ToListAsync()];
+    }
+
+    private static IAsyncEnumerable<StoredRecord> Scan(IRecordStore store, RecordQuery query)
+        => RecordScans.ByKey(store, query with { Limit = ItemsMax }, CancellationToken.None).Take(ItemsMax);
+
+    /// <summary>Returns null if a handler has set the tag itself.</summary>
+    private static TimerProblem? TimerOf(StoredRecord record)
+    {
+        var failed = StoredRows.Read<EntityState>(record).Timers?.Where(timer => timer.Failure is not null);
+        if (failed?.MinBy(timer => timer.DueAt) is not { } oldest) return null;
+        var type = record.Key.Kind[EntityAttribute.KindPrefix.Length..];
+        return new TimerProblem(type, record.Key.Key, oldest.Name, oldest.Failure!.Code, oldest.DueAt);
+    }
+
+    private static ScheduleProblem ScheduleOf(StoredRecord record)
+    {
+        var run = StoredRows.Read<ScheduleState>(record).Runs[0];
+        return new ScheduleProblem(record.Key.Key, run.Code!, run.DueAt);
+    }
+}

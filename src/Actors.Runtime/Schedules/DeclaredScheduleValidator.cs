@@ -1,0 +1,41 @@
+using Actors.Entities;
+using Actors.Hosting;
+using Actors.Sagas;
+using Microsoft.Extensions.Options;
+
+namespace Actors.Schedules;
+
+/// <summary>Keeps a silo from starting with a schedule that could never run.</summary>
+internal sealed class DeclaredScheduleValidator(
+    IEnumerable<DeclaredSchedule> declared, IEnumerable<EntityRegistration> entities, SagaRegistry sagas, TimeProvider time)
+    : IValidateOptions<Registrations>
+{
+    public ValidateOptionsResult Validate(string? name, Registrations options)
+    {
+        var schedules = declared.Distinct().ToList();
+        var repeated = schedules.CountBy(schedule => schedule.Name).Where(count => count.Value > 1)
+            .Select(count => $"{count.Value} schedules are named '{count.Key}'. Give each its own name.");
+        var invalid = from schedule in schedules
+                      let fault = Explain(schedule.Name, schedule.Schedule)
+                      where fault is not null
+                      select $"The schedule '{schedule.Name}' cannot run. {fault}";
+        List<string> wrong = [.. repeated, .. invalid];
+        return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
+    }
+
+    private string? Explain(string name, Schedule schedule)
+    {
+        var refusal = ScheduleRules.ValidateName(name)
+            ?? ScheduleRules.Validate(schedule.Target)
+            ?? Timetable.Validate(Timetable.Normalize(schedule), time.GetUtcNow());
+        if (refusal is not null) return refusal.Detail;
+        if (schedule.Target.EntityType is { } type) return IsRegistered(type) ? null : $"Add the entity type '{type}' with AddEntity.";
+
+        // A definition in JSON is in the store, so it is checked when the schedule is stored.
+        if (sagas.Newest(schedule.Target.Saga!) is not { } saga) return null;
+        return ScheduleTargets.ReadInput(saga, name, schedule.Target, time.GetUtcNow()).Refusal?.Detail;
+    }
+
+    private bool IsRegistered(string type) => entities.Any(
+        registration => Attribute.GetCustomAttribute(registration.Entity, typeof(EntityAttribute)) is EntityAttribute entity && entity.Type == type);
+}

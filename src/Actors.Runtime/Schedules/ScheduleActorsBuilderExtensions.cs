@@ -1,0 +1,48 @@
+using Actors.Sagas;
+using Actors.Schedules;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Orleans.Hosting;
+
+/// <summary>Registers schedules. A silo validates them when it starts, and then creates or replaces them.</summary>
+public static class ScheduleActorsBuilderExtensions
+{
+    /// <summary>
+    /// Registers a saga class, and a schedule of the same name that starts it. The saga's input is an <see cref="Occurrence"/>.
+    /// </summary>
+    /// <param name="actors">The builder.</param>
+    /// <param name="cron">The times; see <see cref="Schedule.Cron"/>.</param>
+    /// <param name="timeZone">The IANA time zone of the times. Default: null, UTC.</param>
+    /// <example>
+    /// <code>
+    /// builder.AddActorsServer(actors => actors.AddSchedule&lt;Report&gt;("0 2 * * *", "Europe/Berlin"));
+    /// </code>
+    /// </example>
+    public static ActorsBuilder AddSchedule<TDefinition>(this ActorsBuilder actors, string cron, string? timeZone = null)
+        where TDefinition : SagaDefinition<Occurrence>
+    {
+        ArgumentNullException.ThrowIfNull(actors);
+        var target = ScheduleTarget.Start<TDefinition>();
+        actors.Services.AddSingleton(new SagaDefinitionType(typeof(TDefinition)));
+        return actors.AddSchedule(target.Saga!, new Schedule(target) { Cron = cron, TimeZone = timeZone });
+    }
+
+    /// <summary>Registers a schedule.</summary>
+    /// <param name="actors">The builder.</param>
+    /// <param name="name">The schedule's name: 1 to 90 characters of a-z, 0-9 and '-', beginning with a letter.</param>
+    /// <param name="schedule">What runs, and when.</param>
+    /// <example>
+    /// <code>
+    /// var count = ScheduleTarget.Send("minutes", new Counter.Add(1));
+    /// builder.AddActorsServer(actors => actors.AddSchedule("count", new Schedule(count) { Interval = TimeSpan.FromMinutes(1) }));
+    /// </code>
+    /// </example>
+    public static ActorsBuilder AddSchedule(this ActorsBuilder actors, string name, Schedule schedule)
+    {
+        ArgumentNullException.ThrowIfNull(actors);
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(schedule);
+        actors.Services.AddSingleton(new DeclaredSchedule(name, schedule));
+        return actors;
+    }
+}

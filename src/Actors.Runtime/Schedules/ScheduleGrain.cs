@@ -1,0 +1,140 @@
+using Actors.Records;
+using Actors.Storage;
+using Microsoft.Extensions.Logging;
+using Orleans.Concurrency;
+
+namespace Actors.Schedules;
+
+/// <summary>Owns one schedule: decides each run, and sends it when that decision is durable.</summary>
+[Reentrant, GrainType(GrainTypes.Schedule)]
+internal sealed partial class ScheduleGrain(
+    IRecordStore store, TimeProvider time, RecordType<ScheduleState> type, ScheduleTargets targets, ILogger<ScheduleGrain> logger)
+    : RecordGrain<ScheduleState>(store, time, type), IScheduleGrain
+{
+    private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
+
+    /// <summary>How long the reply to "run" waits for the first attempt.</summary>
+    private static readonly TimeSpan RunWaitMax = TimeSpan.FromSeconds(2);
+
+    private Task _work = Task.CompletedTask;
+
+    protected override bool IsSpent => !Cell.Image.Exists;
+
+    private string Name => Key.Key;
+
+    public async Task<ScheduleReply> PutAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
+    {
+        var timed = Timetable.Normalize(schedule);
+        if (Timetable.Validate(timed, Cell.Now.Utc) is { } wrong) return await ReplyAsync(new ScheduleOutcome { Refusal = wrong });
+        var (target, refusal) = await targets.ReadAsync(Name, timed.Target, Cell.Now.Utc, cancellationToken);
+        if (refusal is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = refusal });
+
+        var outcome = await Cell.ExecuteAsync((image, now) => ScheduleMachine.Put(image, timed with { Target = target }, ifVersion, now));
+        Report(outcome);
+        return await ReplyAsync(outcome);
+    }
+
+    public Task<ScheduleReply> DescribeAsync(CancellationToken cancellationToken) => ReplyAsync(new ScheduleOutcome());
+
+    public async Task<ScheduleReply> ActAsync(ActOnSchedule action, CancellationToken cancellationToken)
+    {
+        if (ScheduleRules.Validate(action) is { } wrong) return new ScheduleReply.Refused(wrong);
+        var ended = action.Verb == ScheduleVerb.Run ? await FindEndedAsync() : null;
+        var identity = new RequestIdentity<ScheduleOutcome>(
+            action.RequestId!, RequestIdentity.HashOf(WireNames.Of(action.Verb), body: null), ActionRetention, _ => "{}", _ => new());
+        try
+        {
+            var outcome = await Cell.ExecuteAsync((image, now) => ScheduleMachine.Act(image, Name, action, ended, now), identity);
+            if (outcome.Sends is not null) await HoldAsync(Work(), RunWaitMax, cancellationToken);
+            return await ReplyAsync(outcome);
+        }
+        catch (RequestIdReusedException exception)
+        {
+            return new ScheduleReply.Refused(new Refusal(ActorsErrorCode.RequestIdReused, exception.Message));
+        }
+    }
+
+    public async Task<bool> DeleteAsync(CancellationToken cancellationToken)
+    {
+        var existed = await Cell.ExecuteAsync((image, _) => ScheduleMachine.Delete(image));
+        if (!existed) await Cell.ConfirmAsync();
+        RetireIfSpent();
+        return existed;
+    }
+
+    // A slow target must not delay the sweeper, which wakes all timers too. The row stays due until the work is recorded.
+    public override Task WakeAsync(CancellationToken cancellationToken)
+    {
+        _ = Work();
+        return Task.CompletedTask;
+    }
+
+    private Task Work() => _work = _work.IsCompleted ? WorkAsync() : _work;
+
+    private async Task WorkAsync()
+    {
+        try
+        {
+            var ended = await FindEndedAsync();
+            var outcome = await Cell.ExecuteAsync((image, now) => ScheduleMachine.Wake(image, Name, ended, now));
+            Report(outcome);
+
+            // The row is due, so if this activation knows of none, another one has created it.
+            if (!Cell.Image.Exists) await Cell.ConfirmAsync();
+            if (outcome.Sends is not { } send) return;
+
+            var result = await SendAsync(send);
+            Report(await Cell.ExecuteAsync((image, now) => ScheduleMachine.Record(image, send.Run.Id, result, now)));
+        }
+        catch (Exception exception)
+        {
+            LogInterrupted(exception, Name);
+        }
+    }
+
+    private async Task<AttemptResult> SendAsync(RunToSend send)
+    {
+        try
+        {
+            return await targets.SendAsync(Name, send, SiloEnding);
+        }
+        catch (Exception exception) when (!SiloEnding.IsCancellationRequested)
+        {
+            LogAttemptFailed(exception, send.Run.Id);
+            var code = (exception as RecordFaultException)?.Code ?? ActorsErrorCode.OutcomeUnknown;
+            return new AttemptResult(new Refusal(code, exception.Message), IsFinal: false);
+        }
+    }
+
+    /// <summary>Returns the last saga if it has ended. That stays true, so a later decision can rest on it.</summary>
+    private async Task<ScheduledSaga?> FindEndedAsync()
+    {
+        if (Cell.Image.State is not { Pending: null, Schedule.AllowsOverlap: false, LastSaga: { } last }) return null;
+        return await targets.HasEndedAsync(last, SiloEnding) ? last : null;
+    }
+
+    private async Task<ScheduleReply> ReplyAsync(ScheduleOutcome outcome)
+    {
+        var state = await Cell.ReadAsync(static (image, _) => image.State);
+        RetireIfSpent();
+        if (outcome.Refusal is { } refusal) return new ScheduleReply.Refused(refusal);
+        if (state is null) return new ScheduleReply.Refused(ScheduleMachine.NotFound(Name));
+        return new ScheduleReply.Done(state.Describe(Name), outcome.Created);
+    }
+
+    private void Report(ScheduleOutcome outcome)
+    {
+        if (outcome.Ended is not { } run) return;
+        ScheduleInstruments.Ended(run);
+        if (run.Code is { } code) LogNotDone(run.Id, WireNames.Of(run.Status), code);
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The schedule '{Schedule}' was interrupted. The next sweep continues.")]
+    private partial void LogInterrupted(Exception exception, string schedule);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "An attempt of the scheduled run '{Run}' has failed. Retrying.")]
+    private partial void LogAttemptFailed(Exception exception, string run);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The scheduled run '{Run}' has ended as '{Status}', with the code '{Code}'.")]
+    private partial void LogNotDone(string run, string status, string code);
+}

@@ -1,0 +1,19 @@
+using Actors.Records;
+using Actors.Storage;
+using Actors.Upgrades;
+using Orleans.Concurrency;
+
+namespace Actors.Schedules;
+
+/// <summary>Lists schedules from committed state, on the silo that received the call.</summary>
+[StatelessWorker, Reentrant, GrainType(GrainTypes.ScheduleIndex)]
+internal sealed class ScheduleIndexGrain(IRecordStore store) : Grain, IScheduleIndexGrain
+{
+    public Task<Page<ScheduleDescription>> ListAsync(ListSchedules request, CancellationToken cancellationToken)
+    {
+        var query = new RecordQuery { Kind = GrainTypes.Schedule, KeyPrefix = request.Prefix, Limit = request.Limit };
+        return RecordListing.PageAsync(store, query, request.Cursor, Describe, cancellationToken);
+    }
+
+    private static ScheduleDescription Describe(StoredRecord record) => StoredRows.Read<ScheduleState>(record).Describe(record.Key.Key);
+}

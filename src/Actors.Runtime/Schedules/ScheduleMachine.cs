@@ -1,0 +1,234 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Actors.Records;
+using Actors.Storage;
+
+namespace Actors.Schedules;
+
+/// <summary>Decides what requests and time do to a schedule. Pure. The README explains why each occurrence runs once.</summary>
+internal static class ScheduleMachine
+{
+    /// <summary>A run is not tried for longer, so that its saga or receipt still exists to recognize a repeat.</summary>
+    internal static readonly TimeSpan RetryMax = TimeSpan.FromHours(23);
+
+    private const int RunsMax = 20;
+    private const int DetailLengthMax = 500;
+    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromMinutes(1);
+
+    /// <summary>Creates or replaces the schedule, whose times and target are valid.</summary>
+    internal static Decision<ScheduleState, ScheduleOutcome> Put(RecordImage<ScheduleState> image, Schedule schedule, long? ifVersion, Moment now)
+    {
+        var stored = image.State;
+        if (stored?.Schedule == schedule) return Keep();
+        if (ifVersion is { } expected && expected != (stored?.Revision ?? 0)) return RefuseVersion(stored?.Revision ?? 0, expected);
+
+        var next = new ScheduleState { Schedule = schedule, Start = now.Utc, Revision = image.VersionAfter() };
+        if (stored is null) return Write(Continue(next, now.Utc), now, [Audit("schedule-created")], new ScheduleOutcome { Created = true });
+
+        next = stored with { Schedule = schedule, Revision = next.Revision };
+        if (!HaveSameTimes(stored.Schedule, schedule)) next = ChangeTimes(next, now.Utc);
+        if (next.Pending is null || stored.Schedule.Target == schedule.Target) return Write(next, now, [Audit("schedule-changed")]);
+
+        // The run was for the former target.
+        var ended = GiveUp(next, "The schedule got another target.", now);
+        return ended with { Events = ended.Events.Add(Audit("schedule-changed")) };
+    }
+
+    internal static Decision<ScheduleState, bool> Delete(RecordImage<ScheduleState> image) => image.Exists
+        ? Decide.Remove<ScheduleState, bool>(true, [Audit("schedule-deleted")])
+        : Decide.Keep<ScheduleState, bool>(false);
+
+    /// <summary>Pauses or resumes the schedule, or decides a run.</summary>
+    /// <param name="image">The record.</param>
+    /// <param name="name">The schedule's name.</param>
+    /// <param name="action">The action.</param>
+    /// <param name="ended">A saga that is known to have ended.</param>
+    /// <param name="now">The current time.</param>
+    internal static Decision<ScheduleState, ScheduleOutcome> Act(
+        RecordImage<ScheduleState> image, string name, ActOnSchedule action, ScheduledSaga? ended, Moment now)
+    {
+        if (image.State is not { } state) return Refuse(NotFound(name));
+        if (action.Verb == ScheduleVerb.Run) return RunNow(state, $"{name}-now-{image.VersionAfter()}", action, ended, now);
+
+        // Written even if nothing changes, so that a repeat has a receipt and cannot undo a later action.
+        var pauses = action.Verb == ScheduleVerb.Pause;
+        if (pauses == state.IsPaused) return Decide.Write(state, new ScheduleOutcome());
+
+        var next = state with { IsPaused = pauses, Reason = pauses ? action.Reason : null, NextAt = null, Revision = image.VersionAfter() };
+        return pauses
+            ? Write(next, now, [Audit("schedule-paused", action.Reason)])
+            : Write(Continue(next, now.Utc), now, [Audit("schedule-resumed", action.Reason)]);
+    }
+
+    /// <summary>Handles a due row: decides a run for the last due occurrence, gives up an old run, or corrects the due time.</summary>
+    /// <param name="image">The record.</param>
+    /// <param name="name">The schedule's name.</param>
+    /// <param name="ended">A saga that is known to have ended.</param>
+    /// <param name="now">The current time.</param>
+    internal static Decision<ScheduleState, ScheduleOutcome> Wake(RecordImage<ScheduleState> image, string name, ScheduledSaga? ended, Moment now)
+    {
+        if (image.State is not { } state) return Keep();
+        if (!(state.DueAt <= now.Utc)) return Write(state, now, []);
+        if (state.Pending is { } pending)
+        {
+            // The write keeps a replaced activation from sending a run that has ended.
+            return now.Utc - pending.Since > RetryMax
+                ? GiveUp(state, $"It was given up after {RetryMax.TotalHours} hours.", now)
+                : Decide.Write(state, Send(state));
+        }
+
+        if (Timetable.Read(state.Schedule, state.Start, out var refusal) is not { } timetable) return Wait(state, name, refusal!, now);
+        var (dueAt, missed) = timetable.CatchUp(state.NextAt!.Value, now.Utc);
+        var run = NewRun(state, IdOf(name, dueAt), dueAt) with { Missed = missed };
+        ImmutableArray<RecordEvent> events = missed > 0 ? [EventOf("schedule-runs-missed", run)] : [];
+        var advanced = state with { NextAt = timetable.After(dueAt) };
+        if (FindOverlap(state, ended) is not { } busy) return Begin(advanced, run, now, events) with { Due = DueChange.Keep };
+
+        var skipped = WithRefusal(run with { Status = ScheduleRunStatus.Skipped }, busy);
+        var outcome = new ScheduleOutcome { Ended = skipped };
+        return Write(Add(advanced, skipped), now, events.Add(EventOf("schedule-run-skipped", skipped)), outcome);
+    }
+
+    /// <summary>Records the result of an attempt, unless the run has ended otherwise.</summary>
+    internal static Decision<ScheduleState, ScheduleOutcome> Record(RecordImage<ScheduleState> image, string runId, AttemptResult result, Moment now)
+    {
+        if (image.State is not { Pending: { } pending, Runs: [var run, ..] } state || run.Id != runId) return Keep();
+        if (result.Refusal is not { } refusal) return End(state, run with { Status = ScheduleRunStatus.Done, Code = null, Detail = null }, now);
+        if (result.IsFinal) return End(state, WithRefusal(run with { Status = ScheduleRunStatus.Failed }, refusal), now);
+
+        var attempts = pending.Attempts + 1;
+        var retry = pending with { Attempts = attempts, AttemptAt = now.Utc + Backoff.After(attempts, RetryDelayMax) };
+        return Write(state with { Pending = retry, Runs = state.Runs.SetItem(0, WithRefusal(run, refusal)) }, now, []);
+    }
+
+    internal static Refusal NotFound(string name) => new(ActorsErrorCode.NotFound, $"There is no schedule '{name}'.");
+
+    internal static string IdOf(string name, DateTimeOffset dueAt)
+        => string.Create(CultureInfo.InvariantCulture, $"{name}-{dueAt.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}");
+
+    private static bool HaveSameTimes(Schedule one, Schedule other)
+        => (one.Cron, one.TimeZone, one.Interval) == (other.Cron, other.TimeZone, other.Interval);
+
+    /// <summary>An occurrence that is already due still runs.</summary>
+    private static ScheduleState ChangeTimes(ScheduleState state, DateTimeOffset now)
+    {
+        var changed = state with { Start = now };
+        return state.IsPaused || state.NextAt <= now ? changed : Continue(changed, now);
+    }
+
+    /// <summary>Continues with the first occurrence after now. If this silo cannot read the times, the next sweep shows that.</summary>
+    private static ScheduleState Continue(ScheduleState state, DateTimeOffset now)
+        => state with { NextAt = Timetable.Read(state.Schedule, state.Start, out _) is { } timetable ? timetable.After(now) : now };
+
+    /// <summary>This silo lacks the time zone. The occurrence stays due, and is shown as a run that has failed until it can be decided.</summary>
+    private static Decision<ScheduleState, ScheduleOutcome> Wait(ScheduleState state, string name, Refusal refusal, Moment now)
+    {
+        var dueAt = state.NextAt!.Value;
+        var run = WithRefusal(NewRun(state, IdOf(name, dueAt), dueAt) with { Status = ScheduleRunStatus.Failed }, refusal);
+        var due = DueChange.In(RetryDelayMax);
+        if (state.Runs.FirstOrDefault() == run) return Decide.Write(state, new ScheduleOutcome(), due: due);
+        return Decide.Write(Add(state, run), new ScheduleOutcome { Ended = run }, [EventOf("schedule-run-failed", run)], due);
+    }
+
+    private static Decision<ScheduleState, ScheduleOutcome> RunNow(
+        ScheduleState state, string id, ActOnSchedule action, ScheduledSaga? ended, Moment now)
+    {
+        if (state.Pending is not null)
+        {
+            return Refuse(new Refusal(ActorsErrorCode.ScheduleBusy, $"The run '{state.Runs[0].Id}' is pending. Try again when it has ended."));
+        }
+
+        if (FindOverlap(state, ended) is { } busy) return Refuse(busy);
+        return Begin(state, NewRun(state, id, now.Utc), now, [Audit("schedule-run-requested", action.Reason)]);
+    }
+
+    private static Refusal? FindOverlap(ScheduleState state, ScheduledSaga? ended)
+    {
+        if (state.Schedule.AllowsOverlap || state.LastSaga is not { } last || last == ended) return null;
+        return new Refusal(
+            ActorsErrorCode.ScheduleBusy,
+            $"The saga '{last.Definition}/{last.Id}' of an earlier run has not ended. Let it end, or allow the schedule to overlap.");
+    }
+
+    private static ScheduleRun NewRun(ScheduleState state, string id, DateTimeOffset dueAt)
+        => new() { Id = id, DueAt = dueAt, Status = ScheduleRunStatus.Pending, Saga = state.Schedule.Target.Saga };
+
+    /// <summary>The row stays due until the result is recorded, so that a sweep continues after a crash.</summary>
+    private static Decision<ScheduleState, ScheduleOutcome> Begin(
+        ScheduleState state, ScheduleRun run, Moment now, ImmutableArray<RecordEvent> events)
+    {
+        var next = Add(state, run) with
+        {
+            Pending = new PendingRun(now.Utc, now.Utc, Attempts: 0),
+            LastSaga = run.Saga is { } definition ? new ScheduledSaga(definition, run.Id) : null,
+        };
+        return Write(next, now, events, Send(next));
+    }
+
+    private static ScheduleOutcome Send(ScheduleState state) => new() { Sends = new RunToSend(state.Runs[0], state.Schedule.Target) };
+
+    private static Decision<ScheduleState, ScheduleOutcome> GiveUp(ScheduleState state, string why, Moment now)
+    {
+        var run = state.Runs[0];
+        var refusal = new Refusal(ActorsErrorCode.OutcomeUnknown, $"{why} It may have taken effect. {run.Detail}".TrimEnd());
+        return End(state, WithRefusal(run with { Status = ScheduleRunStatus.Failed }, refusal), now);
+    }
+
+    private static Decision<ScheduleState, ScheduleOutcome> End(ScheduleState state, ScheduleRun run, Moment now)
+    {
+        ImmutableArray<RecordEvent> events = run.Status == ScheduleRunStatus.Failed ? [EventOf("schedule-run-failed", run)] : [];
+        return Write(state with { Pending = null, Runs = state.Runs.SetItem(0, run) }, now, events, new ScheduleOutcome { Ended = run });
+    }
+
+    private static ScheduleState Add(ScheduleState state, ScheduleRun run)
+        => state with { Runs = [run, .. state.Runs.Where(other => other.Id != run.Id).Take(RunsMax - 1)] };
+
+    private static ScheduleRun WithRefusal(ScheduleRun run, Refusal refusal)
+        => run with { Code = refusal.Reason ?? WireNames.Of(refusal.Code), Detail = FailureText.Shorten(refusal.Detail, DetailLengthMax) };
+
+    private static Decision<ScheduleState, ScheduleOutcome> Write(
+        ScheduleState next, Moment now, ImmutableArray<RecordEvent> events, ScheduleOutcome? outcome = null)
+        => Decide.Write(next, outcome ?? new ScheduleOutcome(), events, next.DueAt is { } at ? DueChange.In(at - now.Utc) : DueChange.Never);
+
+    private static Decision<ScheduleState, ScheduleOutcome> Keep() => Decide.Keep<ScheduleState, ScheduleOutcome>(new ScheduleOutcome());
+
+    private static Decision<ScheduleState, ScheduleOutcome> Refuse(Refusal refusal)
+        => Decide.Keep<ScheduleState, ScheduleOutcome>(new ScheduleOutcome { Refusal = refusal });
+
+    private static Decision<ScheduleState, ScheduleOutcome> RefuseVersion(long version, long expected) => Refuse(
+        new Refusal(ActorsErrorCode.PreconditionFailed, $"The schedule has version {version}, but the request expects {expected}. Read it again.")
+            .With("version", version));
+
+    private static RecordEvent Audit(string type, string? reason = null) => new(type, new ScheduleActionData(reason));
+
+    private static RecordEvent EventOf(string type, ScheduleRun run)
+        => new(type, new ScheduleRunData(run.Id, run.DueAt, run.Missed, run.Code), IsDue: true);
+}
+
+/// <summary>What a decision about a schedule has led to.</summary>
+internal sealed record ScheduleOutcome
+{
+    internal Refusal? Refusal { get; init; }
+
+    internal bool Created { get; init; }
+
+    /// <summary>The run to send once the decision is durable.</summary>
+    internal RunToSend? Sends { get; init; }
+
+    /// <summary>The run that has ended with this decision.</summary>
+    internal ScheduleRun? Ended { get; init; }
+}
+
+/// <summary>A pending run, with the target that it was decided for.</summary>
+internal sealed record RunToSend(ScheduleRun Run, ScheduleTarget Target);
+
+/// <summary>The result of one attempt of a run.</summary>
+/// <param name="Refusal">What went wrong; null if it has succeeded.</param>
+/// <param name="IsFinal">Whether another attempt would get the same refusal.</param>
+internal sealed record AttemptResult(Refusal? Refusal, bool IsFinal);
+
+/// <summary>The data of the events about operators' actions on a schedule.</summary>
+internal sealed record ScheduleActionData(string? Reason);
+
+/// <summary>The data of the events about runs.</summary>
+internal sealed record ScheduleRunData(string Run, DateTimeOffset DueAt, int Missed, string? Code);

@@ -1,0 +1,20 @@
+using Actors.Hosting;
+using Actors.Records;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Options;
+
+namespace Actors.Schedules;
+
+/// <summary>Adds schedules to a silo.</summary>
+internal static class ScheduleServices
+{
+    internal static void AddSchedules(this IServiceCollection services)
+    {
+        services.TryAddSingleton(new RecordType<ScheduleState>(ScheduleState.Facets));
+        services.TryAddSingleton<ScheduleTargets>();
+        services.TryAddSingleton<DeclaredSchedules>();
+        services.AddHostedService(provider => provider.GetRequiredService<DeclaredSchedules>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<Registrations>, DeclaredScheduleValidator>());
+    }
+}

@@ -1,0 +1,74 @@
+using System.Collections.Immutable;
+using Actors.Records;
+
+namespace Actors.Schedules;
+
+/// <summary>The record of a schedule.</summary>
+internal sealed record ScheduleState
+{
+    /// <summary>The status of schedules whose last run has failed, was skipped, or is being retried.</summary>
+    internal const string Failing = "failing";
+
+    private const int NextShown = 5;
+
+    public required Schedule Schedule { get; init; }
+
+    /// <summary>When the times were set. An interval counts from here.</summary>
+    public required DateTimeOffset Start { get; init; }
+
+    /// <summary>The record's version at the last change that was not a run.</summary>
+    public required long Revision { get; init; }
+
+    public bool IsPaused { get; init; }
+
+    /// <summary>Why it was paused.</summary>
+    public string? Reason { get; init; }
+
+    /// <summary>The first occurrence that has not run; null while it is paused.</summary>
+    public DateTimeOffset? NextAt { get; init; }
+
+    /// <summary>The last runs, the newest first.</summary>
+    public ImmutableList<ScheduleRun> Runs { get; init; } = [];
+
+    /// <summary>What the newest run still has to do; null if it has ended.</summary>
+    public PendingRun? Pending { get; init; }
+
+    /// <summary>The saga of the last run that has started one, or may have. It outlasts the runs that were skipped because of it.</summary>
+    public ScheduledSaga? LastSaga { get; init; }
+
+    /// <summary>When there is something to do. An occurrence waits for the pending run.</summary>
+    internal DateTimeOffset? DueAt => Pending?.AttemptAt ?? NextAt;
+
+    internal static Facets Facets(ScheduleState state) => state switch
+    {
+        { IsPaused: true } => new Facets("paused", []),
+        { Runs: [{ Code: not null }, ..] } => new Facets(Failing, []),
+        _ => new Facets("active", []),
+    };
+
+    internal ScheduleDescription Describe(string name) => new()
+    {
+        Name = name,
+        Schedule = Schedule,
+        IsPaused = IsPaused,
+        Reason = Reason,
+        Next = [.. Occurrences().Take(NextShown)],
+        Runs = [.. Runs],
+        Version = Revision,
+    };
+
+    private IEnumerable<DateTimeOffset> Occurrences()
+    {
+        var timetable = Timetable.Read(Schedule, Start, out _);
+        for (var next = NextAt; next is { } at; next = timetable?.After(at)) yield return at;
+    }
+}
+
+/// <summary>A run that was decided, and whose saga or command may not have arrived yet.</summary>
+/// <param name="Since">When it was decided.</param>
+/// <param name="AttemptAt">When it is tried next.</param>
+/// <param name="Attempts">How many attempts have failed.</param>
+internal sealed record PendingRun(DateTimeOffset Since, DateTimeOffset AttemptAt, int Attempts);
+
+/// <summary>A saga that a schedule has started.</summary>
+internal sealed record ScheduledSaga(string Definition, string Id);

@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using Actors.Commands;
+using Actors.Entities;
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Sagas.Definitions;
+using Actors.Security;
+
+namespace Actors.Schedules;
+
+/// <summary>Checks what a schedule is to do, and does it. Every call can be repeated.</summary>
+internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets commands, SagaCatalog sagas)
+{
+    private static readonly TimeSpan ReceiptRetention = TimeSpan.FromDays(2);
+
+    /// <summary>Another build, or a definition that is added again, can end these.</summary>
+    private static readonly ImmutableArray<ActorsErrorCode> Retried =
+        [ActorsErrorCode.UnknownEntityType, ActorsErrorCode.UnknownCommand, ActorsErrorCode.UnknownSagaDefinition];
+
+    /// <summary>Returns the target in the form in which it is stored, with its secrets marked, or why it could never run.</summary>
+    internal async Task<(ScheduleTarget Target, Refusal? Refusal)> ReadAsync(
+        string name, ScheduleTarget target, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        if (ScheduleRules.Validate(target) is { } wrong) return (target, wrong);
+        if (target is { EntityType: { } type, Command: { } command })
+        {
+            var body = target.Body ?? "{}";
+            return commands.Check(type, command, body) is { } unfit
+                ? (target, unfit)
+                : (target with { Body = commands.MarkSecrets(type, command, body) }, null);
+        }
+
+        if (await sagas.NewestAsync(target.Saga!, cancellationToken) is not { } saga) return (target, sagas.RefuseUnknown(target.Saga!));
+        return ReadInput(saga, name, target, now);
+    }
+
+    /// <summary>Returns the target with its input as the saga stores it, or why the saga would refuse that input.</summary>
+    internal static (ScheduleTarget Target, Refusal? Refusal) ReadInput(SagaBlueprint saga, string name, ScheduleTarget target, DateTimeOffset now)
+    {
+        var (input, refusal) = saga.ReadInput(ScheduleMachine.IdOf(name, now), InputOf(name, target, now));
+        if (target.Body is not null) return (target with { Body = input }, refusal);
+        if (refusal is null) return (target, null);
+        return (target, refusal with { Detail = $"The schedule has no input, so the saga gets an Occurrence. {refusal.Detail}" });
+    }
+
+    /// <summary>Starts the run's saga, or sends its command. Throws if the outcome is unknown.</summary>
+    internal async Task<AttemptResult> SendAsync(string name, RunToSend send, CancellationToken cancellationToken)
+    {
+        new CalledBy($"{GrainTypes.Schedule}/{name}").Enter();
+        var sending = send.Target.Saga is null ? ExecuteAsync(send, cancellationToken) : StartAsync(name, send, cancellationToken);
+        var refusal = await sending;
+        return new AttemptResult(refusal, IsFinal: refusal is not null && !Retried.Contains(refusal.Code));
+    }
+
+    /// <summary>Whether a saga has ended, or does not exist.</summary>
+    internal async Task<bool> HasEndedAsync(ScheduledSaga saga, CancellationToken cancellationToken)
+    {
+        var reply = await Saga(saga.Definition, saga.Id).DescribeAsync(cancellationToken);
+        return reply is not SagaReply.Done { Saga.IsFinal: false };
+    }
+
+    private static string InputOf(string name, ScheduleTarget target, DateTimeOffset dueAt)
+        => target.Body ?? ActorsJson.Write(new Occurrence(name, dueAt));
+
+    private async Task<Refusal?> StartAsync(string name, RunToSend send, CancellationToken cancellationToken)
+    {
+        var (run, target) = send;
+        var start = new StartSaga { Input = InputOf(name, target, run.DueAt), Tags = [$"schedule:{name}"] };
+        var reply = await Saga(target.Saga!, run.Id).StartAsync(start, cancellationToken);
+        return (reply as SagaReply.Refused)?.Refusal;
+    }
+
+    private async Task<Refusal?> ExecuteAsync(RunToSend send, CancellationToken cancellationToken)
+    {
+        var (run, target) = send;
+        var call = new CommandCall
+        {
+            Command = target.Command!,
+            Body = target.Body!,
+            RequestId = $"{GrainTypes.Schedule}/{run.Id}",
+            ReceiptRetention = ReceiptRetention,
+            RetriedCodes = [.. Retried.Select(code => WireNames.Of(code))],
+        };
+        var entity = grains.GetRecordGrain<ICommandGrain>(EntityAttribute.KindOf(target.EntityType!), target.EntityId!);
+        return (await entity.ExecuteAsync(call, cancellationToken) as CommandReply.Refused)?.Refusal;
+    }
+
+    private ISagaGrain Saga(string definition, string id) => grains.GetRecordGrain<ISagaGrain>(SagaKeys.Kind(definition), id);
+}

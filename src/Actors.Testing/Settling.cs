@@ -1,0 +1,32 @@
+using Actors.Hosting;
+
+namespace Actors.Testing;
+
+/// <summary>Waits for the background work of test hosts, by the machine's own clock.</summary>
+internal static class Settling
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan TimeoutDefault = TimeSpan.FromSeconds(30);
+
+    /// <summary>Waits until the silos have nothing to do.</summary>
+    internal static Task SettleAsync(IReadOnlyList<IServiceProvider> silos, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        if (silos.Count == 0) throw new InvalidOperationException("The cluster has no running silo in this process. Deploy it first.");
+        var work = new UnfinishedWork(silos);
+        return UntilNoneAsync(() => work.FindAsync(cancellationToken), timeout, cancellationToken);
+    }
+
+    /// <summary>Waits until a function finds nothing.</summary>
+    /// <exception cref="TimeoutException">It still finds something. The message is what it has returned.</exception>
+    internal static async Task UntilNoneAsync(Func<Task<string?>> find, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        var limit = timeout ?? TimeoutDefault;
+        var started = TimeProvider.System.GetTimestamp();
+        while (await find().ConfigureAwait(false) is { } found)
+        {
+            var isOver = limit != Timeout.InfiniteTimeSpan && TimeProvider.System.GetElapsedTime(started) > limit;
+            if (isOver) throw new TimeoutException(FormattableString.Invariant($"{found} That has not ended within {limit.TotalSeconds} s."));
+            await Task.Delay(Pause, cancellationToken).ConfigureAwait(false);
+        }
+    }
+}

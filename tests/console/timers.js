@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { call, go, open, output, sees } from './browser.js';
+
+test('A schedule is run, paused and resumed, and a run that fails is on the overview', async t => {
+  const to = { command: { type: 'stock', id: '<b>none', name: 'sell', body: { orderId: 'nobody' } } };
+  await call('PUT', '/v1/schedules/sell-out', { cron: '0 2 29 2 *', timeZone: 'Europe/Berlin', to });
+  t.after(() => call('DELETE', '/v1/schedules/sell-out'));
+  const page = await open(t, '/schedules/sell-out');
+  await sees(page, '.details .sentence', 'sends sell to stock <b>none, at 0 2 29 2 * (Europe/Berlin)');
+  const act = async name => {
+    await page.getByRole('button', { name: `${name}…` }).click();
+    await page.getByRole('button', { name, exact: true }).click();
+  };
+
+  await act('Run now');
+  await sees(page, '.details td', 'has reserved nothing of <b>none');
+  await page.screenshot({ path: `${output}/schedule.png` });
+  await go(page, '/');
+  await page.locator('.problems a', { hasText: 'The last run of sell-out' }).click();
+  await act('Pause');
+  await sees(page, '.details .sentence', 'paused');
+  await act('Resume');
+  await sees(page, '.details h2', 'Next runs');
+});
+
+test('The timers of an entity are shown, and one is cancelled', async t => {
+  await call('POST', '/v1/entities/stock/quince/commands/restock', { quantity: 5 });
+  await call('POST', '/v1/entities/stock/quince/commands/hold', { orderId: '<i>o #1?', quantity: 2 });
+  const page = await open(t, '/entities/stock/quince');
+  await sees(page, '.timers td', '<i>o #1?');
+  await page.screenshot({ path: `${output}/timers.png` });
+
+  await page.getByRole('button', { name: 'Cancel…' }).click();
+  await page.getByRole('button', { name: 'Cancel the timer' }).click();
+
+  await sees(page, '.notification', 'The timer was cancelled.');
+  assert.deepEqual((await call('GET', '/v1/entities/stock/quince/timers')).body.items, []);
+});
