@@ -11,6 +11,13 @@ public interface ISagaDefinitionGrain : IGrainWithStringKey
     /// <summary>Returns a version.</summary>
     [Alias("Describe")]
     Task<SagaDefinitionReply> DescribeAsync(int version, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Deletes a version if it has this hash, so that a repeat never deletes other content. Returns why it was refused, or null once the
+    /// version with this hash is gone.
+    /// </summary>
+    [Alias("Delete")]
+    Task<Refusal?> DeleteAsync(int version, string hash, CancellationToken cancellationToken);
 }
 
 /// <summary>The reply of a saga definition: <see cref="Done"/> or <see cref="Refused"/>.</summary>

@@ -120,6 +120,7 @@ public enum SagaVerb
 
     /// <summary>
     /// Continue as if the step, or the undo, that the saga is stuck or paused at was done. Such a step is later undone like any other.
+    /// In a loop, it applies to one item: <see cref="SagaItems.Current"/>.
     /// </summary>
     MarkDone = 6,
 

@@ -19,6 +19,9 @@ public abstract class SagaBlueprint
     /// <summary>Everything that is wrong with the definition; empty if it can run.</summary>
     public ImmutableArray<string> Faults { get; }
 
+    /// <summary>The loops whose items have a .NET type.</summary>
+    internal virtual IEnumerable<(string Step, Type Type)> ItemTypes => [];
+
     /// <summary>Creates the command of a step or of its undo. Throws what the definition's code throws.</summary>
     public abstract SagaCommand Command(int step, bool undo, SagaContext context);
 
@@ -30,7 +33,7 @@ public abstract class SagaBlueprint
     {
         try
         {
-            key = Key(step, undo, frame);
+            key = Keys(step, frame)(undo, item: null);
             return true;
         }
         catch (InvalidOperationException)
@@ -59,6 +62,10 @@ public abstract class SagaBlueprint
         {
             var input = Normalize(id, json);
             return (input, ValidateKeys(new SagaContext(id, input, ImmutableDictionary<string, string>.Empty, null)));
+        }
+        catch (LoopListException exception)
+        {
+            return ("", exception.ToRefusal());
         }
         catch (JsonException exception)
         {
@@ -97,6 +104,10 @@ public abstract class SagaBlueprint
             : $"Sagas of '{Plan.Definition}' do not wait for the signal '{signal}'. Use one of: {string.Join(", ", waits)}.");
     }
 
+    /// <summary>Makes the list of a loop. Throws what the definition's code throws.</summary>
+    /// <exception cref="LoopListException">The list cannot be used.</exception>
+    internal abstract ImmutableArray<LoopItem> Items(int step, SagaContext context);
+
     /// <summary>Marks what the definition declares as secret in the result of a step.</summary>
     internal virtual string MarkResult(int step, string json) => json;
 
@@ -106,7 +117,10 @@ public abstract class SagaBlueprint
 
     private protected abstract string Explain(string what, string json, JsonException exception);
 
-    private protected abstract string Key(int step, bool undo, SagaContext context);
+    /// <summary>Returns a function for the keys of a step. It reads the context once, however many items the step has.</summary>
+    private protected abstract KeyOf Keys(int step, SagaContext context);
+
+    private protected delegate string KeyOf(bool undo, LoopItem? item);
 
     private Refusal? ValidateKeys(SagaContext context)
     {
@@ -116,20 +130,39 @@ public abstract class SagaBlueprint
 
             // A condition can be what protects its steps from such an input.
             if (step.When is not null) continue;
-            var wrong = (step.Do is null ? null : ValidateKey(i, undo: false, context))
-                ?? (step.Undo is null ? null : ValidateKey(i, undo: true, context));
-            if (wrong is null) continue;
-            return new Refusal(ActorsErrorCode.InvalidRequest, $"The input gives the step '{step.Name}' an invalid key. {wrong.Detail}");
+            var keys = Keys(i, context);
+            foreach (var item in KnownItems(i, context))
+            {
+                if ((ValidateKey(step, undo: false, keys, item) ?? ValidateKey(step, undo: true, keys, item)) is not { } wrong) continue;
+                var what = item is null ? $"the step '{step.Name}'" : $"item {item.Index} of the step '{step.Name}'";
+                return new Refusal(ActorsErrorCode.InvalidRequest, $"The input gives {what} an invalid key. {wrong.Detail}");
+            }
         }
 
         return null;
     }
 
-    private Refusal? ValidateKey(int step, bool undo, SagaContext context)
+    /// <summary>The items of a loop, if the input decides them. A step that is no loop has one call, without an item.</summary>
+    private LoopItem?[] KnownItems(int step, SagaContext context)
     {
+        if (Plan.Steps[step].Parallelism is null) return [null];
         try
         {
-            return SagaCommand.ValidateKey((undo ? Plan.Steps[step].Undo : Plan.Steps[step].Do)!, Key(step, undo, context));
+            return [.. Items(step, context)];
+        }
+        catch (Exception exception) when (exception is not LoopListException)
+        {
+            // The list may depend on results that are not there yet. It is validated again when the saga reaches the step.
+            return [];
+        }
+    }
+
+    private static Refusal? ValidateKey(SagaPlanStep step, bool undo, KeyOf keys, LoopItem? item)
+    {
+        if ((undo ? step.Undo : step.Do) is not { } kind) return null;
+        try
+        {
+            return SagaCommand.ValidateKey(kind, keys(undo, item));
         }
         catch (Exception)
         {
@@ -144,7 +177,14 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
     : SagaBlueprint(SagaPlan.Create(attribute, deadline, [.. steps.Select(step => step.ToPlan())]))
     where TInput : class
 {
-    public override SagaCommand Command(int step, bool undo, SagaContext context) => steps[step].Command(undo, new SagaContext<TInput>(context));
+    internal override IEnumerable<(string Step, Type Type)> ItemTypes
+        => steps.Where(step => step.Loop is not null).Select(step => (step.ToPlan().Name, step.Loop!.ItemType));
+
+    public override SagaCommand Command(int step, bool undo, SagaContext context)
+        => steps[step].Command(undo, new SagaContext<TInput>(context), context.Item);
+
+    internal override ImmutableArray<LoopItem> Items(int step, SagaContext context)
+        => LoopItem.ListOf(Plan.Steps[step].Name, steps[step].Loop!.List(new SagaContext<TInput>(context)));
 
     internal override string MarkResult(int step, string json) => SecretJson.MarkAs(steps[step].ResultType, json);
 
@@ -154,5 +194,9 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
 
     private protected override string Explain(string what, string json, JsonException exception) => JsonErrors.Explain<TInput>(what, json, exception);
 
-    private protected override string Key(int step, bool undo, SagaContext context) => steps[step].Key(undo, new SagaContext<TInput>(context));
+    private protected override KeyOf Keys(int step, SagaContext context)
+    {
+        SagaContext<TInput>? typed = null;
+        return (undo, item) => steps[step].Key(undo, typed ??= new SagaContext<TInput>(context), item);
+    }
 }

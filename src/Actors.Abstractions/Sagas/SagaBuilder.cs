@@ -84,6 +84,27 @@ public sealed class SagaBuilder<TInput>
         return this;
     }
 
+    /// <summary>
+    /// Adds a loop: a step that is executed for each item of a list. Before the pivot it is compensatable and needs an undo; after the
+    /// pivot it is retriable. Its result is an array with the replies of the items.
+    /// </summary>
+    /// <typeparam name="TItem">An item: a plain value or record, which is stored as JSON.</typeparam>
+    /// <param name="name">The name of the step.</param>
+    /// <param name="items">Returns up to 1,000 items, none of them null. The list is stored when the saga reaches the step.</param>
+    /// <param name="step">Configures the step of one item.</param>
+    public SagaBuilder<TInput> ForEach<TItem>(
+        string name, Func<SagaContext<TInput>, IEnumerable<TItem>> items, Action<SagaLoopBuilder<TInput, TItem>> step)
+    {
+        ArgumentNullException.ThrowIfNull(items);
+        ArgumentNullException.ThrowIfNull(step);
+        var afterPivot = _steps.Exists(earlier => earlier.ToPlan().Class == SagaStepClass.Pivot);
+        return Add(name, afterPivot ? SagaStepClass.Retriable : SagaStepClass.Compensatable, loop =>
+        {
+            loop.Loop = LoopSource<TInput>.Of(items);
+            step(new SagaLoopBuilder<TInput, TItem>(loop).Parallelism(SagaRules.DefaultParallelism));
+        });
+    }
+
     /// <summary>Adds steps that depend on a condition. It is decided once, and stored as a result of type <see cref="bool"/>.</summary>
     /// <param name="name">The name of the step that decides.</param>
     /// <param name="condition">The condition.</param>

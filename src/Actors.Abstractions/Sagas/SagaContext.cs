@@ -5,7 +5,7 @@ namespace Actors.Sagas;
 
 /// <summary>What the lambdas of a definition can use. It is the same on every attempt of a step.</summary>
 /// <typeparam name="TInput">The saga's input.</typeparam>
-public sealed class SagaContext<TInput>
+public class SagaContext<TInput>
     where TInput : class
 {
     private readonly SagaContext _context;
@@ -15,6 +15,8 @@ public sealed class SagaContext<TInput>
         _context = context;
         Input = SagaDataException.Read<TInput>("The input", context.Input);
     }
+
+    private protected SagaContext(SagaContext<TInput> other) => (_context, Input) = (other._context, other.Input);
 
     /// <summary>The saga's id, unique within its definition.</summary>
     public string Id => _context.Id;
@@ -28,11 +30,33 @@ public sealed class SagaContext<TInput>
     /// <summary>Whether an earlier step was done and has a result.</summary>
     public bool HasResult(string step) => _context.Results.ContainsKey(step);
 
-    /// <summary>The reply of an earlier step.</summary>
+    /// <summary>
+    /// The reply of an earlier step. That of a loop is an array with the replies of its items; the loop's own undo gets that of its item.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The step was not done, or does not exist.</exception>
     public TResult Result<TResult>(string step) => _context.Results.TryGetValue(step, out var json)
         ? SagaDataException.Read<TResult>($"The result of '{step}'", json)
         : throw new InvalidOperationException($"The step '{step}' has no result. It was not done, or it does not exist.");
+}
+
+/// <summary>What the lambdas of a loop can use: the saga's data, and one item.</summary>
+/// <typeparam name="TInput">The saga's input.</typeparam>
+/// <typeparam name="TItem">An item of the list.</typeparam>
+public sealed class SagaContext<TInput, TItem> : SagaContext<TInput>
+    where TInput : class
+{
+    internal SagaContext(SagaContext<TInput> saga, LoopItem item)
+        : base(saga)
+    {
+        Index = item.Index;
+        Item = SagaDataException.Read<TItem>($"Item {item.Index}", item.Json);
+    }
+
+    /// <summary>The item, as it was stored when the loop started.</summary>
+    public TItem Item { get; }
+
+    /// <summary>The item's place in the list, from 0. It tells equal items apart.</summary>
+    public int Index { get; }
 }
 
 /// <summary>The data that the commands of a saga are made from, as JSON text.</summary>
@@ -40,7 +64,11 @@ public sealed class SagaContext<TInput>
 /// <param name="Input">The saga's input.</param>
 /// <param name="Results">The replies of the steps that were done, by the steps' names.</param>
 /// <param name="Error">Why the saga compensates, or null.</param>
-public sealed record SagaContext(string Id, string Input, ImmutableDictionary<string, string> Results, SagaError? Error);
+public sealed record SagaContext(string Id, string Input, ImmutableDictionary<string, string> Results, SagaError? Error)
+{
+    /// <summary>The item that the command is for; null outside of a loop.</summary>
+    internal LoopItem? Item { get; init; }
+}
 
 /// <summary>This silo cannot read what a step needs, such as an input that does not match its type in this build. Another one may be able to.</summary>
 public sealed class SagaDataException : Exception

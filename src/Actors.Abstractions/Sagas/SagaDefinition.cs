@@ -42,7 +42,8 @@ public abstract class SagaDefinition
 /// public sealed record PlaceOrderInput(string OrderId, string Sku, int Quantity, decimal Total, string Card);
 /// </code>
 /// Register the class with <c>AddSaga&lt;PlaceOrder&gt;()</c>, and start a saga with <c>client.Sagas.StartAsync&lt;PlaceOrder&gt;(id, input)</c>.
-/// The lambdas may run any number of times, so they must have no side effects and must use only their argument.
+/// The lambdas may run any number of times, so they must have no side effects and must use only their argument and settings.
+/// The constructor can ask for services that are not scoped, such as <c>IOptions&lt;T&gt;</c>. Only silos create the class.
 /// </summary>
 /// <typeparam name="TInput">
 /// The input: a plain record that is sent and stored as JSON. A start with unknown or missing members is refused. Older and newer builds

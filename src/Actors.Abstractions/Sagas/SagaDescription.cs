@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace Actors.Sagas;
 
@@ -89,6 +90,10 @@ public sealed record SagaDescription
     [Id(17)]
     public DateTimeOffset? DeadlineAt { get; init; }
 
+    /// <summary>How far the saga is with the items of its current step; null if that is no loop, or has no list yet.</summary>
+    [Id(18)]
+    public SagaItems? Items { get; init; }
+
     /// <summary>Whether the saga has ended. It then never changes again.</summary>
     public bool IsFinal => Status is SagaStatus.Completed or SagaStatus.Compensated or SagaStatus.Terminated;
 }
@@ -143,7 +148,12 @@ public enum SagaDirection
 /// <see cref="SagaErrorCodes"/>.</param>
 /// <param name="Detail">A message that says what happened.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaError")]
-public sealed record SagaError([property: Id(0)] string? Step, [property: Id(1)] string Code, [property: Id(2)] string Detail);
+public sealed record SagaError([property: Id(0)] string? Step, [property: Id(1)] string Code, [property: Id(2)] string Detail)
+{
+    /// <summary>If the step is a loop, the item that failed, from 0; otherwise null.</summary>
+    [Id(3), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Item { get; init; }
+}
 
 /// <summary>An entry in the history of a saga.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaHistoryEntry")]
@@ -180,4 +190,8 @@ public sealed record SagaHistoryEntry
     /// <summary>The caller who started the saga, sent the signal or took the action; null if there is none, or it has no name.</summary>
     [Id(7)]
     public string? By { get; init; }
+
+    /// <summary>If the entry is about one item of a loop, that item, from 0; otherwise null.</summary>
+    [Id(8)]
+    public int? Item { get; init; }
 }

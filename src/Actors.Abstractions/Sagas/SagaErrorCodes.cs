@@ -56,6 +56,12 @@ public static class SagaErrorCodes
     /// <summary>The step's result does not fit into the saga's record.</summary>
     public const string TooLarge = "too-large";
 
+    /// <summary>The list of a loop has more than <see cref="SagaRules.ItemsMax"/> items. None of them was started.</summary>
+    public const string TooManyItems = "too-many-items";
+
+    /// <summary>The list of a loop is null or not an array, or one of its items is null. None of them was started.</summary>
+    public const string InvalidItems = "invalid-items";
+
     [Obsolete("Use DefinitionFailed."), EditorBrowsable(EditorBrowsableState.Never)]
     public const string HandlerFailed = DefinitionFailed;
 

@@ -18,8 +18,8 @@ public sealed record SagaPlan
     public required int Version { get; init; }
 
     /// <summary>
-    /// The hash of the steps: their order, names, classes, targets, groups and branches. A change of these needs a new version. Timeouts and retries can
-    /// change without one.
+    /// The hash of the steps: their order, names, classes, targets, groups, branches and loops. A change of these needs a new version.
+    /// Timeouts, retries and the parallelism of a loop can change without one.
     /// </summary>
     [Id(2)]
     public required string Hash { get; init; }
@@ -67,6 +67,7 @@ public sealed record SagaPlan
         {
             text.Append(CultureInfo.InvariantCulture, $"{step.Name}\n{(int)step.Class}\n{step.Do}\n{step.Undo}\n");
             if ((step.Group ?? step.When) is not null) text.Append(CultureInfo.InvariantCulture, $"in {step.Group} {step.When} {step.IsOtherwise}\n");
+            if (step.Parallelism is not null) text.Append("for each\n");
         }
 
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())).AsSpan(0, 16));
@@ -126,6 +127,14 @@ public sealed record SagaPlanStep
     /// <summary>How far the saga is with this step. Only in the plan of a saga; null in that of a definition.</summary>
     [Id(10)]
     public SagaStepStatus? Status { get; init; }
+
+    /// <summary>If the step is a loop, how many of its items run at the same time; null for other steps.</summary>
+    [Id(11)]
+    public int? Parallelism { get; init; }
+
+    /// <summary>How far the saga is with the items. Only in the plan of a saga that has started this loop.</summary>
+    [Id(12)]
+    public SagaItems? Items { get; init; }
 
     /// <summary>A step with the default timeout and retries of its class.</summary>
     internal static SagaPlanStep Create(string name, SagaStepClass stepClass) => new()

@@ -9,6 +9,9 @@ public static class SagaRules
     /// <summary>The maximum number of steps of a saga.</summary>
     public const int StepsMax = 200;
 
+    /// <summary>The maximum number of items of a loop.</summary>
+    public const int ItemsMax = 1000;
+
     /// <summary>The longest input, in characters. The saga's record must also have room for the results of the steps.</summary>
     public const int InputLengthMax = 256 * 1024;
 
@@ -22,6 +25,8 @@ public static class SagaRules
     public const int ReasonLengthMax = 500;
 
     internal const int AttemptsMax = 10_000;
+    internal const int DefaultParallelism = 10;
+    internal const int ParallelismMax = 100;
     internal const int DelayFactorMax = 10;
     internal const int RetentionDaysMax = 3650;
     internal static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(10);
@@ -101,10 +106,22 @@ public static class SagaRules
             yield return $"cannot run in parallel: only compensatable and retriable steps and queries can. Move it out of the group '{step.Group}'.";
         }
 
+        foreach (var fault in ValidateLoop(step)) yield return fault;
         if (step.Class == SagaStepClass.Wait && (step.Timeout < WaitMin || step.Timeout > WaitMax)) yield return $"waits for {step.Timeout}. Use 1 s to 365 days.";
         if (step.Class != SagaStepClass.Wait && (step.Timeout < TimeoutMin || step.Timeout > DurationMax)) yield return $"has a timeout of {step.Timeout}. Use 10 ms to 1 h.";
         foreach (var fault in Validate(step.Retry)) yield return $"has a retry with {fault}";
         foreach (var fault in Validate(step.UndoRetry)) yield return $"has a retry of its undo with {fault}";
+    }
+
+    private static IEnumerable<string> ValidateLoop(SagaPlanStep step)
+    {
+        if (step.Parallelism is not { } items) yield break;
+        if (items is < 1 or > ParallelismMax) yield return $"has a parallelism of {items}. Use 1 to {ParallelismMax}.";
+        if (step.Group is { } group) yield return $"is a loop, which has its own parallelism. Move it out of the group '{group}'.";
+        if (step.Class is not (SagaStepClass.Compensatable or SagaStepClass.Retriable))
+        {
+            yield return "is a loop. Make it compensatable, or retriable after the pivot.";
+        }
     }
 
     private static IEnumerable<string> Validate(SagaRetry retry)

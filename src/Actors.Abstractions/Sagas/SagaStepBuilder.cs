@@ -20,6 +20,15 @@ public sealed class SagaStepBuilder<TInput>
     /// <summary>The type that the step's method returns; null if its command is no method.</summary>
     internal Type? ResultType { get; private set; }
 
+    /// <summary>The items, if the step is a loop.</summary>
+    internal LoopSource<TInput>? Loop { get; set; }
+
+    internal SagaStepBuilder<TInput> Parallelism(int items)
+    {
+        _plan = _plan with { Parallelism = items };
+        return this;
+    }
+
     /// <summary>Makes the step wait: for a signal with this payload, or else for the time.</summary>
     internal void Wait(Type? signal)
     {
@@ -164,9 +173,15 @@ public sealed class SagaStepBuilder<TInput>
 
     internal SagaPlanStep ToPlan() => _plan with { Do = _do?.Target, Undo = _undo?.Target };
 
-    internal SagaCommand Command(bool undo, SagaContext<TInput> context) => Find(undo).Command(context);
+    internal SagaCommand Command(bool undo, SagaContext<TInput> context, LoopItem? item) => Find(undo).Command(Add(context, item));
 
-    internal string Key(bool undo, SagaContext<TInput> context) => Find(undo).Key(context);
+    internal string Key(bool undo, SagaContext<TInput> context, LoopItem? item) => Find(undo).Key(Add(context, item));
+
+    private SagaContext<TInput> Add(SagaContext<TInput> context, LoopItem? item)
+    {
+        if (Loop is null) return context;
+        return Loop.WithItem(context, item ?? throw new InvalidOperationException($"The loop '{_plan.Name}' has a command for each item."));
+    }
 
     private StepCommand Find(bool undo) => (undo ? _undo : _do)
         ?? throw new InvalidOperationException($"The step '{_plan.Name}' has no {(undo ? "undo" : "command")}.");

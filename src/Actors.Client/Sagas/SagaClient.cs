@@ -112,6 +112,25 @@ public sealed class SagaClient
         return Accept(await _calls.ReadAsync(attempt => grain.DescribeAsync(version, attempt), cancellationToken).ConfigureAwait(false)).Document;
     }
 
+    /// <summary>
+    /// Deletes a version of a saga definition in JSON, if all its sagas have ended. New sagas then start with the highest version that is left.
+    /// </summary>
+    /// <param name="definition">The definition's name.</param>
+    /// <param name="version">The version.</param>
+    /// <param name="cancellationToken">Stops waiting. The version may still be deleted.</param>
+    /// <exception cref="ActorsException">
+    /// <see cref="ActorsErrorCode.SagaDefinitionInUse"/>, <see cref="ActorsErrorCode.UnknownSagaDefinition"/>, or the call failed.
+    /// </exception>
+    public async Task DeleteDefinitionAsync(string definition, int version, CancellationToken cancellationToken = default)
+    {
+        var grain = Definition(definition);
+        var found = await _calls.ReadAsync(attempt => grain.DescribeAsync(version, attempt), cancellationToken).ConfigureAwait(false);
+        var hash = Accept(found).Plan.Hash;
+        var refusal = await _calls.InvokeAsync(attempt => grain.DeleteAsync(version, hash, attempt), repeatable: true, cancellationToken)
+            .ConfigureAwait(false);
+        if (refusal is not null) throw new ActorsException(refusal);
+    }
+
     private static SagaDefinitionReply.Done Accept(SagaDefinitionReply reply)
         => reply is SagaDefinitionReply.Refused refused ? throw new ActorsException(refused.Refusal) : (SagaDefinitionReply.Done)reply;
 

@@ -22,10 +22,11 @@ internal static class SagaBodies
         saga.NextAttemptAt,
         saga.DeadlineAt,
         saga.Undo.IsEmpty ? null : saga.Undo,
-        saga.Result is { } result ? Json(result) : null);
+        saga.Result is { } result ? Json(result) : null,
+        Of(saga.Items));
 
     internal static SagaHistoryEntryBody Of(SagaHistoryEntry entry)
-        => new(entry.At, entry.Step, entry.Op, entry.Outcome, entry.Attempt, entry.Code, entry.Detail, entry.By);
+        => new(entry.At, entry.Step, entry.Op, entry.Outcome, entry.Attempt, entry.Code, entry.Detail, entry.By, entry.Item);
 
     internal static SagaPlanBody Of(SagaPlan plan) => new(plan.Definition, plan.Version, plan.Hash, plan.Deadline?.TotalSeconds, [.. plan.Steps.Select(Of)]);
 
@@ -40,9 +41,16 @@ internal static class SagaBodies
         step.Undo,
         step.Timeout.TotalSeconds,
         step.Class is SagaStepClass.Compensation or SagaStepClass.Wait or SagaStepClass.Condition ? null : Of(step.Retry),
-        step.Undo is null ? null : Of(step.UndoRetry));
+        step.Undo is null ? null : Of(step.UndoRetry),
+        step.Parallelism,
+        Of(step.Items));
 
-    private static SagaErrorBody? Of(SagaError? error) => error is null ? null : new SagaErrorBody(error.Step, error.Code, error.Detail);
+    private static SagaItemsBody? Of(SagaItems? items) => items is null
+        ? null
+        : new SagaItemsBody(items.Total, items.Done, items.Undone, items.Current, items.Statuses.IsEmpty ? null : items.Statuses);
+
+    private static SagaErrorBody? Of(SagaError? error)
+        => error is null ? null : new SagaErrorBody(error.Step, error.Code, error.Detail, error.Item);
 
     private static SagaRetryBody Of(SagaRetry retry) => new(
         retry.Attempts,
@@ -99,6 +107,7 @@ internal static class SagaBodies
     /// <param name="DeadlineAt">When it compensates unless it has reached its pivot.</param>
     /// <param name="Undo">The steps that are still to be undone, in order. While the saga goes forward, those that a cancellation would undo now. Only for a single saga.</param>
     /// <param name="Result">The replies of the steps that were done so far, by name. Left out once they were undone.</param>
+    /// <param name="Items">If the current step is a loop, how far it is.</param>
     internal sealed record SagaBody(
         string Definition,
         string Id,
@@ -115,12 +124,21 @@ internal static class SagaBodies
         DateTimeOffset? NextAttemptAt,
         DateTimeOffset? DeadlineAt,
         IReadOnlyList<string>? Undo,
-        JsonElement? Result = null);
+        JsonElement? Result = null,
+        SagaItemsBody? Items = null);
 
-    internal sealed record SagaErrorBody(string? Step, string Code, string Detail);
+    internal sealed record SagaErrorBody(string? Step, string Code, string Detail, int? Item = null);
+
+    /// <summary>How far a saga is with the items of a loop. They are numbered from 0.</summary>
+    /// <param name="Total">The number of items.</param>
+    /// <param name="Done">How many were done, and not undone.</param>
+    /// <param name="Undone">How many were undone.</param>
+    /// <param name="Current">The item that has failed, or else the first one in progress. 'mark-done' applies to it.</param>
+    /// <param name="Statuses">The status of each item. Only in the plan.</param>
+    internal sealed record SagaItemsBody(int Total, int Done, int Undone, int? Current, IReadOnlyList<SagaStepStatus>? Statuses);
 
     internal sealed record SagaHistoryEntryBody(
-        DateTimeOffset At, string? Step, string Op, string Outcome, int Attempt, string? Code, string? Detail, string? By);
+        DateTimeOffset At, string? Step, string Op, string Outcome, int Attempt, string? Code, string? Detail, string? By, int? Item = null);
 
     /// <summary>The steps of a saga.</summary>
     /// <param name="Definition">The definition.</param>
@@ -149,6 +167,8 @@ internal static class SagaBodies
     /// <param name="TimeoutSeconds">How long one attempt may take, or how long the saga waits.</param>
     /// <param name="Retry">How often it is tried.</param>
     /// <param name="UndoRetry">How often its undo is tried.</param>
+    /// <param name="Parallelism">If the step is a loop, how many of its items run at the same time.</param>
+    /// <param name="Items">How far the saga is with the items. Only in the plan of a saga that has started this loop.</param>
     internal sealed record SagaStepBody(
         string Name,
         SagaStepClass Class,
@@ -160,7 +180,9 @@ internal static class SagaBodies
         string? Undo,
         double TimeoutSeconds,
         SagaRetryBody? Retry,
-        SagaRetryBody? UndoRetry);
+        SagaRetryBody? UndoRetry,
+        int? Parallelism = null,
+        SagaItemsBody? Items = null);
 
     /// <summary>How a step or its undo is retried.</summary>
     /// <param name="Attempts">The maximum number of attempts.</param>

@@ -23,6 +23,9 @@ internal static class SagaDefinitionEndpoints
             .Produces<SagaPlanBody>(StatusCodes.Status201Created).ProducesProblems(InvalidSagaDefinition, SagaDefinitionConflict);
         definitions.MapGet("/{definition}/versions/{version}", GetAsync).WithName("GetSagaDefinition")
             .WithSummary("Returns a version of a saga definition in JSON.").ProducesProblems(UnknownSagaDefinition);
+        definitions.MapDelete("/{definition}/versions/{version}", DeleteAsync).WithName("DeleteSagaDefinition")
+            .WithSummary("Deletes a version of a saga definition in JSON, if all its sagas have ended.")
+            .ProducesProblems(UnknownSagaDefinition, SagaDefinitionInUse);
     }
 
     private static async Task<Ok<ListBody<SagaPlanBody>>> ListAsync(ActorsClient actors, CancellationToken cancellationToken)
@@ -40,6 +43,13 @@ internal static class SagaDefinitionEndpoints
 
     private static async Task<Ok<JsonElement>> GetAsync(ActorsClient actors, string definition, string version, CancellationToken cancellationToken)
         => TypedResults.Ok(Json(await actors.Sagas.ReadDefinitionAsync(definition, Read(version), cancellationToken).ConfigureAwait(false)));
+
+    private static async Task<NoContent> DeleteAsync(
+        ActorsClient actors, string definition, string version, CancellationToken cancellationToken)
+    {
+        await actors.Sagas.DeleteDefinitionAsync(definition, Read(version), cancellationToken).ConfigureAwait(false);
+        return TypedResults.NoContent();
+    }
 
     private static int Read(string version) => int.TryParse(version, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         ? number

@@ -15,7 +15,7 @@ internal abstract record SagaAction
         internal static None Instance { get; } = new();
     }
 
-    /// <summary>Sends the command of a step or of its undo. In a parallel group, also those of the other steps that are not done.</summary>
+    /// <summary>Sends the command of a step or of its undo, together with the others of its parallel group or its batch of items.</summary>
     public sealed record Call(SagaAttempt Attempt) : SagaAction;
 
     /// <summary>Waits before the next attempt.</summary>
@@ -27,7 +27,14 @@ internal abstract record SagaAction
 /// <param name="Undo">Whether it is the undo.</param>
 /// <param name="Number">1 for the first attempt.</param>
 /// <param name="InDoubt">Whether an earlier attempt may have been executed, or may still be under way.</param>
-internal readonly record struct SagaAttempt(int Step, bool Undo, int Number, bool InDoubt);
+internal readonly record struct SagaAttempt(int Step, bool Undo, int Number, bool InDoubt)
+{
+    /// <summary>The item of a loop. Null for other steps, and for the attempt that makes the list of a loop.</summary>
+    public int? Item { get; init; }
+
+    /// <summary>The name of the call in request ids and logs, such as "pin" or "pin[3]". No step has brackets in its name.</summary>
+    public string NameOf(SagaPlanStep step) => Item is { } item ? $"{step.Name}[{item}]" : step.Name;
+}
 
 /// <summary>Why an attempt failed.</summary>
 /// <param name="Code">The error's code; see <see cref="SagaError"/>.</param>

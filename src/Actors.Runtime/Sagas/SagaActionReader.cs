@@ -48,7 +48,9 @@ internal sealed class SagaActionReader(string id, SagaBlueprint? blueprint, ICom
         if (blueprint!.Plan.Steps[step].Class == SagaStepClass.Wait) return null;
         try
         {
-            return blueprint.Command(step, undo: false, saga.ToContext(id));
+            var context = saga.ToContext(id);
+            if (SagaLoops.CurrentItem(saga) is { } item) context = SagaLoops.WithItem(context, saga, saga.Step!, item, undo: false);
+            return blueprint.Command(step, undo: false, context);
         }
         catch (Exception)
         {

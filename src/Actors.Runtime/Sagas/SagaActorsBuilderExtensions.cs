@@ -26,14 +26,16 @@ public static class SagaActorsBuilderExtensions
         return actors;
     }
 
-    /// <summary>Registers a definition. It is validated when the silo starts.</summary>
+    /// <summary>
+    /// Registers a definition. It is created and validated when the silo starts. Its constructor can ask for services that are not scoped.
+    /// </summary>
     /// <example>
     /// <code>
     /// builder.AddActorsServer(actors => actors.AddEntity&lt;Account&gt;().AddSaga&lt;Transfer&gt;());
     /// </code>
     /// </example>
     public static ActorsBuilder AddSaga<TDefinition>(this ActorsBuilder actors)
-        where TDefinition : SagaDefinition, new()
+        where TDefinition : SagaDefinition
     {
         ArgumentNullException.ThrowIfNull(actors);
         Add(actors, typeof(TDefinition));

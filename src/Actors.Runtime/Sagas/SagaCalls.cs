@@ -58,6 +58,21 @@ internal sealed class SagaCalls(
         return await CallAsync(blueprint, state, attempt, command, asksTarget, now, stopping);
     }
 
+    /// <summary>Makes the list of a loop, or returns why it failed. This has no effect.</summary>
+    internal SagaFailure? MakeList(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt, out ImmutableArray<LoopItem> items)
+    {
+        items = [];
+        try
+        {
+            items = blueprint.Items(attempt.Step, ContextOf(blueprint, state, attempt));
+            return null;
+        }
+        catch (Exception exception)
+        {
+            return DefinitionFailure(exception, blueprint, inDoubt: false);
+        }
+    }
+
     /// <summary>Undoes a step in doubt. If the undo's target cannot know what the step has changed, a repeat of it finds that out.</summary>
     private async Task<(CommandReply.Done? Reply, SagaFailure Failure)> UndoDoubtAsync(
         SagaBlueprint blueprint, SagaState state, SagaAttempt attempt, SagaCommand undo, DateTimeOffset now, CancellationToken stopping)
@@ -108,11 +123,12 @@ internal sealed class SagaCalls(
         if (state.Direction == SagaDirection.Backward) step = step with { Retry = step.Retry with { RetriedCodes = [] } };
         try
         {
-            var call = MakeCall(state, step, attempt.Undo, undoesDoubt, command);
+            var call = MakeCall(state, step, attempt, undoesDoubt, command);
             if (command.Kind == SagaCommand.HttpKind)
             {
-                var undone = attempt.Undo ? RequestIdOf(state, step, undo: false) : null;
+                var undone = attempt.Undo ? RequestIdOf(state, attempt.NameOf(step), undo: false) : null;
                 command = SagaParticipants.Describe(command, $"{state.Definition}/{id}", step, undone, inDoubt: call.Undoes is not null);
+                if (attempt.Item is { } item) command = command with { Headers = command.Headers!.SetItem("Actors-Item", $"{item}") };
                 command = command with { Attempt = DescribeAttempt(blueprint, state, attempt, command, now) };
 
                 // No undo follows this repeat to its service, so the service must keep a refusal, as it does for a pivot.
@@ -169,7 +185,7 @@ internal sealed class SagaCalls(
         try
         {
             // Which steps of its group are done differs from one attempt to the next, and the command must not.
-            var context = ContextOf(blueprint, state);
+            var context = ContextOf(blueprint, state, attempt);
             if (!attempt.Undo && blueprint.Plan.Steps[attempt.Step].Group is { } group)
             {
                 context = context with { Results = context.Results.RemoveRange(blueprint.Plan.Steps.Where(step => step.Group == group).Select(step => step.Name)) };
@@ -180,21 +196,26 @@ internal sealed class SagaCalls(
                 ? Failure(SagaErrorCodes.DefinitionFailed, wrong.Detail, attempt.InDoubt, retryable: false)
                 : null;
         }
-        catch (SagaDataException exception)
-        {
-            return AwaitBuild(SagaErrorCodes.Unreadable, exception.Message);
-        }
         catch (Exception exception)
         {
-            var detail = blueprint is JsonBlueprint ? exception.Message : $"{exception.GetType().Name}: {exception.Message}";
-            return Failure(SagaErrorCodes.DefinitionFailed, detail, attempt.InDoubt, retryable: false);
+            return DefinitionFailure(exception, blueprint, attempt.InDoubt);
         }
     }
 
+    private static SagaFailure DefinitionFailure(Exception exception, SagaBlueprint blueprint, bool inDoubt)
+    {
+        if (exception is SagaDataException) return AwaitBuild(SagaErrorCodes.Unreadable, exception.Message);
+        if (exception is LoopListException list) return Failure(list.Code, list.Message, inDoubt, retryable: false);
+
+        var detail = blueprint is JsonBlueprint ? exception.Message : $"{exception.GetType().Name}: {exception.Message}";
+        return Failure(SagaErrorCodes.DefinitionFailed, detail, inDoubt, retryable: false);
+    }
+
     /// <summary>Any part of a response can be marked as a secret. The types of a saga class would read such an object as empty.</summary>
-    private SagaContext ContextOf(SagaBlueprint blueprint, SagaState state)
+    private SagaContext ContextOf(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
     {
         var context = state.ToContext(id);
+        if (attempt.Item is { } item) context = SagaLoops.WithItem(context, state, state.Step!, item, attempt.Undo);
         if (blueprint is JsonBlueprint) return context;
 
         var responses = context.Results
@@ -203,27 +224,31 @@ internal sealed class SagaCalls(
         return context with { Results = context.Results.SetItems(responses) };
     }
 
-    private CommandCall MakeCall(SagaState state, SagaPlanStep step, bool undo, bool undoesDoubt, SagaCommand command) => new()
+    private CommandCall MakeCall(SagaState state, SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt, SagaCommand command) => new()
     {
         Command = command.Name,
         Body = command.Body,
-        RequestId = RequestIdOf(state, step, undo),
+        RequestId = RequestIdOf(state, attempt.NameOf(step), attempt.Undo),
 
         // If the step had nothing to change, its receipt tells the target that there is nothing to undo.
-        Undoes = undoesDoubt || (undo && state.WasUnchanged(step.Name)) ? RequestIdOf(state, step, undo: false) : null,
+        Undoes = undoesDoubt || (attempt.Undo && state.WasUnchanged(step.Name, attempt.Item))
+            ? RequestIdOf(state, attempt.NameOf(step), undo: false)
+            : null,
         ReceiptRetention = ReceiptRetention,
 
         // An undo and a step after the pivot must succeed in the end. If they are refused, an operator can retry them under the same id.
-        RetriedCodes = undo || step.Class is SagaStepClass.Retriable or SagaStepClass.Query ? [CommandCall.AnyCode] : [.. step.Retry.RetriedCodes, .. OtherBuildCodes],
+        RetriedCodes = attempt.Undo || step.Class is SagaStepClass.Retriable or SagaStepClass.Query
+            ? [CommandCall.AnyCode]
+            : [.. step.Retry.RetriedCodes, .. OtherBuildCodes],
         IgnoresBody = true,
     };
 
-    private string RequestIdOf(SagaState state, SagaPlanStep step, bool undo)
+    private string RequestIdOf(SagaState state, string call, bool undo)
     {
-        if (LegacyStepIds.Of(state, id, step.Name, undo) is { } legacy) return legacy;
+        if (LegacyStepIds.Of(state, id, call, undo) is { } legacy) return legacy;
         return undo
-            ? SagaKeys.Undo(state.Definition, id, state.NonceOf(undo), step.Name)
-            : SagaKeys.Do(state.Definition, id, state.NonceOf(undo), step.Name);
+            ? SagaKeys.Undo(state.Definition, id, state.NonceOf(undo), call)
+            : SagaKeys.Do(state.Definition, id, state.NonceOf(undo), call);
     }
 
     /// <summary>Whether the undo goes to the target of its step, which has the step's receipt.</summary>
@@ -306,9 +331,14 @@ internal sealed class SagaCalls(
 
     private static SagaFailure Expired(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt)
     {
-        var call = attempt.Undo && !undoesDoubt ? $"the undo of '{step.Name}'"
-            : !attempt.Undo && step.Group is not null ? $"any step of '{step.Group}' that has no result"
-            : $"'{step.Name}'";
+        var call = (IsUndo: attempt.Undo && !undoesDoubt, attempt.Item) switch
+        {
+            (IsUndo: true, Item: null) => $"the undo of '{step.Name}'",
+            (IsUndo: true, Item: _) => $"the undo of any item in the current batch of '{step.Name}'",
+            (IsUndo: false, Item: not null) => $"any item of '{step.Name}' that has no result",
+            _ when !attempt.Undo && step.Group is not null => $"any step of '{step.Group}' that has no result",
+            _ => $"'{step.Name}'",
+        };
         return Failure(
             SagaErrorCodes.DoubtExpired,
             $"It was unknown for more than {DoubtMax.TotalDays} days whether {call} was executed, and its target no longer has the receipt. "
@@ -326,6 +356,9 @@ internal sealed class SagaCalls(
     {
         RecordFaultException { Code: ActorsErrorCode.Fenced or ActorsErrorCode.RowHeld or ActorsErrorCode.Overloaded } fault
             => Failure(WireNames.Of(fault.Code), fault.Message, mayHaveRun: false, retryable: true),
+
+        // A method reads results while it runs, and may have had an effect before.
+        SagaDataException => AwaitBuild(SagaErrorCodes.Unreadable, exception.Message) with { MayHaveRun = true },
         TimeoutException => Failure(
             SagaErrorCodes.Timeout,
             $"There was no reply within {step.Timeout.TotalSeconds} s. It is unknown whether the command was executed.",

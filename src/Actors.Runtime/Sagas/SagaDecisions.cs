@@ -22,10 +22,17 @@ internal static class SagaDecisions
 
     /// <summary>Ends the saga with a final status. Its event is named after the status, such as "saga-completed".</summary>
     internal static Decision<SagaState, SagaOutcome> End(RecordImage<SagaState> image, SagaState state, SagaStatus status, SagaPlan? plan)
-        => Write(image, state with { Status = status, DeadlineAt = null }, SagaAction.None.Instance, DueAfterEnd(plan), $"saga-{WireNames.Of(status)}");
+    {
+        var ended = SagaLoops.DropLists(state) with { Status = status, DeadlineAt = null };
+        return Write(image, ended, SagaAction.None.Instance, DueAfterEnd(plan), $"saga-{WireNames.Of(status)}");
+    }
 
     /// <summary>Begins to compensate: decides which steps are undone. A saga with nothing to undo is compensated at once.</summary>
     internal static Decision<SagaState, SagaOutcome> Compensate(
+        RecordImage<SagaState> image, SagaState state, SagaPlan plan, SagaError cause, IEnumerable<int> inDoubt, DueChange due, Moment now)
+        => BeginUndo(image, SagaLoops.TurnBack(state, plan, inDoubt), plan, cause, inDoubt, due, now);
+
+    private static Decision<SagaState, SagaOutcome> BeginUndo(
         RecordImage<SagaState> image, SagaState state, SagaPlan plan, SagaError cause, IEnumerable<int> inDoubt, DueChange due, Moment now)
     {
         var undo = SagaPath.UndoList(state, plan, inDoubt);
@@ -63,7 +70,7 @@ internal static class SagaDecisions
     internal static Decision<SagaState, SagaOutcome> Stuck(RecordImage<SagaState> image, SagaState state, SagaError error, Moment now)
     {
         var op = state.Direction == SagaDirection.Forward ? "do" : "undo";
-        var next = state.AddHistory(now, op, "stuck", error.Step, state.Attempts, error.Code, error.Detail) with
+        var next = state.AddHistory(now, op, "stuck", error.Step, state.Attempts, error.Code, error.Detail, item: error.Item) with
         {
             Status = SagaStatus.Stuck,
             Step = error.Step,

@@ -18,9 +18,11 @@ internal static class SagaDescriptions
 
     internal static string TagOfUser(string tag) => UserTag + tag;
 
+    internal static string TagOfVersion(int version) => $"{VersionTag}{version}";
+
     internal static Facets Facets(SagaState state)
     {
-        var tags = state.Tags.Select(TagOfUser).Append($"{VersionTag}{state.DefinitionVersion}");
+        var tags = state.Tags.Select(TagOfUser).Append(TagOfVersion(state.DefinitionVersion));
         if (state is { Status: SagaStatus.Stuck, Step: { } step }) tags = tags.Append(TagOfStep(step));
         return new Facets(WireNames.Of(state.Status), [.. tags]);
     }
@@ -38,7 +40,7 @@ internal static class SagaDescriptions
         Version = state.Version,
         DefinitionVersion = state.DefinitionVersion,
         Input = state.Input.Text,
-        Result = state.Status == SagaStatus.Compensated || state.Results.IsEmpty ? null : Results(state),
+        Result = state.Status == SagaStatus.Compensated || (state.Results.IsEmpty && state.Loops is null) ? null : Results(state),
         Error = ErrorOf(state),
         Cause = ShowsCause(state) ? null : state.Cause,
         StartedAt = state.StartedAt,
@@ -47,6 +49,7 @@ internal static class SagaDescriptions
         Attempts = state.IsFinal() ? 0 : state.Attempts,
         NextAttemptAt = state.RetryAt,
         DeadlineAt = state.DeadlineAt,
+        Items = SagaLoops.Describe(state, state.Step, withStatuses: false),
     };
 
     internal static IEnumerable<SagaDescription> Sort(IEnumerable<SagaDescription> sagas, SagaOrder order) => order switch
@@ -66,7 +69,10 @@ internal static class SagaDescriptions
     {
         // Step names need no escaping, and the values are already JSON.
         var text = new StringBuilder("{");
-        foreach (var result in state.Results)
+        var unfinished = (state.Loops ?? [])
+            .Where(loop => !loop.Value.Results.IsEmpty)
+            .Select(loop => new SagaResult(loop.Key, new JsonText(loop.Value.ResultsAsJson())));
+        foreach (var result in state.Results.Concat(unfinished))
         {
             if (text.Length > 1) text.Append(',');
             text.Append('"').Append(result.Step).Append("\":").Append(result.Value.Text);

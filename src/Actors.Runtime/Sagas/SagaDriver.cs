@@ -184,13 +184,18 @@ internal sealed partial class SagaDriver(
 
     private async Task<FinishedCall[]> AttemptAllAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
     {
-        var steps = attempt.Undo ? [attempt.Step] : SagaPath.Open(state, blueprint.Plan);
+        var attempts = attempt switch
+        {
+            { Item: not null } => SagaLoops.Attempts(state, attempt),
+            { Undo: true } => [attempt],
+            _ => SagaPath.Open(state, blueprint.Plan).Select(step => attempt with { Step = step }),
+        };
         using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
         _wait = interrupted;
         _calls.Interrupted = interrupted.Token;
         try
         {
-            return await Task.WhenAll(steps.Select(step => AttemptAsync(blueprint, state, attempt with { Step = step })));
+            return await Task.WhenAll(attempts.Select(one => AttemptAsync(blueprint, state, one)));
         }
         finally
         {
@@ -201,6 +206,7 @@ internal sealed partial class SagaDriver(
     private async Task<SagaOutcome> CallAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
     {
         var plan = blueprint.Plan;
+        if (plan.Steps[attempt.Step].Parallelism is not null && attempt.Item is null) return await StartLoopAsync(blueprint, state, attempt);
         var calls = await AttemptAllAsync(blueprint, state, attempt);
         try
         {
@@ -212,9 +218,18 @@ internal sealed partial class SagaDriver(
         }
     }
 
+    private Task<SagaOutcome> StartLoopAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
+    {
+        var plan = blueprint.Plan;
+        return _calls.MakeList(blueprint, state, attempt, out var items) is { } failure
+            ? StoreAsync(plan, [new FinishedCall(attempt, Reply: null, failure, Span: null)])
+            : StoreAsync(plan, attempt, (image, now) => SagaLoopMachine.Start(image, plan, attempt, items, now));
+    }
+
     private async Task<SagaOutcome> StoreAsync(SagaPlan plan, FinishedCall[] calls)
     {
         SagaOutcome? outcome = null;
+        List<DoneAttempt> items = [];
         List<FailedAttempt> failed = [];
         foreach (var (one, reply, failure, span) in calls)
         {
@@ -222,12 +237,19 @@ internal sealed partial class SagaDriver(
             if (span is not null) Activity.Current = span;
             if (reply is not null)
             {
-                outcome = await StoreAsync(plan, one, (image, now) => SagaStepMachine.Done(image, plan, one, reply, now));
+                if (one.Item is not null) items.Add(new DoneAttempt(one, reply));
+                else outcome = await StoreAsync(plan, one, (image, now) => SagaStepMachine.Done(image, plan, one, reply, now));
                 continue;
             }
 
             failed.Add(new FailedAttempt(one, failure));
-            if (!failure.AwaitsBuild) LogAttemptFailed(key, plan.Steps[one.Step].Name, one.Undo, one.Number, failure.Code, failure.Detail);
+            if (failure.AwaitsBuild) continue;
+            LogAttemptFailed(key, one.NameOf(plan.Steps[one.Step]), one.Undo, one.Number, failure.Code, failure.Detail);
+        }
+
+        if (calls[0].Attempt.Item is not null)
+        {
+            outcome = await StoreAsync(plan, calls[0].Attempt, (image, now) => SagaLoopMachine.Record(image, plan, items, failed, now));
         }
 
         if (failed.Count == 0) return outcome!;

@@ -75,7 +75,11 @@ internal sealed class SagaGrain(
 
     public async Task<SagaReply> StartAsync(StartSaga request, CancellationToken cancellationToken)
     {
-        if (await catalog.NewestAsync(Definition, cancellationToken) is not { } newest) return new SagaReply.Refused(registry.RefuseUnknown(Definition));
+        if ((await catalog.NewestAsync(Definition, cancellationToken) ?? await OwnBlueprintAsync()) is not { } newest)
+        {
+            return new SagaReply.Refused(registry.RefuseUnknown(Definition));
+        }
+
         if (SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
 
         // A new saga needs a valid input. For an existing one, only the hash of the input is compared with that of the first start.
@@ -183,6 +187,13 @@ internal sealed class SagaGrain(
     }
 
     public void Deactivate() => DeactivateOnIdle();
+
+    /// <summary>A repeated start finds its saga also after the definition was deleted.</summary>
+    private async Task<SagaBlueprint?> OwnBlueprintAsync()
+    {
+        await Cell.ConfirmAsync();
+        return Cell.Image.State is { } state ? registry.Of(state).Blueprint : null;
+    }
 
     private async Task RetireWhenEndedAsync()
     {

@@ -10,13 +10,15 @@ internal static class SagaNonces
 
     internal static long New() => Min | (BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) & long.MaxValue);
 
+    internal static bool IsRedirect(string code) => code.StartsWith("http-3", StringComparison.Ordinal);
+
     /// <summary>Whether an operator's retry needs a new request id, because a service may have stored its refusal of the old one.</summary>
     internal static bool NeedsRenewal(SagaState saga, SagaPlan plan)
     {
-        if (saga is not { Start: >= Min, Status: SagaStatus.Stuck, InDoubt: false, LastError.Code: { } code }) return false;
+        if (saga is not { Start: >= Min, Status: SagaStatus.Stuck, LastError.Code: { } code } || saga.IsAnyInDoubt()) return false;
 
         // A service that was not reached has stored nothing, and one that redirects may have executed the request.
-        if (code == WireNames.Of(ActorsErrorCode.Unavailable) || code.StartsWith("http-3", StringComparison.Ordinal)) return false;
+        if (code == WireNames.Of(ActorsErrorCode.Unavailable) || IsRedirect(code)) return false;
         if (saga.Direction == SagaDirection.Backward) return SagaPath.StepOf(plan, saga.Step!).Undo == SagaCommand.HttpKind;
 
         // Up to the pivot, an undo may still have to name the request id of its step.

@@ -27,7 +27,8 @@ internal static class SagaOperatorMachine
                 $"The saga has version {state.Version}, but the request expects version {version}. Read it and decide again.").With("version", $"{state.Version}"));
         }
 
-        var acted = state.AddHistory(now, WireNames.Of(request.Verb), "accepted", state.Step, detail: request.Reason, by: by) with
+        var item = request.Verb == SagaVerb.MarkDone ? SagaLoops.CurrentItem(state) : null;
+        var acted = state.AddHistory(now, WireNames.Of(request.Verb), "accepted", state.Step, detail: request.Reason, by: by, item: item) with
         {
             Driver = process,
             InProgressSince = null,
@@ -91,7 +92,11 @@ internal static class SagaOperatorMachine
         RecordImage<SagaState> image, SagaState state, SagaPlan plan, ActOnSaga request, SagaOptions options, Moment now)
     {
         var cause = new SagaError(state.Step, SagaErrorCodes.Cancelled, request.Reason ?? "The saga was cancelled.");
-        return SagaDecisions.Compensate(image, state, plan, cause, SagaPath.Open(state, plan), DueChange.In(options.Lease), now);
+
+        // A loop that rests has no call in progress, and has stored which of its items are in doubt.
+        var rests = !state.InDoubt && (state.RetryAt is not null || state.Status is SagaStatus.Stuck or SagaStatus.Paused);
+        var inDoubt = rests && state.LoopOf(state.Step) is not null ? [] : SagaPath.Open(state, plan);
+        return SagaDecisions.Compensate(image, state, plan, cause, inDoubt, DueChange.In(options.Lease), now);
     }
 
     /// <summary>Continues a saga that is stuck or paused, or ends the delay before its next attempt.</summary>
@@ -109,7 +114,7 @@ internal static class SagaOperatorMachine
         if (plan is null) return SagaDecisions.Refuse(image, SagaDecisions.PlanMissing(state));
 
         // A refusal of the changed command would say nothing about the earlier one.
-        if (request.Input is not null && state is { InDoubt: true, Direction: SagaDirection.Forward } && state.Cursor <= plan.Pivot)
+        if (request.Input is not null && state.IsAnyInDoubt() && state.Direction == SagaDirection.Forward && state.Cursor <= plan.Pivot)
         {
             return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, $"The step '{state.Step}' may have been executed with the current input. Retry it without another one."));
         }
@@ -128,6 +133,7 @@ internal static class SagaOperatorMachine
         if (state.LastError?.Code == SagaErrorCodes.DoubtExpired)
         {
             // The operator confirms by the retry that the call was not executed. This replaces the expired receipt.
+            next = next with { ItemsInDoubt = null };
             if (state.Direction == SagaDirection.Backward && SagaPath.WasInDoubt(state, SagaPath.StepOf(plan, state.Step!)))
             {
                 var others = SagaPath.Open(state, plan).Where(i => state.Undo.IndexOf(plan.Steps[i].Name) > state.Undone);
@@ -173,7 +179,7 @@ internal static class SagaOperatorMachine
         return SagaDecisions.Write(image, paused, SagaAction.None.Instance, DueChange.Never);
     }
 
-    /// <summary>Takes the current step, or undo, for done. If an attempt is still in progress, its outcome is ignored.</summary>
+    /// <summary>Takes the current step, item or undo for done. If an attempt is still in progress, its outcome is ignored.</summary>
     private static Decision<SagaState, SagaOutcome> MarkDone(
         RecordImage<SagaState> image, SagaState state, SagaPlan? plan, ActOnSaga request, SagaOptions options, Moment now)
     {
@@ -189,15 +195,19 @@ internal static class SagaOperatorMachine
             Attempts = 0,
             RetryAt = null,
         };
-        var attempt = new SagaAttempt(SagaPath.IndexOf(plan, state.Step!), state.Direction == SagaDirection.Backward, state.Attempts + 1, state.InDoubt);
+        var attempt = SagaPath.NextAttempt(state, SagaPath.IndexOf(plan, state.Step!));
+        if (attempt.Item is not null) moving = SagaLoopMachine.BeforeMarkDone(moving);
         if (plan.Steps[attempt.Step].Class == SagaStepClass.Condition && request.Result is not ("true" or "false"))
         {
             return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, $"The step '{state.Step}' is a condition. Add the result true or false."));
         }
 
         if (request.Result is { } result && state.CheckSize(result) is { } full) return SagaDecisions.Refuse(image, full);
+
+        // A loop without a list is skipped as a whole, and later steps expect an array.
+        var none = plan.Steps[attempt.Step].Parallelism is not null && attempt.Item is null ? "[]" : "null";
         var done = SagaStepMachine.Done(
-            image with { State = moving }, plan, attempt, new CommandReply.Done(request.Result ?? "null", Version: 0, Replayed: false), now);
-        return done.Next is { RetryAt: null } next && !next.IsFinal() ? done with { Due = DueChange.In(options.Lease) } : done;
+            image with { State = moving }, plan, attempt, new CommandReply.Done(request.Result ?? none, Version: 0, Replayed: false), now);
+        return done.Next is { RetryAt: null, Status: not SagaStatus.Stuck } next && !next.IsFinal() ? done with { Due = DueChange.In(options.Lease) } : done;
     }
 }

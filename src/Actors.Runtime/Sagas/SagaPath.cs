@@ -37,11 +37,14 @@ internal static class SagaPath
     {
         // A stored delay is ended by a take-over, not by this activation.
         _ when state?.RetryAt is not null => SagaAction.None.Instance,
-        SagaStatus.Running => new SagaAction.Call(new SagaAttempt(state.Cursor, Undo: false, state.Attempts + 1, state.InDoubt)),
-        SagaStatus.Compensating => new SagaAction.Call(
-            new SagaAttempt(IndexOf(plan, state.Undo[state.Undone]), Undo: true, state.Attempts + 1, state.InDoubt)),
+        SagaStatus.Running => new SagaAction.Call(NextAttempt(state, state.Cursor)),
+        SagaStatus.Compensating => new SagaAction.Call(NextAttempt(state, IndexOf(plan, state.Undo[state.Undone]))),
         _ => SagaAction.None.Instance,
     };
+
+    /// <summary>The next attempt of the current step, or of its undo.</summary>
+    public static SagaAttempt NextAttempt(SagaState state, int step)
+        => new(step, state.Direction == SagaDirection.Backward, state.Attempts + 1, state.InDoubt) { Item = SagaLoops.CurrentItem(state) };
 
     /// <summary>The action after a delay: the attempt, unless the saga has moved on.</summary>
     public static SagaAction Resume(SagaState? state, SagaPlan plan, SagaAttempt attempt)
@@ -50,20 +53,30 @@ internal static class SagaPath
     /// <summary>Whether the saga is still at the step of the attempt. If not, the outcome of the attempt is ignored.</summary>
     public static bool IsAt(SagaState? state, SagaPlan plan, SagaAttempt attempt) => state?.Status switch
     {
-        SagaStatus.Running => !attempt.Undo && Open(state, plan).Contains(attempt.Step),
-        SagaStatus.Compensating => attempt.Undo && plan.Steps[attempt.Step].Name == state.Undo[state.Undone],
+        SagaStatus.Running => !attempt.Undo && Open(state, plan).Contains(attempt.Step) && IsInBatch(state, attempt),
+        SagaStatus.Compensating => attempt.Undo && plan.Steps[attempt.Step].Name == state.Undo[state.Undone] && IsInBatch(state, attempt),
         _ => false,
     };
 
     /// <summary>
     /// Whether a step to undo was in doubt when the saga began to compensate. The saga's state says of all other steps that they were done.
     /// </summary>
-    public static bool WasInDoubt(SagaState state, SagaPlanStep step) => step.Do is not null && state.ResultOf(step.Name) is null;
+    public static bool WasInDoubt(SagaState state, SagaPlanStep step) => step.Parallelism is null
+        ? step.Do is not null && state.ResultOf(step.Name) is null
+        : state.LoopOf(step.Name)?.HasOpenItems() is true;
 
     /// <summary>The steps to undo, last step first. Those in doubt come before all others, because their undo needs a receipt, which expires.</summary>
     public static ImmutableArray<string> UndoList(SagaState state, SagaPlan plan, IEnumerable<int> inDoubt)
     {
-        var done = plan.Steps.Where((step, i) => step.Do is null ? i < state.Cursor && !IsSkipped(state, plan, step) : state.ResultOf(step.Name) is not null);
+        var done = plan.Steps.Where((step, i) => step switch
+        {
+            { Do: null } => i < state.Cursor && !IsSkipped(state, plan, step),
+            { Parallelism: not null } => state.LoopOf(step.Name)?.HasItemsToUndo() is true,
+            _ => state.ResultOf(step.Name) is not null,
+        });
+
+        // The items of a loop say whether it has anything to undo.
+        inDoubt = inDoubt.Where(i => plan.Steps[i].Parallelism is null);
         var steps = done.Concat(inDoubt.Order().Select(i => plan.Steps[i]));
         return [.. steps.Reverse().Where(step => step.Undo is not null).Select(step => step.Name)];
     }
@@ -78,7 +91,12 @@ internal static class SagaPath
     public static SagaPlan Describe(SagaState state, SagaPlan plan)
     {
         var open = Open(state, plan).ToHashSet();
-        return plan with { Steps = [.. plan.Steps.Select((step, i) => step with { Status = StatusOf(step, i) })] };
+        var steps = plan.Steps.Select((step, i) => step with
+        {
+            Status = StatusOf(step, i),
+            Items = SagaLoops.Describe(state, step.Name, withStatuses: true),
+        });
+        return plan with { Steps = [.. steps] };
 
         SagaStepStatus StatusOf(SagaPlanStep step, int i) => state.Undo.IndexOf(step.Name) switch
         {
@@ -106,4 +124,7 @@ internal static class SagaPath
 
         throw new InvalidOperationException($"The plan has no step '{step}'.");
     }
+
+    private static bool IsInBatch(SagaState state, SagaAttempt attempt)
+        => attempt.Item is { } item ? SagaLoops.Batch(state).Contains(item) : state.LoopOf(state.Step) is null;
 }

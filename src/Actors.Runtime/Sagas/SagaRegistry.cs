@@ -13,10 +13,12 @@ internal sealed class SagaRegistry
     private readonly Dictionary<SagaVersion, (Type Class, SagaBlueprint Blueprint)> _superseded = [];
     private readonly Lazy<ImmutableArray<SagaDefinitionDescription>> _descriptions;
 
-    public SagaRegistry(IEnumerable<SagaDefinitionType> definitions)
+    /// <param name="definitions">The classes.</param>
+    /// <param name="activator">Creates them. Null: they need no services.</param>
+    public SagaRegistry(IEnumerable<SagaDefinitionType> definitions, SagaActivator? activator = null)
     {
         var faults = ImmutableArray.CreateBuilder<string>();
-        foreach (var type in definitions.Select(definition => definition.Type).Distinct()) Add(type, faults);
+        foreach (var type in definitions.Select(definition => definition.Type).Distinct()) Add(type, activator, faults);
         faults.AddRange(_superseded.Keys.Select(ExplainSuperseded).OfType<string>());
         Faults = faults.ToImmutable();
         _descriptions = new(() => [.. _definitions.Values
@@ -90,14 +92,14 @@ internal sealed class SagaRegistry
         return $"{saga} by a class with the same version and steps, so their sagas cannot be told apart. Remove it.";
     }
 
-    private void Add(Type type, ImmutableArray<string>.Builder faults)
+    private void Add(Type type, SagaActivator? activator, ImmutableArray<string>.Builder faults)
     {
         var saga = $"The saga class {TypeNames.Full(type)}";
         faults.AddRange(JsonRoundTrip.Explain(InputOf(type), ActorsJson.Options).Select(lost => $"{saga} has an input that cannot be stored as JSON: {lost}."));
         SagaBlueprint blueprint;
         try
         {
-            blueprint = ((SagaDefinition)Activator.CreateInstance(type)!).ToBlueprint();
+            blueprint = (activator?.Create(type) ?? (SagaDefinition)Activator.CreateInstance(type)!).ToBlueprint();
         }
         catch (Exception exception)
         {
@@ -107,6 +109,10 @@ internal sealed class SagaRegistry
         }
 
         faults.AddRange(blueprint.Faults.Select(fault => $"{saga} is invalid. {fault}"));
+        faults.AddRange(
+            from loop in blueprint.ItemTypes
+            from lost in JsonRoundTrip.Explain(loop.Type, ActorsJson.Options)
+            select $"{saga} has items in the step '{loop.Step}' that cannot be stored as JSON: {lost}.");
         var (name, version) = (blueprint.Plan.Definition, blueprint.Plan.Version);
         if (type.GetCustomAttribute<SagaAttribute>()!.Superseded)
         {

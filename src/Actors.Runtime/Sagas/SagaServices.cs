@@ -11,7 +11,7 @@ internal static class SagaServices
     internal static IServiceCollection AddSagas(this IServiceCollection services)
     {
         services.AddActorsOptions<SagaOptions, SagaOptionsValidator>("Actors:Sagas");
-        services.TryAddSingleton<SagaRegistry>();
+        services.TryAddSingleton(RegistryFactory(services));
         services.TryAddSingleton<SagaCatalog>();
         services.TryAddSingleton<SagaLimits>();
         services.TryAddSingleton<SagaParticipants>();
@@ -19,5 +19,29 @@ internal static class SagaServices
         services.AddHostedService<SagaStatusMonitor>();
         services.TryAddSingleton(new RecordType<SagaState>(SagaDescriptions.Facets));
         return services;
+    }
+
+    private static Func<IServiceProvider, SagaRegistry> RegistryFactory(IServiceCollection services)
+    {
+        // The provider does not find a cycle that leads through a factory. It would never return.
+        var isCreating = new AsyncLocal<bool>();
+        return provider =>
+        {
+            if (isCreating.Value)
+            {
+                throw new InvalidOperationException(
+                    "Its constructor needs a service that needs the saga definitions, such as the options of sagas. Remove the parameter.");
+            }
+
+            isCreating.Value = true;
+            try
+            {
+                return new SagaRegistry(provider.GetServices<SagaDefinitionType>(), new SagaActivator(provider, services));
+            }
+            finally
+            {
+                isCreating.Value = false;
+            }
+        };
     }
 }

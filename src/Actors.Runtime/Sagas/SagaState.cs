@@ -8,7 +8,7 @@ using Actors.Upgrades;
 namespace Actors.Sagas;
 
 /// <summary>The record of a saga.</summary>
-internal sealed record SagaState
+internal sealed record SagaState : ISecondFormat
 {
     private const int HistoryMax = 200;
 
@@ -55,6 +55,9 @@ internal sealed record SagaState
     /// <summary>Signals that have arrived before the saga was at the step that waits for them.</summary>
     public ImmutableArray<SagaResult> Signals { get; init; } = [];
 
+    /// <summary>The loops that have stored their list, by step; null if there are none.</summary>
+    public ImmutableDictionary<string, SagaLoop>? Loops { get; init; }
+
     /// <summary>The steps to undo, in order. It is decided when the saga begins to compensate, and does not change after that.</summary>
     public ImmutableArray<string> Undo { get; init; } = [];
 
@@ -64,8 +67,13 @@ internal sealed record SagaState
     /// <summary>The number of attempts of the current call. Not every attempt is stored.</summary>
     public int Attempts { get; init; }
 
-    /// <summary>Whether an attempt of the current call may have been executed, or may still be in progress.</summary>
+    /// <summary>
+    /// Whether an attempt of the current call may have been executed, or may still be in progress. In a loop: of every item of the batch.
+    /// </summary>
     public bool InDoubt { get; init; }
+
+    /// <summary>The items of the current batch that are in doubt because of their own attempts; null if there are none.</summary>
+    public ImmutableSortedSet<int>? ItemsInDoubt { get; init; }
 
     /// <summary>
     /// Since when the current call may have been executed, or the step that it undoes if that is in doubt. The target must have kept its
@@ -123,6 +131,19 @@ internal sealed record SagaState
         init => (PlanHash, Renewals) = LegacyPlanHashes.Read(value);
     }
 
+    // After these ends nothing depends on the loops. Of a terminated saga, they tell which items were left done.
+    bool ISecondFormat.IsNeeded => Loops is not null && Status is not (SagaStatus.Completed or SagaStatus.Compensated);
+
+    /// <summary>The loop of a step; null if the step is no loop, or has no list yet.</summary>
+    internal SagaLoop? LoopOf(string? step) => step is null ? null : Loops?.GetValueOrDefault(step);
+
+    internal SagaState WithLoop(string step, SagaLoop loop) => this with { Loops = (Loops ?? []).SetItem(step, loop) };
+
+    internal bool IsInDoubt(int item) => ItemsInDoubt?.Contains(item) is true;
+
+    /// <summary>Whether the current call, or that of any item of the batch, may have been executed.</summary>
+    internal bool IsAnyInDoubt() => InDoubt || ItemsInDoubt is { IsEmpty: false };
+
     /// <summary>The number in the request ids of the saga's steps, or of its undos.</summary>
     internal long NonceOf(bool undo) => undo || Direction == SagaDirection.Forward ? Start - Renewals : Start;
 
@@ -131,12 +152,21 @@ internal sealed record SagaState
 
     /// <summary>Returns a refusal if the input, the results and the signals are too large, together with more JSON text, or null.</summary>
     internal Refusal? CheckSize(string more = "")
-        => Results.Concat(Signals).Select(one => one.Value.Text).Append(Input.Text).Append(more).Sum(Encoding.UTF8.GetByteCount) <= DataBytesMax
+        => Encoding.UTF8.GetByteCount(more) <= BytesLeft()
             ? null
             : new Refusal(ActorsErrorCode.TooLarge, $"The input, results and signals of a saga can have at most {DataBytesMax} bytes together. Use ids instead of large values.");
 
-    /// <summary>Whether a step was done but had nothing to change.</summary>
-    internal bool WasUnchanged(string step) => Results.Any(result => result.Step == step && result.Unchanged);
+    /// <summary>How much more data the saga can store. The lists of its loops count too.</summary>
+    internal int BytesLeft()
+    {
+        var values = Results.Concat(Signals).Select(one => one.Value.Text).Append(Input.Text).Sum(Encoding.UTF8.GetByteCount);
+        return DataBytesMax - values - (Loops?.Values.Sum(loop => loop.Bytes()) ?? 0);
+    }
+
+    /// <summary>Whether a step, or an item of it, was done but had nothing to change.</summary>
+    internal bool WasUnchanged(string step, int? item = null) => item is null
+        ? Results.Any(result => result.Step == step && result.Unchanged)
+        : LoopOf(step)!.Statuses[item.Value] == ItemStatus.Unchanged;
 
     /// <summary>Whether the last attempt of the current step or undo has failed, as far as attempts are stored, and another one follows.</summary>
     internal bool IsRetrying() => (Attempts > 0 || LastError is not null) && Status is SagaStatus.Running or SagaStatus.Compensating;
@@ -144,7 +174,10 @@ internal sealed record SagaState
     internal bool IsFinal() => Status is SagaStatus.Completed or SagaStatus.Compensated or SagaStatus.Terminated;
 
     /// <summary>The input and the results, as JSON text.</summary>
-    internal IEnumerable<string> Values() => Results.Select(result => result.Value.Text).Append(Input.Text);
+    internal IEnumerable<string> Values() => Results.Select(result => result.Value)
+        .Concat(LoopOf(Step)?.Results ?? [])
+        .Append(Input)
+        .Select(value => value.Text);
 
     /// <summary>What the definition's code can use to make commands.</summary>
     internal SagaContext ToContext(string id) => new(
@@ -159,7 +192,8 @@ internal sealed record SagaState
         int attempt = 0,
         string? code = null,
         string? detail = null,
-        string? by = null)
+        string? by = null,
+        int? item = null)
     {
         var entry = new SagaHistoryEntry
         {
@@ -171,6 +205,7 @@ internal sealed record SagaState
             Code = code,
             Detail = detail,
             By = by,
+            Item = item,
         };
         var history = History.Add(entry);
         while (history.Length > HistoryMax || history.Sum(one => one.Detail?.Length) > HistoryDetailsMax) history = history.RemoveAt(0);

@@ -14,6 +14,8 @@ internal sealed partial class SagaStatusMonitor(
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(15);
 
+    private readonly HashSet<string> _known = [];
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         foreach (var definition in registry.Names) SagaInstruments.Begin(definition);
@@ -29,11 +31,14 @@ internal sealed partial class SagaStatusMonitor(
         try
         {
             string[] definitions = [.. await catalog.NamesAsync(stopping).ConfigureAwait(false)];
-            if (definitions.Length == 0) return;
+            if (definitions.Length == 0 && _known.Count == 0) return;
             foreach (var definition in definitions) SagaInstruments.Begin(definition);
             var counts = await grains.GetGrain<ISagaCensusGrain>("0").CountAsync(stopping).ConfigureAwait(false);
             var found = counts.ToDictionary(count => (count.Kind, count.Status), count => count.Sagas);
-            foreach (var definition in definitions)
+
+            // The counts of a deleted definition must fall to 0. It can also have a saga that started during the deletion.
+            _known.UnionWith(definitions.Concat(counts.Select(count => count.Kind[SagaKeys.KindPrefix.Length..])));
+            foreach (var definition in _known)
             {
                 foreach (var status in SagaSearch.Unfinished)
                 {

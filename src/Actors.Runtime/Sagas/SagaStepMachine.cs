@@ -22,13 +22,14 @@ internal static class SagaStepMachine
         RecordImage<SagaState> image, SagaPlan plan, SagaAttempt attempt, CommandReply.Done reply, Moment now)
     {
         if (!SagaPath.IsAt(image.State, plan, attempt)) return Ignore(image, plan);
+        if (attempt.Item is not null) return SagaLoopMachine.Record(image, plan, [new DoneAttempt(attempt, reply)], [], now);
         return attempt.Undo ? Undone(image, plan, attempt, now) : Advanced(image, plan, attempt, reply, now);
     }
 
     /// <summary>The attempt failed: it is retried, the saga compensates, or the saga is stuck.</summary>
     /// <param name="image">The record.</param>
     /// <param name="plan">The saga's plan.</param>
-    /// <param name="attempts">The attempt. In a parallel group, one for each step that is not done.</param>
+    /// <param name="attempts">The attempt. In a group or a loop, one for each step or item that is not done.</param>
     /// <param name="jitter">A random number from 0 to 1, which shortens the delay by up to a half.</param>
     /// <param name="now">The current time.</param>
     public static Decision<SagaState, SagaOutcome> Failed(
@@ -38,7 +39,10 @@ internal static class SagaStepMachine
         if (failed.Count == 0) return Ignore(image, plan);
         var last = failed.Find(call => call.Failure.NeedsOperator) ?? failed.Find(call => !IsRetried(plan, call));
         if (last is null) return Retry(image, plan, failed, jitter, now);
-        var state = failed.Aggregate(image.State!, (before, one) => AddHistory(before, plan, one, one.Failure.MayHaveRun ? "in-doubt" : "refused", now));
+
+        // A batch of items could push everything else out of the history.
+        var noted = last.Attempt.Item is null ? failed : [last];
+        var state = noted.Aggregate(image.State!, (before, one) => AddHistory(before, plan, one, one.Failure.MayHaveRun ? "in-doubt" : "refused", now));
         var inDoubt = InDoubt(state, plan, failed);
         state = state with { Attempts = last.Attempt.Number, InDoubt = inDoubt.Count > 0 };
         return !last.Failure.NeedsOperator && Compensates(plan, last.Attempt, last.Failure)
@@ -59,6 +63,8 @@ internal static class SagaStepMachine
     /// <summary>The steps that may have been executed. That includes a step of the group whose reply was ignored because the saga was paused.</summary>
     private static List<int> InDoubt(SagaState state, SagaPlan plan, List<FailedAttempt> failed)
     {
+        // SagaLoopMachine has stored the doubts of single items.
+        if (failed[0].Attempt.Item is not null) return state.InDoubt ? [failed[0].Attempt.Step] : [];
         var called = failed[0].Attempt.Undo ? [failed[0].Attempt.Step] : SagaPath.Open(state, plan);
         return [.. called.Except(failed.Where(one => !one.MayHaveRun).Select(one => one.Attempt.Step))];
     }
@@ -68,6 +74,7 @@ internal static class SagaStepMachine
     {
         Attempts = 0,
         InDoubt = false,
+        ItemsInDoubt = null,
         CallSince = now.Utc,
         InProgressSince = null,
         TakeOvers = 0,
@@ -107,7 +114,8 @@ internal static class SagaStepMachine
         return SagaDecisions.Write(image, next, SagaPath.Next(next, plan), DueChange.Keep);
     }
 
-    private static Decision<SagaState, SagaOutcome> Undone(RecordImage<SagaState> image, SagaPlan plan, SagaAttempt attempt, Moment now)
+    /// <summary>Moves on to the next step to undo.</summary>
+    internal static Decision<SagaState, SagaOutcome> Undone(RecordImage<SagaState> image, SagaPlan plan, SagaAttempt attempt, Moment now)
     {
         var state = image.State!;
         var next = Progress(state, image, now).AddHistory(now, "undo", "done", plan.Steps[attempt.Step].Name, attempt.Number) with
@@ -170,11 +178,17 @@ internal static class SagaStepMachine
 
     private static SagaRetry RetryOf(SagaPlan plan, SagaAttempt attempt) => attempt.Undo ? plan.Steps[attempt.Step].UndoRetry : plan.Steps[attempt.Step].Retry;
 
-    private static SagaError ErrorOf(SagaPlan plan, FailedAttempt one) => new(plan.Steps[one.Attempt.Step].Name, one.Failure.Code, one.Failure.Detail);
+    private static SagaError ErrorOf(SagaPlan plan, FailedAttempt one)
+        => new(plan.Steps[one.Attempt.Step].Name, one.Failure.Code, one.Failure.Detail) { Item = one.Attempt.Item };
 
     private static SagaState AddHistory(SagaState state, SagaPlan plan, FailedAttempt one, string outcome, Moment now)
-        => state.AddHistory(now, one.Attempt.Undo ? "undo" : "do", outcome, plan.Steps[one.Attempt.Step].Name, one.Attempt.Number, one.Failure.Code, one.Failure.Detail);
+    {
+        var (attempt, failure) = one;
+        var (op, step) = (attempt.Undo ? "undo" : "do", plan.Steps[attempt.Step].Name);
+        return state.AddHistory(now, op, outcome, step, attempt.Number, failure.Code, failure.Detail, item: attempt.Item);
+    }
 
-    private static Decision<SagaState, SagaOutcome> Ignore(RecordImage<SagaState> image, SagaPlan plan)
+    /// <summary>The outcome changes nothing.</summary>
+    internal static Decision<SagaState, SagaOutcome> Ignore(RecordImage<SagaState> image, SagaPlan plan)
         => SagaDecisions.Keep(image, SagaPath.Next(image.State, plan));
 }

@@ -29,6 +29,7 @@ internal static class SagaTrace
             .SetTag("actors.saga.definition", state.Definition)
             .SetTag("actors.saga.id", id)
             .SetTag("actors.saga.step", step)
+            .SetTag("actors.saga.item", attempt.Item)
             .SetTag("actors.saga.undo", attempt.Undo)
             .SetTag("actors.saga.attempt", attempt.Number);
     }

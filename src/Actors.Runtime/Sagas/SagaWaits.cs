@@ -29,6 +29,7 @@ internal static class SagaWaits
         if (state.Step is null) return SagaDecisions.End(image, state, SagaStatus.Completed, plan);
         if (state.DeadlineAt <= now.Utc) return SagaDecisions.MissDeadline(image, state, plan, due, now);
         if (state.DeadlineAt is not null && state.Cursor >= plan.Pivot) state = state with { DeadlineAt = null };
+        if (state.Cursor > plan.Pivot) state = SagaLoops.DropLists(state);
         if (plan.Steps[state.Cursor] is not { Class: SagaStepClass.Wait } wait) return SagaDecisions.Write(image, state, SagaPath.Next(state, plan), due, @event, created);
         var waiting = state with { Driver = null, RetryAt = now.Utc + wait.Timeout };
         return SagaDecisions.Write(image, waiting, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(waiting, now), @event, created);

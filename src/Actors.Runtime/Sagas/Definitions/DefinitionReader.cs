@@ -112,7 +112,10 @@ internal sealed class DefinitionReader
     private static JsonStep ReadCalls(DefinitionPart part, string name, PlaceholderScope scope)
     {
         if ((part["do"] ?? part["undo"]) is null) throw part.Fault("The step does nothing. Add one of: do, parallel, when, signal, delaySeconds.");
-        AllowDescribed(part, "name", "class", "do", "undo", "timeoutSeconds", "retry", "undoRetry");
+        AllowDescribed(part, "name", "class", "do", "undo", "timeoutSeconds", "retry", "undoRetry", "forEach", "parallelism");
+        var list = part["forEach"] is { } items ? new JsonList(name, items, scope) : null;
+        if (list is null && part["parallelism"] is { } stray) throw stray.Fault("Only a loop has a parallelism. Add 'forEach'.");
+        scope = scope with { List = list?.Source };
         var word = part["class"]?.OneOf("compensatable", "pivot", "retriable", "query", "compensation");
         if (word is null && part["undo"] is null) throw part.Fault("The step has no 'undo'. Add one, or add the 'class' pivot, retriable or query.");
         var plan = SagaPlanStep.Create(name, word is null ? SagaStepClass.Compensatable : Enum.Parse<SagaStepClass>(word, ignoreCase: true));
@@ -125,8 +128,9 @@ internal sealed class DefinitionReader
             Timeout = part["timeoutSeconds"]?.Seconds(TimeoutMin, DurationMax) ?? plan.Timeout,
             Retry = ReadRetry(part["retry"], plan.Retry),
             UndoRetry = ReadRetry(part["undoRetry"], plan.UndoRetry),
+            Parallelism = list is null ? null : part["parallelism"]?.Integer(1, ParallelismMax) ?? DefaultParallelism,
         };
-        return new JsonStep(plan, command, undo);
+        return new JsonStep(plan, command, undo) { List = list };
     }
 
     private static SagaRetry ReadRetry(DefinitionPart? part, SagaRetry usual)

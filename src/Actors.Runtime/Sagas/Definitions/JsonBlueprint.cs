@@ -16,7 +16,7 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
     public override SagaCommand Command(int step, bool undo, SagaContext context)
     {
         var call = (undo ? steps[step].Undo : steps[step].Do)!;
-        var values = new SagaValues(context, secrets);
+        var values = new SagaValues(context, secrets).With(context.Item);
         try
         {
             Require([call], placeholder => placeholder.IsSetting, values);
@@ -28,12 +28,16 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
         }
 
         // The start has not checked the steps of branches. A step must not be done if its undo cannot be made.
-        if (!undo) Require(steps[step].Calls, placeholder => placeholder.IsKnownAtStart, values);
+        if (!undo) Require(steps[step].Calls, placeholder => placeholder.IsKnownAtStart || placeholder.IsItem, values);
         return call.Make(values);
     }
 
+    internal override ImmutableArray<LoopItem> Items(int step, SagaContext context)
+        => steps[step].List!.Read(new SagaValues(context, secrets));
+
     /// <summary>What later steps and conditions read of a step's result.</summary>
     internal ResultUse UseOf(string step) => steps.SelectMany(later => later.Do?.Templates.Placeholders ?? [])
+        .Concat(steps.Select(later => later.List?.Source).OfType<Placeholder>())
         .Select(placeholder => placeholder.UseOf(step))
         .Append(ResultUse.Stored)
         .Max();
@@ -59,7 +63,14 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
     private protected override string Normalize(string id, string json)
     {
         var stored = input.Normalize(json);
-        Require(steps.Where(step => step.Plan.When is null).SelectMany(step => step.Calls), placeholder => placeholder.IsKnownAtStart, AtStart(id, stored));
+        var values = AtStart(id, stored);
+        foreach (var step in steps.Where(step => step.Plan.When is null))
+        {
+            Require(step.Calls, placeholder => placeholder.IsKnownAtStart, values);
+            if (step.List is not { Source.IsKnownAtStart: true } list) continue;
+            foreach (var item in list.Read(values)) RequireItem(step, item, values);
+        }
+
         return stored;
     }
 
@@ -67,7 +78,23 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
 
     private protected override string Explain(string what, string json, JsonException exception) => $"The {what} is not valid. {exception.Message}";
 
-    private protected override string Key(int step, bool undo, SagaContext context) => (undo ? steps[step].Undo : steps[step].Do)?.Key(new SagaValues(context, secrets)) ?? "";
+    private protected override KeyOf Keys(int step, SagaContext context)
+    {
+        SagaValues? values = null;
+        return (undo, item) => (undo ? steps[step].Undo : steps[step].Do)?.Key((values ??= new(context, secrets)).With(item)) ?? "";
+    }
+
+    private static void RequireItem(JsonStep step, LoopItem item, SagaValues values)
+    {
+        try
+        {
+            Require(step.Calls, placeholder => placeholder.IsItem, values.With(item));
+        }
+        catch (DefinitionException exception)
+        {
+            throw new JsonException($"Item {item.Index} of the step '{step.Plan.Name}' cannot be used. {exception.Message}", exception);
+        }
+    }
 
     private static void Require(IEnumerable<JsonCall> calls, Func<Placeholder, bool> which, SagaValues values)
     {
@@ -80,5 +107,8 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
 /// <summary>A step of a definition in JSON.</summary>
 internal sealed record JsonStep(SagaPlanStep Plan, JsonCall? Do = null, JsonCall? Undo = null, DeclaredMembers? Signal = null)
 {
+    /// <summary>The list, if the step is a loop.</summary>
+    internal JsonList? List { get; init; }
+
     internal IEnumerable<JsonCall> Calls => new[] { Do, Undo }.OfType<JsonCall>();
 }

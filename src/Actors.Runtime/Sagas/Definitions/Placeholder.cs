@@ -11,23 +11,24 @@ internal sealed class Placeholder
     private readonly DefinitionPart _part;
     private readonly string[] _path;
     private readonly PlaceholderUse _use;
-    private readonly bool _isResponse;
 
     /// <exception cref="DefinitionException">The value can never exist, or must not be used here.</exception>
     internal Placeholder(DefinitionPart part, string path, PlaceholderUse use, PlaceholderScope scope)
     {
         (_part, _path, _use) = (part, path.Trim().Split('.'), use);
-        _isResponse = _path is ["results", var source, ..] && scope.Responses.Contains(source);
+        IsResponse = _path is ["results", var source, ..] ? scope.Responses.Contains(source) : IsItem && scope.List?.IsResponse is true;
         var wrong = _path switch
         {
             _ when _path.Contains("") || _path.Contains(SecretJson.Member) => "is no path. Use names that are separated by '.'.",
+            ["id"] or ["input"] when use == PlaceholderUse.List => "is not an array. Use a member of the input or a result.",
             ["id"] => null,
+            ["item", ..] or ["index"] => scope.List is null ? "exists only in the 'do' and 'undo' of a step with 'forEach'." : null,
             ["input", .. var rest] => Check(scope.Input, rest),
             ["results", var step, .. var rest] when scope.Results.TryGetValue(step, out var members) => members is null ? null : Check(members, rest),
             ["results", var step, ..] => $"needs the result of '{step}', which is unknown, or not always done before. "
                 + (scope.Results.IsEmpty ? "No results exist here." : $"Use one of: {string.Join(", ", scope.Results.Keys.Order(StringComparer.Ordinal))}."),
             ["secrets", _] => use == PlaceholderUse.Header ? null : "can be used in headers only.",
-            _ => "is unknown. Use id, input.MEMBER, results.STEP.MEMBER or secrets.NAME.",
+            _ => "is unknown. Use id, input.MEMBER, results.STEP.MEMBER or secrets.NAME, and in a loop item.MEMBER or index.",
         };
         if (wrong is not null) throw Fault(wrong);
     }
@@ -37,11 +38,16 @@ internal sealed class Placeholder
 
     internal bool IsSetting => _path[0] == "secrets";
 
+    internal bool IsItem => _path[0] is "item" or "index";
+
+    /// <summary>Whether the value comes from the response of a service.</summary>
+    internal bool IsResponse { get; }
+
     internal ResultUse UseOf(string step)
     {
         if (_path is not ["results", var source, .. var members] || source != step) return ResultUse.Stored;
 
-        return members is [] ? ResultUse.Whole : ResultUse.Members;
+        return members is [] && _use != PlaceholderUse.List ? ResultUse.Whole : ResultUse.Members;
     }
 
     /// <summary>Whether the value is a secret of a service's response, or a part of one.</summary>
@@ -60,7 +66,7 @@ internal sealed class Placeholder
 
         var wrong = _use switch
         {
-            PlaceholderUse.Value or PlaceholderUse.Condition => null,
+            PlaceholderUse.Value or PlaceholderUse.Condition or PlaceholderUse.List => null,
             _ when value.ValueKind is JsonValueKind.Null or JsonValueKind.Object or JsonValueKind.Array => "must be a string, a number, true or false, and no secret.",
             PlaceholderUse.Address when TextOf(value) is "" or "." or ".." => "is part of an address, so it must not be empty, '.' or '..'.",
             PlaceholderUse.Header when !HttpCall.IsHeaderValue(TextOf(value)) => "is part of a header, so it can have printable ASCII characters only.",
@@ -74,12 +80,12 @@ internal sealed class Placeholder
     /// <summary>Any part of a response can turn out to be a secret, so paths lead through its marks.</summary>
     private (JsonElement Value, bool IsSecret) Locate(SagaValues values)
     {
-        var value = values.Root;
+        var value = IsItem ? values.Item : values.Root;
         var isSecret = false;
         foreach (var name in _path)
         {
             value = Find(value, name);
-            if (!_isResponse || Find(value, SecretJson.Member) is not { ValueKind: not JsonValueKind.Undefined } secret) continue;
+            if (!IsResponse || Find(value, SecretJson.Member) is not { ValueKind: not JsonValueKind.Undefined } secret) continue;
 
             value = secret;
             isSecret = true;
@@ -102,6 +108,8 @@ internal sealed class Placeholder
         null => $"is not declared. {members.Allowed}",
         "object" or "array" when path.Length > 1 => null,
         _ when path.Length > 1 => $"cannot exist, because '{path[0]}' is no object or array.",
+        "array" when _use == PlaceholderUse.List => null,
+        _ when _use == PlaceholderUse.List => "is not an array. Declare it as 'array'.",
         DeclaredMembers.Secret when _use != PlaceholderUse.Value => "is a secret. Use it as a whole value in a body.",
         "object" or "array" when _use is not (PlaceholderUse.Value or PlaceholderUse.Condition) => "cannot be part of a text. Use one of its members.",
         _ => null,
@@ -123,6 +131,9 @@ internal enum PlaceholderUse
     Text = 3,
     Address = 4,
     Header = 5,
+
+    /// <summary>The list of a loop.</summary>
+    List = 6,
 }
 
 /// <summary>What the placeholders of a step can refer to.</summary>
@@ -132,6 +143,9 @@ internal sealed record PlaceholderScope(DeclaredMembers Input, ImmutableDictiona
 {
     /// <summary>The steps whose results are responses of services.</summary>
     internal ImmutableHashSet<string> Responses { get; private init; } = [];
+
+    /// <summary>The list of the loop that the step is in, or null.</summary>
+    internal Placeholder? List { get; init; }
 
     internal PlaceholderScope With(string step, JsonCall? call, DeclaredMembers? members = null) => this with
     {
@@ -146,4 +160,16 @@ internal sealed class SagaValues(SagaContext saga, IDictionary<string, string> s
     internal JsonElement Root { get; } = JsonSerializer.SerializeToElement(
         new { saga.Id, Input = new JsonText(saga.Input), Results = saga.Results.ToDictionary(one => one.Key, one => new JsonText(one.Value)), Secrets = secrets },
         StateJson.Options);
+
+    /// <summary>An object with the members "item" and "index"; undefined outside of a loop.</summary>
+    internal JsonElement Item { get; private set; }
+
+    /// <summary>Returns the values with those of an item. They share <see cref="Root"/>, which can be large.</summary>
+    internal SagaValues With(LoopItem? item)
+    {
+        if (item is null) return this;
+        var values = (SagaValues)MemberwiseClone();
+        values.Item = JsonSerializer.SerializeToElement(new { Item = new JsonText(item.Json), item.Index }, StateJson.Options);
+        return values;
+    }
 }

@@ -40,6 +40,14 @@ internal sealed partial class SagaCatalog(SagaRegistry registry, IRecordStore st
     /// <exception cref="DefinitionException">The document is not valid.</exception>
     internal JsonBlueprint Read(string definition, int version, string document) => DefinitionReader.Read(definition, version, document, options.Value.Secrets);
 
+    /// <summary>Counts the sagas of a version that have not ended. One query has all statuses, so a saga cannot hide by changing its own.</summary>
+    internal async Task<long> CountUnfinishedAsync(string definition, int version, CancellationToken cancellationToken)
+    {
+        var query = new RecordQuery { Kind = SagaKeys.Kind(definition), Tag = SagaDescriptions.TagOfVersion(version) };
+        var counts = await store.AskAsync(one => one.CountByStatusAsync(query, cancellationToken));
+        return counts.Where(count => !SagaDescriptions.IsFinal(count.Status)).Sum(count => count.Count);
+    }
+
     internal Refusal RefuseUnknown(string definition) => registry.RefuseUnknown(definition);
 
     internal async Task<IEnumerable<string>> NamesAsync(CancellationToken cancellationToken)

@@ -26,7 +26,11 @@ internal sealed class SagaDefinitionGrain(
                 await StoreAsync(blueprint, cancellationToken);
             }
 
-            return await Cell.ExecuteAsync((image, _) => SagaDefinitionMachine.Define(image, blueprint.Plan, document));
+            var reply = await Cell.ExecuteAsync((image, _) => SagaDefinitionMachine.Define(image, blueprint.Plan, document));
+
+            // Another activation may have deleted the version that this one has in memory.
+            if (reply is not SagaDefinitionReply.Done { Created: true }) await Cell.ConfirmAsync();
+            return reply;
         }
         catch (DefinitionException exception)
         {
@@ -40,6 +44,22 @@ internal sealed class SagaDefinitionGrain(
         return hash is not null && await catalog.FindAsync(new SagaVersion(Key.Key, version, hash), cancellationToken) is { } found
             ? new SagaDefinitionReply.Done(found.Plan, found.Document)
             : Refuse(ActorsErrorCode.UnknownSagaDefinition, $"There is no version {version} of '{Key.Key}' in JSON. GET /v1/saga-definitions lists the definitions.");
+    }
+
+    public async Task<Refusal?> DeleteAsync(int version, string hash, CancellationToken cancellationToken)
+    {
+        var exists = await Cell.ReadAsync((image, _) => SagaDefinitionMachine.Delete(image, version, hash).Writes);
+        if (!exists) return null;
+
+        var unfinished = await catalog.CountUnfinishedAsync(Key.Key, version, cancellationToken);
+        if (unfinished > 0)
+        {
+            var detail = $"Version {version} of '{Key.Key}' has sagas that have not ended: {unfinished}. Wait for them, or end them first.";
+            return new Refusal(ActorsErrorCode.SagaDefinitionInUse, detail);
+        }
+
+        await Cell.ExecuteAsync((image, _) => SagaDefinitionMachine.Delete(image, version, hash));
+        return null;
     }
 
     public override Task WakeAsync(CancellationToken cancellationToken) => Task.CompletedTask;

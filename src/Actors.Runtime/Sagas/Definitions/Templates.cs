@@ -31,6 +31,12 @@ internal sealed partial class Templates(PlaceholderScope scope)
             : _ => text;
     }
 
+    /// <summary>Reads a string that must be exactly one placeholder.</summary>
+    internal Placeholder Whole(DefinitionPart part, PlaceholderUse use)
+        => part.Value.ValueKind == JsonValueKind.String && Braces().Split(part.Text) is ["", not Escape and var path, ""]
+            ? Add(part, path, use)
+            : throw part.Fault("Use one placeholder, such as '{{input.lines}}'.");
+
     /// <summary>Returns a function that makes JSON text.</summary>
     internal Func<SagaValues, string> Json(DefinitionPart part, PlaceholderUse use = PlaceholderUse.Value)
     {
