@@ -147,6 +147,9 @@ public enum ActorsErrorCode
     /// <summary>The version of the saga definition exists with other content, or its name belongs to a class.</summary>
     SagaDefinitionConflict = 55,
 
+    /// <summary>The version of the saga definition cannot be deleted, because it has sagas that have not ended.</summary>
+    SagaDefinitionInUse = 56,
+
     /// <summary>The subscription has stopped because events that it needs were deleted.</summary>
     SubscriptionStopped = 60,
 

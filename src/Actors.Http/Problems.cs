@@ -62,6 +62,7 @@ public static class Problems
         [ActorsErrorCode.SagaActionConflict] = new(409, "The saga's status does not allow the action."),
         [ActorsErrorCode.InvalidSagaDefinition] = new(400, "The saga definition is not valid."),
         [ActorsErrorCode.SagaDefinitionConflict] = new(409, "The saga definition already exists with different content."),
+        [ActorsErrorCode.SagaDefinitionInUse] = new(409, "The saga definition has sagas that have not ended."),
         [ActorsErrorCode.SubscriptionStopped] = new(409, "The subscription has stopped."),
         [ActorsErrorCode.SubscriptionConflict] = new(409, "The events of the subscription are handled elsewhere."),
         [ActorsErrorCode.InvalidSchedule] = new(400, "The schedule is not valid."),

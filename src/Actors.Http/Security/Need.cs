@@ -96,6 +96,9 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         // Its steps leave the cluster, or are commands to anything.
         ["PutSagaDefinition"] = One(Right.All, Verb.Write),
 
+        // New sagas then get the steps of an earlier version.
+        ["DeleteSagaDefinition"] = One(Right.All, Verb.Write),
+
         ["DescribeSchedule"] = One(Schedules, Verb.See, "name"),
         ["ListSchedules"] = Many(Schedules, Verb.See),
         ["ActOnSchedule"] = One(Schedules, Verb.Operate, "name"),

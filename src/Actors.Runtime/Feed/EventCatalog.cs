@@ -9,6 +9,7 @@ namespace Actors.Feed;
 internal static class EventCatalog
 {
     private const string SagaDefined = "saga-defined";
+    private const string SagaDefinitionDeleted = "saga-definition-deleted";
 
     internal static ImmutableArray<EventKind> Kinds { get; } =
     [
@@ -20,10 +21,10 @@ internal static class EventCatalog
             GrainTypes.Saga,
             [
                 "saga-started", "saga-waiting", "saga-compensating", "saga-stuck", "saga-completed", "saga-compensated",
-                .. Audited("saga-").Except([SagaDefined]),
+                .. Audited("saga-").Except([SagaDefined, SagaDefinitionDeleted]),
             ],
             Part: "definition"),
-        new(GrainTypes.SagaDefinition, [SagaDefined]),
+        new(GrainTypes.SagaDefinition, [SagaDefined, SagaDefinitionDeleted]),
         new(GrainTypes.Schedule, ["schedule-run-failed", "schedule-run-skipped", "schedule-runs-missed", .. Audited("schedule-")]),
         new(GrainTypes.Session, ["session-ended", "session-expired"]),
         new(GrainTypes.Stream, Types: [], Part: "namespace"),

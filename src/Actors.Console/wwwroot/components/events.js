@@ -53,7 +53,7 @@ export function describeEvent({ type, data }) {
   if (type.startsWith('lock-')) return join([data.owner, data.fencingToken && `token ${data.fencingToken}`, data.reason]);
   if (type.startsWith('schedule-run-')) return join([data.run, data.code, data.reason]);
   if (type === 'timer-failed') return join([data.timer, data.code]);
-  if (type === 'saga-defined') return `version ${data.version}`;
+  if (type === 'saga-defined' || type === 'saga-definition-deleted') return `version ${data.version}`;
   if (type.startsWith('saga-')) return data.error ? join([data.error.step, data.error.detail], ': ') : data.step ?? '';
   return undefined;
 }
