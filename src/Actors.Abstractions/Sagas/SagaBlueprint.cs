@@ -33,7 +33,7 @@ public abstract class SagaBlueprint
     {
         try
         {
-            key = Keys(step, frame)(undo, item: null);
+            key = Key(step, undo, frame);
             return true;
         }
         catch (InvalidOperationException)
@@ -106,7 +106,7 @@ public abstract class SagaBlueprint
 
     /// <summary>Makes the list of a loop. Throws what the definition's code throws.</summary>
     /// <exception cref="LoopListException">The list cannot be used.</exception>
-    internal abstract ImmutableArray<LoopItem> Items(int step, SagaContext context);
+    internal virtual ImmutableArray<LoopItem> Items(int step, SagaContext context) => throw new NotSupportedException();
 
     /// <summary>Marks what the definition declares as secret in the result of a step.</summary>
     internal virtual string MarkResult(int step, string json) => json;
@@ -117,8 +117,10 @@ public abstract class SagaBlueprint
 
     private protected abstract string Explain(string what, string json, JsonException exception);
 
-    /// <summary>Returns a function for the keys of a step. It reads the context once, however many items the step has.</summary>
-    private protected abstract KeyOf Keys(int step, SagaContext context);
+    private protected abstract string Key(int step, bool undo, SagaContext context);
+
+    /// <summary>Returns a function for the keys of a loop. It reads the context once, however many items there are.</summary>
+    private protected virtual KeyOf ItemKeys(int step, SagaContext context) => throw new NotSupportedException();
 
     private protected delegate string KeyOf(bool undo, LoopItem? item);
 
@@ -130,7 +132,7 @@ public abstract class SagaBlueprint
 
             // A condition can be what protects its steps from such an input.
             if (step.When is not null) continue;
-            var keys = Keys(i, context);
+            var keys = step.Parallelism is null ? (undo, _) => Key(i, undo, context) : ItemKeys(i, context);
             foreach (var item in KnownItems(i, context))
             {
                 if ((ValidateKey(step, undo: false, keys, item) ?? ValidateKey(step, undo: true, keys, item)) is not { } wrong) continue;
@@ -194,7 +196,10 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
 
     private protected override string Explain(string what, string json, JsonException exception) => JsonErrors.Explain<TInput>(what, json, exception);
 
-    private protected override KeyOf Keys(int step, SagaContext context)
+    private protected override string Key(int step, bool undo, SagaContext context)
+        => steps[step].Key(undo, new SagaContext<TInput>(context), item: null);
+
+    private protected override KeyOf ItemKeys(int step, SagaContext context)
     {
         SagaContext<TInput>? typed = null;
         return (undo, item) => steps[step].Key(undo, typed ??= new SagaContext<TInput>(context), item);

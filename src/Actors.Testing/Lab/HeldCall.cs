@@ -11,6 +11,7 @@ internal sealed class HeldCall(SagaCommand command, CommandCall call, Func<Cance
 
     internal SagaCommand Command => command;
 
+    /// <summary>The step, with its item in a loop, such as "pin[3]". So each item has its own faults and checks.</summary>
     internal string Step => _path[0];
 
     internal bool IsUndo => _path.Length > 1;

@@ -137,12 +137,13 @@ public sealed class SagaEndpointTests(SagaHost host) : IClassFixture<SagaHost>
     [Fact]
     public async Task Definitions_and_entity_types_are_listed_with_their_schemas()
     {
-        var definition = Assert.Single((await GetAsync("/v1/saga-definitions")).GetProperty("items").EnumerateArray());
+        var definition = (await GetAsync("/v1/saga-definitions")).GetProperty("items").EnumerateArray()
+            .Single(one => Text(one, "definition") == "place-order");
         Assert.Equal(("place-order", 1, 5), (Text(definition, "definition"), Number(definition, "version"), definition.GetProperty("steps").GetArrayLength()));
         Assert.Equal("integer", Text(definition.GetProperty("inputSchema").GetProperty("properties").GetProperty("quantity"), "type"));
 
         var types = (await GetAsync("/v1/entity-types")).GetProperty("items").EnumerateArray().ToList();
-        Assert.Equal(["counter", "document", "order"], types.Take(3).Select(type => Text(type, "type")));
+        Assert.Equal(["cart", "counter"], types.Take(2).Select(type => Text(type, "type")));
         var reserve = types[^1].GetProperty("commands").EnumerateArray().Single(command => Text(command, "name") == "reserve");
         Assert.Equal(["orderId", "quantity"], reserve.GetProperty("schema").GetProperty("required").EnumerateArray().Select(name => name.GetString()));
         Assert.Equal("object", Text(reserve.GetProperty("replySchema"), "type"));

@@ -4,6 +4,7 @@ using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
 using Actors.Storage.Memory;
+using Actors.Upgrades;
 
 namespace Actors.Tests.Sagas;
 
@@ -18,7 +19,8 @@ internal sealed class SagaWorld(CrashMode mode, int at, TimeProvider? clock = nu
     internal static readonly Order Input = new("acc-1", 7);
 
     private readonly RecordStore _store = new([new MemoryDatabase(clock ?? TimeProvider.System)], new RecordStoreOptions(), TimeProvider.System);
-    private readonly SagaRegistry _registry = new([new SagaDefinitionType(typeof(TripSaga)), new SagaDefinitionType(typeof(HolidaySaga))]);
+    private readonly SagaRegistry _registry = new(
+        new[] { typeof(TripSaga), typeof(HolidaySaga), typeof(Loops.SeatsSaga) }.Select(type => new SagaDefinitionType(type)));
     private readonly ConcurrentQueue<CommandCall> _late = [];
     private readonly ConcurrentBag<Task> _asides = [];
     private readonly List<SagaNode> _nodes = [];
@@ -71,7 +73,7 @@ internal sealed class SagaWorld(CrashMode mode, int at, TimeProvider? clock = nu
     internal async Task<SagaState?> ReadAsync()
     {
         var snapshot = await _store.ReadAsync(Key, TestContext.Current.CancellationToken);
-        return snapshot.Record is { } record ? StateJson.Read<SagaState>(record.State) : null;
+        return snapshot.Record is { } record ? StoredRows.Read<SagaState>(record) : null;
     }
 
     /// <summary>One boundary. Throws if this is where it happens and the operation is to fail.</summary>

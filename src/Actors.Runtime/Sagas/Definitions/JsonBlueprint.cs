@@ -78,7 +78,9 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
 
     private protected override string Explain(string what, string json, JsonException exception) => $"The {what} is not valid. {exception.Message}";
 
-    private protected override KeyOf Keys(int step, SagaContext context)
+    private protected override string Key(int step, bool undo, SagaContext context) => (undo ? steps[step].Undo : steps[step].Do)?.Key(new SagaValues(context, secrets)) ?? "";
+
+    private protected override KeyOf ItemKeys(int step, SagaContext context)
     {
         SagaValues? values = null;
         return (undo, item) => (undo ? steps[step].Undo : steps[step].Do)?.Key((values ??= new(context, secrets)).With(item)) ?? "";
