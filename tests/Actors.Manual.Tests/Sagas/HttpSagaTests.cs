@@ -47,6 +47,18 @@ public sealed class HttpSagaTests
         Assert.True(start.Created);
     }
 
+    [Fact]
+    public async Task A_client_deletes_a_version()
+    {
+        await using var host = await ActorsTestHost.StartAsync();
+        var actors = host.Client;
+        await actors.Sagas.DefineAsync("book-trip", version: 1, """{"input":{},"steps":[{"name":"cool-off","delaySeconds":60}]}""");
+
+        await actors.Sagas.DeleteDefinitionAsync("book-trip", version: 1);
+
+        Assert.Empty(await actors.Sagas.ListDefinitionsAsync());
+    }
+
     private static Task<ActorsTestHost> StartAsync(AirlineService airline)
     {
         BookFlight.Airline = airline.Url;
