@@ -18,11 +18,13 @@ function callOf(saga, step, op, history) {
   const isUndo = op === 'undo';
   const isCurrent = (saga.step === step.name || step.status === 'current') && isUndo === (saga.direction === 'backward');
   const index = history.findLastIndex(entry => entry.step === step.name && entry.op === op && entry.outcome !== 'stuck');
-  const { outcome, attempt, at, code, detail } = history[index] ?? {};
+  const { outcome, attempt, at, code, detail, item } = history[index] ?? {};
   if (isCurrent) {
     const current = currentCall(saga, step, isUndo);
     const attemptsMax = (isUndo ? step.undoRetry : step.retry)?.attempts;
-    if (current) return { attempt, attemptsMax, at, ...current };
+    // The last entry of a loop can be about an item that has ended since.
+    const isOwn = item === step.items?.current;
+    if (current) return { attempt: isOwn ? attempt : undefined, attemptsMax, at, item: step.items?.current, ...current };
   }
 
   if (!outcome) return !isUndo && ['to-undo', 'undone'].includes(step.status) ? { status: 'stopped', text: 'interrupted' } : null;
@@ -33,7 +35,7 @@ function callOf(saga, step, op, history) {
   const took = index > 0 && (isUndo || !step.group) ? Date.parse(at) - Date.parse(history[index - 1].at) : undefined;
   return outcome === 'done'
     ? { status: isUndo ? 'undone' : 'done', text: isUndo ? 'undone' : 'done', took, attempt, at }
-    : { status: 'stopped', text: outcome, took, attempt, at, code, detail };
+    : { status: 'stopped', text: outcome, took, attempt, at, code, detail, item };
 }
 
 function currentCall({ status, error }, step, isUndo) {

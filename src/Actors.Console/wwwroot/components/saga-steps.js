@@ -6,8 +6,19 @@ import { StatusIcon } from './status.js';
 
 const notes = { compensation: 'only when undone', pivot: 'point of no return', retriable: 'never undone', condition: 'condition' };
 
-const noteOf = ({ class: stepClass, group, when, unless }) =>
-  [when && `if ${when}`, unless && `unless ${unless}`, group && `in parallel: ${group}`, notes[stepClass]].filter(Boolean).join(', ');
+const noteOf = ({ class: stepClass, group, when, unless, parallelism }) =>
+  [when && `if ${when}`, unless && `unless ${unless}`, group && `in parallel: ${group}`, parallelism && 'for each item', notes[stepClass]]
+    .filter(Boolean).join(', ');
+
+/**
+ * How far a loop is.
+ * @param {{ total: number, done: number, undone: number }} items
+ */
+function progressOf({ total, done, undone }) {
+  if (total === 0) return 'no items';
+  const all = `${total} ${total === 1 ? 'item' : 'items'}`;
+  return undone > 0 ? `${undone} of ${all} undone${done > 0 ? `, ${done} still done` : ''}` : `${done} of ${all} done`;
+}
 
 /**
  * The steps of a saga. A line goes down from step to step. If the saga is undone, a second line comes back up. What is still to come is
@@ -44,6 +55,7 @@ function Step({ saga, steps, index: i }) {
     <td class="path">${pathLines(saga, steps, i)}</td>
     <th scope="row">${step.name}${noteOf(step) && html`<small>${noteOf(step)}</small>`}</th>
     <td>${step.call ? html`<${Call} call=${step.call} />` : html`<span class="soft">${notRun}</span>`}
+      ${step.items && html`<div class="soft">${progressOf(step.items)}</div>`}
       ${result !== undefined && result !== null && html`<details class="result"><summary>Result</summary><${Json} value=${result} /></details>`}
       ${step.undo && html`<div class="w0"><small>undo</small> <${Call} call=${step.undo} /></div>`}</td>
     <td class="w1">${step.undo && html`<${Call} call=${step.undo} />`}</td>
@@ -65,8 +77,9 @@ function pathLines(saga, steps, i) {
     <span class=${`up ${parts(up)}`}>${undo && html`<${StatusIcon} status=${undo.status} />`}</span>`;
 }
 
-function Call({ call: { status, text, took, attempt, attemptsMax, code, detail, at } }) {
+function Call({ call: { status, text, took, attempt, attemptsMax, code, detail, at, item } }) {
   return html`<span class=${status === 'pending' ? 'soft' : undefined} title=${at && fullTime(at)}>${text}</span>
+    ${item !== undefined && html` at <b>item ${item}</b>`}
     ${took !== undefined && html` <small>${duration(took)}</small>`}
     ${attempt > 1 && html` <small>attempt ${attempt}${attemptsMax ? ` of ${attemptsMax}` : ''}</small>`}
     ${code && html`<p class=${`code is-${status}`}><b>${code}</b> ${detail}</p>`}`;

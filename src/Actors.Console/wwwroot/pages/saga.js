@@ -38,7 +38,7 @@ export function Saga({ definition, id }) {
   const plan = planned.data ?? (planned.problem && history && planFrom(history, saga.step));
   return html`
     <${DetailsHeader} kind=${html`Saga <a href=${link('sagas', [], { definition })}>${definition}</a>`} name=${id} status=${html`
-      <${Status} status=${status}><b>${statusText}</b><//>${saga.step && html` at <b>${saga.step}</b>`}
+      <${Status} status=${status}><b>${statusText}</b><//>${saga.step && html` at <b>${placeOf(saga)}</b>`}
       ${' '}${isFinal ? html`after ${duration(Date.parse(saga.updatedAt) - Date.parse(saga.startedAt))}, <${Since} at=${saga.updatedAt} suffix=" ago" />` : html`for <${Since} at=${saga.updatedAt} />`}
       ${saga.nextAttemptAt && html`. ${waitsAt(saga, plan) ? 'Waits until' : 'Next attempt at'} <${Time} at=${saga.nextAttemptAt} />`}${saga.deadlineAt && html`. Deadline: <${Time} at=${saga.deadlineAt} />`}`}>
       ${!isFinal && html`<${Actions} path=${path} saga=${saga} plan=${plan} />`}
@@ -53,6 +53,9 @@ export function Saga({ definition, id }) {
     <${ApiCall} path=${path} /><${ApiCall} path=${`${path}/history`} /><${ApiCall} path=${`${path}/plan`} />`;
 }
 
+/** The current step, and in a loop its current item. */
+const placeOf = ({ step, items }) => items?.current === undefined ? step : `${step}, item ${items.current}`;
+
 /** The step at which the saga waits for a signal or a time, if it does. */
 const waitsAt = (saga, plan) => plan?.steps.find(step => step.class === 'wait' && step.name === saga.step);
 
@@ -65,7 +68,7 @@ const History = ({ items }) => html`<details class="block"><summary><h2>History<
   <div class="scroll"><table>
     <thead><tr><th>Time</th><th>Step</th><th>Outcome</th><th class="number">Attempt</th><th class="w1">Error</th></tr></thead>
     <tbody>${items.map((entry, i) => html`<tr key=${i}>
-      <td class="soft"><${Time} at=${entry.at} /></td><td>${entry.step}</td><td>${entry.op} ${entry.outcome}${entry.by && ` by ${entry.by}`}</td><td class="number">${entry.attempt || ''}</td>
+      <td class="soft"><${Time} at=${entry.at} /></td><td>${entry.step}${entry.item !== undefined && `, item ${entry.item}`}</td><td>${entry.op} ${entry.outcome}${entry.by && ` by ${entry.by}`}</td><td class="number">${entry.attempt || ''}</td>
       <td class="w1 soft">${[entry.code, entry.detail].filter(Boolean).join(': ')}</td></tr>`)}</tbody>
   </table></div>
 </details>`;
@@ -78,6 +81,7 @@ function Actions({ path, saga, plan }) {
   const isDelayed = saga.nextAttemptAt && saga.status !== 'waiting' && !waitsAt(saga, plan);
   const canContinue = ['stuck', 'paused'].includes(saga.status);
   const isSignal = waitsAt(saga, plan)?.do === 'signal';
+  const part = saga.items ? 'item' : 'step';
   const confirm = (action, options) => () => confirmAction({
     reason: 'required',
     ...options,
@@ -104,8 +108,8 @@ function Actions({ path, saga, plan }) {
   });
   const resume = confirm('resume', { title: `Resume ${saga.id}`, text: html`<p>The saga continues.</p>`, reason: 'optional', button: 'Resume', done: 'The saga continues.' });
   const markDone = confirm('mark-done', {
-    title: `Mark ${saga.step} as done`,
-    text: html`<p>The saga continues as if this ${saga.direction === 'backward' ? 'step was undone' : 'step was carried out'}. Do this if you have done it yourself${saga.direction === 'backward' ? ', or if it is not needed' : ''}.</p>`,
+    title: saga.items ? `Mark item ${saga.items.current} of ${saga.step} as done` : `Mark ${saga.step} as done`,
+    text: html`<p>The saga continues as if this ${part} was ${saga.direction === 'backward' ? 'undone' : 'carried out'}. Do this if you have done it yourself${saga.direction === 'backward' ? ', or if it is not needed' : ''}.</p>`,
     fields: saga.direction === 'forward' && html`<label>Result as JSON, if later steps need it <textarea name="result" rows="3" spellcheck="false"></textarea></label>`,
     button: 'Mark as done',
     done: 'The saga continues.',
