@@ -113,7 +113,7 @@ public sealed class SagaClient
     }
 
     /// <summary>
-    /// Deletes a version of a saga definition in JSON, if all its sagas have ended. New sagas then start with the highest version that is left.
+    /// Deletes a version of a saga definition in JSON, if all its sagas have ended. New sagas get the highest version that is left.
     /// </summary>
     /// <param name="definition">The definition's name.</param>
     /// <param name="version">The version.</param>

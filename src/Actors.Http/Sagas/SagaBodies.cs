@@ -138,7 +138,7 @@ internal static class SagaBodies
     internal sealed record SagaItemsBody(int Total, int Done, int Undone, int? Current, IReadOnlyList<SagaStepStatus>? Statuses);
 
     internal sealed record SagaHistoryEntryBody(
-        DateTimeOffset At, string? Step, string Op, string Outcome, int Attempt, string? Code, string? Detail, string? By, int? Item = null);
+        DateTimeOffset At, string? Step, string Op, string Outcome, int Attempt, string? Code, string? Detail, string? By, int? Item);
 
     /// <summary>The steps of a saga.</summary>
     /// <param name="Definition">The definition.</param>

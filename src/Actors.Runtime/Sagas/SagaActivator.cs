@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Sagas;
 
-/// <summary>Creates definition classes with the services that their constructors ask for. Each is created once, for all its sagas.</summary>
+/// <summary>Creates definition classes with the services that their constructors ask for.</summary>
 /// <param name="provider">The silo's services.</param>
 /// <param name="registered">Their registrations. The provider checks lifetimes only in the development environment.</param>
 internal sealed class SagaActivator(IServiceProvider provider, IEnumerable<ServiceDescriptor> registered)

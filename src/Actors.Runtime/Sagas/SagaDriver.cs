@@ -206,7 +206,8 @@ internal sealed partial class SagaDriver(
     private async Task<SagaOutcome> CallAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
     {
         var plan = blueprint.Plan;
-        if (plan.Steps[attempt.Step].Parallelism is not null && attempt.Item is null) return await StartLoopAsync(blueprint, state, attempt);
+        var needsList = plan.Steps[attempt.Step].Parallelism is not null && attempt.Item is null;
+        if (needsList) return await StartLoopAsync(blueprint, state, attempt);
         var calls = await AttemptAllAsync(blueprint, state, attempt);
         try
         {

@@ -25,7 +25,8 @@ internal static class SagaLoopMachine
         var state = image.State!.WithLoop(step.Name, SagaLoop.Of(items, step.Parallelism!.Value));
         if (state.CheckSize() is not { } full) return NextBatch(image, state, plan, attempt, now);
 
-        var failure = new SagaFailure(SagaErrorCodes.TooLarge, $"The list does not fit. {full.Detail}", MayHaveRun: false, Retryable: false);
+        var detail = $"The list does not fit. {full.Detail}";
+        var failure = new SagaFailure(SagaErrorCodes.TooLarge, detail, MayHaveRun: false, Retryable: false);
         return SagaStepMachine.Failed(image, plan, [new FailedAttempt(attempt, failure)], jitter: 0, now);
     }
 

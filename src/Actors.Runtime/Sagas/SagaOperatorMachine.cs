@@ -28,7 +28,8 @@ internal static class SagaOperatorMachine
         }
 
         var item = request.Verb == SagaVerb.MarkDone ? SagaLoops.CurrentItem(state) : null;
-        var acted = state.AddHistory(now, WireNames.Of(request.Verb), "accepted", state.Step, detail: request.Reason, by: by, item: item) with
+        var op = WireNames.Of(request.Verb);
+        var acted = state.AddHistory(now, op, "accepted", state.Step, detail: request.Reason, by: by, item: item) with
         {
             Driver = process,
             InProgressSince = null,
@@ -208,6 +209,7 @@ internal static class SagaOperatorMachine
         var none = plan.Steps[attempt.Step].Parallelism is not null && attempt.Item is null ? "[]" : "null";
         var done = SagaStepMachine.Done(
             image with { State = moving }, plan, attempt, new CommandReply.Done(request.Result ?? none, Version: 0, Replayed: false), now);
-        return done.Next is { RetryAt: null, Status: not SagaStatus.Stuck } next && !next.IsFinal() ? done with { Due = DueChange.In(options.Lease) } : done;
+        var isMoving = done.Next is { RetryAt: null, Status: SagaStatus.Running or SagaStatus.Compensating };
+        return isMoving ? done with { Due = DueChange.In(options.Lease) } : done;
     }
 }

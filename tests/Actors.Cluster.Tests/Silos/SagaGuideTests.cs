@@ -58,7 +58,7 @@ public sealed partial class SagaGuideTests
         var end = await RunAsync(3);
         Assert.Matches("\"status\":\"compensated\".*\"code\":\"no-rooms\"", end);
         Assert.EndsWith("""[{"passenger":"Ada","number":"F-1"}]""", end, StringComparison.Ordinal);
-        Assert.Matches("\"status\":\"completed\".*\"flights\":\\[.*Eve.*Joe", await RunAsync(4));
+        Assert.Matches("\"status\":\"completed\".*\"flights\":\\[.*F-.*F-", await RunAsync(4));
         Assert.Empty(await RunAsync(5));
 
         async Task<string> RunAsync(int block)

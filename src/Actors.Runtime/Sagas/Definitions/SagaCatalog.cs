@@ -40,7 +40,7 @@ internal sealed partial class SagaCatalog(SagaRegistry registry, IRecordStore st
     /// <exception cref="DefinitionException">The document is not valid.</exception>
     internal JsonBlueprint Read(string definition, int version, string document) => DefinitionReader.Read(definition, version, document, options.Value.Secrets);
 
-    /// <summary>Counts the sagas of a version that have not ended. One query has all statuses, so a saga cannot hide by changing its own.</summary>
+    /// <summary>Counts the unfinished sagas of a version. One query has all statuses, so none is missed while it changes.</summary>
     internal async Task<long> CountUnfinishedAsync(string definition, int version, CancellationToken cancellationToken)
     {
         var query = new RecordQuery { Kind = SagaKeys.Kind(definition), Tag = SagaDescriptions.TagOfVersion(version) };

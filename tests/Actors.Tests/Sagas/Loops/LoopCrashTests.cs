@@ -2,7 +2,7 @@ using Actors.Sagas;
 
 namespace Actors.Tests.Sagas.Loops;
 
-/// <summary>The real driver and store, with a crash, a lost reply, a second driver or a cancellation around every commit and call.</summary>
+/// <summary>The real driver, with a crash, a lost reply, a second driver or a cancellation at every commit and call.</summary>
 public sealed class LoopCrashTests
 {
     private static readonly string[] All =

@@ -69,5 +69,6 @@ internal sealed class Booking(Halls halls) : SagaDefinition<BookingInput>
             .Do<Halls, string>((_, x, _) => halls[x.Id].CallAsync($"sell {x.Item}"))
             .Retry(Twice));
 
-    private static string Own(SagaContext<BookingInput, string?> x) => x.Result<string>("pin") == $"pin {x.Item}" ? "" : " with another result";
+    private static string Own(SagaContext<BookingInput, string?> x)
+        => x.Result<string>("pin") == $"pin {x.Item}" ? "" : " with another result";
 }

@@ -106,6 +106,22 @@ public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>
     }
 
     [Fact]
+    public async Task Items_in_doubt_for_too_long_need_an_operator_and_the_earlier_ones_are_still_undone()
+    {
+        var (handle, release) = await StartUntilSecondBatchAsync();
+        await handle.ActAsync(new ActOnSaga { Verb = SagaVerb.Pause, RequestId = "1" }, Cancel);
+        release.SetResult("late");
+        await host.Node.AdvanceAsync(SagaCalls.DoubtMax + TimeSpan.FromHours(1));
+
+        await handle.CancelAsync(cancellationToken: Cancel);
+        Assert.Equal(SagaErrorCodes.DoubtExpired, (await ReachesAsync(handle, SagaStatus.Stuck)).Error?.Code);
+        await handle.RetryAsync("They were not executed.", Cancel);
+
+        await ReachesAsync(handle, SagaStatus.Compensated);
+        Assert.Equal(["free a", "free b", "free c"], _hall.Called("free"));
+    }
+
+    [Fact]
     public async Task An_operator_marks_one_stuck_item_as_done_and_retries_another()
     {
         _hall.Answer = Hall.Refusing("sell b", "sell e");
