@@ -55,6 +55,27 @@ test('A saga shows its groups and branches, and is signalled and retried before 
   await sees(page, '.details .sentence', 'completed');
 });
 
+test('A loop is one row that shows its stuck item, which is marked as done', async t => {
+  const add = amount => ({ entity: 'counter', id: 'loop', command: 'add', body: { amount } });
+  await call('PUT', '/v1/saga-definitions/tally/versions/1', {
+    input: { amounts: 'array' },
+    steps: [
+      { name: 'open', class: 'pivot', do: add(1) },
+      { name: 'add', class: 'retriable', forEach: '{{input.amounts}}', do: add('{{item}}') },
+    ],
+  });
+  await call('PUT', '/v1/sagas/tally/t-1', { input: { amounts: [1, 2, 'three', 4] } });
+  const page = await open(t, '/sagas/tally/t-1');
+  await sees(page, '.steps td', 'at item 2');
+  await sees(page, '.steps td', '3 of 4 items done');
+  assert.equal(await page.locator('.steps tbody tr').count(), 2);
+  await page.getByRole('button', { name: 'Mark as done…' }).click();
+  await sees(page, 'dialog', 'Mark item 2 of add as done');
+  await page.getByLabel('Reason').fill('Added by hand.');
+  await page.getByRole('button', { name: 'Mark as done', exact: true }).click();
+  await sees(page, '.steps td', '4 of 4 items done');
+});
+
 test('A leader is asked to hand over to a chosen candidate', async t => {
   const campaign = id => call('PUT', `/v1/roles/scheduler/candidates/${id}`, { ttlSeconds: 600 });
   const page = await open(t, '/leaders/scheduler');
