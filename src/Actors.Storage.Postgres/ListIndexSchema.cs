@@ -43,13 +43,23 @@ internal static class ListIndexSchema
     /// <summary>For a database without records.</summary>
     internal static string All => $"{Additions} create index {Index}; {MarkComplete}";
 
-    /// <summary>Copies the tags of the records after the kind $1 and the key $2. Returns the last of them, or no row at the end.</summary>
+    /// <summary>
+    /// Copies the tags of the records after the kind $1 and the key $2. Returns the last of them, or no row at the end. Rows with index
+    /// entries are locked, because queries rely on the table having no entry that was just removed.
+    /// </summary>
     internal static string CopyTags =>
         $"""
         with chunk as (select kind, key, tags from actors.record where (kind, key) > ($1, $2) order by kind, key limit 1000),
+        entries as (
+            select r.* from chunk c cross join lateral (
+                select r.kind, r.key, r.tags from actors.record r where r.kind = c.kind and r.key = c.key for share) r
+            where exists (select from unnest(c.tags) tag where starts_with(tag, chr(1)))),
         copied as (
-            insert into actors.record_tag select tag, kind, key from chunk, unnest(tags) tag
-            where not starts_with(tag, '{UnlistedTag}') or not starts_with(kind, 'saga/') on conflict do nothing)
+            insert into actors.record_tag
+            select tag, kind, key from chunk, unnest(tags) tag
+            where not starts_with(tag, chr(1)) and (not starts_with(tag, '{UnlistedTag}') or not starts_with(kind, 'saga/'))
+            union all select tag, kind, key from entries, unnest(tags) tag where starts_with(tag, chr(1))
+            on conflict do nothing)
         select array[kind, key] from chunk order by kind desc, key desc limit 1
         """;
 

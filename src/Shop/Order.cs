@@ -9,6 +9,7 @@ namespace Shop;
 /// undo.
 /// </summary>
 [Entity("order")]
+[Indexed(nameof(OrderState.Customer), nameof(OrderState.PlacedAt))]
 public sealed class Order : Entity<OrderState>,
     IHandle<Open, OrderView>,
     IHandle<Confirm, OrderView>,
@@ -18,6 +19,7 @@ public sealed class Order : Entity<OrderState>,
     public HandlerResult<OrderView> Handle(Open command)
     {
         if (Validate(command.Sku, command.Quantity, command.Total) is { } invalid) return invalid;
+        if (command.Customer?.Trim() is "") return Refuse("invalid-customer", "The customer's id is empty. Leave it out for a guest.");
         if (State.Status == OrderStatus.Open && State.Saga == command.Saga) return Reply(State.ToView());
         if (State.Saga is { } saga) return Refuse("already-placed", $"Order {Id} was already placed by saga '{saga}'. Use a new order id.");
         if (Exists) return Refuse("already-placed", $"Order {Id} was already placed. Use a new order id.");
@@ -28,6 +30,8 @@ public sealed class Order : Entity<OrderState>,
             Sku = command.Sku,
             Quantity = command.Quantity,
             Total = command.Total,
+            Customer = command.Customer,
+            PlacedAt = command.Customer is null ? null : Now,
         }).Emit(new OrderOpened(command.Sku, command.Quantity));
     }
 
@@ -89,7 +93,12 @@ public sealed class Order : Entity<OrderState>,
 /// <param name="Sku">The product's SKU.</param>
 /// <param name="Quantity">How many pieces, at least 1.</param>
 /// <param name="Total">The price of all pieces together, more than 0.</param>
-public sealed record Open(string Saga, string Sku, int Quantity, decimal Total) : ICommand<Order, OrderView>;
+public sealed record Open(string Saga, string Sku, int Quantity, decimal Total) : ICommand<Order, OrderView>
+{
+    /// <summary>The id of the customer; null for a guest.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Customer { get; init; }
+}
 
 /// <summary>Confirms the order: it will be delivered. Only an order that was never opened needs the content of <see cref="Open"/>.</summary>
 public sealed record Confirm(
@@ -132,6 +141,14 @@ public sealed record OrderState
 
     /// <summary>Why the order was cancelled; null if it was not.</summary>
     public string? Reason { get; init; }
+
+    /// <summary>The id of the customer; null for a guest.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Customer { get; init; }
+
+    /// <summary>When the customer placed the order; null for a guest.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? PlacedAt { get; init; }
 
     /// <summary>The reply to every command.</summary>
     public OrderView ToView() => new(Status, Sku, Quantity, Total, Reason);

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Actors;
 using Actors.Sagas;
 
@@ -22,7 +23,7 @@ public sealed class PlaceOrder : SagaDefinition<PlaceOrderInput>
     /// <inheritdoc/>
     protected override void Build(SagaBuilder<PlaceOrderInput> saga) => saga
         .Compensatable("open-order", step => step
-            .Do<Order>(x => x.Input.OrderId, x => new Open(x.Id, x.Input.Sku, x.Input.Quantity, x.Input.Total))
+            .Do<Order>(x => x.Input.OrderId, x => new Open(x.Id, x.Input.Sku, x.Input.Quantity, x.Input.Total) { Customer = x.Input.Customer })
             .Undo<Order>(x => x.Input.OrderId, x => new Cancel(x.Error?.Detail ?? "The order could not be placed.")))
         .Compensatable("reserve-stock", step => step
             .Do<Stock>(x => x.Input.Sku, x => new Reserve(x.Input.OrderId, x.Input.Quantity))
@@ -42,4 +43,12 @@ public sealed class PlaceOrder : SagaDefinition<PlaceOrderInput>
 /// <param name="Quantity">How many pieces, at least 1.</param>
 /// <param name="Total">The price of all pieces together, more than 0.</param>
 /// <param name="Card">The number of the card to charge.</param>
-public sealed record PlaceOrderInput(string OrderId, string Sku, int Quantity, decimal Total, [Secret] string Card);
+public sealed record PlaceOrderInput(string OrderId, string Sku, int Quantity, decimal Total, [Secret] string Card)
+{
+    /// <summary>
+    /// The id of the customer; null for a guest. Start the saga with the tag <c>customer:ID</c>, so that it can be found and erased with
+    /// the customer.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Customer { get; init; }
+}

@@ -1,0 +1,45 @@
+using System.Collections.Concurrent;
+using System.Collections.Frozen;
+using Actors.Records;
+using Actors.Storage;
+
+namespace Actors.Entities.Queries;
+
+/// <summary>The indexes that this silo declares, and whether they were ready when it last looked.</summary>
+internal sealed class IndexCatalog
+{
+    private readonly FrozenDictionary<string, IndexedType> _kinds;
+    private readonly FrozenDictionary<string, RecordType<EntityState>> _recordTypes;
+    private readonly ConcurrentDictionary<(int Database, string Index), bool> _ready = new();
+    private readonly IRecordStore _store;
+
+    // The store has validated all entity classes before it was created.
+    public IndexCatalog(IEnumerable<EntityRegistration> registrations, IRecordStore store)
+    {
+        _store = store;
+        _kinds = registrations.Select(registration => registration.Entity).Distinct()
+            .Select(entity => IndexedType.Read(entity, fault => throw new InvalidOperationException($"{entity} {fault}.")))
+            .ToFrozenDictionary(type => type.Kind);
+        Indexed = [.. _kinds.Values.Where(type => !type.Indexes.IsEmpty)];
+        _recordTypes = Indexed.ToFrozenDictionary(
+            type => type.Kind, type => new RecordType<EntityState>(state => type.AddEntries(EntityMachine.Facets(state), state)));
+    }
+
+    /// <summary>The types that have indexes.</summary>
+    internal IReadOnlyList<IndexedType> Indexed { get; }
+
+    internal IndexedType? Find(string type) => _kinds.GetValueOrDefault(EntityAttribute.KindOf(type));
+
+    /// <summary>Returns the record type whose facets include the entries; null for a kind without indexes.</summary>
+    internal RecordType<EntityState>? RecordTypeOf(string kind) => _recordTypes.GetValueOrDefault(kind);
+
+    internal bool Declares(string index) => Indexed.Any(type => type.Indexes.Any(known => known.Id == index));
+
+    internal void SetReady(int database, IndexDefinition index, bool isReady) => _ready[(database, index.Id)] = isReady;
+
+    internal EntityTypeDescription WithIndexes(EntityTypeDescription type) => type with { Indexes = [.. Find(type.Type)!.Indexes.Select(Describe)] };
+
+    private EntityIndexDescription Describe(IndexDefinition index) => new(
+        [.. index.Members.Select(member => member.Name)],
+        Enumerable.Range(0, _store.Indexed.Count).All(database => _ready.GetValueOrDefault((database, index.Id))));
+}

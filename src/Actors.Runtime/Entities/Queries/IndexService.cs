@@ -1,0 +1,99 @@
+using Actors.Storage;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Actors.Entities.Queries;
+
+/// <summary>Builds, repairs and removes indexes in the background. Every silo does this for every database.</summary>
+internal sealed partial class IndexService(IRecordStore store, IndexCatalog catalog, TimeProvider time, ILogger<IndexService> logger)
+    : BackgroundService
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StartDelayMax = TimeSpan.FromSeconds(5);
+
+    // The pauses are real time, so that a test's clock need not move for an index to be built.
+    private static readonly TimeProvider Pauses = TimeProvider.System;
+
+    private readonly TaskCompletionSource[] _firstRounds =
+        [.. store.Indexed.Select(_ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))];
+
+    /// <summary>Waits for the first steps, so that a small store has its indexes when its silo is ready.</summary>
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await base.StartAsync(cancellationToken);
+        if (catalog.Indexed.Count == 0) return;
+        await Task.WhenAll(_firstRounds.Select(round => round.Task)).WaitAsync(StartDelayMax, Pauses, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+        => Task.WhenAll(Enumerable.Range(0, store.Indexed.Count).Select(database => RunAsync(database, stoppingToken)));
+
+    private async Task RunAsync(int number, CancellationToken stopping)
+    {
+        var jobs = JobsOf(number);
+        while (!stopping.IsCancellationRequested)
+        {
+            var started = Pauses.GetTimestamp();
+            var hasMore = false;
+            foreach (var job in jobs) hasMore |= await StepAsync(job, stopping);
+            _firstRounds[number].TrySetResult();
+
+            // A build leaves at least half of the time to callers.
+            var pause = hasMore ? Pauses.GetElapsedTime(started) : Period;
+            await Task.Delay(pause, Pauses, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private List<Job> JobsOf(int number)
+    {
+        var database = store.Indexed[number];
+        if (database.Entries is null) return [];
+
+        var writer = new EntryWriter(store, logger);
+        var builds = from type in catalog.Indexed
+                     from index in type.Indexes
+                     let builder = new IndexBuilder(database, type, index, writer, logger)
+                     select new Job($"build the index ({index.Name}) of '{type.Name}'", stopping => BuildAsync(builder, stopping));
+        return [.. builds, new Job("look for unused indexes", new IndexRemover(database, catalog, writer, time).StepAsync)];
+
+        async Task<bool> BuildAsync(IndexBuilder builder, CancellationToken stopping)
+        {
+            var hasMore = await builder.StepAsync(stopping);
+            catalog.SetReady(number, builder.Index, builder.IsReady);
+            return hasMore;
+        }
+    }
+
+    private async Task<bool> StepAsync(Job job, CancellationToken stopping)
+    {
+        try
+        {
+            var hasMore = await job.Step(stopping);
+            job.HasFailed = false;
+            return hasMore;
+        }
+        catch (Exception) when (stopping.IsCancellationRequested)
+        {
+            // Another silo, or the next start, continues.
+            return false;
+        }
+        catch (Exception exception)
+        {
+            if (!job.HasFailed) LogFailed(job.Name, exception.Message);
+            job.HasFailed = true;
+            return false;
+        }
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Could not {Job}: {Fault} This is tried again, and logged once. "
+            + "If a right in the database is missing, start one silo as the owner of the tables.")]
+    private partial void LogFailed(string job, string fault);
+
+    private sealed record Job(string Name, Func<CancellationToken, Task<bool>> Step)
+    {
+        internal bool HasFailed { get; set; }
+    }
+}

@@ -1,0 +1,131 @@
+using Actors.Storage.Queries;
+
+namespace Actors.Storage.Sqlite.Queries;
+
+/// <summary>Reads index entries from the table of tags, and keeps the triggers that mark the rows without one.</summary>
+internal sealed class SqliteEntryIndex(SqliteThread lister, SqliteThread writer, TimeProvider clock) : IEntryIndex
+{
+    private const string IsRegistration = $"m.key glob '{IndexRegistration.KeyPrefix}*'";
+    private const string Rows = $"select {SqliteReader.Columns} from record_tag t cross join record r on r.kind = t.kind and r.key = t.key";
+
+    // A blob sorts after every text, so it stands for a prefix without an end.
+    private const string InPrefix = "t.key >= $1 and t.key < coalesce($2, x'00')";
+    private const string WithTag = $"{InPrefix} and t.kind = $3 and t.tag = $4 order by t.key";
+
+    public Task<IReadOnlyList<IndexRegistration>> ListRegistrationsAsync(CancellationToken cancellationToken)
+        => lister.RunAsync<IReadOnlyList<IndexRegistration>>(Registrations, cancellationToken);
+
+    public Task<bool> TryRegisterAsync(IndexRegistration registration, CancellationToken cancellationToken) => WriteAsync(
+        session =>
+        {
+            session.Execute("insert into meta values ($1, $2) on conflict do nothing", registration.Key, registration.ToText());
+            session.Once(Triggers(Registrations(session).Select(known => known.Kind).Distinct()));
+            return true;
+        },
+        cancellationToken);
+
+    public Task<bool> TryReplaceAsync(IndexRegistration read, IndexRegistration? next, CancellationToken cancellationToken) => WriteAsync(
+        session => next is null
+            ? session.Execute("delete from meta where key = $1 and value = $2", read.Key, read.Stored) == 1
+            : session.Execute("update meta set value = $3 where key = $1 and value = $2", read.Key, read.Stored, next.ToText()) == 1,
+        cancellationToken);
+
+    public Task MarkAsync(IndexRegistration registration, RecordKey key, CancellationToken cancellationToken)
+    {
+        var sql = $"insert or ignore into record_tag select $1, kind, key from record r where kind = $2 and key = $3 and {Lacks("r", "$4")}";
+        return WriteAsync(session => session.Execute(sql, registration.Mark, key.Kind, key.Key, registration.Id), cancellationToken);
+    }
+
+    public Task<bool> DeleteMarksAsync(IndexRegistration registration, CancellationToken cancellationToken)
+    {
+        const string sql = "delete from record_tag where (tag, kind, key) in (select tag, kind, key from record_tag where tag = $1 limit $2)";
+        return WriteAsync(session => session.Execute(sql, registration.Mark, EntryQuery.DeletedMax) > 0, cancellationToken);
+    }
+
+    public Task<EntrySnapshot> ReadAsync(EntryQuery query, CancellationToken cancellationToken)
+        => lister.RunAsync(session => session.Snapshot(() => Read(session, query)), cancellationToken);
+
+    private EntrySnapshot Read(SqliteSession session, EntryQuery query)
+    {
+        var stored = SqliteSchema.Meta(session, IndexRegistration.KeyOf(query.Kind, query.Index));
+        var registration = stored is null ? null : IndexRegistration.Parse(stored);
+        object?[] prefix = [query.KeyPrefix, TextPrefix.EndOf(query.KeyPrefix)];
+
+        // The plus keeps SQLite from planning with the prefix, which does not limit the range of the index.
+        var inPrefix = InPrefix.Replace("t.key", "+t.key", StringComparison.Ordinal);
+        var (range, end) = query.IsDescending
+            ? ("(t.tag, t.kind, t.key) < ($4, $3, $5) and t.tag >= $6 order by t.tag desc, t.kind desc, t.key desc", query.From)
+            : ("(t.tag, t.kind, t.key) > ($4, $3, $5) and t.tag < $6 order by t.tag, t.kind, t.key", query.To);
+        var page = Page(
+            session,
+            $"{Rows} where {inPrefix} and {range} limit $7",
+            [.. prefix, query.Kind, query.Seek.Entry, query.Seek.Key, end, query.Limit],
+            query.PageSize);
+        var marked = Page(session, $"{Rows} where {WithTag}", [.. prefix, query.Kind, registration?.Mark], query.MarkedSize);
+        var unreadable = Texts(
+            session,
+            $"select t.key from record_tag t where {WithTag} limit {EntryQuery.UnreadableMax}",
+            [.. prefix, query.Kind, EntryTags.Unreadable(query.Index)]);
+        var counting = $"select count(*) from record_tag t where {inPrefix} and t.tag >= $3 and t.tag < $4";
+        var count = query.Counts ? (long)session.Scalar(counting, [.. prefix, query.From, query.To])! : 0;
+        return new EntrySnapshot(registration, clock.GetUtcNow(), page, marked, unreadable, count);
+    }
+
+    private static RecordPage Page(SqliteSession session, string sql, object?[] arguments, RecordQuery size)
+    {
+        using var row = session.Query(sql, arguments);
+        return RecordPage.Take(Records(), size);
+
+        IEnumerable<StoredRecord> Records()
+        {
+            while (row.Read()) yield return SqliteValues.Record(row);
+        }
+    }
+
+    private static List<string> Texts(SqliteSession session, string sql, object?[] arguments)
+    {
+        using var row = session.Query(sql, arguments);
+        var texts = new List<string>();
+        while (row.Read()) texts.Add(row.GetString(0));
+        return texts;
+    }
+
+    private static List<IndexRegistration> Registrations(SqliteSession session)
+        => [.. Texts(session, $"select m.value from meta m where {IsRegistration}", []).Select(IndexRegistration.Parse)];
+
+    private static string Lacks(string row, string id)
+        => $"{row}.status = '{EntryTags.Status}' and not exists (select 1 from json_each({row}.tags) e where instr(e.value, char(1) || {id}) = 1)";
+
+    // They name their kinds, so that a write of any other kind costs one comparison.
+    private static string Triggers(IEnumerable<string> kinds)
+    {
+        var list = string.Join(", ", kinds.Select(kind => $"'{kind.Replace("'", "''", StringComparison.Ordinal)}'"));
+        var mark =
+            $"""
+            insert or ignore into record_tag select m.value ->> 'mark', new.kind, new.key from meta m
+            where {OfKind("new")} and not m.value ->> 'isDropped' and {Lacks("new", "(m.value ->> 'id')")};
+            """;
+        var unmark =
+            $"""
+            delete from record_tag
+            where kind = old.kind and key = old.key and tag in (select m.value ->> 'mark' from meta m where {OfKind("old")});
+            """;
+        return
+            $"""
+            drop trigger if exists record_mark_insert;
+            drop trigger if exists record_mark_update;
+            drop trigger if exists record_mark_delete;
+            create trigger record_mark_insert after insert on record when new.kind in ({list}) begin {mark} end;
+            create trigger record_mark_update after update of tags, status on record
+                when new.kind in ({list}) and (old.tags <> new.tags or old.status <> new.status) begin {unmark} {mark} end;
+            create trigger record_mark_delete after delete on record when old.kind in ({list}) begin {unmark} end;
+            """;
+
+        // The range alone selects the registrations, so no other value of the table is read as JSON.
+        static string OfKind(string row)
+            => $"m.key > '{IndexRegistration.KeyPrefix}' || {row}.kind || ':' and m.key < '{IndexRegistration.KeyPrefix}' || {row}.kind || ';'";
+    }
+
+    private Task<T> WriteAsync<T>(Func<SqliteSession, T> write, CancellationToken cancellationToken)
+        => writer.RunAsync(session => session.Transaction(() => write(session)), cancellationToken);
+}
