@@ -171,6 +171,18 @@ public enum ActorsErrorCode
     /// <summary>The token of a service is not valid, or was used before.</summary>
     InvalidToken = 82,
 
+    /// <summary>The filter or the order of a query is invalid, or does not match the members of the state.</summary>
+    InvalidQuery = 90,
+
+    /// <summary>The entity type has no index for the query. The fact "declaration" has the attribute to add.</summary>
+    IndexMissing = 91,
+
+    /// <summary>The index of the query is not complete yet. Retry later.</summary>
+    IndexBuilding = 92,
+
+    /// <summary>Entities may be missing from the result of a query, because their states cannot be read.</summary>
+    QueryIncomplete = 93,
+
     /// <summary>The schedule can never run, for example because of its cron expression or its time zone.</summary>
     InvalidSchedule = 100,
 

@@ -72,6 +72,10 @@ public static class Problems
         [ActorsErrorCode.NotAuthenticated] = new(401, "You are not signed in."),
         [ActorsErrorCode.NotAllowed] = new(403, "You are not allowed to do this."),
         [ActorsErrorCode.InvalidToken] = new(422, "The token is not valid."),
+        [ActorsErrorCode.InvalidQuery] = new(400, "The query is not valid."),
+        [ActorsErrorCode.IndexMissing] = new(400, "No index fits the query."),
+        [ActorsErrorCode.IndexBuilding] = new(503, "The index is being built.", Retryable: true),
+        [ActorsErrorCode.QueryIncomplete] = new(409, "Entities that may match the query cannot be read."),
     }.ToFrozenDictionary();
 
     /// <summary>The stable code in kebab case: the error code's name, or the entity's own reason.</summary>

@@ -1,4 +1,6 @@
 using Actors.Hosting;
+using Actors.Storage.Postgres.Queries;
+using Actors.Storage.Queries;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
@@ -48,6 +50,8 @@ public sealed class PostgresDatabase : IRecordDatabase
     public string Id => _member.Id;
 
     IStoreMember IRecordDatabase.Member => _member;
+
+    IEntryIndex IRecordDatabase.Entries => new PostgresEntryIndex(_member.Reads, _lists, _indexes, _options);
 
     IStartIndex? IRecordDatabase.Starts => _indexes.IsComplete ? new PostgresStartIndex(_lists) : null;
 

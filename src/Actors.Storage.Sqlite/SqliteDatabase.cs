@@ -1,5 +1,7 @@
 using Actors.Hosting;
+using Actors.Storage.Queries;
 using Actors.Storage.Sqlite.Backups;
+using Actors.Storage.Sqlite.Queries;
 using Microsoft.Data.Sqlite;
 
 namespace Actors.Storage.Sqlite;
@@ -22,6 +24,8 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
     public string Id { get; private set; } = "";
 
     IStartIndex IRecordDatabase.Starts => new SqliteStartIndex(Open.Lister, Open.Writer);
+
+    IEntryIndex IRecordDatabase.Entries => new SqliteEntryIndex(Open.Lister, Open.Writer, _clock);
 
     IStoreMember IRecordDatabase.Member => Member;
 

@@ -1,3 +1,5 @@
+using Actors.Storage.Queries;
+
 namespace Actors.Storage;
 
 /// <summary>
@@ -16,6 +18,9 @@ public interface IRecordDatabase : IAsyncDisposable
 
     /// <summary>The index of start times; null while the database has none.</summary>
     internal IStartIndex? Starts => null;
+
+    /// <summary>The entries of entities' indexes; null for other drivers than ours.</summary>
+    internal IEntryIndex? Entries => null;
 
     /// <summary>What the database knows about its store; null for other drivers than ours.</summary>
     internal IStoreMember? Member => null;

@@ -1,3 +1,5 @@
+using Actors.Storage.Queries;
+
 namespace Actors.Storage;
 
 /// <summary>The record store over all databases, with group commit and batched reads.</summary>
@@ -11,6 +13,9 @@ public interface IRecordStore
 
     /// <summary>The index of start times; null unless every database has one.</summary>
     internal IStartIndex? Starts => null;
+
+    /// <summary>The databases, for the indexes of entities.</summary>
+    internal IReadOnlyList<IndexedDatabase> Indexed => [];
 
     /// <summary>Returns the epoch of a record's database. Take it after the record was read, and set it in the record's writes.</summary>
     internal long EpochOf(RecordKey key) => 0;

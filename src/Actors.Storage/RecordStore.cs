@@ -1,3 +1,4 @@
+using Actors.Storage.Queries;
 using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -52,6 +53,9 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     /// <summary>Names the first database as the subject of a sentence.</summary>
     internal string? Place => _databases[0].Member?.Place;
+
+    IReadOnlyList<IndexedDatabase> IRecordStore.Indexed
+        => field ??= [.. _databases.Zip(_queries, (database, room) => new IndexedDatabase(database, room, _cipher))];
 
     IStartIndex? IRecordStore.Starts
     {

@@ -1,4 +1,5 @@
 using System.Text;
+using Actors.Storage.Queries;
 
 namespace Actors.Storage;
 
@@ -36,9 +37,13 @@ internal static class WriteRules
     private static string? ValidateFacets(RecordWrite write)
     {
         if (write.Due.After > FarthestMax) return $"it is due in {write.Due.After}, but the maximum is {FarthestMax.TotalDays} days";
-        if (write.Tags.Length > TagsMax) return $"it has {write.Tags.Length} tags, but the maximum is {TagsMax}";
+        if (write.Tags.Length > TagsMax && write.Tags.Count(tag => !EntryTags.IsEntry(tag)) > TagsMax)
+        {
+            return $"it has {write.Tags.Length} tags, but the maximum is {TagsMax}";
+        }
+
         var wrong = ValidateFacet(write.Status, "status");
-        foreach (var tag in write.Tags) wrong ??= ValidateFacet(tag, "tag");
+        foreach (var tag in write.Tags) wrong ??= ValidateFacet(tag, "tag", EntryTags.IsEntry(tag) ? EntryTags.LengthMax : FacetLengthMax);
         return wrong;
     }
 
@@ -66,8 +71,8 @@ internal static class WriteRules
         return wrong;
     }
 
-    private static string? ValidateFacet(string text, string what) => text.Length > FacetLengthMax
-        ? $"the {what} has {text.Length} characters, but the maximum is {FacetLengthMax}"
+    private static string? ValidateFacet(string text, string what, int lengthMax = FacetLengthMax) => text.Length > lengthMax
+        ? $"the {what} has {text.Length} characters, but the maximum is {lengthMax}"
         : ValidateText(text, what);
 
     private static string? ValidateText(string text, string what)

@@ -8,7 +8,17 @@ namespace Actors.Entities;
 /// <param name="Commands">The commands, by name.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Entities.EntityTypeDescription")]
 public sealed record EntityTypeDescription(
-    [property: Id(0)] string Type, [property: Id(1)] string StateSchema, [property: Id(2)] ImmutableArray<EntityCommandDescription> Commands);
+    [property: Id(0)] string Type, [property: Id(1)] string StateSchema, [property: Id(2)] ImmutableArray<EntityCommandDescription> Commands)
+{
+    /// <summary>The indexes that queries can use.</summary>
+    [Id(3)]
+    public ImmutableArray<EntityIndexDescription> Indexes
+    {
+        // A silo of 0.2.0 does not send them.
+        get => field.IsDefault ? [] : field;
+        init;
+    }
+}
 
 /// <summary>A command of an entity type.</summary>
 /// <param name="Name">The name in kebab case.</param>

@@ -93,12 +93,14 @@ internal sealed partial class VerbCommand
     private async Task<int> ListAsync(ParseResult parsed, ApiClient api, ApiRequest request, Printer printer, CancellationToken cancellationToken)
     {
         var (items, limit) = (new JsonArray(), parsed.GetValue(_limit));
+        var unreadable = new SortedSet<string>(StringComparer.Ordinal);
         string? cursor = null;
         do
         {
             var page = request.With("limit", $"{Math.Clamp(limit - items.Count, 1, PageMax)}").With("cursor", cursor);
             var answer = (await api.SendAsync(page, cancellationToken).ConfigureAwait(false)).With("items");
             foreach (var item in answer["items"]!.AsArray()) items.Add(item!.DeepClone());
+            unreadable.UnionWith(answer["unreadable"]?.AsArray().Select(id => $"{id}") ?? []);
             cursor = answer["nextCursor"]?.ToString();
         }
         while (cursor is not null && items.Count < limit);
@@ -106,6 +108,7 @@ internal sealed partial class VerbCommand
         else if (items.Count > 0) printer.WriteRows([.. items.OfType<JsonNode>()], _noun.Columns);
         else Messages.Write($"There is no {_noun.Name} to list.");
         if (cursor is not null) Messages.Write($"There are more than {limit}. Set --limit to see them.");
+        if (unreadable.Count > 0) Messages.Write($"These may match too, but cannot be read: {string.Join(' ', unreadable.Select(Shell.Quote))}");
         return ExitCodes.Done;
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Actors.Calls;
 using Actors.Commands;
+using Actors.Entities.Queries;
 using Actors.Records;
 
 namespace Actors.Entities;
@@ -120,6 +121,23 @@ public sealed class EntityClient
     /// <exception cref="ActorsException">The entity type is unknown, or the request is invalid.</exception>
     public Task<long> CountAsync(ListEntities request, CancellationToken cancellationToken = default)
         => _calls.CountAsync(attempt => Index().CountAsync(request, attempt), cancellationToken);
+
+    /// <summary>Begins a query by the members of the state. Continue with <c>Where</c>, <c>OrderBy</c> or <c>OrderByDescending</c>.</summary>
+    /// <typeparam name="TEntity">The entity class, which has an <see cref="IndexedAttribute"/>.</typeparam>
+    /// <param name="prefix">The prefix of the ids. Default: all ids.</param>
+    public IEntitySet<TEntity> Query<TEntity>(string prefix = "")
+        where TEntity : class
+        => new EntitySet<TEntity>(this, prefix ?? throw new ArgumentNullException(nameof(prefix)));
+
+    /// <summary>Returns one page of a query that is given as text. Use it if the entity class is not available.</summary>
+    /// <exception cref="ActorsException">The query is invalid, no index fits, or the index is being built.</exception>
+    public Task<QueryPage<EntityDescription>> QueryAsync(QueryEntities request, CancellationToken cancellationToken = default)
+        => QueryCalls.PageAsync(_calls, request, cancellationToken);
+
+    /// <summary>Counts the entities that match a query that is given as text. The request's cursor and limit are ignored.</summary>
+    /// <exception cref="ActorsException">The query is invalid, no index fits, or the index is being built.</exception>
+    public Task<QueryCount> CountMatchesAsync(QueryEntities request, CancellationToken cancellationToken = default)
+        => QueryCalls.CountAsync(_calls, request, cancellationToken);
 
     /// <summary>Returns the entity types of a silo, with their commands and JSON schemas.</summary>
     public async Task<ImmutableArray<EntityTypeDescription>> ListTypesAsync(CancellationToken cancellationToken = default)

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Actors.Entities.Queries;
 using Actors.Requests;
 using Actors.Security;
 using Microsoft.AspNetCore.Builder;
@@ -18,8 +19,10 @@ internal static class EntityEndpoints
     {
         var entities = v1.MapGroup("/entities/{type}").WithTags("Entities").ProducesProblems(UnknownEntityType).AddEndpointFilter(RefuseSecurity);
         entities.MapGet("", ListAsync).WithName("ListEntities")
-            .WithSummary("Lists the entities of a type, optionally by id prefix and tag.").ProducesProblems(InvalidCursor);
-        entities.MapGet("/count", CountAsync).WithName("CountEntities").WithSummary("Counts entities, with the same filters as the list.");
+            .WithSummary("Lists the entities of a type, optionally by id prefix, and by tag or by indexed members.")
+            .ProducesProblems(InvalidCursor).ProducesProblems(EntityFilter.Problems);
+        entities.MapGet("/count", CountAsync).WithName("CountEntities").WithSummary("Counts entities, with the same filters as the list.")
+            .ProducesProblems(EntityFilter.Problems);
         entities.MapGet("/{id}", DescribeAsync).WithName("GetEntity").WithSummary("Returns an entity, with its version as ETag.")
             .Produces(StatusCodes.Status304NotModified).ProducesProblems(ActorsErrorCode.NotFound);
         entities.MapPost("/{id}/commands/{command}", ExecuteAsync).WithName("ExecuteCommand")
@@ -52,18 +55,21 @@ internal static class EntityEndpoints
         return Results.Content(SecretJson.Hide(executed.Body), "application/json");
     }
 
-    private static async Task<Ok<ListBody<EntityBody>>> ListAsync(
-        ActorsClient actors, string type, string? prefix, string? tag, View view, Page page, CancellationToken cancellationToken)
+    private static async Task<Ok<ListOfEntityBody>> ListAsync(
+        ActorsClient actors, string type, string? prefix, string? tag, EntityFilter filter, View view, Page page,
+        CancellationToken cancellationToken)
     {
         var request = new ListEntities { Type = type, Prefix = prefix ?? "", Tag = tag, Limit = page.Limit, Cursor = page.Cursor, IsSummary = view.IsSummary is true };
+        if (filter.IsQuery) return TypedResults.Ok(await filter.ListAsync(actors, request, cancellationToken).ConfigureAwait(false));
         var found = await actors.Entities.ListAsync(request, cancellationToken).ConfigureAwait(false);
-        return TypedResults.Ok(new ListBody<EntityBody>([.. found.Items.Select(EntityBody.Of)], found.NextCursor));
+        return TypedResults.Ok(new ListOfEntityBody([.. found.Items.Select(EntityBody.Of)], found.NextCursor));
     }
 
     private static async Task<Ok<CountBody>> CountAsync(
-        ActorsClient actors, string type, string? prefix, string? tag, CancellationToken cancellationToken)
+        ActorsClient actors, string type, string? prefix, string? tag, EntityFilter filter, CancellationToken cancellationToken)
     {
         var request = new ListEntities { Type = type, Prefix = prefix ?? "", Tag = tag };
+        if (filter.IsQuery) return TypedResults.Ok(await filter.CountAsync(actors, request, cancellationToken).ConfigureAwait(false));
         return TypedResults.Ok(new CountBody(await actors.Entities.CountAsync(request, cancellationToken).ConfigureAwait(false)));
     }
 

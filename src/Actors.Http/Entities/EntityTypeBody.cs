@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Actors.Entities.Queries;
 
 namespace Actors.Entities;
 
@@ -8,8 +9,14 @@ namespace Actors.Entities;
 /// <param name="Commands">The commands that its entities take.</param>
 internal sealed record EntityTypeBody(string Type, JsonElement StateSchema, IReadOnlyList<EntityCommandBody> Commands)
 {
+    /// <summary>The indexes that queries can use.</summary>
+    public IReadOnlyList<EntityIndexBody> Indexes { get; init; } = [];
+
     internal static EntityTypeBody Of(EntityTypeDescription type) => new(type.Type, Schema(type.StateSchema), [.. type.Commands.Select(
-        command => new EntityCommandBody(command.Name, Schema(command.Schema), Schema(command.ReplySchema)))]);
+        command => new EntityCommandBody(command.Name, Schema(command.Schema), Schema(command.ReplySchema)))])
+    {
+        Indexes = [.. type.Indexes.Select(index => new EntityIndexBody(index.Members, index.IsReady))],
+    };
 
     private static JsonElement Schema(string json) => JsonSerializer.Deserialize<JsonElement>(json, ActorsJson.Options);
 }

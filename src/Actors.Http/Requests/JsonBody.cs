@@ -169,7 +169,8 @@ internal sealed record ListBody<T>(IReadOnlyList<T> Items, string? NextCursor = 
 
 /// <summary>A count.</summary>
 /// <param name="Count">How many there are.</param>
-internal sealed record CountBody(long Count);
+/// <param name="Unreadable">The ids of up to 20 entities that may match the query, but cannot be read. Left out if there is none.</param>
+internal sealed record CountBody(long Count, IReadOnlyList<string>? Unreadable = null);
 
 /// <summary>Metadata in bodies: strings by name.</summary>
 internal static class MetadataBody

@@ -75,7 +75,9 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["ExecuteCommand"] = One(Entities, Verb.Write, "type", "id"),
         ["GetEntity"] = One(Entities, Verb.Read, "type", "id"),
         ["ListEntities"] = Many(Entities, Verb.Read, "type"),
-        ["CountEntities"] = Many(Entities, Verb.See, "type"),
+
+        // Counts by condition reveal the states.
+        ["CountEntities"] = request => Many(Entities, request.Query.ContainsKey("where") ? Verb.Read : Verb.See, "type")(request),
         ["ListTimers"] = One(Entities, Verb.Read, "type", "id"),
         ["ActOnTimer"] = One(Entities, Verb.Operate, "type", "id"),
         ["ListEntityTypes"] = One(Cluster, Verb.See),

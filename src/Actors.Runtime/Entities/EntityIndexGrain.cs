@@ -1,3 +1,4 @@
+using Actors.Entities.Queries;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Upgrades;
@@ -7,7 +8,7 @@ namespace Actors.Entities;
 
 /// <summary>Lists and counts entities. Runs on the silo that receives the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.EntityIndex)]
-internal sealed class EntityIndexGrain(IRecordStore store, EntityRegistry registry) : Grain, IEntityIndexGrain
+internal sealed class EntityIndexGrain(IRecordStore store, EntityRegistry registry, IndexCatalog indexes) : Grain, IEntityIndexGrain
 {
     public async Task<Page<EntityDescription>> ListAsync(ListEntities request, CancellationToken cancellationToken)
     {
@@ -21,7 +22,8 @@ internal sealed class EntityIndexGrain(IRecordStore store, EntityRegistry regist
             ? new ItemCount(0, refusal)
             : new ItemCount(await store.AskAsync(one => one.CountAsync(Query(request), cancellationToken)));
 
-    public Task<Page<EntityTypeDescription>> ListTypesAsync(CancellationToken cancellationToken) => Task.FromResult(new Page<EntityTypeDescription>(registry.Descriptions));
+    public Task<Page<EntityTypeDescription>> ListTypesAsync(CancellationToken cancellationToken)
+        => Task.FromResult(new Page<EntityTypeDescription>([.. registry.Descriptions.Select(indexes.WithIndexes)]));
 
     private Refusal? Validate(ListEntities request)
     {

@@ -1,6 +1,7 @@
 using Actors.Commands;
 using Actors.Entities.Counters;
 using Actors.Entities.Documents;
+using Actors.Entities.Queries;
 using Actors.Hosting;
 using Actors.Records;
 using Actors.Security;
@@ -15,7 +16,10 @@ internal static class EntityServices
     internal static void AddEntities(this IServiceCollection services)
     {
         services.AddActorsOptions<EntityOptions, EntityOptionsValidator>("Actors:Entities");
-        services.TryAddSingleton(new RecordType<EntityState>(EntityMachine.Facets));
+        services.TryAddSingleton<IndexCatalog>();
+        services.AddHostedService<IndexService>();
+        services.TryAddSingleton(
+            provider => new RecordType<EntityState>(EntityMachine.Facets) { OfKind = provider.GetRequiredService<IndexCatalog>().RecordTypeOf });
         services.TryAddSingleton<EntityRegistry>();
         services.TryAddSingleton<ICommandTargets>(provider => provider.GetRequiredService<EntityRegistry>());
         services.AddSingleton(new EntityRegistration(typeof(AccessToken)));

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Actors.Commands;
+using Actors.Entities.Queries;
 using Actors.Records;
 
 namespace Actors.Entities;
@@ -57,6 +58,7 @@ internal static class EntityTypeReader
                 + "at most 100 characters in kebab case");
         }
 
+        if (wrong.Count == before) IndexedType.Read(entity, fault => Require(false, fault));
         return wrong.Count > before ? null : new EntityType(
             attribute!.Type, state, LifetimeOf(attribute, options), pairs.Select(pair => ReaderOf(entity, state, pair)));
 

@@ -110,7 +110,7 @@ internal abstract partial class RecordGrain<TState>(IRecordStore store, TimeProv
 
     private async Task LoadAsync(CancellationToken cancellationToken)
     {
-        _cell = new RecordCell<TState>(Key, store, type, Time, End, () => LogBlocked(Logger, Key));
+        _cell = new RecordCell<TState>(Key, store, type.OfKind?.Invoke(Key.Kind) ?? type, Time, End, () => LogBlocked(Logger, Key));
         await _cell.LoadAsync(cancellationToken);
     }
 

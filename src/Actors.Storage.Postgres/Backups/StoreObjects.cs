@@ -15,8 +15,12 @@ internal static class StoreObjects
 
     private static readonly string[] Tables = [.. DatabaseContents.Tables, "record_tag", "meta"];
     private static readonly string[] Indexes = ["record_due", "record_status", "record_tags", "record_start", "receipt_expiry"];
-    private static readonly string[] Functions = ["check_fence(text, bigint)", "index_tags()", "refuse_earlier_build()"];
-    private static readonly string[] Triggers = ["record_tag_insert", "record_tag_update", "record_tag_delete", "refuse_earlier_build"];
+    private static readonly string[] Functions = ["check_fence(text, bigint)", "index_tags()", "mark_unindexed()", "refuse_earlier_build()"];
+    private static readonly string[] Triggers =
+    [
+        "record_tag_insert", "record_tag_update", "record_tag_delete", "refuse_earlier_build",
+        "record_mark_insert", "record_mark_update", "record_mark_delete",
+    ];
 
     // As 'pg_restore --list' names them. The target has the table meta already, as its mark.
     private static readonly string[] Entries =

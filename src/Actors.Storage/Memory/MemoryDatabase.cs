@@ -1,3 +1,5 @@
+using Actors.Storage.Queries;
+
 namespace Actors.Storage.Memory;
 
 /// <summary>
@@ -10,12 +12,14 @@ public sealed class MemoryDatabase : IRecordDatabase
     private readonly Lock _gate = new();
     private readonly MemoryTables _tables = new();
     private readonly MemoryMember _member;
+    private readonly MemoryEntryIndex _entries;
 
     /// <param name="time">The clock of the database.</param>
     public MemoryDatabase(TimeProvider time)
     {
         _clock = new SlewingTimeProvider(time);
         _member = new MemoryMember(_tables, _gate, _clock);
+        _entries = new MemoryEntryIndex(_tables, _gate, _clock);
     }
 
     public int Lanes => 1;
@@ -23,6 +27,8 @@ public sealed class MemoryDatabase : IRecordDatabase
     public string Id { get; } = Guid.NewGuid().ToString("N")[..8];
 
     IStartIndex IRecordDatabase.Starts => new MemoryStartIndex(_tables, _gate);
+
+    IEntryIndex IRecordDatabase.Entries => _entries;
 
     IStoreMember IRecordDatabase.Member => _member;
 

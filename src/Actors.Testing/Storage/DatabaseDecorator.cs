@@ -1,4 +1,5 @@
 using Actors.Storage;
+using Actors.Storage.Queries;
 
 namespace Actors.Testing.Storage;
 
@@ -13,6 +14,8 @@ public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase
     public string Id => Inner.Id;
 
     IStartIndex? IRecordDatabase.Starts => Inner.Starts;
+
+    IEntryIndex? IRecordDatabase.Entries => Inner.Entries;
 
     IStoreMember? IRecordDatabase.Member => Inner.Member;
 
