@@ -11,6 +11,11 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
     private const string Registration = "(select value from actors.meta where key = $4)";
     private const string NoRow = "null, null, null, null, null, null, null, null";
 
+    // An attempt can hold up writers. So while the table is locked, such as by a vacuum, all indexes together try only this often.
+    private const long PauseMilliseconds = 2000;
+
+    private long _nextAttempt;
+
     private enum Part
     {
         Unknown = 0,
@@ -28,7 +33,8 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
 
     public async Task<bool> TryRegisterAsync(IndexRegistration registration, CancellationToken cancellationToken)
     {
-        if (!tags.IsComplete) return false;
+        if (!tags.IsComplete || Environment.TickCount64 < _nextAttempt) return false;
+        _nextAttempt = Environment.TickCount64 + PauseMilliseconds;
         try
         {
             // Writers queue behind a statement that waits for a lock, so it gives up before they do.
@@ -38,6 +44,7 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
                 Sql.Command(
                     "insert into actors.meta values ($1, $2) on conflict do nothing", Sql.Text(registration.Key), Sql.Text(registration.ToText())),
                 Sql.Command(MarkTriggers.Update)).ConfigureAwait(false);
+            _nextAttempt = 0;
             return true;
         }
         catch (PostgresException exception) when (exception.SqlState == PostgresErrorCodes.LockNotAvailable)

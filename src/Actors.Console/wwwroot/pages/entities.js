@@ -13,6 +13,7 @@ import { Since } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 import { Entity } from './entity.js';
 import { parseJson } from './entity-actions.js';
+import { QueryFields, Unreadable } from './entity-query.js';
 
 export function Entities() {
   const { names: [type, id], filter } = useObservable(route);
@@ -21,20 +22,25 @@ export function Entities() {
   <//>`;
 }
 
-function List({ type, filter: { prefix, tag } }) {
+function List({ type, filter: { prefix, tag, where, orderBy } }) {
   const { types } = useCatalog();
-  const list = useList(`/v1/entities/${encode(type)}`, { prefix, tag }, 5);
-  const isFiltered = Boolean(prefix || tag);
+  const list = useList(`/v1/entities/${encode(type)}`, { prefix, tag, where, orderBy }, 5);
+  const indexes = types.find(one => one.type === type)?.indexes ?? [];
+  const isQuery = Boolean(where || orderBy);
+  const isFiltered = Boolean(prefix || tag) || isQuery;
   return html`
     <${ListHeader} title="Entities">
       <${Choice} label="Type" value=${type} onChange=${next => navigate(link('entities', [], { type: next, prefix, tag }), { replace: true })}
         options=${types.map(one => ({ value: one.type, text: one.type }))} />
       <div class=${isFiltered ? 'filters used' : 'filters'}>
         <${FilterField} value=${prefix} label="Id begins with" onChange=${next => setFilter({ type, prefix: next })} />
-        <${FilterField} value=${tag} label="Tag" onChange=${next => setFilter({ type, tag: next })} />
+        ${(tag || !isQuery) && html`<${FilterField} value=${tag} label="Tag" onChange=${next => setFilter({ type, tag: next })} />`}
+        ${(indexes.length > 0 || isQuery) && html`
+          <${QueryFields} indexes=${indexes} where=${where} orderBy=${orderBy} onChange=${change => setFilter({ type, ...change })} />`}
         ${type === 'document' && html`<${ActionButton} needs="entities:write:document/*" isAny class="end" onClick=${createDocument}>New document…<//>`}
       </div>
     <//>
+    <${Unreadable} type=${type} ids=${list.unreadable} />
     <${ListTable} list=${list} empty=${html`<${NoEntities} type=${type} isFiltered=${isFiltered} />`}
       columns=${html`<th>Id</th><th class="w1">State</th><th class="w3">Tags</th><th class="number">Version</th><th class="w2 number">Changed</th>`}>
       ${entity => html`<tr key=${entity.id}>
@@ -47,7 +53,7 @@ function List({ type, filter: { prefix, tag } }) {
 }
 
 const NoEntities = ({ type, isFiltered }) => isFiltered
-  ? html`<${Empty} title="No match">The id must begin with the text. A tag must match completely.<//>`
+  ? html`<${Empty} title="No match">The id must begin with the text. A tag or a value must match completely.<//>`
   : html`<${Empty} title=${`No entities of type ${type}`}
     command=${type === 'document' && curl('PUT', '/v1/entities/document/greeting', '{"text":"hello"}')}>
       An entity exists from the first command that changes it.<//>`;

@@ -9,6 +9,7 @@ internal sealed partial class IndexService(IRecordStore store, IndexCatalog cata
     : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LogPeriod = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan StartDelayMax = TimeSpan.FromSeconds(5);
 
     // The pauses are real time, so that a test's clock need not move for an index to be built.
@@ -69,9 +70,7 @@ internal sealed partial class IndexService(IRecordStore store, IndexCatalog cata
     {
         try
         {
-            var hasMore = await job.Step(stopping);
-            job.HasFailed = false;
-            return hasMore;
+            return await job.Step(stopping);
         }
         catch (Exception) when (stopping.IsCancellationRequested)
         {
@@ -80,20 +79,21 @@ internal sealed partial class IndexService(IRecordStore store, IndexCatalog cata
         }
         catch (Exception exception)
         {
-            if (!job.HasFailed) LogFailed(job.Name, exception.Message);
-            job.HasFailed = true;
+            if (job.LoggedAt is { } logged && Pauses.GetElapsedTime(logged) < LogPeriod) return false;
+            LogFailed(job.Name, exception.Message);
+            job.LoggedAt = Pauses.GetTimestamp();
             return false;
         }
     }
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Could not {Job}: {Fault} This is tried again, and logged once. "
+        Message = "Could not {Job}: {Fault}. This is tried again. "
             + "If a right in the database is missing, start one silo as the owner of the tables.")]
     private partial void LogFailed(string job, string fault);
 
     private sealed record Job(string Name, Func<CancellationToken, Task<bool>> Step)
     {
-        internal bool HasFailed { get; set; }
+        internal long? LoggedAt { get; set; }
     }
 }
