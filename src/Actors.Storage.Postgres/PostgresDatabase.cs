@@ -51,7 +51,7 @@ public sealed class PostgresDatabase : IRecordDatabase
 
     IStoreMember IRecordDatabase.Member => _member;
 
-    IEntryIndex IRecordDatabase.Entries => new PostgresEntryIndex(_member.Reads, _lists, _indexes, _options);
+    IEntryIndex IRecordDatabase.Entries => field ??= new PostgresEntryIndex(_member.Reads, _lists, _indexes, _options);
 
     IStartIndex? IRecordDatabase.Starts => _indexes.IsComplete ? new PostgresStartIndex(_lists) : null;
 

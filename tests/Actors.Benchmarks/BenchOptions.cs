@@ -13,8 +13,8 @@ internal sealed record BenchOptions
           --only <what>   postgres, sqlite or hot (default: all three); or locks, which needs redis-server and etcd too,
                           or some of its lines: lock-pairs, lock-handoffs, lock-renewals; or
                           lock-security: what tokens and TLS cost; or events; or timers; or webhooks; or sagas, or one of
-                          its lines: saga-steps, saga-waits; or pages; or memory; or backup
-          --records <n>   the size of the large store of pages (default 3000000) or backup (1000000), 60000 to 30000000
+                          its lines: saga-steps, saga-waits; or pages; or queries; or memory; or backup
+          --records <n>   the size of the large store of pages (default 3000000), or queries or backup (1000000), 60000 to 30000000
           --no-peers      runs the lines about locks, events or sagas with our side alone, to see where its time goes
           --lean-peer     gives AdoNet System.Text.Json and a sparse table too, which it does not ship with
           --peer-scripts <folder>  sets AdoNet up as its users do, with the scripts in src/AdoNet of a clone of dotnet/orleans
@@ -47,6 +47,8 @@ internal sealed record BenchOptions
     internal bool Webhooks => Only is "webhooks";
 
     internal bool Pages => Only is "pages";
+
+    internal bool Queries => Only is "queries";
 
     internal bool Memory => Only is "memory";
 
@@ -89,8 +91,8 @@ internal sealed record BenchOptions
         ["--steady", var text, .. var rest] when double.TryParse(text, CultureInfo.InvariantCulture, out var minutes) && minutes is >= 1 and <= 600
             => Parse(rest) is { } options ? options with { Steady = TimeSpan.FromMinutes(minutes) } : null,
         ["--only", "postgres" or "sqlite" or "hot" or "locks" or "lock-pairs" or "lock-handoffs" or "lock-renewals" or "lock-security" or "events"
-            or "timers" or "webhooks" or "sagas" or "saga-steps" or "saga-waits", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
-        ["--only", "pages" or "memory" or "backup", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
+            or "webhooks" or "sagas" or "saga-steps" or "saga-waits", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
+        ["--only", "pages" or "queries" or "timers" or "memory" or "backup", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--records", var text, .. var rest]
             when int.TryParse(text, CultureInfo.InvariantCulture, out var records) && records is >= 60_000 and <= 30_000_000
             => Parse(rest) is { } options ? options with { Records = records } : null,

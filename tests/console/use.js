@@ -76,6 +76,18 @@ test('A loop is one row that shows its stuck item, which is marked as done', asy
   await sees(page, '.steps td', '4 of 4 items done');
 });
 
+test('The orders of a customer are found, newest first', async t => {
+  for (const [id, customer] of [['q-1', 'Ada L'], ['q-2', 'Bob'], ['q-3', 'Ada L']]) {
+    await call('POST', `/v1/entities/order/${id}/commands/open`, { saga: id, sku: 'apple', quantity: 1, total: 2, customer });
+  }
+  const page = await open(t, '/entities?type=order');
+  await page.getByLabel('Where').fill('sku = apple');
+  await sees(page, '.problem', '[Indexed(nameof(OrderState.Sku))]');
+  await page.getByLabel('Where').fill('customer = "Ada L"');
+  await page.getByRole('combobox').selectOption('placedAt desc');
+  await page.waitForFunction(() => [...document.querySelectorAll('td .row')].map(row => row.textContent).join() === 'q-3,q-1');
+});
+
 test('A leader is asked to hand over to a chosen candidate', async t => {
   const campaign = id => call('PUT', `/v1/roles/scheduler/candidates/${id}`, { ttlSeconds: 600 });
   const page = await open(t, '/leaders/scheduler');

@@ -1,7 +1,6 @@
 using Actors.Benchmarks.Grains;
 using Actors.Benchmarks.Peers;
 using Actors.Benchmarks.Sagas;
-using Actors.Benchmarks.Timers;
 using Actors.Storage;
 using Actors.Testing;
 using Microsoft.Extensions.DependencyInjection;
@@ -25,7 +24,8 @@ internal sealed class BenchSilo : IAsyncDisposable
 
     internal IRecordStore Store => _host.Services.GetRequiredService<IRecordStore>();
 
-    internal static async Task<BenchSilo> StartAsync(BenchDatabase database, AdoNetPeer peer, CancellationToken cancellationToken)
+    internal static async Task<BenchSilo> StartAsync(
+        BenchDatabase database, AdoNetPeer peer, CancellationToken cancellationToken, Action<ActorsBuilder>? more = null)
     {
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Error);
@@ -35,7 +35,11 @@ internal sealed class BenchSilo : IAsyncDisposable
             .UseLocalhostClustering(LoopbackPorts.Next(), LoopbackPorts.Next())
             // The slowest line has calls that wait for seconds; none may be given up while it is measured.
             .Configure<SiloMessagingOptions>(options => options.ResponseTimeout = TimeSpan.FromMinutes(2))
-            .AddActors(actors => actors.AddEntity<Tally>().AddEntity<Bell>().AddSaga<ThreeSteps>().AddSaga<AwaitsApproval>())
+            .AddActors(actors =>
+            {
+                actors.AddEntity<Tally>().AddSaga<ThreeSteps>().AddSaga<AwaitsApproval>();
+                more?.Invoke(actors);
+            })
             .AddActorsGrainStorage(OurWriterGrain.Provider)
             .AddAdoNetGrainStorage(PeerWriterGrain.Provider, options =>
             {

@@ -19,6 +19,7 @@ export function useList(path, filter, seconds) {
   return {
     path,
     items: data?.items ?? [],
+    unreadable: data?.unreadable ?? [],
     problem: view.problem,
     isLoading: view.isLoading && !data,
     showMore: data?.nextCursor && data.items.length === limit && limit < itemsMax ? () => setLimit(Math.min(itemsMax, limit * 2)) : null,
