@@ -23,7 +23,8 @@ public sealed class PlaceOrder : SagaDefinition<PlaceOrderInput>
     /// <inheritdoc/>
     protected override void Build(SagaBuilder<PlaceOrderInput> saga) => saga
         .Compensatable("open-order", step => step
-            .Do<Order>(x => x.Input.OrderId, x => new Open(x.Id, x.Input.Sku, x.Input.Quantity, x.Input.Total) { Customer = x.Input.Customer })
+            .Do<Order>(x => x.Input.OrderId,
+                x => new Open(x.Id, x.Input.Sku, x.Input.Quantity, x.Input.Total) { Customer = x.Input.Customer })
             .Undo<Order>(x => x.Input.OrderId, x => new Cancel(x.Error?.Detail ?? "The order could not be placed.")))
         .Compensatable("reserve-stock", step => step
             .Do<Stock>(x => x.Input.Sku, x => new Reserve(x.Input.OrderId, x.Input.Quantity))

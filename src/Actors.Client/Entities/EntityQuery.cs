@@ -58,7 +58,8 @@ public sealed class EntityQuery<TState>
     /// As for <see cref="ListAsync"/>. Or, after the last entity, <see cref="ActorsErrorCode.QueryIncomplete"/>: some entities cannot be
     /// read, so it is unknown whether they match.
     /// </exception>
-    public async IAsyncEnumerable<EntityDescription<TState>> ListAllAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public async IAsyncEnumerable<EntityDescription<TState>> ListAllAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var unreadable = new SortedSet<string>(StringComparer.Ordinal);
         string? cursor = null;
@@ -80,7 +81,8 @@ public sealed class EntityQuery<TState>
 
     /// <summary>Counts the entities that match. The time grows with their number.</summary>
     /// <exception cref="ActorsException">The query is invalid, no index fits, or the index is being built.</exception>
-    public Task<QueryCount> CountAsync(CancellationToken cancellationToken = default) => _entities.CountMatchesAsync(_request, cancellationToken);
+    public Task<QueryCount> CountAsync(CancellationToken cancellationToken = default)
+        => _entities.CountMatchesAsync(_request, cancellationToken);
 
     private EntityQuery<TState> Sort(LambdaExpression member, string direction)
     {

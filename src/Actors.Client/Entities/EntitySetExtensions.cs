@@ -12,7 +12,8 @@ public static class EntitySetExtensions
         => Begin(entities).Where(condition);
 
     /// <inheritdoc cref="EntityQuery{TState}.OrderBy"/>
-    public static EntityQuery<TState> OrderBy<TState, TValue>(this IEntitySet<Entity<TState>> entities, Expression<Func<TState, TValue>> member)
+    public static EntityQuery<TState> OrderBy<TState, TValue>(
+        this IEntitySet<Entity<TState>> entities, Expression<Func<TState, TValue>> member)
         where TState : class, new()
         => Begin(entities).OrderBy(member);
 

@@ -42,7 +42,9 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
                 cancellationToken,
                 Sql.LockTimeout(options.LockTimeout / 2),
                 Sql.Command(
-                    "insert into actors.meta values ($1, $2) on conflict do nothing", Sql.Text(registration.Key), Sql.Text(registration.ToText())),
+                    "insert into actors.meta values ($1, $2) on conflict do nothing",
+                    Sql.Text(registration.Key),
+                    Sql.Text(registration.ToText())),
                 Sql.Command(MarkTriggers.Update)).ConfigureAwait(false);
             _nextAttempt = 0;
             return true;
@@ -121,7 +123,9 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
             : ("(t.tag, t.kind, t.key) > ($6, $1, $7) and t.tag < $9", "asc");
         var page = Rows(Part.Page, range, $"tag {direction}, kind {direction}, key {direction}", "$10");
         var marked = Rows(Part.Marked, $"t.tag = {Registration}::json ->> 'mark' and t.kind = $1", "key", $"{EntryQuery.MarkedMax}");
-        var count = query.Counts ? $"(select count(*) from actors.record_tag t where t.tag >= $8 and t.tag < $9 and {InPrefix})" : "0::bigint";
+        var count = query.Counts
+            ? $"(select count(*) from actors.record_tag t where t.tag >= $8 and t.tag < $9 and {InPrefix})"
+            : "0::bigint";
         var prefixEnd = new NpgsqlParameter<string?> { TypedValue = TextPrefix.EndOf(query.KeyPrefix), DataTypeName = "text" };
         return Sql.Command(
             $"""

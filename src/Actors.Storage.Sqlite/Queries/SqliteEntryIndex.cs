@@ -32,13 +32,15 @@ internal sealed class SqliteEntryIndex(SqliteThread lister, SqliteThread writer,
 
     public Task MarkAsync(IndexRegistration registration, RecordKey key, CancellationToken cancellationToken)
     {
-        var sql = $"insert or ignore into record_tag select $1, kind, key from record r where kind = $2 and key = $3 and {Lacks("r", "$4")}";
+        var sql =
+            $"insert or ignore into record_tag select $1, kind, key from record r where kind = $2 and key = $3 and {Lacks("r", "$4")}";
         return WriteAsync(session => session.Execute(sql, registration.Mark, key.Kind, key.Key, registration.Id), cancellationToken);
     }
 
     public Task<bool> DeleteMarksAsync(IndexRegistration registration, CancellationToken cancellationToken)
     {
-        const string sql = "delete from record_tag where (tag, kind, key) in (select tag, kind, key from record_tag where tag = $1 limit $2)";
+        const string sql =
+            "delete from record_tag where (tag, kind, key) in (select tag, kind, key from record_tag where tag = $1 limit $2)";
         return WriteAsync(session => session.Execute(sql, registration.Mark, EntryQuery.DeletedMax) > 0, cancellationToken);
     }
 
@@ -94,7 +96,8 @@ internal sealed class SqliteEntryIndex(SqliteThread lister, SqliteThread writer,
         => [.. Texts(session, $"select m.value from meta m where {IsRegistration}", []).Select(IndexRegistration.Parse)];
 
     private static string Lacks(string row, string id)
-        => $"{row}.status = '{EntryTags.Status}' and not exists (select 1 from json_each({row}.tags) e where instr(e.value, char(1) || {id}) = 1)";
+        => $"{row}.status = '{EntryTags.Status}' "
+            + $"and not exists (select 1 from json_each({row}.tags) e where instr(e.value, char(1) || {id}) = 1)";
 
     // They name their kinds, so that a write of any other kind costs one comparison.
     private static string Triggers(IEnumerable<string> kinds)
@@ -123,7 +126,8 @@ internal sealed class SqliteEntryIndex(SqliteThread lister, SqliteThread writer,
 
         // The range alone selects the registrations, so no other value of the table is read as JSON.
         static string OfKind(string row)
-            => $"m.key > '{IndexRegistration.KeyPrefix}' || {row}.kind || ':' and m.key < '{IndexRegistration.KeyPrefix}' || {row}.kind || ';'";
+            => $"m.key > '{IndexRegistration.KeyPrefix}' || {row}.kind || ':' "
+                + $"and m.key < '{IndexRegistration.KeyPrefix}' || {row}.kind || ';'";
     }
 
     private Task<T> WriteAsync<T>(Func<SqliteSession, T> write, CancellationToken cancellationToken)

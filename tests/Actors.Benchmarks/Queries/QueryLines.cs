@@ -8,7 +8,7 @@ using static System.FormattableString;
 
 namespace Actors.Benchmarks.Queries;
 
-/// <summary>What a page of a query costs in a store and in one of ten times its size, and what indexes cost the types without one.</summary>
+/// <summary>What a page of a query costs in a store and in one ten times as large, and what indexes cost the types without one.</summary>
 internal static class QueryLines
 {
     private const int LargeStore = 1_000_000;
@@ -65,7 +65,8 @@ internal static class QueryLines
     {
         var large = options.Records ?? LargeStore;
         var small = large / 10;
-        await (await BenchSilo.StartAsync(database, options.AdoNet, cancellationToken)).DisposeAsync();
+        var pageSize = Math.Min(PageSize, small / CopiedBookings.Customers / 3);
+        await using (var empty = database.OpenOurs()) await empty.MigrateAsync(SlotRange.All, cancellationToken);
         await CopiedBookings.AddAsync(database, 0, small, index: null, cancellationToken);
 
         var building = Stopwatch.StartNew();
@@ -92,14 +93,14 @@ internal static class QueryLines
         {
             if (until > from) await CopiedBookings.AddAsync(database, from, until, index, cancellationToken);
             await using var silo = await StartAsync(database, options, cancellationToken);
-            return await MeasurePagesAsync(silo.Client, until, cancellationToken);
+            return await MeasurePagesAsync(silo.Client, until, pageSize, cancellationToken);
         }
     }
 
     private static async Task<List<(string Name, double Time)>> MeasurePagesAsync(
-        ActorsClient actors, int bookings, CancellationToken cancellationToken)
+        ActorsClient actors, int bookings, int pageSize, CancellationToken cancellationToken)
     {
-        var all = new QueryEntities { Type = "booking", Limit = Math.Min(PageSize, bookings / CopiedBookings.Customers / 3) };
+        var all = new QueryEntities { Type = "booking", Limit = pageSize };
         var newest = all with { Where = "customer = c42", OrderBy = "number desc" };
         var count = await actors.Entities.CountMatchesAsync(newest, cancellationToken);
         if (count.Count != bookings / CopiedBookings.Customers) throw new InvalidOperationException($"The count is {count.Count}.");
@@ -127,7 +128,7 @@ internal static class QueryLines
         {
             var started = Stopwatch.GetTimestamp();
             var page = await actors.Entities.QueryAsync(query, cancellationToken);
-            if (page.Items.Length != query.Limit) throw new InvalidOperationException($"'{query.Where}' found {page.Items.Length} entities.");
+            if (page.Items.Length != query.Limit) throw new InvalidOperationException($"A page has {page.Items.Length} entities.");
             return Stopwatch.GetElapsedTime(started).TotalMilliseconds;
         }
     }

@@ -5,7 +5,8 @@ namespace Actors.Entities.Queries;
 /// <summary>Sends queries to a silo, with the timeouts of lists.</summary>
 internal static class QueryCalls
 {
-    internal static async Task<QueryPage<EntityDescription>> PageAsync(GrainCalls calls, QueryEntities request, CancellationToken cancellationToken)
+    internal static async Task<QueryPage<EntityDescription>> PageAsync(
+        GrainCalls calls, QueryEntities request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
         var reply = await AskAsync(calls, (grain, attempt) => grain.QueryAsync(request, attempt), cancellationToken).ConfigureAwait(false);

@@ -23,11 +23,12 @@ internal sealed class QueryExpressions
     internal static string WriteCondition(LambdaExpression condition) => new QueryExpressions(condition).Write(condition.Body);
 
     internal static string WriteMember(LambdaExpression member) => new QueryExpressions(member).FindMember(member.Body)?.Path
-        ?? throw new ArgumentException($"'{member.Body}' is not a member of the state. Select one, such as order => order.PlacedAt.", nameof(member));
+        ?? throw new ArgumentException(
+            $"'{member.Body}' is not a member of the state. Select one, such as order => order.PlacedAt.", nameof(member));
 
     private static ArgumentException Unsupported(Expression part) => new(
-        $"'{part}' cannot be a condition of a query. Compare members of the state with values by ==, <, <=, > or >=, and join the comparisons "
-        + "with &&. For a range of text, compare string.CompareOrdinal(member, value) with 0.");
+        $"'{part}' cannot be a condition of a query. Compare members of the state with values by ==, <, <=, > or >=, and join the "
+        + "comparisons with &&. For a range of text, compare string.CompareOrdinal(member, value) with 0.");
 
     private static string WriteValue(object? value, Type member)
     {

@@ -6,7 +6,8 @@ namespace Actors.Entities.Queries;
 /// <summary>The parameters that make a list or a count of entities a query.</summary>
 internal sealed record EntityFilter(string? Where, string? OrderBy) : IRequestParameter<EntityFilter>
 {
-    internal static readonly ActorsErrorCode[] Problems = [ActorsErrorCode.InvalidQuery, ActorsErrorCode.IndexMissing, ActorsErrorCode.IndexBuilding];
+    internal static readonly ActorsErrorCode[] Problems =
+        [ActorsErrorCode.InvalidQuery, ActorsErrorCode.IndexMissing, ActorsErrorCode.IndexBuilding];
 
     internal bool IsQuery => Where is not null || OrderBy is not null;
 
@@ -22,20 +23,22 @@ internal sealed record EntityFilter(string? Where, string? OrderBy) : IRequestPa
         {
             if (!request.Query.TryGetValue(parameter, out var text)) return null;
             if (!string.IsNullOrWhiteSpace(text)) return text.ToString();
-            throw new RefusedException(new Refusal(ActorsErrorCode.InvalidQuery, $"'{parameter}' is empty. Give it a value, or leave it out."));
+            throw new RefusedException(
+                new Refusal(ActorsErrorCode.InvalidQuery, $"'{parameter}' is empty. Give it a value, or leave it out."));
         }
     }
 
     public static IEnumerable<ParameterDescription> Describe(string name) =>
     [
-        ParameterDescription.Query<string>("where", "Conditions on indexed members of the state, such as: city = \"New York\" and free > 0"),
+        ParameterDescription.Query<string>("where", "Conditions on indexed members, such as: city = \"New York\" and free > 0"),
         ParameterDescription.Query<string>("orderBy", "The indexed member to sort by, such as 'placedAt' or 'placedAt desc'."),
     ];
 
     internal async Task<ListOfEntityBody> ListAsync(ActorsClient actors, ListEntities list, CancellationToken cancellationToken)
     {
         var page = await actors.Entities.QueryAsync(ToRequest(list), cancellationToken).ConfigureAwait(false);
-        return new ListOfEntityBody([.. page.Items.Select(EntityBody.Of)], page.NextCursor, page.Unreadable.IsEmpty ? null : page.Unreadable);
+        return new ListOfEntityBody(
+            [.. page.Items.Select(EntityBody.Of)], page.NextCursor, page.Unreadable.IsEmpty ? null : page.Unreadable);
     }
 
     internal async Task<CountBody> CountAsync(ActorsClient actors, ListEntities list, CancellationToken cancellationToken)
@@ -60,7 +63,8 @@ internal sealed record EntityFilter(string? Where, string? OrderBy) : IRequestPa
 /// <param name="Items">The items of this page.</param>
 /// <param name="NextCursor">The 'cursor' of the next page. Left out on the last page.</param>
 /// <param name="Unreadable">The ids of up to 20 entities that may match the query, but cannot be read. Left out if there is none.</param>
-internal sealed record ListOfEntityBody(IReadOnlyList<EntityBody> Items, string? NextCursor = null, IReadOnlyList<string>? Unreadable = null);
+internal sealed record ListOfEntityBody(
+    IReadOnlyList<EntityBody> Items, string? NextCursor = null, IReadOnlyList<string>? Unreadable = null);
 
 /// <summary>An index of an entity type.</summary>
 /// <param name="Members">The members of the state, in the order of the index.</param>

@@ -15,8 +15,8 @@ namespace Actors.Entities.Queries;
 internal sealed partial class EntryWriter(IRecordStore store, ILogger logger)
 {
     /// <summary>
-    /// Adds the entries that a row lacks, and replaces those that say that it could not be read. Entries of other builds are kept: the state
-    /// does not change, so they stay right. Returns false if the row could not be written.
+    /// Adds the entries that a row lacks, and replaces those that say that it could not be read. Entries of other builds are kept: the
+    /// state does not change, so they stay right. Returns false if the row could not be written.
     /// </summary>
     internal async Task<bool> TryCompleteAsync(IndexedType type, StoredRecord row)
     {
@@ -38,7 +38,7 @@ internal sealed partial class EntryWriter(IRecordStore store, ILogger logger)
     internal Task<bool> TryRemoveAsync(string index, StoredRecord row)
         => TryWriteAsync(row, row.Tags.Remove(EntryTags.Find(row.Tags, index)!));
 
-    /// <summary>A row of 0.1.0 has no version in its state, and shows that of the row. So it is stored with the one that it has shown.</summary>
+    /// <summary>A row of 0.1.0 has no version in its state, and shows that of the row. So the state gets that version now.</summary>
     private static string StateOf(StoredRecord row)
     {
         try
@@ -81,7 +81,7 @@ internal sealed partial class EntryWriter(IRecordStore store, ILogger logger)
         return true;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "'{Record}' cannot be indexed, because its state cannot be read. Queries report it.")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "'{Record}' is not indexed, because its state cannot be read. Queries report it.")]
     private partial void LogUnreadable(Exception exception, RecordKey record);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not write the index entries of '{Record}'. This is tried again.")]

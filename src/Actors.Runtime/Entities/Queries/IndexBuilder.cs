@@ -4,8 +4,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.Entities.Queries;
 
-/// <summary>Builds one index in one database, and keeps it complete. Several silos can do so at once, and each can stop at any time.</summary>
-internal sealed partial class IndexBuilder(IndexedDatabase database, IndexedType type, IndexDefinition index, EntryWriter writer, ILogger logger)
+/// <summary>Builds one index in one database, and keeps it complete. Several silos can do so at once, and stop at any time.</summary>
+internal sealed partial class IndexBuilder(
+    IndexedDatabase database, IndexedType type, IndexDefinition index, EntryWriter writer, ILogger logger)
 {
     internal const int RowsPerStep = 250;
 
@@ -67,7 +68,8 @@ internal sealed partial class IndexBuilder(IndexedDatabase database, IndexedType
             if (!isWritten) await _entries.MarkAsync(registration, row.Key, cancellationToken);
         }
 
-        var progress = registration with { BuiltTo = page.HasMore ? page.Records[^1].Key.Key : null, IsBuilt = !page.HasMore, UnusedSince = null };
+        var builtTo = page.HasMore ? page.Records[^1].Key.Key : null;
+        var progress = registration with { BuiltTo = builtTo, IsBuilt = !page.HasMore, UnusedSince = null };
 
         // If another silo was faster, it continues, and this one pauses.
         if (!await _entries.TryReplaceAsync(registration, progress, cancellationToken)) return false;

@@ -37,7 +37,8 @@ internal sealed class IndexCatalog
 
     internal void SetReady(int database, IndexDefinition index, bool isReady) => _ready[(database, index.Id)] = isReady;
 
-    internal EntityTypeDescription WithIndexes(EntityTypeDescription type) => type with { Indexes = [.. Find(type.Type)!.Indexes.Select(Describe)] };
+    internal EntityTypeDescription WithIndexes(EntityTypeDescription type)
+        => type with { Indexes = [.. Find(type.Type)!.Indexes.Select(Describe)] };
 
     private EntityIndexDescription Describe(IndexDefinition index) => new(
         [.. index.Members.Select(member => member.Name)],

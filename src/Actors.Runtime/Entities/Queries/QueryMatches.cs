@@ -14,12 +14,14 @@ namespace Actors.Entities.Queries;
 internal sealed record QueryMatches(RecordPage Page, long Count, ImmutableArray<string> Unreadable, DateTimeOffset Now)
 {
     /// <exception cref="QueryRefusedException">An entity could be missing from the result.</exception>
-    internal static async Task<QueryMatches> ReadAsync(IRecordStore store, IndexedType type, QueryPlan plan, CancellationToken cancellationToken)
+    internal static async Task<QueryMatches> ReadAsync(
+        IRecordStore store, IndexedType type, QueryPlan plan, CancellationToken cancellationToken)
     {
         var (query, databases) = (plan.Entries, store.Indexed);
         if (databases.Count == 0 || databases.Any(database => database.Entries is null))
         {
-            throw new QueryRefusedException(new Refusal(ActorsErrorCode.NotSupported, "The store has no indexes. Use SQLite or PostgreSQL."));
+            throw new QueryRefusedException(
+                new Refusal(ActorsErrorCode.NotSupported, "The store has no indexes. Use SQLite or PostgreSQL."));
         }
 
         var share = query with { BytesMax = query.BytesMax / databases.Count };

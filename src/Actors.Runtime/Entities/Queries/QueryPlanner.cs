@@ -92,7 +92,8 @@ internal sealed class QueryPlanner
         if (_next is { } other && other.Name != member.Name)
         {
             throw QueryRefusedException.Invalid(
-                $"The query has a range or an order of both '{other.Name}' and '{member.Name}'. Use the same member for the range and the order.");
+                $"The query has a range or an order of both '{other.Name}' and '{member.Name}'. "
+                + "Use the same member for the range and the order.");
         }
 
         _next = member;
@@ -108,7 +109,9 @@ internal sealed class QueryPlanner
     private string? EqualValueOf(StateMember member) => _equal.Find(equal => equal.Member.Name == member.Name).Value;
 
     private StateMember Find(string path)
-        => StateMember.TryFind(_type.State, path, out var member, out var fault) ? member : throw QueryRefusedException.Invalid($"{fault}.");
+        => StateMember.TryFind(_type.State, path, out var member, out var fault)
+            ? member
+            : throw QueryRefusedException.Invalid($"{fault}.");
 
     private StateMember FindUnused(string path)
     {
@@ -127,7 +130,8 @@ internal sealed class QueryPlanner
         }
 
         var declaration = $"[Indexed({string.Join(", ", members.Select(member => member.Declaration))})]";
-        var detail = $"The entity type '{_type.Name}' has no index for this query. Add {declaration} to the class {TypeNames.Of(_type.Class)}.";
+        var detail = $"The entity type '{_type.Name}' has no index for this query. "
+            + $"Add {declaration} to the class {TypeNames.Of(_type.Class)}.";
         return new QueryRefusedException(new Refusal(ActorsErrorCode.IndexMissing, detail).With("declaration", declaration));
     }
 }

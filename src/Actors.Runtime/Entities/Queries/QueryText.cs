@@ -20,7 +20,10 @@ internal static partial class QueryText
     {
         var conditions = new List<Condition>();
         if (string.IsNullOrWhiteSpace(where)) return conditions;
-        if (where.Length > LengthMax) throw QueryRefusedException.Invalid($"The filter has {where.Length} characters. Use at most {LengthMax}.");
+        if (where.Length > LengthMax)
+        {
+            throw QueryRefusedException.Invalid($"The filter has {where.Length} characters. Use at most {LengthMax}.");
+        }
 
         var at = 0;
         while (true)
@@ -47,7 +50,7 @@ internal static partial class QueryText
         var match = orderBy.Length > LengthMax ? Match.Empty : Order().Match(orderBy.Trim());
         return match.Success
             ? new SortOrder(match.Groups["member"].Value, match.Groups["descending"].Success)
-            : throw QueryRefusedException.Invalid($"'{Shorten(orderBy)}' is not an order. Name one member, and add ' desc' for descending.");
+            : throw QueryRefusedException.Invalid($"'{Shorten(orderBy)}' is not an order. Name one member, and add ' desc' to reverse it.");
     }
 
     /// <summary>Returns the beginning of a caller's text, for a message.</summary>
@@ -60,7 +63,11 @@ internal static partial class QueryText
     private static string? ValueOf(Match match)
     {
         if (match.Groups["single"] is { Success: true } single) return single.Value.Replace("''", "'", StringComparison.Ordinal);
-        if (match.Groups["word"] is { Success: true } word) return word.Value.Equals("null", StringComparison.OrdinalIgnoreCase) ? null : word.Value;
+        if (match.Groups["word"] is { Success: true } word)
+        {
+            return word.Value.Equals("null", StringComparison.OrdinalIgnoreCase) ? null : word.Value;
+        }
+
         try
         {
             return JsonSerializer.Deserialize<string>(match.Groups["json"].Value);
@@ -68,7 +75,8 @@ internal static partial class QueryText
         catch (Exception exception) when (exception is JsonException or ArgumentException)
         {
             throw QueryRefusedException.Invalid(
-                $"{Shorten(match.Groups["json"].Value)} is not a JSON string. Escape backslashes and control characters, and remove lone surrogates.");
+                $"{Shorten(match.Groups["json"].Value)} is not a JSON string. "
+                + "Escape backslashes and control characters, and remove lone surrogates.");
         }
     }
 

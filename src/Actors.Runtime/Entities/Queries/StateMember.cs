@@ -33,7 +33,8 @@ internal sealed class StateMember
     /// <param name="path">Names, separated by '.'.</param>
     /// <param name="found">The member.</param>
     /// <param name="fault">Why it cannot be indexed, and what to do, without a final period.</param>
-    internal static bool TryFind(Type state, string path, [NotNullWhen(true)] out StateMember? found, [NotNullWhen(false)] out string? fault)
+    internal static bool TryFind(
+        Type state, string path, [NotNullWhen(true)] out StateMember? found, [NotNullWhen(false)] out string? fault)
     {
         found = null;
         var members = new List<JsonPropertyInfo>();

@@ -45,9 +45,9 @@ internal sealed record ValueCodec(string Signature, string Allowed, Func<string,
         [typeof(DateOnly)] = new(
             "date", "a date, such as 2026-01-31", text => ParseDate(text), value => EncodeWhole(((DateOnly)value).DayNumber)),
         [typeof(TimeOnly)] = new(
-            "time", "a time of day, such as 20:15:00", ParseClock<TimeOnly>, value => EncodeWhole(((TimeOnly)value).Ticks)),
+            "time", "a time of day, such as 20:15:00", text => ParseClock<TimeOnly>(text), value => EncodeWhole(((TimeOnly)value).Ticks)),
         [typeof(TimeSpan)] = new(
-            "duration", "a duration, such as 01:30:00", ParseClock<TimeSpan>, value => EncodeWhole(((TimeSpan)value).Ticks)),
+            "duration", "a duration, such as 01:30:00", text => ParseClock<TimeSpan>(text), value => EncodeWhole(((TimeSpan)value).Ticks)),
     };
 
     /// <summary>Returns null if the type cannot be indexed.</summary>
@@ -137,7 +137,8 @@ internal sealed record ValueCodec(string Signature, string Allowed, Func<string,
         _ => ((DateTimeOffset)value).UtcTicks,
     };
 
-    private static decimal? ParseDecimal(string text) => decimal.TryParse(text, NumberStyles.Float, Invariant, out var number) ? number : null;
+    private static decimal? ParseDecimal(string text)
+        => decimal.TryParse(text, NumberStyles.Float, Invariant, out var number) ? number : null;
 
     private static decimal? ParseWhole(string text)
     {
@@ -154,7 +155,7 @@ internal sealed record ValueCodec(string Signature, string Allowed, Func<string,
         => DateOnly.TryParseExact(text, "yyyy-M-d", Invariant, DateTimeStyles.None, out var date) ? date : null;
 
     // A number alone would be read as days.
-    private static object? ParseClock<T>(string text)
+    private static T? ParseClock<T>(string text)
         where T : struct, IParsable<T>
         => text.Contains(':', StringComparison.Ordinal) ? ParseAs<T>(text) : null;
 

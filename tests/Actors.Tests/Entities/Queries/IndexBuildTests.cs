@@ -7,7 +7,6 @@ using Actors.Testing.Storage;
 using Actors.Tests.Storage;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using static Actors.Tests.Entities.Queries.ShowStore;
 
@@ -54,7 +53,8 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
         foreach (var id in (string[])["changed", "deleted", "kept"]) await PutAsync(old, id, new ShowState { Price = 1 });
 
         // It leaves a row without an entity, for its receipt.
-        await Assert.ThrowsAsync<EntityRefusedException>(() => old.Client.Entities.ExecuteAsync("show", "absent", "no", "{}", null, Cancel));
+        await Assert.ThrowsAsync<EntityRefusedException>(
+            () => old.Client.Entities.ExecuteAsync("show", "absent", "no", "{}", null, Cancel));
         var host = await store.StartAsync<ShowByPrice>(WithoutBackground);
         await Builder(host).StepAsync(Cancel);
 
@@ -172,7 +172,8 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
         await Eventually.ReadAsync(() => entries.ListRegistrationsAsync(Cancel), all => all.Count == 0);
 
         var price = PriceIndex(host).Id;
-        Assert.All(await store.Database.ListAsync(new RecordQuery { Kind = Kind }, Cancel), row => Assert.Null(EntryTags.Find(row.Tags, price)));
+        Assert.All(
+            await store.Database.ListAsync(new RecordQuery { Kind = Kind }, Cancel), row => Assert.Null(EntryTags.Find(row.Tags, price)));
         if (provider != "memory") Assert.Empty(await store.Copy.QueryAsync("select tag from record_tag where key = 'b'"));
         Assert.Null(await TryFindAsync(host, "price > 0"));
         await Builder(host).StepAsync(Cancel);
@@ -200,7 +201,9 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
         Assert.Equal("good", page.Items.Single().Id);
         Assert.Equal(["marked", "misfit", "newer"], page.Unreadable);
         Assert.Equal(ActorsErrorCode.QueryIncomplete, incomplete.Code);
-        Assert.Equal("""{"count":0,"unreadable":["newer"]}""", await host.Http.GetStringAsync("/v1/entities/show/count?where=price=0&prefix=n", Cancel));
+        Assert.Equal(
+            """{"count":0,"unreadable":["newer"]}""",
+            await host.Http.GetStringAsync("/v1/entities/show/count?where=price=0&prefix=n", Cancel));
 
         // As if the next build could read it.
         await store.Copy.QueryAsync("""update record set state = '{"version":1,"state":{"price":0}}' where key = 'misfit'""");
@@ -211,7 +214,7 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
     private static string[] Ids(int count) => [.. Enumerable.Range(0, count).Select(number => $"{number:D4}")];
 
     private static void WithoutBackground(ISiloBuilder silo) => silo.Services.Remove(
-        silo.Services.Single(service => service.ServiceType == typeof(IHostedService) && service.ImplementationType == typeof(IndexService)));
+        silo.Services.Single(service => !service.IsKeyedService && service.ImplementationType == typeof(IndexService)));
 
     private static IndexDefinition PriceIndex(ActorsTestHost host)
         => host.Services.GetRequiredService<IndexCatalog>().Find("show")!.Indexes.Single(index => index.Name == "price");

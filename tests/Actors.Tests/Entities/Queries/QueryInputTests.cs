@@ -120,7 +120,8 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
             show => show.City!.StartsWith('B'),
         ];
 
-        Assert.All(conditions, condition => Assert.Throws<ArgumentException>(() => _node.Host.Client.Entities.Query<Show>().Where(condition)));
+        Assert.All(
+            conditions, condition => Assert.Throws<ArgumentException>(() => _node.Host.Client.Entities.Query<Show>().Where(condition)));
     }
 
     [Fact]
@@ -181,7 +182,8 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
     private static string Parameters(string? where, string? orderBy)
     {
         (string Name, string? Value)[] parameters = [("where", where), ("orderBy", orderBy)];
-        return string.Join('&', parameters.Where(one => one.Value is not null).Select(one => $"{one.Name}={Uri.EscapeDataString(one.Value!)}"));
+        return string.Join(
+            '&', parameters.Where(one => one.Value is not null).Select(one => $"{one.Name}={Uri.EscapeDataString(one.Value!)}"));
     }
 
     public sealed class Node : IAsyncLifetime

@@ -39,7 +39,8 @@ public sealed class QueryResultTests(SharedPostgres postgres)
         var host = await store.StartAsync<Show>();
         var model = await FillAsync(host);
         await Eventually.ReadAsync(
-            () => host.Client.Entities.ListTypesAsync(Cancel), types => types.SelectMany(type => type.Indexes).Count(index => index.IsReady) == 8);
+            () => host.Client.Entities.ListTypesAsync(Cancel),
+            types => types.SelectMany(type => type.Indexes).Count(index => index.IsReady) == 8);
         var organizer = model.Values.First().Organizer;
         var (evening, day) = (Noon.AddHours(1).ToOffset(TimeSpan.FromHours(9)), new DateOnly(2026, 1, 31));
 
@@ -62,7 +63,8 @@ public sealed class QueryResultTests(SharedPostgres postgres)
         await CheckAsync(show => show.Price > 0, show => show.Price, prefix: "😀");
 
         async Task CheckAsync<T>(
-            Expression<Func<ShowState, bool>>? where, Expression<Func<ShowState, T>> order, IComparer<T>? comparer = null, string prefix = "")
+            Expression<Func<ShowState, bool>>? where, Expression<Func<ShowState, T>> order,
+            IComparer<T>? comparer = null, string prefix = "")
         {
             var (matches, value) = (where?.Compile() ?? (_ => true), order.Compile());
             var expected = model.Where(show => matches(show.Value) && show.Key.StartsWith(prefix, StringComparison.Ordinal))
@@ -86,7 +88,8 @@ public sealed class QueryResultTests(SharedPostgres postgres)
         string[] tags = [.. Enumerable.Range(0, EntityRules.TagsMax).Select(number => $"tag-{number}")];
         await ShowStore.PutAsync(host, "a", new ShowState { City = "Canary" }, tags: tags);
         Assert.Equal(["a"], await ShowStore.FindWhenBuiltAsync(host, "city = Canary"));
-        Assert.Equal(tags, (await host.Client.Entities.ListAsync(new ListEntities { Type = "show", Tag = "tag-7" }, Cancel)).Items.Single().Tags);
+        Assert.Equal(
+            tags, (await host.Client.Entities.ListAsync(new ListEntities { Type = "show", Tag = "tag-7" }, Cancel)).Items.Single().Tags);
 
         await store.Copy.QueryAsync(provider == "sqlite"
             ? "create table written (tag text); create trigger noted after insert on record_tag begin insert into written values (1); end"
@@ -125,7 +128,8 @@ public sealed class QueryResultTests(SharedPostgres postgres)
         foreach (var id in ids) await ShowStore.PutAsync(host, id, new ShowState { Note = new string('x', 900_000) });
 
         Assert.Equal(ids.Reverse(), await ShowStore.FindWhenBuiltAsync(host, null, "price desc"));
-        Assert.Equal(5, (await host.Client.Entities.Query<Show>().OrderBy(show => show.Price).ListAsync(cancellationToken: Cancel)).Items.Length);
+        Assert.Equal(
+            5, (await host.Client.Entities.Query<Show>().OrderBy(show => show.Price).ListAsync(cancellationToken: Cancel)).Items.Length);
     }
 
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);

@@ -50,7 +50,8 @@ public sealed class ValueCodecTests
     {
         var index = IndexedType.Read(typeof(Show), Assert.Fail).Indexes.Single(index => index.Name == "city, free");
 
-        Assert.Equal("\u0001805ef794e84ff737=1K~c3~b6ln#20S!108000000000000007", index.EntryOf(new ShowState { City = "Köln S", Free = 7 }));
+        Assert.Equal(
+            "\u0001805ef794e84ff737=1K~c3~b6ln#20S!108000000000000007", index.EntryOf(new ShowState { City = "Köln S", Free = 7 }));
     }
 
     private static string Encode<T>(T value) => ValueCodec.Of(typeof(T))!.Encode(value);
