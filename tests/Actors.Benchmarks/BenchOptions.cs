@@ -92,7 +92,8 @@ internal sealed record BenchOptions
             => Parse(rest) is { } options ? options with { Steady = TimeSpan.FromMinutes(minutes) } : null,
         ["--only", "postgres" or "sqlite" or "hot" or "locks" or "lock-pairs" or "lock-handoffs" or "lock-renewals" or "lock-security" or "events"
             or "webhooks" or "sagas" or "saga-steps" or "saga-waits", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
-        ["--only", "pages" or "queries" or "timers" or "memory" or "backup", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
+        ["--only", "pages" or "queries" or "timers" or "memory" or "backup", .. var rest]
+            => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--records", var text, .. var rest]
             when int.TryParse(text, CultureInfo.InvariantCulture, out var records) && records is >= 60_000 and <= 30_000_000
             => Parse(rest) is { } options ? options with { Records = records } : null,

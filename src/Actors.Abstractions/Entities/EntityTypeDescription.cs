@@ -8,7 +8,8 @@ namespace Actors.Entities;
 /// <param name="Commands">The commands, by name.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Entities.EntityTypeDescription")]
 public sealed record EntityTypeDescription(
-    [property: Id(0)] string Type, [property: Id(1)] string StateSchema, [property: Id(2)] ImmutableArray<EntityCommandDescription> Commands)
+    [property: Id(0)] string Type, [property: Id(1)] string StateSchema,
+    [property: Id(2)] ImmutableArray<EntityCommandDescription> Commands)
 {
     /// <summary>The indexes that queries can use.</summary>
     [Id(3)]

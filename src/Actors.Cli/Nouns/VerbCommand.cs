@@ -108,7 +108,7 @@ internal sealed partial class VerbCommand
         else if (items.Count > 0) printer.WriteRows([.. items.OfType<JsonNode>()], _noun.Columns);
         else Messages.Write($"There is no {_noun.Name} to list.");
         if (cursor is not null) Messages.Write($"There are more than {limit}. Set --limit to see them.");
-        if (unreadable.Count > 0) Messages.Write($"These may match too, but cannot be read: {string.Join(' ', unreadable.Select(Shell.Quote))}");
+        if (unreadable.Count > 0) Messages.Write($"Cannot be read, and may match: {string.Join(' ', unreadable.Select(Shell.Quote))}");
         return ExitCodes.Done;
     }
 

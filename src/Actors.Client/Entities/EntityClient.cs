@@ -122,7 +122,7 @@ public sealed class EntityClient
     public Task<long> CountAsync(ListEntities request, CancellationToken cancellationToken = default)
         => _calls.CountAsync(attempt => Index().CountAsync(request, attempt), cancellationToken);
 
-    /// <summary>Begins a query by the members of the state. Continue with <c>Where</c>, <c>OrderBy</c> or <c>OrderByDescending</c>.</summary>
+    /// <summary>Begins a query by members of the state. Continue with <c>Where</c>, <c>OrderBy</c> or <c>OrderByDescending</c>.</summary>
     /// <typeparam name="TEntity">The entity class, which has an <see cref="IndexedAttribute"/>.</typeparam>
     /// <param name="prefix">The prefix of the ids. Default: all ids.</param>
     public IEntitySet<TEntity> Query<TEntity>(string prefix = "")

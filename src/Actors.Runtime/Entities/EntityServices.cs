@@ -18,8 +18,10 @@ internal static class EntityServices
         services.AddActorsOptions<EntityOptions, EntityOptionsValidator>("Actors:Entities");
         services.TryAddSingleton<IndexCatalog>();
         services.AddHostedService<IndexService>();
-        services.TryAddSingleton(
-            provider => new RecordType<EntityState>(EntityMachine.Facets) { OfKind = provider.GetRequiredService<IndexCatalog>().RecordTypeOf });
+        services.TryAddSingleton(provider => new RecordType<EntityState>(EntityMachine.Facets)
+        {
+            OfKind = provider.GetRequiredService<IndexCatalog>().RecordTypeOf,
+        });
         services.TryAddSingleton<EntityRegistry>();
         services.TryAddSingleton<ICommandTargets>(provider => provider.GetRequiredService<EntityRegistry>());
         services.AddSingleton(new EntityRegistration(typeof(AccessToken)));

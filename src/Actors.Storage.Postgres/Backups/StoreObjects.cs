@@ -15,7 +15,8 @@ internal static class StoreObjects
 
     private static readonly string[] Tables = [.. DatabaseContents.Tables, "record_tag", "meta"];
     private static readonly string[] Indexes = ["record_due", "record_status", "record_tags", "record_start", "receipt_expiry"];
-    private static readonly string[] Functions = ["check_fence(text, bigint)", "index_tags()", "mark_unindexed()", "refuse_earlier_build()"];
+    private static readonly string[] Functions =
+        ["check_fence(text, bigint)", "index_tags()", "mark_unindexed()", "refuse_earlier_build()"];
     private static readonly string[] Triggers =
     [
         "record_tag_insert", "record_tag_update", "record_tag_delete", "refuse_earlier_build",

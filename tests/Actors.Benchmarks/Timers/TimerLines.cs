@@ -27,7 +27,7 @@ internal static class TimerLines
     internal static async Task RunAsync(BenchOptions options, CancellationToken cancellationToken)
     {
         await using var database = await PostgresBench.StartAsync(options.AdoNet, cancellationToken);
-        await using var silo = await BenchSilo.StartAsync(database, options.AdoNet, actors => actors.AddEntity<Bell>(), cancellationToken);
+        await using var silo = await BenchSilo.StartAsync(database, options.AdoNet, cancellationToken, actors => actors.AddEntity<Bell>());
         var pending = options.Records ?? 1_000_000;
         await AddPendingAsync(database, silo, pending, cancellationToken);
         await MeasureIdleAsync(database, silo, pending, cancellationToken);
