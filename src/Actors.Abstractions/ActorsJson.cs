@@ -20,7 +20,7 @@ public static class ActorsJson
 
     /// <summary>
     /// The options for stored values. Builds before and after this one read them too, so unknown members are ignored and missing ones get
-    /// their default.
+    /// their default. Entities, sagas and subscribers also check that this loses nothing.
     /// </summary>
     public static JsonSerializerOptions Stored { get; } = CreateStored();
 

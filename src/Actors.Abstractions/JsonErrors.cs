@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Actors.Contracts;
 using Actors.Input;
 
 namespace Actors;
@@ -22,6 +23,15 @@ public static class JsonErrors
         if (exception is HiddenSecretException) return $"The value at {exception.Path} is invalid. {exception.Message}";
         try
         {
+            json = StoredJson.Modernize(json, type);
+        }
+        catch (JsonException contradiction)
+        {
+            return contradiction.Message;
+        }
+
+        try
+        {
             using var document = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = ActorsJson.DepthMax, AllowDuplicateProperties = false });
             return ExplainMembers(what, document.RootElement, ActorsJson.Options.GetTypeInfo(type), exception.Path);
         }
@@ -41,7 +51,8 @@ public static class JsonErrors
         ArgumentNullException.ThrowIfNull(state);
         ArgumentNullException.ThrowIfNull(exception);
         return new JsonException(
-            $"The stored value at '{exception.Path ?? "$"}' does not match {state.Name}. Members that are stored must keep their type: restore it, and add a member with another name.",
+            $"The stored value at '{exception.Path ?? "$"}' does not match {state.Name}. "
+            + "Members that are stored must keep their type: restore it, or convert the value in IUpgradable.Upgrade.",
             exception.Path, exception.LineNumber, exception.BytePositionInLine, exception);
     }
 

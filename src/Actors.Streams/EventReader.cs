@@ -1,4 +1,4 @@
-using System.Text.Json;
+using Actors.Contracts;
 using Actors.Feed;
 using Actors.Records;
 using Microsoft.Extensions.Logging;
@@ -8,7 +8,7 @@ namespace Actors.Streams;
 /// <summary>Reads one event for a grain that wants a type. The methods return null if the event is not for the grain.</summary>
 internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogger logger)
 {
-    private bool HasWantedName => WireNames.Of(wanted) == received.Type;
+    private bool HasWantedName => IsNamed(received.Type);
 
     /// <summary>Reads an event whose publisher has recorded its type.</summary>
     /// <param name="exactName">The type in the envelope, or null if the event's name identifies it.</param>
@@ -17,9 +17,9 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
     {
         var published = exactName is null ? EventTypes.FindDefault(received.Type) : Type.GetType(exactName);
         if (published is null) return ReadMoved(exactName is null ? received.Type : EventTypes.ShortNameOf(exactName));
-        if (EventTypes.AreRelated(wanted, published)) return Read(published, ActorsJson.Stored);
+        if (EventTypes.AreRelated(wanted, published)) return Read(published);
         if (!HasWantedName) return null;
-        if (EventTypes.IsCopy(wanted, published)) return Read(wanted, ActorsJson.Stored);
+        if (EventTypes.IsCopy(wanted, published)) return Read(wanted);
         LogNamesake(received.Id, published, wanted);
         return null;
     }
@@ -28,7 +28,7 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
     internal object? ReadUntyped()
     {
         if (wanted == typeof(object)) return received;
-        if (HasWantedName) return Read(wanted, ActorsJson.Stored);
+        if (HasWantedName) return Read(wanted);
         var relatives = EventTypes.FindRelatives(wanted, received.Type);
         if (relatives is [var only]) return ReadOrSkip(only);
 
@@ -41,11 +41,11 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
     /// <summary>This silo lacks the published type: it has moved, the grain has a copy of it, or it belongs to a newer build.</summary>
     private object? ReadMoved(string name)
     {
-        if (WireNames.Of(wanted) == name) return Read(wanted, ActorsJson.Stored);
+        if (IsNamed(name)) return Read(wanted);
         var relatives = EventTypes.FindRelatives(wanted, name);
 
         // Strictly, because only its members show that this is the same type.
-        if (relatives is [var only]) return Read(only, ActorsJson.Options);
+        if (relatives is [var only]) return ReadStrictly(only);
         if (relatives.Length > 1)
         {
             throw new InvalidOperationException(
@@ -57,10 +57,12 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
             throw new InvalidOperationException($"This silo has no type for the event '{name}'. Deploy it, or read it as a FeedEvent.");
         }
 
-        if (HasWantedName) return Read(wanted, ActorsJson.Stored);
+        if (HasWantedName) return Read(wanted);
         if (!wanted.IsSealed) WarnOfSkip(null);
         return null;
     }
+
+    private bool IsNamed(string name) => WireNames.Of(wanted) == name || Declarations.FormerNamesOf(wanted).Contains(name);
 
     private static bool IsKnown(string name) => EventTypes.FindDefault(name) is not null;
 
@@ -68,7 +70,7 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
     {
         try
         {
-            return Read(type, ActorsJson.Stored);
+            return Read(type);
         }
         catch (Exception exception)
         {
@@ -78,7 +80,9 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
         }
     }
 
-    private object Read(Type type, JsonSerializerOptions options) => SecretJson.Read(received.Data, type, options)
+    private object Read(Type type) => StoredJson.Default.Read(received.Data, type).Value;
+
+    private object ReadStrictly(Type type) => SecretJson.Read(received.Data, type, ActorsJson.Options)
         ?? throw new InvalidOperationException($"The data of the event '{received.Type}' is null. Read it as a FeedEvent.");
 
     private void WarnOfSkip(Exception? cause) => LogSkipped(received.Id, received.Type, TypeNames.Full(wanted), cause);

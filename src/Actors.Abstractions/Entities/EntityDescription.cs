@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Actors.Contracts;
 
 namespace Actors.Entities;
 
@@ -46,28 +47,19 @@ public sealed record EntityDescription
         init => _timers = value;
     }
 
-    /// <summary>Reads the state. Unknown members are ignored, and missing ones get their default.</summary>
+    /// <summary>Reads the state. Unknown members are ignored, and missing ones that are not required get their default.</summary>
     /// <typeparam name="TState">The type of the state, as in <see cref="Entity{TState}"/>.</typeparam>
-    /// <exception cref="JsonException">The state does not match <typeparamref name="TState"/>.</exception>
+    /// <exception cref="JsonException">The state does not match <typeparamref name="TState"/>, or a member seems renamed.</exception>
     public EntityDescription<TState> As<TState>()
         where TState : class
-    {
-        try
+        => new()
         {
-            return new()
-            {
-                Id = Id,
-                Version = Version,
-                State = ActorsJson.ReadStored<TState>(State),
-                Tags = Tags,
-                UpdatedAt = UpdatedAt,
-                ExpiresAt = ExpiresAt,
-                Timers = Timers,
-            };
-        }
-        catch (JsonException exception)
-        {
-            throw JsonErrors.Misfit(typeof(TState), exception);
-        }
-    }
+            Id = Id,
+            Version = Version,
+            State = StoredJson.Default.Read<TState>(State),
+            Tags = Tags,
+            UpdatedAt = UpdatedAt,
+            ExpiresAt = ExpiresAt,
+            Timers = Timers,
+        };
 }

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Actors.Contracts;
 
 namespace Actors.Records;
 
@@ -16,6 +17,7 @@ internal sealed class JsonRoundTrip
 
     private readonly JsonSerializerOptions _options;
     private readonly HashSet<(Type Type, string? Place)> _seen = [];
+    private readonly HashSet<Type> _declaring = [];
     private readonly List<string> _faults = [];
 
     private JsonRoundTrip(JsonSerializerOptions options) => _options = options;
@@ -38,6 +40,11 @@ internal sealed class JsonRoundTrip
         }
 
         if (Describe(type, place) is not { } info) return;
+        foreach (var declaring in new[] { type, info.KeyType }.OfType<Type>().Where(_declaring.Add))
+        {
+            _faults.AddRange(Declarations.Explain(declaring));
+        }
+
         switch (info.Kind)
         {
             case JsonTypeInfoKind.Object when _seen.Add((type, null)):

@@ -1,4 +1,5 @@
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.Feed;
 
 namespace Actors.Subscriptions;
@@ -61,7 +62,8 @@ public sealed class SubscriberOptions
         where TEntity : class
         where TEvent : notnull
     {
-        _events.Add((TargetAttribute.KindOf(typeof(TEntity)), WireNames.Of(typeof(TEvent)), typeof(TEvent)));
+        var names = Declarations.FormerNamesOf(typeof(TEvent)).Prepend(WireNames.Of(typeof(TEvent)));
+        foreach (var name in names) _events.Add((TargetAttribute.KindOf(typeof(TEntity)), name, typeof(TEvent)));
         return this;
     }
 
@@ -107,6 +109,18 @@ public sealed class SubscriberOptions
 
     private EventSelection FilterOf(string kind, string? type) => new(kind, type is null ? [] : [type], KeyPrefix);
 
+    private string? ExplainDeclarations()
+    {
+        var typed = _events.Where(chosen => chosen.Data is not null).Distinct().ToList();
+        foreach (var (kind, name, data) in typed.Where(chosen => chosen.Type != WireNames.Of(chosen.Data!)))
+        {
+            var rival = typed.Find(other => (other.Kind, other.Type) == (kind, name) && other.Data != data).Data;
+            if (rival is not null) return $"The events {data!.Name} and {rival.Name} both claim the name '{name}'. Remove a [WasNamed]";
+        }
+
+        return typed.SelectMany(chosen => Declarations.ExplainAll(chosen.Data!)).FirstOrDefault();
+    }
+
     internal void Check(string name)
     {
         if (SubscriptionRules.ValidateName(name) is { } wrong) throw new ArgumentException(wrong.Detail);
@@ -116,6 +130,7 @@ public sealed class SubscriberOptions
         }
 
         if (SubscriptionRules.Validate(Selection) is { } invalid) throw new ArgumentException($"The subscriber '{name}': {invalid.Detail}");
+        if (ExplainDeclarations() is { } contradiction) throw new ArgumentException($"The subscriber '{name}': {contradiction}.");
         if (Attempts is < 1 or > 100) throw new ArgumentException($"The subscriber '{name}' has {Attempts} attempts. Use 1 to 100.");
         if (Timeout < TimeSpan.FromMilliseconds(100) || Timeout > TimeSpan.FromHours(1))
         {

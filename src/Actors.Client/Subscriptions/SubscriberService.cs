@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Actors.Calls;
+using Actors.Contracts;
 using Actors.Feed;
 using Actors.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -47,8 +48,7 @@ internal sealed class SubscriberService : BackgroundService
         foreach (var received in events)
         {
             if (!_options.TryFind(received, out var type)) continue;
-            var data = (type is null ? JsonElement.Parse(SecretJson.Reveal(received.Data)) : SecretJson.Read(received.Data, type, ActorsJson.Stored))
-                ?? throw new JsonException($"The data of event {received.Id} is null.");
+            var data = type is null ? JsonElement.Parse(SecretJson.Reveal(received.Data)) : StoredJson.Default.Read(received.Data, type).Value;
             contexts.Add(new EventContext(_name, received, data, term, _calls));
         }
 

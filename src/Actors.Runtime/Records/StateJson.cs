@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Actors.Contracts;
 
 namespace Actors.Records;
 
@@ -12,6 +13,9 @@ namespace Actors.Records;
 internal static class StateJson
 {
     internal static JsonSerializerOptions Options { get; } = Create();
+
+    /// <summary>Reads users' states, which another build may have written.</summary>
+    internal static StoredJson Checked { get; } = new(Options);
 
     private static JsonSerializerOptions Whole { get; } = new(Options) { DefaultIgnoreCondition = JsonIgnoreCondition.Never };
 
@@ -35,7 +39,7 @@ internal static class StateJson
         }
     }
 
-    internal static T Read<T>(string json) => (T?)SecretJson.Read(json, typeof(T), Options)
+    internal static T Read<T>(string json) => (T?)SecretJson.ReadCurrent(json, typeof(T), Options)
         ?? throw new JsonException("The stored state is null.");
 
     private static JsonSerializerOptions Create()

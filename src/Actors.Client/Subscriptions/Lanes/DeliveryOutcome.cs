@@ -27,6 +27,9 @@ internal abstract record DeliveryOutcome
         internal static Failed From(Exception exception) => exception switch
         {
             OutageException outage => new(outage.Message, IsOutage: true, outage.RetryAfter) { Cause = exception },
+
+            // The event is not the cause, and must take effect when a build can read its target.
+            ActorsException { Code: ActorsErrorCode.StateUnreadable } => new(exception.Message, IsOutage: true) { Cause = exception },
             ActorsException refused => new(refused.Message, refused.IsTransient) { Cause = exception },
 
             // Other messages may need their type, such as that of a missing key.

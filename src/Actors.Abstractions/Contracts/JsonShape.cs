@@ -1,0 +1,146 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Actors.Records;
+
+namespace Actors.Contracts;
+
+/// <summary>The form that a type has in JSON, with what the type declares about its earlier forms.</summary>
+internal sealed class JsonShape
+{
+    private static readonly ConcurrentDictionary<Type, JsonShape> Known = new();
+
+    private readonly JsonTypeInfo? _info;
+    private readonly Lazy<bool> _hasDeclarations;
+    private readonly Lazy<bool> _needsWalk;
+
+    private JsonShape(Type type)
+    {
+        Type = type;
+        _info = Describe(type);
+        Kind = _info?.Kind ?? JsonTypeInfoKind.None;
+        var isObject = Kind == JsonTypeInfoKind.Object;
+        Members = isObject ? [.. _info!.Properties.Where(member => !member.IsExtensionData).Select(MemberShape.Of)] : [];
+        Removed = [.. type.GetCustomAttributes<RemovedMemberAttribute>().SelectMany(removed => SpellingsOf(removed.Name))];
+        HasExtensionData = isObject && _info!.Properties.Any(member => member.IsExtensionData);
+        Upgrade = isObject && type.IsAssignableTo(typeof(IUpgradable)) ? UpgradeOf(type) : null;
+        Values = type.IsEnum ? new EnumShape(type) : null;
+        _hasDeclarations = new(() => Reachable().Any(shape => shape.Declares));
+        _needsWalk = new(() => Reachable().Any(shape => shape.EscapesSerializer));
+    }
+
+    internal Type Type { get; }
+
+    internal string Name => TypeNames.Of(Type);
+
+    /// <summary><see cref="JsonTypeInfoKind.None"/> for single values, and for types with a converter, which is trusted.</summary>
+    internal JsonTypeInfoKind Kind { get; }
+
+    internal ImmutableArray<MemberShape> Members { get; }
+
+    /// <summary>The names of the members that were removed.</summary>
+    internal ImmutableHashSet<string> Removed { get; }
+
+    /// <summary>Whether the type itself keeps unknown members.</summary>
+    internal bool HasExtensionData { get; }
+
+    internal Action<JsonObject>? Upgrade { get; }
+
+    /// <summary>The values of an enum; null for other types.</summary>
+    internal EnumShape? Values { get; }
+
+    /// <summary>The items of a list, or the values of a dictionary.</summary>
+    internal JsonShape Item => Of(ItemType);
+
+    internal Type ItemType => _info!.ElementType!;
+
+    /// <summary>The keys of a dictionary.</summary>
+    internal JsonShape Key => Of(_info!.KeyType!);
+
+    /// <summary>The member that names the derived type; null if the type is not polymorphic.</summary>
+    internal string? Discriminator => _info?.PolymorphismOptions?.TypeDiscriminatorPropertyName;
+
+    /// <summary>The derived types that can be read, with the values of their discriminators.</summary>
+    internal IEnumerable<(string Name, JsonShape Shape)> Derived
+        => from derived in _info?.PolymorphismOptions?.DerivedTypes ?? []
+           where derived.TypeDiscriminator is not null
+           select ($"{derived.TypeDiscriminator}", Of(derived.DerivedType));
+
+    /// <summary>Whether the type, or one that it contains, declares anything about earlier forms.</summary>
+    internal bool HasDeclarations => _hasDeclarations.Value;
+
+    /// <summary>Whether a text can need changes although the strict serializer reads it.</summary>
+    internal bool NeedsWalk => _needsWalk.Value;
+
+    /// <summary>Whether the last text differed from the type. It only saves the next reader an exception.</summary>
+    internal bool DifferedLast { get; set; }
+
+    private bool Declares
+        => Upgrade is not null || !Removed.IsEmpty || Values?.HasFormerNames is true || Members.Any(member => !member.FormerNames.IsEmpty);
+
+    private bool EscapesSerializer
+        => Upgrade is not null || (HasExtensionData && Declares) || _info?.UnmappedMemberHandling == JsonUnmappedMemberHandling.Skip;
+
+    internal static JsonShape Of(Type type)
+        => Known.GetOrAdd(type, static type => Nullable.GetUnderlyingType(type) is { } value ? Of(value) : new JsonShape(type));
+
+    /// <summary>A declared name may be that of C# or that of JSON.</summary>
+    internal static IEnumerable<string> SpellingsOf(string? name)
+        => string.IsNullOrEmpty(name) ? [""] : new[] { name, JsonNamingPolicy.CamelCase.ConvertName(name) }.Distinct();
+
+    internal MemberShape? Find(string name)
+    {
+        foreach (var member in Members)
+        {
+            if (member.Name == name) return member;
+        }
+
+        return null;
+    }
+
+    private static JsonTypeInfo? Describe(Type type)
+    {
+        try
+        {
+            return ActorsJson.Options.GetTypeInfo(type);
+        }
+        catch (Exception exception) when (exception is InvalidOperationException or NotSupportedException or ArgumentException)
+        {
+            // Reading a value of the type reports this.
+            return null;
+        }
+    }
+
+    private static Action<JsonObject> UpgradeOf(Type type) => typeof(JsonShape)
+        .GetMethod(nameof(CallUpgrade), BindingFlags.NonPublic | BindingFlags.Static)!
+        .MakeGenericMethod(type)
+        .CreateDelegate<Action<JsonObject>>();
+
+    private static void CallUpgrade<T>(JsonObject stored)
+        where T : IUpgradable
+        => T.Upgrade(stored);
+
+    /// <summary>This shape and all that it contains.</summary>
+    internal HashSet<JsonShape> Reachable()
+    {
+        HashSet<JsonShape> found = [this];
+        var open = new Stack<JsonShape>(found);
+        while (open.TryPop(out var shape))
+        {
+            foreach (var part in shape.Parts().Where(found.Add)) open.Push(part);
+        }
+
+        return found;
+    }
+
+    private IEnumerable<JsonShape> Parts() => Kind switch
+    {
+        JsonTypeInfoKind.Enumerable => [Item],
+        JsonTypeInfoKind.Dictionary => [Key, Item],
+        _ => Members.Select(member => member.Shape).OfType<JsonShape>().Concat(Derived.Select(derived => derived.Shape)),
+    };
+}

@@ -1,0 +1,189 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Actors.Contracts;
+
+/// <summary>What a text is, which decides how it may differ from its type.</summary>
+internal enum JsonOrigin
+{
+    Unknown = 0,
+
+    /// <summary>A caller's text. Only the declarations are applied; the serializer checks the rest.</summary>
+    Request = 1,
+
+    /// <summary>The response of another service, in which unknown and absent members are normal.</summary>
+    Response = 2,
+
+    /// <summary>A stored value that is only read, so that its unknown members stay in the store.</summary>
+    Stored = 3,
+
+    /// <summary>A stored value that will be replaced, so that its unknown members must be kept.</summary>
+    State = 4,
+}
+
+/// <summary>Brings one JSON value into the form of its type. README.md has the rules. It throws <see cref="JsonException"/> to refuse.</summary>
+internal sealed class JsonWalk(JsonOrigin origin)
+{
+    /// <summary>Whether the value was changed, or has other members than its type.</summary>
+    internal bool Differs { get; private set; }
+
+    /// <summary>Changes a value in place, or returns another one.</summary>
+    internal (JsonNode? Value, KeptMembers? Kept) Run(JsonNode? value, JsonShape shape) => Visit(value, shape, new Place("$"));
+
+    private (JsonNode? Value, KeptMembers? Kept) Visit(JsonNode? value, JsonShape shape, Place place)
+    {
+        var hasParts = shape.Kind != JsonTypeInfoKind.None || shape.Values is not null;
+        if (hasParts && SecretNodes.IsMark(value))
+        {
+            // The serializer reads a secret with and without its mark, and the type decides whether it is written with one.
+            Differs |= !place.IsSecret;
+            return Visit(SecretNodes.Open(value)?.DeepClone(), shape, place with { IsSecret = true });
+        }
+
+        return (value, shape.Kind) switch
+        {
+            (JsonObject members, JsonTypeInfoKind.Object) => (value, VisitObject(members, shape, place)),
+            (JsonObject entries, JsonTypeInfoKind.Dictionary) => (value, VisitDictionary(entries, shape, place)),
+            (JsonArray items, JsonTypeInfoKind.Enumerable) => (VisitList(items, shape, place), null),
+            (JsonValue text, _) when shape.Values is not null => (VisitEnum(text, shape, place), null),
+            _ => (value, null),
+        };
+    }
+
+    private KeptMembers? VisitObject(JsonObject stored, JsonShape declared, Place place)
+    {
+        Upgrade(stored, declared, place);
+        var shape = FindDerived(stored, declared, place);
+        if (shape != declared) Upgrade(stored, shape, place);
+        foreach (var removed in shape.Removed.Where(name => shape.Find(name) is null)) Differs |= stored.Remove(removed);
+        foreach (var member in shape.Members) Rename(stored, member, place);
+
+        var unknown = stored
+            .Where(member => !shape.HasExtensionData && member.Key != declared.Discriminator && shape.Find(member.Key) is null)
+            .ToDictionary();
+        if (origin != JsonOrigin.Request) Check(stored, unknown, shape, place);
+
+        var below = new Dictionary<string, KeptMembers>();
+        foreach (var member in shape.Members)
+        {
+            if (member.Shape is not { } part) continue;
+            var inner = place with { Path = $"{place.Path}.{member.Name}", IsSecret = place.IsSecret || member.IsSecret };
+            if (VisitChild(stored, member.Name, part, inner) is { } kept) below.Add(member.Name, kept);
+        }
+
+        if (origin != JsonOrigin.State || place.IsInList || unknown.Count + below.Count == 0) return null;
+        var own = unknown.ToDictionary(member => member.Key, member => member.Value?.DeepClone());
+        return new KeptMembers(own, below) { Discriminator = declared.Discriminator is { } name ? (name, stored[name]?.ToString()) : null };
+    }
+
+    private KeptMembers? VisitChild(JsonObject parent, string name, JsonShape shape, Place place)
+    {
+        if (parent[name] is not { } child) return null;
+        var (value, kept) = Visit(child, shape, place);
+        if (value != child) parent[name] = value;
+        return kept;
+    }
+
+    private KeptMembers? VisitDictionary(JsonObject entries, JsonShape shape, Place place)
+    {
+        var below = new Dictionary<string, KeptMembers>();
+        foreach (var stored in entries.Select(entry => entry.Key).ToList())
+        {
+            var key = shape.Key.Values is null ? stored : ReadEnum(stored, shape.Key, place);
+            if (key != stored)
+            {
+                entries.Remove(stored, out var value);
+                if (!entries.TryAdd(key, value)) throw Misfits.TwoNames(place.Path, stored, key);
+            }
+
+            var inner = place with { Path = place.IsSecret ? $"{place.Path}.*" : $"{place.Path}.{key}" };
+            if (VisitChild(entries, key, shape.Item, inner) is { } kept) below.Add(key, kept);
+        }
+
+        return below.Count == 0 ? null : new KeptMembers(new Dictionary<string, JsonNode?>(), below);
+    }
+
+    private JsonArray VisitList(JsonArray items, JsonShape shape, Place place)
+    {
+        var item = shape.Item;
+        if (item is { Kind: JsonTypeInfoKind.None, Values: null }) return items;
+        for (var i = 0; i < items.Count; i++)
+        {
+            var (value, _) = Visit(items[i], item, place with { Path = $"{place.Path}[{i}]", IsInList = true });
+            if (value != items[i]) items[i] = value;
+        }
+
+        return items;
+    }
+
+    private JsonValue VisitEnum(JsonValue value, JsonShape shape, Place place)
+    {
+        if (!value.TryGetValue<string>(out var stored)) return value;
+        var current = ReadEnum(stored, shape, place);
+        return current == stored ? value : JsonValue.Create(current);
+    }
+
+    private string ReadEnum(string stored, JsonShape shape, Place place)
+    {
+        var renamed = shape.Values!.Rename(stored);
+        var current = origin == JsonOrigin.Request ? renamed : shape.Values.Normalize(renamed);
+        Differs |= current != stored;
+        return current ?? throw Misfits.UnknownValue(place.Path, place.IsSecret ? SecretJson.Hidden : stored, shape);
+    }
+
+    private void Upgrade(JsonObject stored, JsonShape shape, Place place)
+    {
+        if (shape.Upgrade is not { } upgrade) return;
+        Differs = true;
+        try
+        {
+            SecretNodes.ChangeRevealed(stored, upgrade);
+        }
+        catch (Exception exception)
+        {
+            throw Misfits.UpgradeFailed(place.Path, shape, exception);
+        }
+    }
+
+    private JsonShape FindDerived(JsonObject stored, JsonShape declared, Place place)
+    {
+        if (declared.Discriminator is not { } discriminator) return declared;
+
+        // An upgrade may have added it, and the serializer needs it first.
+        if (declared.Upgrade is not null && stored.Remove(discriminator, out var added)) stored.Insert(0, discriminator, added);
+        var name = stored[discriminator]?.ToString();
+        if (declared.Derived.FirstOrDefault(derived => derived.Name == name).Shape is { } found) return found;
+
+        var isBase = name is null && !declared.Type.IsAbstract;
+        if (isBase || origin is JsonOrigin.Request or JsonOrigin.Response) return declared;
+        throw Misfits.UnknownType(place.Path, name, declared);
+    }
+
+    private void Rename(JsonObject stored, MemberShape member, Place place)
+    {
+        foreach (var former in member.FormerNames)
+        {
+            if (!stored.Remove(former, out var value)) continue;
+            Differs = true;
+            if (stored[member.Name] is not { } current) stored[member.Name] = value;
+            else if (value is not null && !JsonNode.DeepEquals(value, current)) throw Misfits.TwoNames(place.Path, former, member.Name);
+        }
+    }
+
+    private void Check(JsonObject stored, Dictionary<string, JsonNode?> unknown, JsonShape shape, Place place)
+    {
+        var lacking = shape.Members.Where(member => member.IsRead && member.IsAlwaysWritten && !stored.ContainsKey(member.Name)).ToList();
+        Differs |= unknown.Count + lacking.Count > 0;
+
+        // An unknown member that is null loses nothing.
+        var strangers = unknown.Where(member => SecretNodes.Open(member.Value) is not null).Select(member => member.Key).ToList();
+        var hasStrangers = strangers.Count > 0 && origin != JsonOrigin.Response;
+        if (hasStrangers && lacking.Count > 0) throw Misfits.Renamed(place.Path, strangers, lacking, shape);
+        if (lacking.Find(member => member.IsRequired) is { } required) throw Misfits.Missing(place.Path, required, shape);
+        if (hasStrangers && origin == JsonOrigin.State && place.IsInList) throw Misfits.InList(place.Path, strangers[0], shape);
+    }
+
+    /// <summary>Where a value is. Items of a list have no identity, so nothing can be kept for them.</summary>
+    private readonly record struct Place(string Path, bool IsInList = false, bool IsSecret = false);
+}

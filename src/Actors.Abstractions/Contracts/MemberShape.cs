@@ -1,0 +1,74 @@
+using System.Collections.Immutable;
+using System.Reflection;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Actors.Contracts;
+
+/// <summary>A member of an object in JSON.</summary>
+internal sealed record MemberShape
+{
+    /// <summary>The name in JSON.</summary>
+    internal required string Name { get; init; }
+
+    /// <summary>The name in C#.</summary>
+    internal required string CodeName { get; init; }
+
+    internal required Type Type { get; init; }
+
+    internal required ImmutableArray<string> FormerNames { get; init; }
+
+    /// <summary>Whether its value is restored. Computed and ignored members are not.</summary>
+    internal required bool IsRead { get; init; }
+
+    internal required bool IsWritten { get; init; }
+
+    /// <summary>Whether this build writes it with every value, so that a text without it comes from another build.</summary>
+    internal required bool IsAlwaysWritten { get; init; }
+
+    /// <summary>Whether a text without it must be refused. Members that may be null never are: 0.1.0 left out all nulls.</summary>
+    internal required bool IsRequired { get; init; }
+
+    internal required bool IsSecret { get; init; }
+
+    internal required bool HasConverter { get; init; }
+
+    /// <summary>The form of its value; null if that is not read, or only its converter knows it.</summary>
+    internal JsonShape? Shape => IsRead && !HasConverter ? JsonShape.Of(Type) : null;
+
+    internal static MemberShape Of(JsonPropertyInfo member)
+    {
+        var declared = (MemberInfo)member.AttributeProvider!;
+        var condition = declared.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition ?? JsonIgnoreCondition.Never;
+        var isAlwaysWritten = member.Get is not null && condition is JsonIgnoreCondition.Never or JsonIgnoreCondition.WhenReading;
+        var mayBeNull = member.AssociatedParameter?.IsNullable ?? member.IsSetNullable;
+        return new MemberShape
+        {
+            Name = member.Name,
+            CodeName = declared.Name,
+            Type = member.PropertyType,
+            FormerNames = [.. FormerNamesOf(member, declared)],
+            IsRead = member.Set is not null || (member.AssociatedParameter is not null && condition != JsonIgnoreCondition.Always),
+            IsWritten = member.Get is not null,
+            IsAlwaysWritten = isAlwaysWritten,
+            IsRequired = member.IsRequired && isAlwaysWritten && !mayBeNull,
+            IsSecret = SecretJson.IsSecret(member),
+            HasConverter = declared.IsDefined(typeof(JsonConverterAttribute)),
+        };
+    }
+
+    // In a positional record, the parameter has the attribute.
+    private static IEnumerable<string> FormerNamesOf(JsonPropertyInfo member, MemberInfo declared)
+    {
+        var parameters = declared.DeclaringType!.GetConstructors()
+            .SelectMany(constructor => constructor.GetParameters())
+            .Where(parameter => string.Equals(parameter.Name, declared.Name, StringComparison.OrdinalIgnoreCase))
+            .Append(member.AssociatedParameter?.AttributeProvider as ParameterInfo)
+            .SelectMany(parameter => parameter?.GetCustomAttributes<WasNamedAttribute>() ?? []);
+        return declared.GetCustomAttributes<WasNamedAttribute>()
+            .Concat(parameters)
+            .SelectMany(former => JsonShape.SpellingsOf(former.Name))
+            .Where(name => name != member.Name)
+            .Distinct();
+    }
+}

@@ -1,0 +1,60 @@
+using System.Text.Json;
+
+namespace Actors.Contracts;
+
+/// <summary>The reasons why a stored value does not fit its type. Each says what to declare.</summary>
+internal static class Misfits
+{
+    private const int NamesMax = 4;
+
+    internal static JsonException Renamed(string path, List<string> unknown, List<MemberShape> lacking, JsonShape shape) => At(
+        path,
+        $"has {List(unknown)}, which {shape.Name} does not have, and lacks {List([.. lacking.Select(member => member.Name)])}. "
+        + $"After a rename, put [WasNamed(\"{unknown[0]}\")] on {(lacking is [var only] ? only.CodeName : "the new member")}. "
+        + $"After a removal, put [RemovedMember(\"{unknown[0]}\")] on {shape.Name}.");
+
+    internal static JsonException Missing(string path, MemberShape member, JsonShape shape) => At(
+        path,
+        $"lacks '{member.Name}', which {shape.Name} requires. Give {member.CodeName} a default value, or set it in IUpgradable.Upgrade.");
+
+    internal static JsonException InList(string path, string unknown, JsonShape shape) => At(
+        path,
+        $"has '{unknown}', which {shape.Name} does not have. It cannot be kept in a list. "
+        + $"Deploy the build that has it, or put [RemovedMember(\"{unknown}\")] on {shape.Name}.");
+
+    internal static JsonException UnknownValue(string path, string value, JsonShape shape) => At(
+        path,
+        $"has '{value}', which is no value of {shape.Name}. "
+        + $"Put [WasNamed(\"{value}\")] on the value that replaces it, or deploy the build that has it.");
+
+    internal static JsonException UnknownType(string path, string? name, JsonShape shape) => At(
+        path,
+        name is null
+            ? $"lacks '{shape.Discriminator}', which {shape.Name} requires. Set it in IUpgradable.Upgrade."
+            : $"is of the type '{name}', which no [JsonDerivedType] of {shape.Name} names. "
+                + "Deploy the build that has it, or change it in IUpgradable.Upgrade.");
+
+    internal static JsonException TwoNames(string path, string former, string current) => new(
+        $"The value at '{path}' has both '{current}' and its former name '{former}', with different values. "
+        + "Send only one. If it is stored, choose one in IUpgradable.Upgrade.",
+        path,
+        lineNumber: null,
+        bytePositionInLine: null);
+
+    // The exception's own message can quote a secret, so only logs get it.
+    internal static JsonException UpgradeFailed(string path, JsonShape shape, Exception cause) => new(
+        $"{shape.Name}.Upgrade threw {cause.GetType().Name} for the value at '{path}'. It must accept every form that was stored.",
+        path,
+        lineNumber: null,
+        bytePositionInLine: null,
+        cause);
+
+    private static JsonException At(string path, string fault)
+        => new($"The stored value at '{path}' {fault}", path, lineNumber: null, bytePositionInLine: null);
+
+    private static string List(List<string> names)
+    {
+        var shown = string.Join(", ", names.Take(NamesMax).Select(name => $"'{name}'"));
+        return names.Count > NamesMax ? $"{shown} and {names.Count - NamesMax} more" : shown;
+    }
+}
