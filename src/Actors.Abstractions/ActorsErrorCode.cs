@@ -183,6 +183,9 @@ public enum ActorsErrorCode
     /// <summary>Entities may be missing from the result of a query, because their states cannot be read.</summary>
     QueryIncomplete = 93,
 
+    /// <summary>The entity's stored state does not fit its type in this build. The refusal is not stored: repeat the request after a fix.</summary>
+    StateUnreadable = 95,
+
     /// <summary>The schedule can never run, for example because of its cron expression or its time zone.</summary>
     InvalidSchedule = 100,
 

@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Actors.Contracts;
 using Actors.Input;
 
 namespace Actors;
@@ -41,6 +42,12 @@ public static class SecretJson
     public static object? Read(string json, Type type, JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(json);
+        return ReadCurrent(StoredJson.Modernize(json, type), type, options);
+    }
+
+    /// <summary>As <see cref="Read"/>, for a text that has no former names and needs no upgrade.</summary>
+    internal static object? ReadCurrent(string json, Type type, JsonSerializerOptions options)
+    {
         try
         {
             return WholeNumbers.Deserialize(json, type, options);

@@ -76,6 +76,7 @@ public static class Problems
         [ActorsErrorCode.IndexMissing] = new(400, "No index fits the query."),
         [ActorsErrorCode.IndexBuilding] = new(503, "The index is being built.", Retryable: true),
         [ActorsErrorCode.QueryIncomplete] = new(409, "Entities that may match the query cannot be read."),
+        [ActorsErrorCode.StateUnreadable] = new(409, "The stored state does not fit its type.", Retryable: true),
     }.ToFrozenDictionary();
 
     /// <summary>The stable code in kebab case: the error code's name, or the entity's own reason.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Actors.Contracts;
 
 namespace Actors.Sagas;
 
@@ -35,7 +36,7 @@ public class SagaContext<TInput>
     /// </summary>
     /// <exception cref="InvalidOperationException">The step was not done, or does not exist.</exception>
     public TResult Result<TResult>(string step) => _context.Results.TryGetValue(step, out var json)
-        ? SagaDataException.Read<TResult>($"The result of '{step}'", json)
+        ? SagaDataException.Read<TResult>($"The result of '{step}'", json, _context.Responses.Contains(step))
         : throw new InvalidOperationException($"The step '{step}' has no result. It was not done, or it does not exist.");
 }
 
@@ -68,6 +69,9 @@ public sealed record SagaContext(string Id, string Input, ImmutableDictionary<st
 {
     /// <summary>The item that the command is for; null outside of a loop.</summary>
     internal LoopItem? Item { get; init; }
+
+    /// <summary>The steps whose results are responses of other services, in which unknown and absent members are normal.</summary>
+    internal ImmutableHashSet<string> Responses { get; init; } = [];
 }
 
 /// <summary>This silo cannot read what a step needs, such as an input that does not match its type in this build. Another one may be able to.</summary>
@@ -78,11 +82,11 @@ public sealed class SagaDataException : Exception
     {
     }
 
-    internal static T Read<T>(string what, string json)
+    internal static T Read<T>(string what, string json, bool isResponse = false)
     {
         try
         {
-            return ActorsJson.ReadStored<T>(json);
+            return StoredJson.Default.Read<T>(json, isResponse ? JsonOrigin.Response : JsonOrigin.Stored);
         }
         catch (Exception exception) when (exception is JsonException or NotSupportedException)
         {

@@ -12,6 +12,9 @@ internal abstract class EntityCommand
     /// <summary>The user's command.</summary>
     internal abstract object Value { get; }
 
+    /// <summary>Returns a refusal if the handler's type of state cannot read the stored one, or null.</summary>
+    internal virtual Refusal? Validate(EntityValue? state) => null;
+
     /// <summary>Calls the user's handler and validates what it returns. Nothing is changed yet.</summary>
     internal abstract EntityOutcome Handle(string id, EntityValue? state, DateTimeOffset now, ImmutableList<StoredTimer>? timers = null);
 }
@@ -30,6 +33,8 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(TCommand 
 
     internal override object Value => command;
 
+    internal override Refusal? Validate(EntityValue? state) => state?.Validate<TState>();
+
     internal override EntityOutcome Handle(string id, EntityValue? state, DateTimeOffset now, ImmutableList<StoredTimer>? timers = null)
     {
         var context = new EntityContext<TState>(id, state?.As<TState>(), now) { Timers = TimerList.DueTimes(timers) };
@@ -45,7 +50,7 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(TCommand 
             throw new InvalidOperationException($"{typeof(TEntity).Name}.Handle({typeof(TCommand).Name}) returned an invalid result. {fault}");
         }
 
-        var next = result!.State is TState changed ? EntityValue.Of(changed) : null;
+        var next = result!.State is TState changed ? EntityValue.Of(changed, state) : null;
         return new EntityOutcome(result, next, result.Refusal is null ? ActorsJson.Write(result.Reply) : "");
     }
 

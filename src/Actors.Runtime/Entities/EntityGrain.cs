@@ -1,4 +1,5 @@
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.Records;
 using Actors.Security;
 using Actors.Storage;
@@ -40,7 +41,7 @@ internal sealed partial class EntityGrain(
         var reply = EntityRules.Validate(call) is { } wrong ? new CommandReply.Refused(wrong) : await ReadAndExecuteAsync(type, call);
         RetireIfSpent();
         EntityInstruments.Executed(type.Name, OutcomeOf(reply), Time.GetElapsedTime(started));
-        return reply;
+        return UnreadableStates.For(call, reply);
     }
 
     public async Task<EntityReply> DescribeAsync(CancellationToken cancellationToken)
@@ -217,6 +218,7 @@ internal sealed partial class EntityGrain(
     {
         CommandReply.Done { Replayed: true } => "replayed",
         CommandReply.Done => "done",
+        _ when UnreadableStates.IsRefusal(reply) => "unreadable",
         _ => "refused",
     };
 }

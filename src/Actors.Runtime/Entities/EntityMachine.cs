@@ -26,6 +26,7 @@ internal static class EntityMachine
     /// <param name="now">The current time.</param>
     internal static Decision<EntityState, CommandReply> Handle(RecordImage<EntityState> image, EntityState? live, EntityRequest request, Moment now)
     {
+        if (request.Command.Validate(live?.State) is { } unreadable) return Refuse(unreadable);
         var (result, state, body) = request.Command.Handle(request.Id, live?.State, now.Utc, live?.Timers);
         var fences = EntityFences.Add(image.State?.Fences, request.Fence);
         if (result.Change == HandlerChange.Keep || (result.Change == HandlerChange.Remove && live is null))

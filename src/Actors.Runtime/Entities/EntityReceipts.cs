@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.Records;
 using Actors.Storage;
 
@@ -26,7 +27,9 @@ internal static class EntityReceipts
     /// executed. This applies to final refusals, and to every success of a call with a receipt retention.
     /// </summary>
     internal static bool IsFinal(CommandCall call, CommandReply reply)
-        => call.RequestId is not null && (reply is CommandReply.Refused refused ? !call.Retries(refused.Refusal) : call.ReceiptRetention is not null);
+        => call.RequestId is not null
+            && !UnreadableStates.IsRefusal(reply)
+            && (reply is CommandReply.Refused refused ? !call.Retries(refused.Refusal) : call.ReceiptRetention is not null);
 
     /// <summary>Whether the request of a receipt has changed something. A refused or barred request has not.</summary>
     internal static bool HasChanged(StoredReceipt receipt) => Read(receipt) is CommandReply.Done { Unchanged: false };

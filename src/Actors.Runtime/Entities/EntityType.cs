@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Text.Json;
 using Actors.Commands;
 using Actors.Compatibility;
+using Actors.Contracts;
 using Actors.Records;
 
 namespace Actors.Entities;
@@ -21,7 +22,8 @@ internal sealed class EntityType(string name, Type state, EntityLifetime lifetim
     internal EntityTypeDescription Describe() => new(Name, JsonSchemas.Of(state), [.. Commands.Select(command => _commands[command].Describe())]);
 
     internal EntityCommandReader? FindCommand(string command)
-        => _commands.GetValueOrDefault(command) ?? _commands.Values.FirstOrDefault(known => known.LegacyName == command);
+        => _commands.GetValueOrDefault(command) ?? _commands.Values.FirstOrDefault(known => known.LegacyName == command)
+            ?? _commands.Values.FirstOrDefault(known => Declarations.FormerNamesOf(known.CommandType).Contains(command));
 
     /// <summary>Reads a command. Returns null and a refusal if the command is unknown or invalid.</summary>
     internal EntityCommand? Read(string command, string body, out Refusal? refusal)

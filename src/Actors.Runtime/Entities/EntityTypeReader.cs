@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.Entities.Queries;
 using Actors.Records;
 
@@ -44,6 +45,7 @@ internal static class EntityTypeReader
             Require(false, $"has {twice.Count()} commands named '{twice.Key}': {string.Join(" and ", twice.Select(pair => TypeNames.Full(pair[0])))}. Rename all but one");
         }
 
+        foreach (var fault in Declarations.ExplainCommands([.. pairs.Select(pair => pair[0])])) Require(false, fault);
         var explained = new HashSet<string>();
         RequireStorable(state, "a state", StateJson.Options);
         foreach (var pair in pairs)

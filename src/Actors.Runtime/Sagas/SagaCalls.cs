@@ -22,7 +22,7 @@ internal sealed class SagaCalls(
 
     // In a rolling deployment the target may run on a build that does not know the command. It is sent again until one does.
     private static readonly ImmutableArray<ActorsErrorCode> OtherBuild =
-        [ActorsErrorCode.UnknownEntityType, ActorsErrorCode.UnknownCommand, ActorsErrorCode.InvalidCommand];
+        [ActorsErrorCode.UnknownEntityType, ActorsErrorCode.UnknownCommand, ActorsErrorCode.InvalidCommand, ActorsErrorCode.StateUnreadable];
 
     private static readonly ImmutableArray<string> OtherBuildCodes = [.. OtherBuild.Select(code => WireNames.Of(code))];
 
@@ -221,7 +221,7 @@ internal sealed class SagaCalls(
         var responses = context.Results
             .Where(result => SagaPath.StepOf(blueprint.Plan, result.Key).Do == SagaCommand.HttpKind)
             .Select(result => KeyValuePair.Create(result.Key, SecretJson.Reveal(result.Value)));
-        return context with { Results = context.Results.SetItems(responses) };
+        return context with { Results = context.Results.SetItems(responses), Responses = [.. responses.Select(one => one.Key)] };
     }
 
     private CommandCall MakeCall(SagaState state, SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt, SagaCommand command) => new()
