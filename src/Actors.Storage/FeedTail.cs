@@ -34,6 +34,15 @@ internal sealed class FeedTail(IRecordDatabase database, TimeProvider time)
     /// <summary>How long an unfinished commit has held the feed back.</summary>
     internal TimeSpan Held { get; private set; }
 
+    /// <summary>Called when an event shows that the contents of earlier ones are removed, which may be in any database.</summary>
+    internal Action? OnPurge { get; init; }
+
+    /// <summary>Forgets the events in memory.</summary>
+    internal void Forget()
+    {
+        lock (_gate) _recent?.Clear();
+    }
+
     /// <summary>Returns a page from memory, or null if the reader must ask the database.</summary>
     internal async ValueTask<FeedPage?> TryReadAsync(FeedPosition after, FeedFilter filter, int limit, CancellationToken cancellationToken)
     {
@@ -177,7 +186,10 @@ internal sealed class FeedTail(IRecordDatabase database, TimeProvider time)
         {
             var page = await database.ReadFeedAsync(recent.End, Everything, PageSize, CancellationToken.None).ConfigureAwait(false);
             Held = page.Held;
-            lock (_gate) return (page, wasWoken, recent.Add([.. page.Events]));
+            int readers;
+            lock (_gate) readers = recent.Add([.. page.Events]);
+            if (page.Events.Any(added => added.Type is StoreEraser.PurgedType or StoreEraser.CompletedType)) OnPurge?.Invoke();
+            return (page, wasWoken, readers);
         }
         finally
         {

@@ -75,9 +75,12 @@ internal sealed class RecentEvents(FeedPosition start)
 
         _all.Events.AddRange(events);
         _characters += events.Sum(CharactersOf);
-        if (_characters > CharactersMax) DropOldest();
+        if (_characters > CharactersMax) DropOldest(CharactersAfterDrop);
         return woken;
     }
+
+    /// <summary>Drops all events, so that readers who still need some ask the database.</summary>
+    internal void Clear() => DropOldest(charactersLeft: 0);
 
     /// <summary>Returns the page after a position, or null if only the database has it.</summary>
     internal FeedPage? TryRead(FeedPosition after, FeedFilter filter, int limit)
@@ -136,10 +139,10 @@ internal sealed class RecentEvents(FeedPosition start)
         return position == _all.Start || Contains(_dropped, position) || Contains(_droppedEarlier, position);
     }
 
-    private void DropOldest()
+    private void DropOldest(int charactersLeft)
     {
         var through = _all.Start;
-        for (var i = 0; _characters > CharactersAfterDrop; i++)
+        for (var i = 0; _characters > charactersLeft; i++)
         {
             _dropped.Add(through);
             through = _all.Events[i].Position;

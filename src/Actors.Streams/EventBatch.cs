@@ -63,6 +63,8 @@ internal sealed class EventBatch : IBatchContainer
 
     private object? Read(Type wanted)
     {
+        // A grain that resumes at an earlier position reads the feed itself.
+        if (Event.Type == FeedEvent.PurgedType) return null;
         if (wanted != typeof(object) && wanted.IsInstanceOfType(Event)) return Event;
         var reader = new EventReader(Event, wanted, _logger);
         return IsTyped ? reader.ReadTyped(TypeName) : reader.ReadUntyped();

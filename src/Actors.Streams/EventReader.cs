@@ -19,7 +19,9 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
         if (published is null) return ReadMoved(exactName is null ? received.Type : EventTypes.ShortNameOf(exactName));
         if (EventTypes.AreRelated(wanted, published)) return Read(published);
         if (!HasWantedName) return null;
-        if (EventTypes.IsCopy(wanted, published)) return Read(wanted);
+
+        // Both types exist, so members that only one of them has are no sign of a rename.
+        if (EventTypes.IsCopy(wanted, published)) return StoredJson.Default.Read(received.Data, wanted, JsonOrigin.Response).Value;
         LogNamesake(received.Id, published, wanted);
         return null;
     }

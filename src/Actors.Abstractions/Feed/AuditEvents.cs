@@ -14,6 +14,7 @@ public static class AuditEvents
         "event-retried", "event-skipped",
         "leader-broken", "leader-handover-requested", "leader-policy-set",
         "lock-broken", "lock-permits-set", "lock-revoke-requested",
+        "purge-completed",
         "saga-cancelled", "saga-compensation-forced", "saga-defined", "saga-definition-deleted", "saga-paused", "saga-resumed",
         "saga-retried", "saga-signalled", "saga-step-marked-done", "saga-terminated",
         "schedule-created", "schedule-changed", "schedule-deleted", "schedule-paused", "schedule-resumed", "schedule-run-requested",

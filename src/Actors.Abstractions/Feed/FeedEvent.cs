@@ -4,6 +4,9 @@ namespace Actors.Feed;
 [GenerateSerializer, Immutable, Alias("Actors.Feed.FeedEvent")]
 public sealed record FeedEvent
 {
+    /// <summary>The <see cref="Type"/> of an event that a purge has emptied or written. Subscriptions do not deliver such events.</summary>
+    public const string PurgedType = "$purged";
+
     /// <summary>The cursor to resume after this event.</summary>
     [Id(0)]
     public required string Cursor { get; init; }

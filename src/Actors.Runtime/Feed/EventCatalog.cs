@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Erasure;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Subscriptions;
@@ -16,6 +17,7 @@ internal static class EventCatalog
         new(GrainTypes.Entity, Types: [], Part: "type"),
         new(GrainTypes.Lock, ["lock-expired", "lock-overheld", "lock-revoked", "lock-session-ended", .. Audited("lock-")]),
         new(GrainTypes.PartitionGroup, ["member-joined", "member-left", "member-expired", "partitions-assigned", "partitions-revoking"]),
+        new(PurgeRequest.Kind, [.. Audited("purge-")]),
         new(GrainTypes.Role, ["leader-elected", "leader-resigned", "leader-expired", "leader-yield-requested", .. Audited("leader-")]),
         new(
             GrainTypes.Saga,

@@ -5,7 +5,7 @@ namespace Actors.Subscriptions;
 /// <summary>The events of a subscription itself.</summary>
 internal static class SubscriptionEvents
 {
-    private const string DeadLettered = "event-dead-lettered";
+    internal const string DeadLettered = "event-dead-lettered";
 
     internal static RecordEvent Created { get; } = new("subscription-created", new SubscriptionEventData(null));
 

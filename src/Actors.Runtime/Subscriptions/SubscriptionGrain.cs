@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Actors.Erasure;
 using Actors.Feed;
 using Actors.Records;
 using Actors.Storage;
@@ -9,7 +11,7 @@ namespace Actors.Subscriptions;
 /// <summary>Runs <see cref="SubscriptionMachine"/>. It reads and handles no events itself.</summary>
 [Reentrant, GrainType(GrainTypes.Subscription)]
 internal sealed class SubscriptionGrain(IRecordStore store, TimeProvider time, RecordType<SubscriptionState> type, DestinationCheck destinations)
-    : RecordGrain<SubscriptionState>(store, time, type), ISubscriptionGrain
+    : RecordGrain<SubscriptionState>(store, time, type), ISubscriptionGrain, IRereadingGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
 
@@ -74,6 +76,9 @@ internal sealed class SubscriptionGrain(IRecordStore store, TimeProvider time, R
         var unread = await new SubscriptionLagReader(GrainFactory).CountAsync(state, cancellationToken);
         return Describe(state) with { Lag = new SubscriptionMeasure(Key.Key, state, unread, now).Lag };
     }
+
+    public Task RereadAsync(ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken)
+        => Cell.ExecuteAsync((image, _) => PurgedDeliveries.Reread(image, records));
 
     public override Task WakeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Actors.Feed;
 using Actors.Leaders.Partitions;
 using Microsoft.Extensions.Logging;
 
@@ -15,6 +16,11 @@ internal sealed partial class DeliveryRunner(
     internal async Task<DeliveryOutcome> RunAsync(LaneAction.Deliver delivery, IDisposable? permit, CancellationToken abandoned)
     {
         using var held = permit;
+        if (delivery.Events.Any(IsPurged))
+        {
+            delivery = new LaneAction.Deliver([.. delivery.Pending.Where(pending => !IsPurged(pending.Event))], delivery.Kind);
+            if (delivery.Events.Count == 0) return new DeliveryOutcome.Handled();
+        }
 
         // On another thread, because a handler may block.
         var attempt = Task.Run(() => AttemptAsync(delivery, abandoned), CancellationToken.None);
@@ -34,7 +40,7 @@ internal sealed partial class DeliveryRunner(
     {
         if (outcome is DeliveryOutcome.Handled)
         {
-            foreach (var handled in delivery.Events) SubscriberInstruments.Handled(settings.Name, now - handled.At);
+            foreach (var handled in delivery.Events.Where(one => !IsPurged(one))) SubscriberInstruments.Handled(settings.Name, now - handled.At);
         }
 
         if (outcome is not DeliveryOutcome.Failed failed) return;
@@ -46,6 +52,8 @@ internal sealed partial class DeliveryRunner(
         else if (failure is { RetryAt: null }) LogDeadLetter(cause, settings.Name, first.Type, first.Kind, first.Key, first.Id);
         else LogFailed(cause, settings.Name, first.Type, first.Kind, first.Key, first.Id);
     }
+
+    private static bool IsPurged(FeedEvent received) => received.Type == FeedEvent.PurgedType;
 
     private async Task<DeliveryOutcome> AttemptAsync(LaneAction.Deliver delivery, CancellationToken abandoned)
     {

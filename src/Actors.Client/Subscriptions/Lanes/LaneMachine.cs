@@ -152,6 +152,7 @@ internal sealed class LaneMachine
             case DeliveryOutcome.Postponed:
                 _planner.Postpone(delivery, now);
                 break;
+            case DeliveryOutcome.Failed when delivery.Pending.Count > 1 && delivery.Events[0].Type == FeedEvent.PurgedType:
             case DeliveryOutcome.Failed { IsThrottled: false } when delivery.Pending.Count > 1:
                 foreach (var pending in delivery.Pending) pending.IsSuspect = true;
                 break;

@@ -43,7 +43,15 @@ internal sealed class GrainDelivery(string subscription, SubscriptionConfigurati
         var kind = EntityAttribute.KindOf(command.Type);
         var id = command.Id ?? received.Key;
         var body = command.Body ?? received.Data;
-        await EventContext.SendAsync(calls, subscription, received, kind, id, command.Name, body, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await EventContext.SendAsync(calls, subscription, received, kind, id, command.Name, body, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ActorsException exception) when (exception.Code == ActorsErrorCode.Purged)
+        {
+            // An earlier attempt has executed the command. Only its reply is gone.
+        }
+
         return new DeliveryOutcome.Handled();
     }
 
@@ -51,16 +59,29 @@ internal sealed class GrainDelivery(string subscription, SubscriptionConfigurati
     private async Task<DeliveryOutcome> StartAsync(FeedEvent received, CancellationToken cancellationToken)
     {
         var ownTag = $"{EventTagPrefix}{received.Id}";
-        var start = await actors.Sagas.StartAsync(_to.Saga!, received.Key, received.Data, [ownTag], cancellationToken)
-            .ConfigureAwait(false);
-        var startedBy = start.Saga.Tags.FirstOrDefault(IsEventTag);
+        var startedBy = (await StartOrFindAsync(received, ownTag, cancellationToken).ConfigureAwait(false)).FirstOrDefault(IsEventTag);
         if (startedBy is null || startedBy == ownTag) return new DeliveryOutcome.Handled();
 
         return new DeliveryOutcome.Failed(
             "Another event of this key has started the saga, and a key has one saga. Skip this event, and select one that happens once.");
     }
 
-    private static bool IsEventTag(string tag)
+    /// <summary>Returns the tags of the saga.</summary>
+    private async Task<IEnumerable<string>> StartOrFindAsync(FeedEvent received, string tag, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await actors.Sagas.StartAsync(_to.Saga!, received.Key, received.Data, [tag], cancellationToken).ConfigureAwait(false)).Saga.Tags;
+        }
+        catch (ActorsException exception) when (exception.Code == ActorsErrorCode.Purged)
+        {
+            var purged = await actors.Sagas.Get(_to.Saga!, received.Key).DescribeAsync(cancellationToken).ConfigureAwait(false);
+            if (purged.Tags.Any(IsEventTag)) return purged.Tags;
+            throw;
+        }
+    }
+
+    internal static bool IsEventTag(string tag)
         => tag.StartsWith(EventTagPrefix, StringComparison.Ordinal) && Guid.TryParse(tag.AsSpan(EventTagPrefix.Length), out _);
 
     private async Task<DeliveryOutcome> SignalAsync(FeedEvent received, string signal, CancellationToken cancellationToken)

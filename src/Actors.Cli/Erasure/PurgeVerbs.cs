@@ -1,0 +1,26 @@
+using static Actors.Cli.Nouns.Place;
+
+namespace Actors.Cli.Nouns;
+
+/// <summary>The verbs that erase entities and sagas.</summary>
+internal static class PurgeVerbs
+{
+    private static readonly Part Reason = new(Text, "reason", "Why, for the audit event. Leave out personal data.") { Required = true };
+
+    internal static Verb Entity { get; } = new(
+        "purge", "Erases an entity, with the contents of its events, receipts and dead letters.", "POST /entities/{TYPE}/{ID}/purge", Reason);
+
+    internal static Verb Saga { get; } = new(
+        "purge", "Erases the data of a saga that has ended, with its events and receipts.", "POST /sagas/{DEFINITION}/{ID}/purge", Reason);
+
+    internal static Verb Sagas { get; } = new(
+        "purge-all",
+        "Purges all sagas that match and have ended, and counts those that have not.",
+        "POST /sagas/purge",
+        new Part(Query, "tag", "Only sagas with this tag."),
+        new Part(Query, "definition", "Only sagas of this definition."),
+        new Part(Query, "prefix", "Only sagas whose id begins with this."),
+        new Part(Query, "status", "Only sagas with this status.") { Words = ["completed", "compensated", "terminated"] },
+        new Part(Query, "before", "Only sagas that were started before this time, such as 2026-12-21T08:00:00Z.", "startedBefore"),
+        Reason);
+}

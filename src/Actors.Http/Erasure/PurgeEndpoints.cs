@@ -1,0 +1,56 @@
+using Actors.Requests;
+using Actors.Sagas;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+using static Actors.ActorsErrorCode;
+
+namespace Actors.Erasure;
+
+/// <summary>Purges over HTTP.</summary>
+internal static class PurgeEndpoints
+{
+    internal static void MapPurges(this IEndpointRouteBuilder v1)
+    {
+        v1.MapPost("/entities/{type}/{id}/purge", PurgeEntityAsync).WithName("PurgeEntity").WithTags("Entities")
+            .WithSummary("Erases an entity, with the contents of its events, receipts and dead letters.")
+            .ProducesProblems(UnknownEntityType);
+        v1.MapPost("/sagas/{definition}/{id}/purge", PurgeSagaAsync).WithName("PurgeSaga").WithTags("Sagas")
+            .WithSummary("Erases the data of a saga that has ended, with the contents of its events, receipts and dead letters.")
+            .ProducesProblems(ActorsErrorCode.NotFound, SagaNotEnded);
+        v1.MapPost("/sagas/purge", PurgeSagasAsync).WithName("PurgeSagas").WithTags("Sagas")
+            .WithSummary("Purges all sagas that have ended and match the filters of the list. It needs at least one besides the status.")
+            .ProducesProblems(UnknownSagaDefinition, SagaNotEnded);
+    }
+
+    private static Task<Ok<PurgedBody>> PurgeEntityAsync(
+        ActorsClient actors, string type, string id, IdempotencyKey key, OptionalBody<PurgeBody> body, CancellationToken cancellationToken)
+        => AnswerAsync(actors.Entities.PurgeAsync(type, id, OptionsOf(key, body), cancellationToken));
+
+    private static Task<Ok<PurgedBody>> PurgeSagaAsync(
+        ActorsClient actors, string definition, string id, IdempotencyKey key, OptionalBody<PurgeBody> body, CancellationToken cancellationToken)
+        => AnswerAsync(actors.Sagas.Get(definition, id).PurgeAsync(OptionsOf(key, body), cancellationToken));
+
+    private static Task<Ok<PurgedBody>> PurgeSagasAsync(
+        ActorsClient actors, SagaFilter filter, IdempotencyKey key, OptionalBody<PurgeBody> body, CancellationToken cancellationToken)
+        => AnswerAsync(actors.Sagas.PurgeAsync(filter.Request, OptionsOf(key, body), cancellationToken));
+
+    private static PurgeOptions OptionsOf(IdempotencyKey key, OptionalBody<PurgeBody> body)
+        => new() { Reason = body.Value?.Reason, RequestId = key.Value };
+
+    private static async Task<Ok<PurgedBody>> AnswerAsync(Task<PurgeResult> purge)
+    {
+        var result = await purge.ConfigureAwait(false);
+        return TypedResults.Ok(new PurgedBody(result.Purged, result.Unfinished));
+    }
+
+    /// <summary>A purge.</summary>
+    /// <param name="Reason">Why. It is kept in the audit event, so it must have no personal data.</param>
+    internal sealed record PurgeBody(string? Reason = null);
+
+    /// <summary>The result of a purge, which is complete.</summary>
+    /// <param name="Purged">The number of entities or sagas. An entity that did not exist is not counted, but its events and receipts are purged.</param>
+    /// <param name="Unfinished">The number of sagas that match, but were left as they are because they have not ended.</param>
+    internal sealed record PurgedBody(long Purged, long Unfinished);
+}

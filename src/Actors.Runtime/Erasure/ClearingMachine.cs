@@ -1,0 +1,71 @@
+using Actors.Entities;
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Storage;
+using Actors.Subscriptions;
+
+namespace Actors.Erasure;
+
+/// <summary>Decides what stays of a purged record. It builds new states, so that a member that is added later is not copied.</summary>
+internal static class ClearingMachine
+{
+    /// <summary>The tag of purged sagas.</summary>
+    internal const string PurgedTag = "$purged";
+
+    // No input has this hash, so that every build refuses a repeated start.
+    private const string PurgedInput = "purged";
+
+    internal static Refusal SagaPurged { get; } = new(
+        ActorsErrorCode.Purged, "A saga with this id has run, and was purged. It does not start again. Use a new id for a new saga.");
+
+    internal static bool IsPurged(SagaState? saga) => saga?.InputHash == PurgedInput;
+
+    /// <summary>Deletes an entity without reading its state. Its fences stay, because a stale holder may still write.</summary>
+    internal static Decision<EntityState, Clearing> Clear(RecordImage<EntityState> image, Moment now)
+    {
+        var clearing = new Clearing { Version = image.VersionAfter(), Existed = image.State?.IsLive(now.Utc) is true };
+        if (image.State is { Fences: null }) return Decide.Remove<EntityState, Clearing>(clearing);
+
+        // Without a row, an empty one is written: that orders the purge after all earlier commits.
+        var fences = image.State?.Fences;
+        var empty = new EntityState { CreatedAt = now.Utc, UpdatedAt = now.Utc, Fences = fences };
+        var (next, due) = empty.DueOn(now.Utc + (fences is null ? EntityRules.RetentionMin : EntityFences.Retention), now.Utc);
+        return Decide.Write(next, clearing, due: due);
+    }
+
+    /// <summary>Empties a saga that has ended. Its row stays until its retention ends, so that it does not start again.</summary>
+    internal static Decision<SagaState, Clearing> Clear(RecordImage<SagaState> image, Moment now, bool skipsPurged, string id, string? by)
+    {
+        if (image.State is not { } saga || (skipsPurged && IsPurged(saga))) return Decide.Keep<SagaState, Clearing>(new Clearing());
+        if (!saga.IsFinal()) return Decide.Keep<SagaState, Clearing>(new Clearing { IsUnfinished = true });
+
+        var empty = new SagaState
+        {
+            Definition = saga.Definition,
+            DefinitionVersion = saga.DefinitionVersion,
+            PlanHash = saga.PlanHash,
+            Start = saga.Start,
+            Renewals = saga.Renewals,
+            Input = new JsonText("{}"),
+            InputHash = PurgedInput,
+            Status = saga.Status,
+            Direction = saga.Direction,
+            Cursor = saga.Cursor,
+            CallSince = saga.UpdatedAt,
+            StartedAt = saga.StartedAt,
+            UpdatedAt = saga.UpdatedAt,
+            Version = image.VersionAfter(),
+
+            // A subscription recognizes a repeat of the event that has started the saga by its tag.
+            Tags = [PurgedTag, .. saga.Tags.Where(GrainDelivery.IsEventTag).Take(1)],
+        };
+        var nonces = Enumerable.Range(0, saga.Renewals + 1).Select(renewal => saga.Start - renewal);
+        var clearing = new Clearing
+        {
+            Version = image.VersionAfter(),
+            Existed = true,
+            Steps = [.. nonces.Select(nonce => ReceiptMarks.OfSaga(SagaKeys.Do(saga.Definition, id, nonce, "any"))!)],
+        };
+        return Decide.Write(empty.AddHistory(now, "purge", "accepted", by: by), clearing);
+    }
+}

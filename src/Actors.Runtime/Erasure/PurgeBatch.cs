@@ -1,0 +1,60 @@
+using System.Collections.Immutable;
+using Actors.Records;
+using Actors.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace Actors.Erasure;
+
+/// <summary>Removes the contents of some records from the whole store. README.md has the steps, and why they can be repeated.</summary>
+internal sealed partial class PurgeBatch(IRecordStore store, IGrainFactory grains, TimeProvider time, ILogger logger)
+{
+    private const int CallsMax = 50;
+
+    /// <summary>Other silos read the end of the feed every 100 ms, and then drop the events that they have in memory.</summary>
+    private static readonly TimeSpan TailDelay = TimeSpan.FromMilliseconds(500);
+
+    internal async Task<Dictionary<RecordKey, Clearing>> EraseAsync(
+        ImmutableArray<PurgeTarget> targets, ClearRecord request, CancellationToken cancellationToken)
+    {
+        var clearings = new Dictionary<RecordKey, Clearing>();
+        foreach (var keys in targets.Select(target => RecordKey.Create(target.Kind, target.Key)).Chunk(CallsMax))
+        {
+            var calls = keys.Select(key => grains.GetRecordGrain<IClearedGrain>(key.Kind, key.Key).ClearAsync(request, cancellationToken));
+            foreach (var (key, clearing) in keys.Zip(await Task.WhenAll(calls))) clearings.Add(key, clearing);
+        }
+
+        var records = clearings.Where(one => one.Value.Version > 0).ToDictionary(one => one.Key, one => one.Value.Version);
+        if (records.Count == 0) return clearings;
+
+        var eraser = store.Eraser!;
+        await EraseEventsAsync(eraser, records, cancellationToken);
+        var steps = clearings.Values.SelectMany(clearing => clearing.Steps);
+        await eraser.EraseReceiptsAsync(records, steps, PurgedReceipts.Clean, cancellationToken);
+        if (!await eraser.CompactAsync(cancellationToken)) LogNotCompacted();
+        return clearings;
+    }
+
+    private async Task EraseEventsAsync(StoreEraser eraser, Dictionary<RecordKey, long> records, CancellationToken cancellationToken)
+    {
+        var deadLetters = PurgedDeliveries.DeadLettersOf(records.Keys);
+        var erased = await eraser.EraseEventsAsync(records, deadLetters, cancellationToken);
+        var affected = await PurgedDeliveries.FindAsync(store, records.Keys, erased, cancellationToken);
+        if (affected.Count == 0) return;
+
+        await Task.Delay(TailDelay, time, cancellationToken);
+        ImmutableArray<PurgeTarget> targets = [.. records.Keys.Select(key => new PurgeTarget(key.Kind, key.Key))];
+        foreach (var name in affected)
+        {
+            await grains.GetRecordGrain<IRereadingGrain>(GrainTypes.Subscription, name).RereadAsync(targets, cancellationToken);
+        }
+
+        // Until now, these subscriptions could report dead letters that quote the events.
+        await eraser.EraseEventsAsync(records, deadLetters, cancellationToken);
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The SQLite file is too large to be rewritten while it is in use, so its free space can still have purged contents. "
+            + "To remove them, stop the node and run 'vacuum' on the file with sqlite3.")]
+    private partial void LogNotCompacted();
+}

@@ -1,0 +1,68 @@
+using Actors.Entities;
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Security;
+using Actors.Storage;
+using Actors.Upgrades;
+
+namespace Actors.Erasure;
+
+/// <summary>Decides whether a purge can begin. Once it has, it cannot be refused.</summary>
+internal sealed class PurgeCheck(IRecordStore store, EntityRegistry entities, LegacySilos legacy, IGrainFactory grains)
+{
+    internal async Task<Refusal?> ValidateAsync(PurgeRequest request, CancellationToken cancellationToken)
+    {
+        if (PurgeRules.Validate(request) is { } invalid) return invalid;
+        if (store.Eraser is null)
+        {
+            return new Refusal(ActorsErrorCode.NotSupported, "This database driver cannot purge. Nothing was changed. Use SQLite or PostgreSQL.");
+        }
+
+        if (legacy.ArePresent)
+        {
+            return new Refusal(
+                ActorsErrorCode.Unavailable,
+                "A silo of release 0.2.0 is running, or one is just starting. Nothing was changed. Purge when all silos are upgraded.");
+        }
+
+        if (request.Target is not { } target) return await ValidateFilterAsync(request.Sagas!, cancellationToken);
+        return target.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal)
+            ? await ValidateEntityAsync(target, cancellationToken)
+            : await ValidateSagaAsync(target, cancellationToken);
+    }
+
+    private async Task<Refusal?> ValidateEntityAsync(PurgeTarget entity, CancellationToken cancellationToken)
+    {
+        // Purging a used token would let it be used again.
+        var type = entity.Kind[EntityAttribute.KindPrefix.Length..];
+        if (SecurityEntities.Contains(type)) return entities.RefuseUnknown(type);
+
+        // The class of a stored entity may be gone, but a misspelled type must not look purged.
+        return entities.Find(type) is not null || await HasRecordsAsync(entity.Kind, cancellationToken) ? null : entities.RefuseUnknown(type);
+    }
+
+    private async Task<Refusal?> ValidateSagaAsync(PurgeTarget saga, CancellationToken cancellationToken)
+    {
+        var read = await store.AskAsync(one => one.ReadAsync(RecordKey.Create(saga.Kind, saga.Key), cancellationToken));
+        if (read.Record is not { } row) return new Refusal(ActorsErrorCode.NotFound, "The saga does not exist. Nothing was purged.");
+        if (SagaDescriptions.IsFinal(row.Status)) return null;
+
+        var detail = $"The saga is {row.Status}, and needs its data until it has ended. Nothing was changed. "
+            + "Wait for its end, or cancel or terminate it.";
+        return new Refusal(ActorsErrorCode.SagaNotEnded, detail).With("sagaStatus", row.Status);
+    }
+
+    private async Task<Refusal?> ValidateFilterAsync(ListSagas filter, CancellationToken cancellationToken)
+    {
+        var index = grains.GetRecordGrain<ISagaIndexGrain>(GrainTypes.SagaIndex, "0");
+        if ((await index.ListAsync(filter with { Limit = 1, IsSummary = true }, cancellationToken)).Refusal is { } invalid) return invalid;
+        if (filter.Definition is not { } name || await HasRecordsAsync(SagaKeys.Kind(name), cancellationToken)) return null;
+
+        var known = await index.ListDefinitionsAsync(cancellationToken);
+        if (known.Items.Any(definition => definition.Plan.Definition == name)) return null;
+        return new Refusal(ActorsErrorCode.UnknownSagaDefinition, $"Unknown saga definition '{name}'. Nothing was purged. Check its name.");
+    }
+
+    private async Task<bool> HasRecordsAsync(string kind, CancellationToken cancellationToken)
+        => await store.AskAsync(one => one.CountAsync(new RecordQuery { Kind = kind, CountMax = 1 }, cancellationToken)) > 0;
+}

@@ -1,0 +1,161 @@
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Security;
+using Actors.Storage;
+using Actors.Upgrades;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Orleans.Concurrency;
+
+namespace Actors.Erasure;
+
+/// <summary>Owns one purge, and drives it batch by batch. Its record is due until it has ended; after that a receipt has the result.</summary>
+[Reentrant, GrainType(PurgeRequest.Kind)]
+internal sealed partial class PurgeGrain(IRecordStore store, TimeProvider time, ILogger<PurgeGrain> logger)
+    : RecordGrain<PurgeState>(store, time, new RecordType<PurgeState>(_ => Facets.None)), IPurgeGrain
+{
+    private const int BatchSize = 500;
+    private const string ResultId = "result";
+
+    private static readonly DueChange Soon = DueChange.In(TimeSpan.FromSeconds(3));
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Awake = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    private static readonly RequestIdentity<PurgeResult> Result = new(
+        ResultId,
+        RequestIdentity.AnyBody,
+        Retention: TimeSpan.FromDays(1),
+        Write: StateJson.Write,
+        Read: receipt => StateJson.Read<PurgeResult>(receipt.Reply));
+
+    private readonly IRecordStore _store = store;
+
+    // Null if the run has failed.
+    private Task<PurgeResult?>? _run;
+
+    protected override bool IsSpent => !Cell.Image.Exists;
+
+    public async Task<PurgeReply> PurgeAsync(PurgeRequest request, CancellationToken cancellationToken)
+    {
+        if (!Cell.Image.Exists && await BeginAsync(request, cancellationToken) is { } reply)
+        {
+            RetireIfSpent();
+            return reply;
+        }
+
+        var run = Continue();
+        await HoldAsync(run, WaitMax, cancellationToken);
+        if (!run.IsCompleted) return new PurgeReply();
+        return new PurgeReply(await run ?? throw new RecordFaultException(
+            ActorsErrorCode.OutcomeUnknown, "The purge was interrupted, and continues by itself. Repeat the request with the same id."));
+    }
+
+    public override async Task WakeAsync(CancellationToken cancellationToken)
+    {
+        var exists = await Cell.ExecuteAsync(
+            static (image, _) => image.State is { } state ? Decide.Write(state, true, due: Soon) : Decide.Keep<PurgeState, bool>(false));
+        if (exists) _ = Continue();
+    }
+
+    /// <summary>Stores the purge. Returns a reply if it has ended earlier, or is refused.</summary>
+    private async Task<PurgeReply?> BeginAsync(PurgeRequest request, CancellationToken cancellationToken)
+    {
+        var seen = Cell.Image.Version;
+        if (await Cell.FindReceiptAsync(ResultId) is { } receipt) return new PurgeReply(Result.Read(receipt));
+        var check = ActivatorUtilities.CreateInstance<PurgeCheck>(ServiceProvider);
+        if (await check.ValidateAsync(request, cancellationToken) is { } refusal) return new PurgeReply(Refusal: refusal);
+
+        var state = new PurgeState
+        {
+            StartedAt = Cell.Now.Utc,
+            By = CalledBy.Current.Name,
+            Reason = request.Reason,
+            IsFiltered = request.Sagas is not null,
+            Remaining = request.Sagas,
+            Batch = request.Target is { } target ? [target] : [],
+        };
+
+        // Another attempt of the request may have begun the purge meanwhile, and even ended it.
+        await Cell.ExecuteAsync((image, _) => image.Version == seen ? Decide.Write(state, true, due: Soon) : Decide.Keep<PurgeState, bool>(true));
+        return null;
+    }
+
+    private Task<PurgeResult?> Continue()
+    {
+        KeepAwake(Awake);
+        return _run is { IsCompleted: false } || (_run is not null && !Cell.Image.Exists) ? _run : _run = RunAsync();
+    }
+
+    private async Task<PurgeResult?> RunAsync()
+    {
+        try
+        {
+            // Nothing is changed before the purge is durable.
+            await Cell.GateAsync();
+            new CalledBy(Cell.Image.State!.By).Enter();
+            while (Cell.Image.State is { } state && (state.Remaining is not null || !state.Batch.IsEmpty))
+            {
+                await (state.Batch.IsEmpty ? ChooseAsync(state) : EraseAsync(state));
+            }
+
+            var ended = Cell.Image.State!;
+            while (ended.IsFiltered && await HasEarlierAsync(ended)) await Task.Delay(Pause, Time, SiloEnding);
+            return await Cell.ExecuteAsync((_, _) => Decide.Remove<PurgeState, PurgeResult>(ended.Result), Result);
+        }
+        catch (Exception exception)
+        {
+            PurgeInstruments.Failed();
+            LogInterrupted(exception, Key.Key);
+            return null;
+        }
+        finally
+        {
+            KeepAwake(TimeSpan.Zero);
+            RetireIfSpent();
+        }
+    }
+
+    private async Task ChooseAsync(PurgeState state)
+    {
+        var index = GrainFactory.GetRecordGrain<ISagaIndexGrain>(GrainTypes.SagaIndex, "0");
+        var page = await index.ListAsync(state.Remaining! with { Limit = BatchSize, IsSummary = true }, SiloEnding);
+        if (page.Refusal is { } refusal) throw new ActorsException(refusal);
+
+        var ended = page.Items.Where(saga => saga.IsFinal).ToList();
+        var next = state with
+        {
+            Remaining = page.NextCursor is { } cursor ? state.Remaining! with { Cursor = cursor } : null,
+            Batch = [.. ended.Select(saga => new PurgeTarget(SagaKeys.Kind(saga.Definition), saga.Id))],
+            Result = state.Result with { Unfinished = state.Result.Unfinished + page.Items.Length - ended.Count },
+        };
+        await Cell.ExecuteAsync((_, _) => Decide.Write(next, true));
+    }
+
+    private async Task EraseAsync(PurgeState state)
+    {
+        var batch = new PurgeBatch(_store, GrainFactory, Time, logger);
+        var clearings = await batch.EraseAsync(state.Batch, new ClearRecord(Key.Key, state.IsFiltered), SiloEnding);
+        var cleared = clearings.Where(one => one.Value.Version > 0).Select(one => one.Key.ToString()).Order(StringComparer.Ordinal).ToList();
+        var result = new PurgeResult(
+            state.Result.Purged + clearings.Values.Count(clearing => clearing.Existed),
+            state.Result.Unfinished + clearings.Values.Count(clearing => clearing.IsUnfinished));
+        var audit = new RecordEvent(StoreEraser.CompletedType, new PurgeCompleted([.. cleared], state.Reason));
+        await Cell.ExecuteAsync((_, _) => Decide.Write(state with { Batch = [], Result = result }, true, cleared.Count > 0 ? [audit] : []));
+        PurgeInstruments.Purged(cleared.Count);
+    }
+
+    // A saga that an unfinished purge has cleared no longer matches the filter, but its events may still have their contents.
+    private async Task<bool> HasEarlierAsync(PurgeState own)
+    {
+        await foreach (var row in RecordScans.ByKey(_store, new RecordQuery { Kind = PurgeRequest.Kind }, SiloEnding))
+        {
+            if (StoredRows.Read<PurgeState>(row).StartedAt < own.StartedAt) return true;
+        }
+
+        return false;
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The purge {Purge} was interrupted. It is retried in a few seconds.")]
+    private partial void LogInterrupted(Exception exception, string purge);
+}

@@ -1,0 +1,31 @@
+using System.Collections.Immutable;
+using Actors.Sagas;
+
+namespace Actors.Erasure;
+
+/// <summary>The record of a purge that is under way.</summary>
+internal sealed record PurgeState
+{
+    public required DateTimeOffset StartedAt { get; init; }
+
+    public string? By { get; init; }
+
+    public string? Reason { get; init; }
+
+    /// <summary>Whether a filter chooses the sagas.</summary>
+    public bool IsFiltered { get; init; }
+
+    /// <summary>The filter with the cursor of the next batch; null if there is none. So its tag is gone before the last compaction.</summary>
+    public ListSagas? Remaining { get; init; }
+
+    /// <summary>The records that are being purged.</summary>
+    public ImmutableArray<PurgeTarget> Batch { get; init; } = [];
+
+    /// <summary>The result of the earlier batches.</summary>
+    public PurgeResult Result { get; init; } = new(0, 0);
+}
+
+/// <summary>The data of the event "purge-completed". It has names, and no content.</summary>
+/// <param name="Records">What was purged, such as "entity/customer/ada".</param>
+/// <param name="Reason">Why.</param>
+internal sealed record PurgeCompleted(ImmutableArray<string> Records, string? Reason);

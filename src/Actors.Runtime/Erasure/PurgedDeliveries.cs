@@ -1,0 +1,80 @@
+using System.Collections.Immutable;
+using Actors.Feed;
+using Actors.Records;
+using Actors.Storage;
+using Actors.Subscriptions;
+using Actors.Upgrades;
+
+namespace Actors.Erasure;
+
+/// <summary>A subscription, as a purge calls it.</summary>
+[Alias("Actors.Erasure.IRereadingGrain")]
+internal interface IRereadingGrain : IGrainWithStringKey
+{
+    /// <summary>Forgets the failures of these records' events, and makes all lanes read their undelivered events again.</summary>
+    [Alias("Reread")]
+    Task RereadAsync(ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken);
+}
+
+/// <summary>What subscriptions have of purged events: their data in the memory of lanes, and errors that can quote it.</summary>
+internal static class PurgedDeliveries
+{
+    private const string Error = "The event was purged.";
+
+    /// <summary>Returns the subscriptions that may not have delivered all of the erased events.</summary>
+    /// <param name="store">The store.</param>
+    /// <param name="records">The purged records.</param>
+    /// <param name="erased">The last erased event of each record that has one.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
+    internal static async Task<List<string>> FindAsync(
+        IRecordStore store,
+        ICollection<RecordKey> records,
+        Dictionary<RecordKey, (string Database, FeedPosition Position)> erased,
+        CancellationToken cancellationToken)
+    {
+        var slots = SlotRange.Split(SubscriptionRules.Lanes);
+        List<string> names = [];
+        await foreach (var row in RecordScans.ByKey(store, new RecordQuery { Kind = GrainTypes.Subscription }, cancellationToken))
+        {
+            var state = StoredRows.Read<SubscriptionState>(row);
+            var hasBacklog = state.Lanes.SelectMany(lane => lane.Failed).Any(backlog => records.Contains(KeyOf(backlog)));
+            if (hasBacklog || erased.Any(last => IsBehind(state, last.Key, last.Value.Database, last.Value.Position))) names.Add(row.Key.Key);
+        }
+
+        return names;
+
+        bool IsBehind(SubscriptionState state, RecordKey key, string database, FeedPosition last)
+        {
+            if (!new FeedFilter(state.Events.Kind, state.Events.Prefix).Matches(key, FeedEvent.PurgedType)) return false;
+            var lane = state.Lanes.Zip(slots).First(pair => pair.Second.Contains(key.Slot)).First;
+            return (FeedCursor.TryParse(lane.Position)?.Positions.GetValueOrDefault(database) ?? default) < last;
+        }
+    }
+
+    /// <summary>A new epoch makes lanes start from their stored progress, and voids the reports that they have computed before.</summary>
+    internal static Decision<SubscriptionState, bool> Reread(RecordImage<SubscriptionState> image, ImmutableArray<PurgeTarget> records)
+    {
+        if (image.State is not { } state) return Decide.Keep<SubscriptionState, bool>(false);
+
+        var lanes = state.Lanes.Select(lane => lane with { IdleAt = null, Failed = [.. lane.Failed.Select(Forget)] });
+        return Decide.Write(state with { Epoch = image.VersionAfter(), Lanes = [.. lanes] }, true);
+
+        // The backlog stays, because it can also have events from after the purge.
+        FailedEvent Forget(FailedEvent backlog) => records.Contains(new PurgeTarget(backlog.Kind, backlog.Key))
+            ? backlog with { Type = FeedEvent.PurgedType, Error = "", Attempts = 0, RetryAt = backlog.At }
+            : backlog;
+    }
+
+    /// <summary>The events that have reported dead letters of these records.</summary>
+    internal static EventCopies DeadLettersOf(ICollection<RecordKey> records) => new(
+        GrainTypes.Subscription,
+        SubscriptionEvents.DeadLettered,
+        data =>
+        {
+            var letter = StateJson.Read<DeadLetterEventData>(data);
+            if (letter.Type == FeedEvent.PurgedType || !records.Contains(RecordKey.Create(letter.Kind, letter.Key))) return null;
+            return StateJson.Write(letter with { Type = FeedEvent.PurgedType, Error = Error });
+        });
+
+    private static RecordKey KeyOf(FailedEvent backlog) => RecordKey.Create(backlog.Kind, backlog.Key);
+}
