@@ -186,6 +186,12 @@ public enum ActorsErrorCode
     /// <summary>The entity's stored state does not fit its type in this build. The refusal is not stored: repeat the request after a fix.</summary>
     StateUnreadable = 95,
 
+    /// <summary>The request was carried out earlier, or the saga has run, and a purge has removed the outcome. Nothing happens again.</summary>
+    Purged = 96,
+
+    /// <summary>The saga has not ended, so it cannot be purged.</summary>
+    SagaNotEnded = 97,
+
     /// <summary>The schedule can never run, for example because of its cron expression or its time zone.</summary>
     InvalidSchedule = 100,
 

@@ -1,6 +1,7 @@
 using Actors;
 using Actors.Cluster;
 using Actors.Entities;
+using Actors.Erasure;
 using Actors.Feed;
 using Actors.Hosting;
 using Actors.Leaders;
@@ -100,6 +101,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         essential.MapLocks();
         essential.MapOverview();
         essential.MapPartitions();
+        v1.MapPurges();
         v1.MapSagas();
         v1.MapSchedules();
         v1.MapServices();

@@ -77,6 +77,8 @@ public static class Problems
         [ActorsErrorCode.IndexBuilding] = new(503, "The index is being built.", Retryable: true),
         [ActorsErrorCode.QueryIncomplete] = new(409, "Entities that may match the query cannot be read."),
         [ActorsErrorCode.StateUnreadable] = new(409, "The stored state does not fit its type.", Retryable: true),
+        [ActorsErrorCode.Purged] = new(410, "The request was carried out earlier, and its outcome was purged."),
+        [ActorsErrorCode.SagaNotEnded] = new(409, "The saga has not ended."),
     }.ToFrozenDictionary();
 
     /// <summary>The stable code in kebab case: the error code's name, or the entity's own reason.</summary>

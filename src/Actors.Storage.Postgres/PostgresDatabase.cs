@@ -49,6 +49,8 @@ public sealed class PostgresDatabase : IRecordDatabase
 
     public string Id => _member.Id;
 
+    IDatabaseEraser IRecordDatabase.Eraser => new PostgresEraser(_lists);
+
     IStoreMember IRecordDatabase.Member => _member;
 
     IEntryIndex IRecordDatabase.Entries => field ??= new PostgresEntryIndex(_member.Reads, _lists, _indexes, _options);

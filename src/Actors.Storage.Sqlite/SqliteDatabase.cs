@@ -27,6 +27,8 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
 
     IEntryIndex IRecordDatabase.Entries => new SqliteEntryIndex(Open.Lister, Open.Writer, _clock);
 
+    IDatabaseEraser IRecordDatabase.Eraser => new SqliteEraser(Open.Lister, Open.Writer);
+
     IStoreMember IRecordDatabase.Member => Member;
 
     /// <summary>The full path of the file.</summary>

@@ -22,6 +22,9 @@ public interface IRecordDatabase : IAsyncDisposable
     /// <summary>The entries of entities' indexes; null for other drivers than ours.</summary>
     internal IEntryIndex? Entries => null;
 
+    /// <summary>Removes the contents of events and receipts; null for other drivers than ours.</summary>
+    internal IDatabaseEraser? Eraser => null;
+
     /// <summary>What the database knows about its store; null for other drivers than ours.</summary>
     internal IStoreMember? Member => null;
 

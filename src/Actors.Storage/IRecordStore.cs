@@ -17,6 +17,9 @@ public interface IRecordStore
     /// <summary>The databases, for the indexes of entities.</summary>
     internal IReadOnlyList<IndexedDatabase> Indexed => [];
 
+    /// <summary>Removes the contents of events and receipts; null unless every database can.</summary>
+    internal StoreEraser? Eraser => null;
+
     /// <summary>Returns the epoch of a record's database. Take it after the record was read, and set it in the record's writes.</summary>
     internal long EpochOf(RecordKey key) => 0;
 

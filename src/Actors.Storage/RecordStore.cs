@@ -29,7 +29,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         BusyRetryMax = options.BusyRetryMax;
         WaitingCommandsMax = options.WaitingCommandsMax;
         _ranges = SlotRange.Split(databases.Count);
-        _tails = [.. databases.Select(database => new FeedTail(database, time))];
+        _tails = [.. databases.Select(database => new FeedTail(database, time) { OnPurge = ForgetRecentEvents })];
         logger ??= NullLogger<RecordStore>.Instance;
         _commits = [.. databases.Zip(_tails, (database, tail) => new CommitQueue(database, options, time, logger) { OnAnswered = tail.OnCommitted })];
         _readers = [.. databases.Select(database => new ReadLane(database, options.WaitingReadsMax))];
@@ -72,6 +72,9 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     /// </summary>
     public Task MigrateAsync(CancellationToken cancellationToken) => _members.OpenAsync(cancellationToken);
 
+    StoreEraser? IRecordStore.Eraser
+        => _databases.All(database => database.Eraser is not null) ? new StoreEraser(_databases, _cipher, ForgetRecentEvents) : null;
+
     long IRecordStore.EpochOf(RecordKey key) => _members.EpochOf(IndexOf(key));
 
     TimeSpan IRecordStore.HoldLeft(long epoch) => _members.Recovery.HoldLeft(epoch);
@@ -92,7 +95,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(write);
         WriteRules.Check(write);
-        return _commits[IndexOf(write.Key)].CommitAsync(_cipher.Encrypt(write));
+        return _commits[IndexOf(write.Key)].CommitAsync(_cipher.Encrypt(ReceiptMarks.Add(write)));
     }
 
     public async Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken)
@@ -105,7 +108,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     {
         var database = IndexOf(key);
         var read = await _queries[database].AskAsync(() => _databases[database].ReadReceiptAsync(key, requestId, cancellationToken)).ConfigureAwait(false);
-        return read.Receipt is { } receipt ? read with { Receipt = _cipher.Decrypt(key, receipt) } : read;
+        return read.Receipt is { } receipt ? read with { Receipt = ReceiptMarks.Remove(key, _cipher.Decrypt(key, receipt)) } : read;
     }
 
     public IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanDue(SlotRange slots, int limit, CancellationToken cancellationToken)
@@ -278,6 +281,11 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     private Task<T[]> AskAllAsync<T>(Func<IRecordDatabase, Task<T>> query)
         => Task.WhenAll(_databases.Select((database, i) => _queries[i].AskAsync(() => query(database))));
+
+    private void ForgetRecentEvents()
+    {
+        foreach (var tail in _tails) tail.Forget();
+    }
 
     private int IndexOf(RecordKey key)
     {

@@ -14,7 +14,7 @@ internal sealed partial class SecretCipher(IReadOnlyList<string> keys, ILogger l
     private const string Mark = "$actors-secret";
 
     /// <summary>No JSON text begins like this.</summary>
-    private const string Prefix = $"{Mark}:";
+    internal const string Prefix = $"{Mark}:";
 
     private const int IdEnd = 4;
     private const int SaltEnd = IdEnd + 24;
@@ -35,7 +35,7 @@ internal sealed partial class SecretCipher(IReadOnlyList<string> keys, ILogger l
     {
         State = EncryptIfSecret(write.Key, write.State),
         Events = [.. write.Events.Select(one => one with { Data = EncryptIfSecret(write.Key, one.Data) })],
-        Receipts = [.. write.Receipts.Select(one => one with { BodyHash = Guid.AllBitsSet, Reply = Encrypt(write.Key, $"{one.BodyHash:N}{one.Reply}") })],
+        Receipts = [.. write.Receipts.Select(one => one with { BodyHash = ReceiptMarks.ToId(one.Reply), Reply = Encrypt(write.Key, $"{one.BodyHash:N}{one.Reply}") })],
     };
 
     internal StoredRecord Decrypt(StoredRecord stored) => Decrypt(stored.Key, stored.State) is { } state ? stored with { State = state } : stored;
@@ -59,7 +59,7 @@ internal sealed partial class SecretCipher(IReadOnlyList<string> keys, ILogger l
     }
 
     /// <summary>Returns null if the text is not encrypted.</summary>
-    private string? Decrypt(RecordKey record, string text)
+    internal string? Decrypt(RecordKey record, string text)
     {
         if (!text.StartsWith(Prefix, StringComparison.Ordinal)) return null;
         ReadOnlySpan<byte> bytes = Convert.FromBase64String(text[Prefix.Length..]);

@@ -46,6 +46,7 @@ internal static class Catalog
             },
             new("retry-timer", "Tries a failed timer again now.", "POST /entities/{TYPE}/{ID}/timers/{TIMER}/actions/retry", Why),
             new("cancel-timer", "Removes a timer without firing it.", "POST /entities/{TYPE}/{ID}/timers/{TIMER}/actions/cancel", Why),
+            PurgeVerbs.Entity,
             new("send", "Sends a command to an entity, and prints its reply.", "POST /entities/{TYPE}/{ID}/commands/{COMMAND}", Version) { Json = "" }),
         new(
             "saga", "Sagas: steps that all complete, or are undone.", [new("DEFINITION", "definition", "/saga-definitions"), new("ID", "id", "/sagas?definition={DEFINITION}")],
@@ -76,6 +77,8 @@ internal static class Catalog
             new("mark-done", "Continues as if the step, or the undo, where the saga is stuck or paused was done.", "POST /sagas/{DEFINITION}/{ID}/actions/mark-done", Why, Version),
             new("cancel", "Undoes the steps that are done, and ends the saga.", "POST /sagas/{DEFINITION}/{ID}/actions/cancel", Why, Version),
             new("compensate", "Undoes the steps of a saga that is stuck at its pivot. Make sure that the pivot was not executed.", "POST /sagas/{DEFINITION}/{ID}/actions/compensate", Reason, Version),
+            PurgeVerbs.Saga,
+            PurgeVerbs.Sagas,
             new("terminate", "Ends the saga as it is. Nothing is undone.", "POST /sagas/{DEFINITION}/{ID}/actions/terminate", Why, Version)),
         new(
             "schedule", "Schedules: start a saga or send a command at fixed times.", [new("NAME", "name", "/schedules?prefix=")],

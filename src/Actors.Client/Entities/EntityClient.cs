@@ -21,6 +21,8 @@ public sealed class EntityClient
 
     internal EntityClient(GrainCalls calls) => _calls = calls;
 
+    internal GrainCalls Calls => _calls;
+
     /// <summary>Returns a handle for an entity. It does not call the service, and the entity need not exist.</summary>
     /// <typeparam name="TEntity">The entity class, which has an <see cref="EntityAttribute"/>.</typeparam>
     /// <param name="id">The entity's id: 1 to 512 bytes of UTF-8 without control characters and '/'.</param>

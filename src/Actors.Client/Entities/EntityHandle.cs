@@ -18,6 +18,8 @@ public sealed class EntityHandle<TEntity> : IEntityHandle<TEntity>
     /// <summary>The entity's id.</summary>
     public string Id { get; }
 
+    internal EntityClient Entities => _entities;
+
     // Not an initializer: its exception would hide what is wrong with the class.
     internal static string TypeName => field ??= TargetAttribute.KindOf(typeof(TEntity))[EntityAttribute.KindPrefix.Length..];
 

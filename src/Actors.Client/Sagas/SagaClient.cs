@@ -138,5 +138,7 @@ public sealed class SagaClient
         ? throw new ActorsException(wrong)
         : _calls.Grain<ISagaDefinitionGrain>(GrainTypes.SagaDefinition, name);
 
+    internal GrainCalls Calls => _calls;
+
     private ISagaIndexGrain Index => _calls.Grain<ISagaIndexGrain>(GrainTypes.SagaIndex, "0");
 }

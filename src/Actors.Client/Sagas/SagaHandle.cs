@@ -25,6 +25,8 @@ public sealed class SagaHandle
     /// <summary>The saga's id, unique within its definition.</summary>
     public string Id { get; }
 
+    internal GrainCalls Calls => _calls;
+
     private ISagaGrain Grain => _calls.Grain<ISagaGrain>(SagaKeys.Kind(Definition), Id);
 
     /// <summary>Returns the saga.</summary>

@@ -27,7 +27,8 @@ internal static class EntityEndpoints
             .Produces(StatusCodes.Status304NotModified).ProducesProblems(ActorsErrorCode.NotFound);
         entities.MapPost("/{id}/commands/{command}", ExecuteAsync).WithName("ExecuteCommand")
             .WithSummary("Sends a command to an entity and returns its reply. Send an 'Idempotency-Key' to make it safe to repeat.")
-            .Produces<JsonElement>().ProducesProblems(EntityWrite.Problems).ProducesProblems(UnknownCommand, InvalidCommand, TooManyTimers);
+            .Produces<JsonElement>().ProducesProblems(EntityWrite.Problems)
+            .ProducesProblems(UnknownCommand, InvalidCommand, StateUnreadable, TooManyTimers);
         entities.MapDocuments();
         entities.MapTimers();
         v1.MapGet("/entity-types", ListTypesAsync).WithName("ListEntityTypes").WithTags("Entities")

@@ -10,7 +10,7 @@ internal sealed record EntityWrite(string? Key, EntityTags? Match, bool Creates,
 {
     /// <summary>The refusals that these headers can lead to.</summary>
     internal static readonly ActorsErrorCode[] Problems =
-        [CommandRefused, AlreadyUndone, TooManyFences, PreconditionFailed, StaleFencingToken, RequestIdReused];
+        [CommandRefused, AlreadyUndone, TooManyFences, PreconditionFailed, StaleFencingToken, RequestIdReused, Purged];
 
     public static EntityWrite Read(HttpRequest request, string name)
     {

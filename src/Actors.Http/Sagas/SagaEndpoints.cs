@@ -19,7 +19,7 @@ internal static class SagaEndpoints
         var sagas = v1.MapGroup("/sagas").WithTags("Sagas").AddEndpointFilter(HideContents);
         sagas.MapPut("/{definition}/{id}", StartAsync).WithName("StartSaga")
             .WithSummary("Starts a saga. A repeated request with the same input returns the same saga.")
-            .Produces<SagaBody>(StatusCodes.Status201Created).ProducesProblems(UnknownSagaDefinition, SagaInputDiffers, TooLarge);
+            .Produces<SagaBody>(StatusCodes.Status201Created).ProducesProblems(UnknownSagaDefinition, SagaInputDiffers, Purged, TooLarge);
         sagas.MapGet("/{definition}/{id}", DescribeAsync).WithName("DescribeSaga")
             .WithSummary("Returns a saga as it is now.").ProducesProblems(ActorsErrorCode.NotFound);
         sagas.MapGet("/{definition}/{id}/history", HistoryAsync).WithName("ListSagaHistory")

@@ -109,6 +109,10 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         // Its runs are commands to anything.
         ["PutSchedule"] = One(Right.All, Verb.Write),
 
+        ["PurgeEntity"] = One(Entities, Verb.Purge, "type", "id"),
+        ["PurgeSaga"] = One(Sagas, Verb.Purge, "definition", "id"),
+        ["PurgeSagas"] = SomeSagas(Verb.Purge),
+
         ["DescribeSubscription"] = One(Subscriptions, Verb.See, "name"),
         ["ListSubscriptions"] = Many(Subscriptions, Verb.See),
         ["ActOnSubscription"] = One(Subscriptions, Verb.Operate, "name"),

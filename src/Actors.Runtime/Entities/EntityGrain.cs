@@ -1,5 +1,6 @@
 using Actors.Commands;
 using Actors.Contracts;
+using Actors.Erasure;
 using Actors.Records;
 using Actors.Security;
 using Actors.Storage;
@@ -19,7 +20,7 @@ internal sealed partial class EntityGrain(
     IOptions<EntityOptions> options,
     TimeProvider time,
     ILogger<EntityGrain> logger)
-    : RecordGrain<EntityState>(store, time, recordType), IEntityGrain, ITimerGrain
+    : RecordGrain<EntityState>(store, time, recordType), IEntityGrain, IClearedGrain, ITimerGrain
 {
     private readonly EntityOptions _options = options.Value;
 
@@ -53,6 +54,8 @@ internal sealed partial class EntityGrain(
             ? new EntityReply.Found(EntityDescriptions.Of(Key, state))
             : new EntityReply.Refused(new Refusal(ActorsErrorCode.NotFound, $"The {TypeName} '{Key.Key}' does not exist."));
     }
+
+    public Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken) => request.CommitAsync(Cell, ClearingMachine.Clear);
 
     public override async Task WakeAsync(CancellationToken cancellationToken)
     {

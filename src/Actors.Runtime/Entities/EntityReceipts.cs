@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Actors.Commands;
 using Actors.Contracts;
+using Actors.Erasure;
 using Actors.Records;
 using Actors.Storage;
 
@@ -32,7 +33,7 @@ internal static class EntityReceipts
             && (reply is CommandReply.Refused refused ? !call.Retries(refused.Refusal) : call.ReceiptRetention is not null);
 
     /// <summary>Whether the request of a receipt has changed something. A refused or barred request has not.</summary>
-    internal static bool HasChanged(StoredReceipt receipt) => Read(receipt) is CommandReply.Done { Unchanged: false };
+    internal static bool HasChanged(StoredReceipt receipt) => Read(receipt with { BodyHash = default }) is CommandReply.Done { Unchanged: false };
 
     /// <summary>Whether the reply is a refusal after which the caller retries the request under the same id.</summary>
     internal static bool IsRetriedRefusal(CommandCall call, CommandReply reply)
@@ -61,6 +62,7 @@ internal static class EntityReceipts
 
     internal static CommandReply Read(StoredReceipt receipt)
     {
+        if (receipt.BodyHash == RequestIdentity.PurgedBody) return PurgedReceipts.Repeat;
         var kept = StateJson.Read<StoredReply>(receipt.Reply);
         return kept.Body is { } body
             ? new CommandReply.Done(body, kept.Version, Replayed: true, kept.Unchanged)

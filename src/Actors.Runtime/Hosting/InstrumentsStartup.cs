@@ -1,4 +1,5 @@
 using Actors.Entities;
+using Actors.Erasure;
 using Actors.Feed;
 using Actors.Leaders;
 using Actors.Leaders.Partitions;
@@ -25,6 +26,7 @@ internal sealed class InstrumentsStartup(EntityRegistry entities) : IHostedServi
         LeaderInstruments.Begin();
         LockInstruments.Begin();
         PartitionInstruments.Begin();
+        PurgeInstruments.Begin();
         ScheduleInstruments.Begin();
         SessionInstruments.Begin();
         StoreInstruments.Begin();

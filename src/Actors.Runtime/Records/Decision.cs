@@ -34,6 +34,9 @@ internal readonly record struct Decision<TState, TReply>
 
     /// <summary>The number of fencing tokens that this decision issues. The version increases by at least as many.</summary>
     public int Tokens { get; init; }
+
+    /// <summary>Whether it shares its commit with no other command, so that the version of its commit is its own.</summary>
+    public bool CommitsAlone { get; init; }
 }
 
 /// <summary>Creates decisions.</summary>

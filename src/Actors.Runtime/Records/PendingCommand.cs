@@ -10,6 +10,8 @@ internal abstract class PendingCommand<TState>
 {
     internal bool Writes { get; private protected set; }
 
+    internal bool CommitsAlone { get; private protected set; }
+
     /// <summary>Who sent the command. Commands of several callers can share a commit.</summary>
     internal CalledBy By { get; } = CalledBy.Current;
 
@@ -72,6 +74,7 @@ internal sealed class PendingCommand<TState, TReply>(
 
         // Removing a record that does not exist is not a write.
         Writes = _decision.Writes && (image.Exists || _decision.Next is not null);
+        CommitsAlone = Writes && _decision.CommitsAlone;
         if (Writes) image = image.After(_decision.Next, _decision.Tokens);
         After = image;
         return true;

@@ -148,10 +148,12 @@ internal sealed class RecordCommits<TState>(
     {
         var batch = _waiting;
         _waiting = [];
+        var alone = batch.FindIndex(static command => command.CommitsAlone);
+        if (alone >= 0) (batch, _waiting) = (batch[..Math.Max(alone, 1)], batch[Math.Max(alone, 1)..]);
         if (Committed.Exists || batch[^1].After.Exists) return batch;
         var last = batch.FindLastIndex(command => command.After.Exists);
         if (last < 0) return batch;
-        _waiting = batch[(last + 1)..];
+        _waiting = [.. batch[(last + 1)..], .. _waiting];
         return batch[..(last + 1)];
     }
 

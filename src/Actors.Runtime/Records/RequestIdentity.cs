@@ -10,6 +10,9 @@ internal static class RequestIdentity
     /// <summary>The body hash of a receipt that blocks its request id for every body.</summary>
     public static Guid AnyBody => Guid.Empty;
 
+    /// <summary>The body hash of a receipt whose reply was purged. It also blocks its request id for every body.</summary>
+    public static Guid PurgedBody { get; } = new("00000000-0000-0000-0000-000000000001");
+
     /// <summary>
     /// Returns the hash of a request, which distinguishes a retry from another request with the same id. It depends on the values that
     /// were sent, not on how they were written, nor on how this version would write them.
@@ -39,7 +42,8 @@ internal sealed record RequestIdentity<TReply>(
 
     /// <summary>Whether a receipt belongs to this request: it has the same body hash, or blocks the id for every body.</summary>
     internal bool Fits(StoredReceipt receipt)
-        => receipt.BodyHash == BodyHash || receipt.BodyHash == RequestIdentity.AnyBody || HadHash?.Invoke(receipt.BodyHash) is true;
+        => receipt.BodyHash == BodyHash || receipt.BodyHash == RequestIdentity.AnyBody
+            || receipt.BodyHash == RequestIdentity.PurgedBody || HadHash?.Invoke(receipt.BodyHash) is true;
 }
 
 /// <summary>The request id was used before with another body. Nothing was carried out.</summary>

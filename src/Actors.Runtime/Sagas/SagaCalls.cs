@@ -317,6 +317,9 @@ internal sealed class SagaCalls(
             // The definition's code returned different commands for one step. The first one was executed and must be undone.
             ActorsErrorCode.RequestIdReused => (true, false),
 
+            // An earlier attempt was executed, and its reply is gone.
+            ActorsErrorCode.Purged => (true, false),
+
             // The request did not get as far as the target's receipts, so this says nothing about earlier attempts.
             ActorsErrorCode.NotAllowed or ActorsErrorCode.AddressNotAllowed or ActorsErrorCode.InvalidCommand => (inDoubt, retry.RetriedCodes.Contains(code)),
             _ => (false, retry.RetriedCodes.Contains(code)),

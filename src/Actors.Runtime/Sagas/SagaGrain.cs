@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Commands;
+using Actors.Erasure;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Security;
@@ -25,7 +26,7 @@ internal sealed class SagaGrain(
     IClusterMembershipService membership,
     ILocalSiloDetails local,
     ILogger<SagaGrain> logger)
-    : RecordGrain<SagaState>(store, time, type), ISagaGrain, ISagaHost, IDisposable
+    : RecordGrain<SagaState>(store, time, type), ISagaGrain, IClearedGrain, ISagaHost, IDisposable
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
@@ -167,7 +168,15 @@ internal sealed class SagaGrain(
         => (await ReadAsync()).State?.History;
 
     public async Task<SagaPlan?> PlanAsync(CancellationToken cancellationToken)
-        => (await ReadAsync()).State is { } state && registry.Of(state).Blueprint is { } blueprint ? SagaPath.Describe(state, blueprint.Plan) : null;
+        => (await ReadAsync()).State is { } state && !ClearingMachine.IsPurged(state) && registry.Of(state).Blueprint is { } blueprint
+            ? SagaPath.Describe(state, blueprint.Plan)
+            : null;
+
+    public Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)
+    {
+        var by = CalledBy.Current.Name;
+        return request.CommitAsync(Cell, (image, now) => ClearingMachine.Clear(image, now, request.SkipsPurged, Key.Key, by));
+    }
 
     public bool HasEnded(string process)
         => membership.CurrentSnapshot.GetSiloStatus(SiloAddress.FromParsableString(process)) is SiloStatus.None or SiloStatus.Dead;

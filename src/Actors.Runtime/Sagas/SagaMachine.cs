@@ -1,3 +1,4 @@
+using Actors.Erasure;
 using Actors.Records;
 using Actors.Storage;
 
@@ -25,6 +26,7 @@ internal static class SagaMachine
         Moment now,
         SagaOrigin origin)
     {
+        if (ClearingMachine.IsPurged(image.State)) return SagaDecisions.Refuse(image, ClearingMachine.SagaPurged);
         if (image.State is { } existing)
         {
             return existing.InputHash == inputHash

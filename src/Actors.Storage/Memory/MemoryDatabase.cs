@@ -30,6 +30,8 @@ public sealed class MemoryDatabase : IRecordDatabase
 
     IEntryIndex IRecordDatabase.Entries => _entries;
 
+    IDatabaseEraser IRecordDatabase.Eraser => new MemoryEraser(_tables, _gate);
+
     IStoreMember IRecordDatabase.Member => _member;
 
     public Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken) => Task.CompletedTask;

@@ -13,6 +13,10 @@ internal sealed class MemoryTables
     private readonly List<StoredEvent> _events = [];
     private FeedPosition _floor;
 
+    internal List<StoredEvent> Events => _events;
+
+    internal Dictionary<Guid, (StoredReceipt Receipt, DateTimeOffset ExpiresAt)> Receipts => _receipts;
+
     internal FeedPosition FeedEnd => _events is [.., var last] ? last.Position : _floor;
 
     internal FeedPosition FeedStart(FeedStart start)

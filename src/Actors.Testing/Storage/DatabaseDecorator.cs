@@ -17,6 +17,8 @@ public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase
 
     IEntryIndex? IRecordDatabase.Entries => Inner.Entries;
 
+    IDatabaseEraser? IRecordDatabase.Eraser => Inner.Eraser;
+
     IStoreMember? IRecordDatabase.Member => Inner.Member;
 
     public virtual Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken) => Inner.MigrateAsync(slots, cancellationToken);

@@ -9,6 +9,7 @@ import { Since, Time } from '../lib/time.js';
 import { html, useEffect, useState } from '../lib/ui.js';
 import { Commands, DocumentActions } from './entity-actions.js';
 import { Timers } from './entity-timers.js';
+import { PurgeEntity } from './purge-actions.js';
 
 const versionsMax = 12;
 const changesMax = 6;
@@ -23,6 +24,7 @@ export function Entity({ type, id }) {
     <${DetailsHeader} kind=${html`Entity <a href=${link('entities', [], { type })}>${type}</a>`} name=${id} status=${html`
       Version <b class="token">${entity.version}</b>, changed <${Since} at=${entity.updatedAt} suffix=" ago" />${entity.expiresAt && html`, expires at <${Time} at=${entity.expiresAt} />`}`}>
       ${type === 'document' && html`<${DocumentActions} path=${path} entity=${entity} />`}
+      <${PurgeEntity} type=${type} id=${id} path=${path} />
     <//>
     ${entity.tags.length > 0 && html`<p class="tags">${entity.tags.map(tag => html`<a key=${tag} href=${link('entities', [], { type, tag })}>${tag}</a>`)}</p>`}
     <${Json} value=${entity.state} />

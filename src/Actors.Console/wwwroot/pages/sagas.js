@@ -10,6 +10,7 @@ import { useObservable } from '../lib/observable.js';
 import { query, route, setFilter } from '../lib/route.js';
 import { Since } from '../lib/time.js';
 import { html } from '../lib/ui.js';
+import { PurgeTaggedSagas } from './purge-actions.js';
 import { Saga } from './saga.js';
 
 const statuses = ['stuck', 'paused', 'running', 'waiting', 'compensating', 'completed', 'compensated', 'terminated'];
@@ -46,6 +47,7 @@ function List({ filter }) {
         <${FilterField} value=${step} label="Current step" onChange=${next => setFilter({ step: next })} />
         <${FilterField} value=${code} label="Error code" onChange=${next => setFilter({ code: next })} />
         <${FilterField} value=${tag} label="Tag" onChange=${next => setFilter({ tag: next })} />
+        ${tag && html`<${PurgeTaggedSagas} tag=${tag} definition=${definition} />`}
         ${status === 'stuck' && counts?.stuck > 1 && html`<${ActionButton}
           needs=${`sagas:operate:${definition ? `${definition}/${prefix ?? ''}` : ''}*`} class="end" onClick=${() => retryAll(counts.stuck, others)}>Retry all ${counts.stuck}…<//>`}
       </div>
