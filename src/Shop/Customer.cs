@@ -26,7 +26,10 @@ public sealed class Customer : Entity<CustomerState>, IHandle<Register, Customer
     public HandlerResult<CustomerState> Handle(Register command)
     {
         if (string.IsNullOrWhiteSpace(command.Name)) return Refuse("invalid-name", "The name is missing.");
-        if (!command.Mail.Contains('@', StringComparison.Ordinal)) return Refuse("invalid-mail", $"'{command.Mail}' is not a mail address.");
+        if (!command.Mail.Contains('@', StringComparison.Ordinal))
+        {
+            return Refuse("invalid-mail", $"'{command.Mail}' is not a mail address.");
+        }
 
         var customer = new CustomerState { Name = command.Name, Mail = command.Mail };
         return customer == State ? Reply(customer) : Update(customer, customer).Emit(new CustomerRegistered(command.Name, command.Mail));

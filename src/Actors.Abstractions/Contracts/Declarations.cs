@@ -32,18 +32,20 @@ internal static class Declarations
         {
             foreach (var former in FormerNamesOf(command))
             {
-                var others = commands.Where(other => other != command);
+                var rival = commands.FirstOrDefault(other => other != command && Claims(other, former));
                 if (Names.ValidateType("command", former) is not null)
                 {
-                    yield return $"has the command {command.Name} with the invalid former name '{former}'. Use the name that its record had";
+                    yield return $"has the command {command.Name} with the invalid former name '{former}'. Use its record's earlier name";
                 }
-                else if (others.FirstOrDefault(other => WireNames.Of(other) == former || FormerNamesOf(other).Contains(former)) is { } other)
+                else if (rival is not null)
                 {
-                    yield return $"has the commands {command.Name} and {other.Name}, which both claim the name '{former}'. Remove a [WasNamed]";
+                    yield return $"has two commands that claim '{former}': {command.Name} and {rival.Name}. Remove a [WasNamed]";
                 }
             }
         }
     }
+
+    private static bool Claims(Type command, string name) => WireNames.Of(command) == name || FormerNamesOf(command).Contains(name);
 
     private static IEnumerable<string> ExplainMembers(JsonShape shape)
     {
@@ -56,7 +58,10 @@ internal static class Declarations
                 yield return $"{place} is declared as removed. Remove the [RemovedMember], or give the member another name";
             }
 
-            if (!member.FormerNames.IsEmpty && !member.IsRead) yield return $"{place} is not stored, so it cannot have [WasNamed]. Remove that";
+            if (!member.FormerNames.IsEmpty && !member.IsRead)
+            {
+                yield return $"{place} is not stored, so it cannot have [WasNamed]. Remove that";
+            }
             foreach (var former in member.FormerNames)
             {
                 if (ExplainFormer(shape, member, former) is { } fault) yield return $"{place} {fault}";
@@ -72,9 +77,14 @@ internal static class Declarations
             return $"has the former name '{former}', which is the name of '{current.CodeName}'. Give that member another name";
         }
 
-        if (shape.Removed.Contains(former)) return $"has the former name '{former}', which is also declared as removed. Keep one of the two";
+        if (shape.Removed.Contains(former))
+        {
+            return $"has the former name '{former}', which is also declared as removed. Keep one of the two";
+        }
         var rival = shape.Members.FirstOrDefault(other => other.Name != member.Name && other.FormerNames.Contains(former));
-        return rival is null ? null : $"has the former name '{former}', and so has '{rival.CodeName}'. Copy the value in IUpgradable.Upgrade";
+        return rival is null
+            ? null
+            : $"has the former name '{former}', and so has '{rival.CodeName}'. Copy the value in IUpgradable.Upgrade";
     }
 
     private static IEnumerable<string> ExplainValues(JsonShape shape, EnumShape values)
@@ -85,7 +95,7 @@ internal static class Declarations
             var claims = values.FormerNames.Concat(values.Names.Select(name => (Former: name, Current: name)));
             var rival = claims.FirstOrDefault(claim => claim.Current != current && EnumShape.AreAlike(claim.Former, former)).Current;
             if (string.IsNullOrWhiteSpace(former)) yield return $"{place} has a [WasNamed] without a name. Give it the former name";
-            else if (rival is not null) yield return $"{place} has the former name '{former}', which also names '{rival}'. Keep one of the two";
+            else if (rival is not null) yield return $"{place} has the former name '{former}', which also names '{rival}'. Remove it";
         }
     }
 }

@@ -22,7 +22,9 @@ internal enum JsonOrigin
     State = 4,
 }
 
-/// <summary>Brings one JSON value into the form of its type. README.md has the rules. It throws <see cref="JsonException"/> to refuse.</summary>
+/// <summary>
+/// Brings one JSON value into the form of its type. README.md has the rules. It throws <see cref="JsonException"/> to refuse.
+/// </summary>
 internal sealed class JsonWalk(JsonOrigin origin)
 {
     /// <summary>Whether the value was changed, or has other members than its type.</summary>

@@ -4,11 +4,14 @@ using System.Text.Json.Serialization;
 
 namespace Actors.Contracts;
 
-/// <summary>Reads values of users' types that this or another build has stored, and refuses those of which something would be lost.</summary>
+/// <summary>
+/// Reads values of users' types that this or another build has stored, and refuses those of which something would be lost.
+/// </summary>
 /// <param name="lenient">Options that accept unknown and missing members.</param>
 internal sealed class StoredJson(JsonSerializerOptions lenient)
 {
-    private static readonly JsonSerializerOptions Written = new() { Encoder = ActorsJson.Options.Encoder, MaxDepth = ActorsJson.DepthMax + 16 };
+    private static readonly JsonSerializerOptions Written =
+        new() { Encoder = ActorsJson.Options.Encoder, MaxDepth = ActorsJson.DepthMax + 16 };
 
     private readonly JsonSerializerOptions _exact = new(lenient)
     {

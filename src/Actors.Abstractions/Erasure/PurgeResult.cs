@@ -1,7 +1,9 @@
 namespace Actors.Erasure;
 
 /// <summary>What a purge has done.</summary>
-/// <param name="Purged">The number of entities or sagas. An entity that did not exist is not counted, but its events and receipts are purged.</param>
+/// <param name="Purged">
+/// The number of entities or sagas. An entity that did not exist is not counted, but its events and receipts are purged.
+/// </param>
 /// <param name="Unfinished">The number of sagas that match the filter, but were left as they are because they have not ended.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Erasure.PurgeResult")]
 public sealed record PurgeResult([property: Id(0)] long Purged, [property: Id(1)] long Unfinished);

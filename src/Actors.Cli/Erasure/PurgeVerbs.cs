@@ -8,7 +8,7 @@ internal static class PurgeVerbs
     private static readonly Part Reason = new(Text, "reason", "Why, for the audit event. Leave out personal data.") { Required = true };
 
     internal static Verb Entity { get; } = new(
-        "purge", "Erases an entity, with the contents of its events, receipts and dead letters.", "POST /entities/{TYPE}/{ID}/purge", Reason);
+        "purge", "Erases an entity, with the contents of its events and receipts.", "POST /entities/{TYPE}/{ID}/purge", Reason);
 
     internal static Verb Saga { get; } = new(
         "purge", "Erases the data of a saga that has ended, with its events and receipts.", "POST /sagas/{DEFINITION}/{ID}/purge", Reason);

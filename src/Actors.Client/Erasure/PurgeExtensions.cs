@@ -13,7 +13,9 @@ public static class PurgeExtensions
 {
     private static readonly TimeSpan Slice = TimeSpan.FromSeconds(2);
 
-    /// <summary>Purges an entity without calling its code, also one that cannot be read or was deleted. Returns when that is complete.</summary>
+    /// <summary>
+    /// Purges an entity without calling its code, also one that cannot be read or was deleted. Returns when that is complete.
+    /// </summary>
     /// <param name="entity">The entity.</param>
     /// <param name="options">The reason and the request id.</param>
     /// <param name="cancellationToken">Stops waiting. A purge that has begun continues.</param>
@@ -49,7 +51,8 @@ public static class PurgeExtensions
     /// <exception cref="ActorsException">
     /// <see cref="ActorsErrorCode.SagaNotEnded"/>, <see cref="ActorsErrorCode.NotFound"/>, or the call failed.
     /// </exception>
-    public static Task<PurgeResult> PurgeAsync(this SagaHandle saga, PurgeOptions? options = null, CancellationToken cancellationToken = default)
+    public static Task<PurgeResult> PurgeAsync(
+        this SagaHandle saga, PurgeOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(saga);
         var request = new PurgeRequest { Target = new PurgeTarget(SagaKeys.Kind(saga.Definition), saga.Id) };
@@ -92,6 +95,7 @@ public static class PurgeExtensions
             if (reply.Result is { } result) return result;
         }
 
-        Task<PurgeReply> CallAsync(CancellationToken attempt) => calls.Grain<IPurgeGrain>(PurgeRequest.Kind, key).PurgeAsync(request, attempt);
+        Task<PurgeReply> CallAsync(CancellationToken attempt)
+            => calls.Grain<IPurgeGrain>(PurgeRequest.Kind, key).PurgeAsync(request, attempt);
     }
 }

@@ -48,7 +48,9 @@ internal sealed class SubscriberService : BackgroundService
         foreach (var received in events)
         {
             if (!_options.TryFind(received, out var type)) continue;
-            var data = type is null ? JsonElement.Parse(SecretJson.Reveal(received.Data)) : StoredJson.Default.Read(received.Data, type).Value;
+            var data = type is null
+                ? JsonElement.Parse(SecretJson.Reveal(received.Data))
+                : StoredJson.Default.Read(received.Data, type).Value;
             contexts.Add(new EventContext(_name, received, data, term, _calls));
         }
 

@@ -29,7 +29,12 @@ internal static class PurgeEndpoints
         => AnswerAsync(actors.Entities.PurgeAsync(type, id, OptionsOf(key, body), cancellationToken));
 
     private static Task<Ok<PurgedBody>> PurgeSagaAsync(
-        ActorsClient actors, string definition, string id, IdempotencyKey key, OptionalBody<PurgeBody> body, CancellationToken cancellationToken)
+        ActorsClient actors,
+        string definition,
+        string id,
+        IdempotencyKey key,
+        OptionalBody<PurgeBody> body,
+        CancellationToken cancellationToken)
         => AnswerAsync(actors.Sagas.Get(definition, id).PurgeAsync(OptionsOf(key, body), cancellationToken));
 
     private static Task<Ok<PurgedBody>> PurgeSagasAsync(
@@ -50,7 +55,7 @@ internal static class PurgeEndpoints
     internal sealed record PurgeBody(string? Reason = null);
 
     /// <summary>The result of a purge, which is complete.</summary>
-    /// <param name="Purged">The number of entities or sagas. An entity that did not exist is not counted, but its events and receipts are purged.</param>
+    /// <param name="Purged">The number of entities or sagas that existed.</param>
     /// <param name="Unfinished">The number of sagas that match, but were left as they are because they have not ended.</param>
     internal sealed record PurgedBody(long Purged, long Unfinished);
 }

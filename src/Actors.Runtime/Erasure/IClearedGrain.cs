@@ -22,7 +22,8 @@ internal sealed record ClearRecord([property: Id(0)] string Purge, [property: Id
     private static readonly TimeSpan Retention = TimeSpan.FromDays(30);
 
     /// <summary>Makes a decision durable, in a commit that it shares with no command, and with an event that silos can see.</summary>
-    internal Task<Clearing> CommitAsync<TState>(RecordCell<TState> cell, Func<RecordImage<TState>, Moment, Decision<TState, Clearing>> decide)
+    internal Task<Clearing> CommitAsync<TState>(
+        RecordCell<TState> cell, Func<RecordImage<TState>, Moment, Decision<TState, Clearing>> decide)
         where TState : class
     {
         // The reply is stored in an array, which gets no mark. So a later purge leaves it for a repeat of this one.

@@ -15,7 +15,8 @@ internal sealed class PurgeCheck(IRecordStore store, EntityRegistry entities, Le
         if (PurgeRules.Validate(request) is { } invalid) return invalid;
         if (store.Eraser is null)
         {
-            return new Refusal(ActorsErrorCode.NotSupported, "This database driver cannot purge. Nothing was changed. Use SQLite or PostgreSQL.");
+            return new Refusal(
+                ActorsErrorCode.NotSupported, "This database driver cannot purge. Nothing was changed. Use SQLite or PostgreSQL.");
         }
 
         if (legacy.ArePresent)
@@ -38,7 +39,9 @@ internal sealed class PurgeCheck(IRecordStore store, EntityRegistry entities, Le
         if (SecurityEntities.Contains(type)) return entities.RefuseUnknown(type);
 
         // The class of a stored entity may be gone, but a misspelled type must not look purged.
-        return entities.Find(type) is not null || await HasRecordsAsync(entity.Kind, cancellationToken) ? null : entities.RefuseUnknown(type);
+        return entities.Find(type) is not null || await HasRecordsAsync(entity.Kind, cancellationToken)
+            ? null
+            : entities.RefuseUnknown(type);
     }
 
     private async Task<Refusal?> ValidateSagaAsync(PurgeTarget saga, CancellationToken cancellationToken)

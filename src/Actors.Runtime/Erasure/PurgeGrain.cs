@@ -9,7 +9,9 @@ using Orleans.Concurrency;
 
 namespace Actors.Erasure;
 
-/// <summary>Owns one purge, and drives it batch by batch. Its record is due until it has ended; after that a receipt has the result.</summary>
+/// <summary>
+/// Owns one purge, and drives it batch by batch. Its record is due until it has ended; after that a receipt has the result.
+/// </summary>
 [Reentrant, GrainType(PurgeRequest.Kind)]
 internal sealed partial class PurgeGrain(IRecordStore store, TimeProvider time, ILogger<PurgeGrain> logger)
     : RecordGrain<PurgeState>(store, time, new RecordType<PurgeState>(_ => Facets.None)), IPurgeGrain
@@ -77,7 +79,8 @@ internal sealed partial class PurgeGrain(IRecordStore store, TimeProvider time, 
         };
 
         // Another attempt of the request may have begun the purge meanwhile, and even ended it.
-        await Cell.ExecuteAsync((image, _) => image.Version == seen ? Decide.Write(state, true, due: Soon) : Decide.Keep<PurgeState, bool>(true));
+        await Cell.ExecuteAsync(
+            (image, _) => image.Version == seen ? Decide.Write(state, true, due: Soon) : Decide.Keep<PurgeState, bool>(true));
         return null;
     }
 
@@ -136,7 +139,8 @@ internal sealed partial class PurgeGrain(IRecordStore store, TimeProvider time, 
     {
         var batch = new PurgeBatch(_store, GrainFactory, Time, logger);
         var clearings = await batch.EraseAsync(state.Batch, new ClearRecord(Key.Key, state.IsFiltered), SiloEnding);
-        var cleared = clearings.Where(one => one.Value.Version > 0).Select(one => one.Key.ToString()).Order(StringComparer.Ordinal).ToList();
+        var cleared = clearings.Where(one => one.Value.Version > 0).Select(one => one.Key.ToString())
+            .Order(StringComparer.Ordinal).ToList();
         var result = new PurgeResult(
             state.Result.Purged + clearings.Values.Count(clearing => clearing.Existed),
             state.Result.Unfinished + clearings.Values.Count(clearing => clearing.IsUnfinished));

@@ -15,7 +15,9 @@ internal sealed record PurgeState
     /// <summary>Whether a filter chooses the sagas.</summary>
     public bool IsFiltered { get; init; }
 
-    /// <summary>The filter with the cursor of the next batch; null if there is none. So its tag is gone before the last compaction.</summary>
+    /// <summary>
+    /// The filter with the cursor of the next batch; null if there is none. So its tag is gone before the last compaction.
+    /// </summary>
     public ListSagas? Remaining { get; init; }
 
     /// <summary>The records that are being purged.</summary>

@@ -38,7 +38,10 @@ internal static class PurgedDeliveries
         {
             var state = StoredRows.Read<SubscriptionState>(row);
             var hasBacklog = state.Lanes.SelectMany(lane => lane.Failed).Any(backlog => records.Contains(KeyOf(backlog)));
-            if (hasBacklog || erased.Any(last => IsBehind(state, last.Key, last.Value.Database, last.Value.Position))) names.Add(row.Key.Key);
+            if (hasBacklog || erased.Any(last => IsBehind(state, last.Key, last.Value.Database, last.Value.Position)))
+            {
+                names.Add(row.Key.Key);
+            }
         }
 
         return names;

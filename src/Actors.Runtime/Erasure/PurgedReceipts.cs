@@ -17,7 +17,10 @@ internal static class PurgedReceipts
     internal static StoredReceipt Clean((RecordKey Key, StoredReceipt Receipt)? stored)
     {
         if (stored is not var (key, receipt)) return Executed(unchanged: false);
-        if (!key.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal)) return new StoredReceipt("", RequestIdentity.AnyBody, "{}");
+        if (!key.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal))
+        {
+            return new StoredReceipt("", RequestIdentity.AnyBody, "{}");
+        }
 
         var reply = EntityReceipts.Read(receipt);
         if (reply is CommandReply.Done done) return Executed(done.Unchanged);

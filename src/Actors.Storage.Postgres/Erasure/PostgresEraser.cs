@@ -12,18 +12,21 @@ internal sealed class PostgresEraser(GuardedSource source) : IDatabaseEraser
     // No receipt lasts until 2,000 years after 1970.
     private const long EndOfTime = 2000L * 365 * TimeSpan.MicrosecondsPerDay;
 
+    private static readonly string LastOfChunk = $"offset {IDatabaseEraser.ChunkRows} limit 1";
+
     private static readonly string EventsEnd =
-        $"select txid, position from actors.event where (txid, position) > ($1, $2) order by txid, position offset {IDatabaseEraser.ChunkRows} limit 1";
+        $"select txid, position from actors.event where (txid, position) > ($1, $2) order by txid, position {LastOfChunk}";
 
     private static readonly string ReceiptsEnd =
-        $"select {Micros} from actors.receipt where expires_at > {Instant(1)} order by expires_at offset {IDatabaseEraser.ChunkRows} limit 1";
+        $"select {Micros} from actors.receipt where expires_at > {Instant(1)} order by expires_at {LastOfChunk}";
 
     // A set is a JSON object in a subquery: it is parsed once, and searched by bisection. The plans of this pool have no hash joins.
     private static readonly string Receipts =
         $"""
         select id, marks, expires from (
             select id, {Micros} as expires, case
-                when starts_with(reply, '{ReceiptMarks.Start}') then substr(reply, {ReceiptMarks.Start.Length + 1}, {2 * ReceiptMarks.Length})
+                when starts_with(reply, '{ReceiptMarks.Start}')
+                    then substr(reply, {ReceiptMarks.Start.Length + 1}, {2 * ReceiptMarks.Length})
                 when starts_with(reply, '{SecretCipher.Prefix}') then replace(body_hash::text, '-', '') end as marks
             from actors.receipt where expires_at > {Instant(1)} and expires_at <= {Instant(2)} offset 0) r
         where jsonb_exists_any((select $3::jsonb), array[left(marks, {ReceiptMarks.Length}), right(marks, {ReceiptMarks.Length})])
@@ -68,7 +71,8 @@ internal sealed class PostgresEraser(GuardedSource source) : IDatabaseEraser
         var wanted = SetOf(marks);
         for (var after = 0L; after != EndOfTime;)
         {
-            var ends = await ReadAsync(Sql.Command(ReceiptsEnd, Sql.Long(after)), row => row.GetInt64(0), cancellationToken).ConfigureAwait(false);
+            var ends = await ReadAsync(Sql.Command(ReceiptsEnd, Sql.Long(after)), row => row.GetInt64(0), cancellationToken)
+                .ConfigureAwait(false);
             var end = ends.DefaultIfEmpty(EndOfTime).First();
             var command = Sql.Command(Receipts, Sql.Long(after), Sql.Long(end), Sql.Text(wanted));
             yield return await ReadAsync(command, ReceiptOf, cancellationToken).ConfigureAwait(false);
@@ -78,8 +82,10 @@ internal sealed class PostgresEraser(GuardedSource source) : IDatabaseEraser
 
     public async Task<Dictionary<Guid, string>> ReadRepliesAsync(IReadOnlyList<FoundReceipt> receipts, CancellationToken cancellationToken)
     {
-        var command = Sql.Command("select id, reply from actors.receipt where id = any ($1)", Sql.Ids([.. receipts.Select(found => found.Id)]));
-        return (await ReadAsync(command, row => (row.GetGuid(0), row.GetString(1)), cancellationToken).ConfigureAwait(false)).ToDictionary();
+        var command = Sql.Command(
+            "select id, reply from actors.receipt where id = any ($1)", Sql.Ids([.. receipts.Select(found => found.Id)]));
+        return (await ReadAsync(command, row => (row.GetGuid(0), row.GetString(1)), cancellationToken).ConfigureAwait(false))
+            .ToDictionary();
     }
 
     public Task ReplaceReceiptsAsync(IReadOnlyList<(FoundReceipt Found, StoredReceipt Next)> receipts, CancellationToken cancellationToken)

@@ -42,7 +42,8 @@ internal sealed class SqliteEraser(SqliteThread lister, SqliteThread writer) : I
         static int Replace(SqliteSession session, FoundEvent found) => session.Execute(sql, found.Type, found.Data, found.Position.Row);
     }
 
-    public IAsyncEnumerable<IReadOnlyList<FoundReceipt>> FindReceiptsAsync(IReadOnlyCollection<string> marks, CancellationToken cancellationToken)
+    public IAsyncEnumerable<IReadOnlyList<FoundReceipt>> FindReceiptsAsync(
+        IReadOnlyCollection<string> marks, CancellationToken cancellationToken)
         => ScanAsync("receipt", "expires_at", Receipts, [JsonSerializer.Serialize(marks)], ReceiptOf, cancellationToken);
 
     public Task<Dictionary<Guid, string>> ReadRepliesAsync(IReadOnlyList<FoundReceipt> receipts, CancellationToken cancellationToken)
@@ -59,7 +60,8 @@ internal sealed class SqliteEraser(SqliteThread lister, SqliteThread writer) : I
     public Task ReplaceReceiptsAsync(IReadOnlyList<(FoundReceipt Found, StoredReceipt Next)> receipts, CancellationToken cancellationToken)
     {
         const string sql = "update receipt set body_hash = $1, reply = $2 where id = $3 and expires_at = $4";
-        return writer.RunAsync(session => session.Transaction(() => receipts.Sum(one => Replace(session, one.Found, one.Next))), cancellationToken);
+        return writer.RunAsync(
+            session => session.Transaction(() => receipts.Sum(one => Replace(session, one.Found, one.Next))), cancellationToken);
 
         static int Replace(SqliteSession session, FoundReceipt found, StoredReceipt next)
             => session.Execute(sql, SqliteValues.Bytes(next.BodyHash), next.Reply, SqliteValues.Bytes(found.Id), found.ExpiresAt);

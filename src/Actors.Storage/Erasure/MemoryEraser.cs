@@ -31,7 +31,8 @@ internal sealed class MemoryEraser(MemoryTables tables, Lock gate) : IDatabaseEr
         return Task.CompletedTask;
     }
 
-    public IAsyncEnumerable<IReadOnlyList<FoundReceipt>> FindReceiptsAsync(IReadOnlyCollection<string> marks, CancellationToken cancellationToken)
+    public IAsyncEnumerable<IReadOnlyList<FoundReceipt>> FindReceiptsAsync(
+        IReadOnlyCollection<string> marks, CancellationToken cancellationToken)
     {
         var wanted = marks.ToHashSet();
         lock (gate)
@@ -39,7 +40,8 @@ internal sealed class MemoryEraser(MemoryTables tables, Lock gate) : IDatabaseEr
             return AsChunk(
                 from kept in tables.Receipts
                 let receipt = kept.Value.Receipt
-                let id = receipt.Reply.StartsWith(SecretCipher.Prefix, StringComparison.Ordinal) ? receipt.BodyHash : ReceiptMarks.ToId(receipt.Reply)
+                let isEncrypted = receipt.Reply.StartsWith(SecretCipher.Prefix, StringComparison.Ordinal)
+                let id = isEncrypted ? receipt.BodyHash : ReceiptMarks.ToId(receipt.Reply)
                 let both = id.ToString("N")
                 where wanted.Contains(both[..ReceiptMarks.Length]) || wanted.Contains(both[ReceiptMarks.Length..])
                 select new FoundReceipt(kept.Key, both, kept.Value.ExpiresAt.UtcTicks));
@@ -48,7 +50,11 @@ internal sealed class MemoryEraser(MemoryTables tables, Lock gate) : IDatabaseEr
 
     public Task<Dictionary<Guid, string>> ReadRepliesAsync(IReadOnlyList<FoundReceipt> receipts, CancellationToken cancellationToken)
     {
-        lock (gate) return Task.FromResult(receipts.Where(Exists).ToDictionary(found => found.Id, found => tables.Receipts[found.Id].Receipt.Reply));
+        lock (gate)
+        {
+            return Task.FromResult(
+                receipts.Where(Exists).ToDictionary(found => found.Id, found => tables.Receipts[found.Id].Receipt.Reply));
+        }
     }
 
     public Task ReplaceReceiptsAsync(IReadOnlyList<(FoundReceipt Found, StoredReceipt Next)> receipts, CancellationToken cancellationToken)
@@ -65,7 +71,9 @@ internal sealed class MemoryEraser(MemoryTables tables, Lock gate) : IDatabaseEr
         return Task.CompletedTask;
     }
 
-    private static IAsyncEnumerable<IReadOnlyList<T>> AsChunk<T>(IEnumerable<T> rows) => new IReadOnlyList<T>[] { [.. rows] }.ToAsyncEnumerable();
+    private static IAsyncEnumerable<IReadOnlyList<T>> AsChunk<T>(IEnumerable<T> rows)
+        => new IReadOnlyList<T>[] { [.. rows] }.ToAsyncEnumerable();
 
-    private bool Exists(FoundReceipt found) => tables.Receipts.TryGetValue(found.Id, out var kept) && kept.ExpiresAt.UtcTicks == found.ExpiresAt;
+    private bool Exists(FoundReceipt found)
+        => tables.Receipts.TryGetValue(found.Id, out var kept) && kept.ExpiresAt.UtcTicks == found.ExpiresAt;
 }

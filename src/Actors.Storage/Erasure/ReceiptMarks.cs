@@ -60,13 +60,17 @@ internal static class ReceiptMarks
 
     /// <summary>The marks of a reply for the column of the hash, which an encrypted receipt does not use.</summary>
     internal static Guid ToId(string reply)
-        => Read(reply) is { } member && Guid.TryParseExact(member.Split(':')[0].PadRight(2 * Length, '0'), "N", out var id) ? id : Guid.AllBitsSet;
+        => Read(reply) is { } member && Guid.TryParseExact(member.Split(':')[0].PadRight(2 * Length, '0'), "N", out var id)
+            ? id
+            : Guid.AllBitsSet;
 
     private static bool IsMarked(RecordKey key)
         => key.Kind.StartsWith("entity/", StringComparison.Ordinal) || key.Kind.StartsWith("saga/", StringComparison.Ordinal);
 
     private static string? Read(string reply)
-        => reply.StartsWith(Start, StringComparison.Ordinal) && reply.IndexOf('"', Start.Length) is > 0 and var end ? reply[Start.Length..end] : null;
+        => reply.StartsWith(Start, StringComparison.Ordinal) && reply.IndexOf('"', Start.Length) is > 0 and var end
+            ? reply[Start.Length..end]
+            : null;
 
     private static string Hash(string text)
     {

@@ -88,7 +88,8 @@ internal sealed class StoreEraser(IReadOnlyList<IRecordDatabase> databases, Secr
 
     /// <inheritdoc cref="IDatabaseEraser.CompactAsync"/>
     internal async Task<bool> CompactAsync(CancellationToken cancellationToken)
-        => (await Task.WhenAll(databases.Select(database => database.Eraser!.CompactAsync(cancellationToken))).ConfigureAwait(false)).All(done => done);
+        => (await Task.WhenAll(databases.Select(database => database.Eraser!.CompactAsync(cancellationToken))).ConfigureAwait(false)).All(
+            done => done);
 }
 
 /// <summary>Events that can quote the events of other records.</summary>

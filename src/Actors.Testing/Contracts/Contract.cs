@@ -10,7 +10,9 @@ internal sealed record Contract(SortedDictionary<string, string> Stored, SortedD
 {
     internal const string Custom = "custom";
 
-    /// <summary>Splits the name of a collection into those of its items and keys. The keys of a list are "". Null for other types.</summary>
+    /// <summary>
+    /// Splits the name of a collection into those of its items and keys. The keys of a list are "". Null for other types.
+    /// </summary>
     internal static (string Item, string Key)? SplitCollection(string name)
     {
         var open = name.LastIndexOf('[');

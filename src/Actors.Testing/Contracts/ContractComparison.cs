@@ -9,7 +9,8 @@ internal sealed class ContractComparison(Contract recorded)
 {
     private const string Convert = "convert it in IUpgradable.Upgrade";
 
-    private static readonly string[] Texts = ["char", "bytes", "Guid", "Uri", "DateTime", "DateTimeOffset", "DateOnly", "TimeOnly", "TimeSpan"];
+    private static readonly string[] Texts =
+        ["char", "bytes", "Guid", "Uri", "DateTime", "DateTimeOffset", "DateOnly", "TimeOnly", "TimeSpan"];
 
     private static readonly Dictionary<string, string[]> Wider = new()
     {
@@ -44,7 +45,7 @@ internal sealed class ContractComparison(Contract recorded)
         if (isValue && current is Contract.Custom or "JsonElement" or "JsonNode") return [];
         if (name.EndsWith('?') && type.IsValueType && Nullable.GetUnderlyingType(type) is null)
         {
-            return [new Problem($"{place} can be stored as null, which {current} cannot be. Restore the type, or {Convert}.", Witness: null)];
+            return [new Problem($"{place} can be stored as null, unlike {current}. Restore the type, or {Convert}.", Witness: null)];
         }
 
         name = name.TrimEnd('?');
@@ -118,7 +119,10 @@ internal sealed class ContractComparison(Contract recorded)
             }
 
             if (member is null || member.HasConverter) continue;
-            foreach (var inner in Compare(type, member.Type, $"'{name}' of {shape.Name}")) yield return At(before, name, inner.Witness, inner.Text);
+            foreach (var inner in Compare(type, member.Type, $"'{name}' of {shape.Name}"))
+            {
+                yield return At(before, name, inner.Witness, inner.Text);
+            }
         }
 
         foreach (var member in shape.Members.Where(member => member.IsRequired))
@@ -151,7 +155,8 @@ internal sealed class ContractComparison(Contract recorded)
 
         if (before.Upgrades && shape.Upgrade is null)
         {
-            yield return new Problem($"Stored values of {shape.Name} can still need its upgrade. Keep IUpgradable.", _samples.OfObject(before));
+            yield return new Problem(
+                $"Stored values of {shape.Name} can still need its upgrade. Keep IUpgradable.", _samples.OfObject(before));
         }
     }
 
@@ -169,7 +174,9 @@ internal sealed class ContractComparison(Contract recorded)
         {
             var derived = shape.Derived.FirstOrDefault(one => one.Name == name && shape.Discriminator == discriminator).Shape;
             var gone = $"No [JsonDerivedType] of {shape.Name} has '{name}' as its '{discriminator}'. Restore it, or {Convert}.";
-            var problems = derived is null ? [new Problem(gone, _samples.Of(type)) { Member = discriminator }] : Compare(type, derived.Type, type);
+            var problems = derived is null
+                ? [new Problem(gone, _samples.Of(type)) { Member = discriminator }]
+                : Compare(type, derived.Type, type);
             foreach (var problem in problems)
             {
                 var witness = problem.Witness?.DeepClone() as JsonObject ?? [];

@@ -49,7 +49,8 @@ internal sealed record ContractFile(string Path)
         }
         catch (JsonException exception)
         {
-            throw Invalid($"Line {exception.LineNumber + 1} has invalid JSON or an unexpected value, at {exception.Path ?? "$"}.", exception);
+            throw Invalid(
+                $"Line {exception.LineNumber + 1} has invalid JSON or an unexpected value, at {exception.Path ?? "$"}.", exception);
         }
     }
 
@@ -65,8 +66,10 @@ internal sealed record ContractFile(string Path)
     private static bool IsComplete(Contract contract)
     {
         if (contract.Stored.Count == 0 || contract.Types.Values.Any(type => type is null)) return false;
-        var names = contract.Types.Values.SelectMany(
-            type => new IEnumerable<string>?[] { type.Members?.Values, type.Derived?.Values, type.Values, type.FormerNames, type.Removed, type.Computed });
+        var names = contract.Types.Values.SelectMany(type => new IEnumerable<string>?[]
+        {
+            type.Members?.Values, type.Derived?.Values, type.Values, type.FormerNames, type.Removed, type.Computed,
+        });
         return !names.SelectMany(some => some ?? []).Concat(contract.Stored.Values).Any(string.IsNullOrEmpty);
     }
 

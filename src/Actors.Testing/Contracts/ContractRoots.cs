@@ -38,7 +38,9 @@ internal static class ContractRoots
         if (root.Contains(Reply, StringComparison.Ordinal) || root.Contains(Result, StringComparison.Ordinal)) return null;
 
         var hasRecord = root.StartsWith(Event, StringComparison.Ordinal) || root.Contains(Command, StringComparison.Ordinal);
-        var advice = hasRecord ? $"If it was renamed, put [WasNamed(\"{root.Split(' ')[^1]}\")] on its record." : "Restore its class and its name.";
+        var advice = hasRecord
+            ? $"If it was renamed, put [WasNamed(\"{root.Split(' ')[^1]}\")] on its record."
+            : "Restore its class and its name.";
         return $"'{root}' was not found. {advice} If no store has it any more, delete its line from the file.";
     }
 
@@ -72,7 +74,8 @@ internal static class ContractRoots
         foreach (var call in MethodCalls.In(type))
         {
             var (owner, generics) = (call.Method.DeclaringType, call.Method.IsGenericMethod ? call.Method.GetGenericArguments() : []);
-            var emits = (Is(owner, typeof(HandlerResult<>)) || owner == typeof(HandlerRefusal)) && call.Method.Name is "Emit" or "EmitLatest";
+            var emits = (Is(owner, typeof(HandlerResult<>)) || owner == typeof(HandlerRefusal))
+                && call.Method.Name is "Emit" or "EmitLatest";
             var selects = owner == typeof(SubscriberOptions) && generics.Length == 2;
             if (emits || selects)
             {

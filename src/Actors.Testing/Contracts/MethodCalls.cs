@@ -34,8 +34,13 @@ internal static class MethodCalls
 
             var hasMember = code.OperandType is OperandType.InlineMethod or OperandType.InlineField or OperandType.InlineType;
             var member = hasMember ? Resolve(method, operand) : null;
-            if (member is MethodInfo called && code.FlowControl == FlowControl.Call) yield return new MethodCall(called, last.Type, last.Text);
-            last = code == OpCodes.Ldstr ? (typeof(string), method.Module.ResolveString(operand)) : (TypeOf(member) ?? TypeOf(method, code, operand), null);
+            if (member is MethodInfo called && code.FlowControl == FlowControl.Call)
+            {
+                yield return new MethodCall(called, last.Type, last.Text);
+            }
+            last = code == OpCodes.Ldstr
+                ? (typeof(string), method.Module.ResolveString(operand))
+                : (TypeOf(member) ?? TypeOf(method, code, operand), null);
         }
     }
 

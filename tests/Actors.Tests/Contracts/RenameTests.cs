@@ -88,7 +88,8 @@ public sealed class RenameTests
         Assert.Contains("\"read\":7", await ResultAsync(careful, "tip"), StringComparison.Ordinal);
         Assert.Equal("""{"visit":"Ada"}""", await ResultAsync(careful, "visit"));
         await ResultAsync(careful, "pay");
-        Assert.Equal(90, (await careful.Client.Entities.Get<Counter>("s").ExecuteAsync(new Counter.Get(), cancellationToken: Cancel)).Value);
+        Assert.Equal(
+            90, (await careful.Client.Entities.Get<Counter>("s").ExecuteAsync(new Counter.Get(), cancellationToken: Cancel)).Value);
     }
 
     [Fact]
@@ -123,7 +124,7 @@ public sealed class RenameTests
     private static async Task<FailedEvent> FailureAsync(ActorsTestHost host, string name)
     {
         var subscription = await Eventually.ReadAsync(
-            () => host.Client.Subscriptions.DescribeAsync(name, Cancel), read => read?.Failed.Length > 0, $"an event of '{name}' has failed");
+            () => host.Client.Subscriptions.DescribeAsync(name, Cancel), read => read?.Failed.Length > 0);
         return subscription!.Failed[0];
     }
 

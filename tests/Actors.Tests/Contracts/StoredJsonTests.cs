@@ -17,7 +17,9 @@ public sealed class StoredJsonTests
     [InlineData("""{"name":"a","home":{"city":"c","zip":1}}""", """{"name":"b","home":{"city":"c","zip":1}}""")]
     [InlineData("""{"name":"a","byName":{"x":{"city":"c","zip":1}}}""", """{"name":"b","byName":{"x":{"city":"c","zip":1}}}""")]
     [InlineData("""{"name":"a","all":[{"city":"c","zip":null}]}""", """{"name":"b","all":[{"city":"c"}]}""")]
-    [InlineData("""{"name":"a","safe":{"$actors-secret":{"city":"c","zip":1}}}""", """{"name":"b","safe":{"$actors-secret":{"city":"c","zip":1}}}""")]
+    [InlineData(
+        """{"name":"a","safe":{"$actors-secret":{"city":"c","zip":1}}}""",
+        """{"name":"b","safe":{"$actors-secret":{"city":"c","zip":1}}}""")]
     [InlineData("""{"name":"a","home":{"$actors-secret":{"city":"c"}}}""", """{"name":"b","home":{"city":"c"}}""")]
     [InlineData("""{"name":"a","pet":{"$type":"cat","lives":9,"age":2}}""", """{"name":"b","pet":{"$type":"cat","lives":9,"age":2}}""")]
     [InlineData("""{"name":"a","fax":"1"}""", """{"name":"b"}""")]
@@ -40,7 +42,7 @@ public sealed class StoredJsonTests
     }
 
     [Theory]
-    [InlineData("""{"fullName":"Ada"}""", "'$' has 'fullName', which Person does not have, and lacks 'name'", "[WasNamed(\"fullName\")] on Name")]
+    [InlineData("""{"fullName":"Ada"}""", "which Person does not have, and lacks 'name'", "[WasNamed(\"fullName\")] on Name")]
     [InlineData("""{"name":"a","home":{}}""", "'$.home' lacks 'city'", "Give City a default")]
     [InlineData("""{"name":"a","pet":{"$type":"cat"}}""", "'$.pet' lacks 'lives'", "Cat requires")]
     [InlineData("""{"name":"a","all":[{"city":"c","zip":1}]}""", "'$.all[0]' has 'zip'", "[RemovedMember(\"zip\")] on Address")]

@@ -104,7 +104,8 @@ public sealed class VerifyTests : IDisposable
 
     private void Verify(Type build, bool mayRecord = true) => ActorsContracts.Verify([.. TypesIn(build)], Contract, mayRecord);
 
-    private string Fails(Type build, bool mayRecord = true) => Assert.Throws<ActorsContractException>(() => Verify(build, mayRecord)).Message;
+    private string Fails(Type build, bool mayRecord = true)
+        => Assert.Throws<ActorsContractException>(() => Verify(build, mayRecord)).Message;
 
     internal sealed record Box<T>(T Value);
 

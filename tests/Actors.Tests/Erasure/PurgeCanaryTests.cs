@@ -74,6 +74,7 @@ public sealed class PurgeCanaryTests(SharedPostgres postgres) : IDisposable
             : new PostgresDatabase(new PostgresStorageOptions { ConnectionString = await postgres.CreateDatabaseAsync(Cancel) });
         await using var store = new RecordStore([database], new RecordStoreOptions(), TimeProvider.System);
         await store.MigrateAsync(Cancel);
+        var day = TimeSpan.FromDays(1);
         var key = RecordKey.Create("entity/echo", "it's \"é\" \\ %");
         for (var i = 0; i < Writes; i++)
         {
@@ -83,7 +84,7 @@ public sealed class PurgeCanaryTests(SharedPostgres postgres) : IDisposable
                 Action = i == 0 ? WriteAction.Insert : WriteAction.Update,
                 ExpectedVersion = i,
                 Events = [.. Enumerable.Repeat(new NewEvent("said", "{}"), PerWrite)],
-                Receipts = [.. Enumerable.Range(0, PerWrite).Select(n => new NewReceipt($"{i}/{n}", Guid.Empty, "{}", TimeSpan.FromDays(1)))],
+                Receipts = [.. Enumerable.Range(0, PerWrite).Select(n => new NewReceipt($"{i}/{n}", Guid.Empty, "{}", day))],
             };
             Assert.Equal(WriteResult.Committed, await store.CommitAsync(write));
         }
@@ -118,7 +119,8 @@ public sealed class PurgeCanaryTests(SharedPostgres postgres) : IDisposable
         Assert.DoesNotContain(await host.EventsAsync(null), read => read.Data.Contains(Canary, StringComparison.Ordinal));
         Assert.Equal(ActorsErrorCode.Purged, await PurgeWorld.CodeAsync(() => host.RegisterAsync("ada", mail, "first")));
         Assert.Null(await host.Client.Entities.DescribeAsync("customer", "ada", Cancel));
-        Assert.StartsWith(Bystander, (await host.RegisterAsync("adam", $"{Bystander}@example.com", "first")).Mail, StringComparison.Ordinal);
+        Assert.StartsWith(
+            Bystander, (await host.RegisterAsync("adam", $"{Bystander}@example.com", "first")).Mail, StringComparison.Ordinal);
         Assert.Equal(7, await host.Client.Sagas.CountAsync(new ListSagas { Tag = ClearingMachine.PurgedTag }, Cancel));
 
         // The dead letter no longer holds its key back.

@@ -40,7 +40,8 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
         await Host.SendAsync("repeat", "!hello", "refused");
         Assert.Equal(new PurgeResult(1, 0), await PurgeAsync("repeat"));
 
-        Assert.Equal(ActorsErrorCode.Purged, Assert.IsType<CommandReply.Refused>(await Host.SendAsync("repeat", "hello", "done")).Refusal.Code);
+        Assert.Equal(
+            ActorsErrorCode.Purged, Assert.IsType<CommandReply.Refused>(await Host.SendAsync("repeat", "hello", "done")).Refusal.Code);
         var refusal = Assert.IsType<CommandReply.Refused>(await Host.SendAsync("repeat", "!hello", "refused")).Refusal;
         Assert.Equal("rude", refusal.Reason);
         Assert.DoesNotContain("hello", refusal.Detail, StringComparison.Ordinal);
@@ -126,8 +127,10 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
         var running = await Host.GreetAsync("running", "bo", "hello", ends: false);
 
         Assert.Equal(ActorsErrorCode.SagaNotEnded, await CodeAsync(() => running.PurgeAsync(cancellationToken: Cancel)));
-        Assert.Equal(new PurgeResult(1, 1), await Host.Client.Sagas.PurgeAsync(new ListSagas { Tag = "customer:bo" }, cancellationToken: Cancel));
-        Assert.Equal(new PurgeResult(0, 0), await Host.Client.Sagas.PurgeAsync(new ListSagas { Prefix = "ended" }, cancellationToken: Cancel));
+        Assert.Equal(
+            new PurgeResult(1, 1), await Host.Client.Sagas.PurgeAsync(new ListSagas { Tag = "customer:bo" }, cancellationToken: Cancel));
+        Assert.Equal(
+            new PurgeResult(0, 0), await Host.Client.Sagas.PurgeAsync(new ListSagas { Prefix = "ended" }, cancellationToken: Cancel));
 
         Assert.Equal(ActorsErrorCode.Purged, await CodeAsync(() => Host.GreetAsync("ended", "bo", "hello")));
         var purged = await ended.DescribeAsync(Cancel);
@@ -151,7 +154,8 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
     public async Task Subscriptions_that_are_behind_get_no_purged_event_and_go_on()
     {
         var events = new EventSelection("entity/echo", [], "behind");
-        await Host.Client.Subscriptions.OpenAsync("pull", new OpenSubscription(events, "") { To = new Destination { IsPulled = true } }, Cancel);
+        await Host.Client.Subscriptions.OpenAsync(
+            "pull", new OpenSubscription(events, "") { To = new Destination { IsPulled = true } }, Cancel);
         await Host.SendAsync("behind", "old", "1");
         await Host.SendAsync("behind", "old", "2");
         var first = await Eventually.ReadAsync(PullAsync, pulled => pulled.Length > 0);
@@ -195,8 +199,10 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
         var (_, result) = await guarded.SendAsync(officer, HttpMethod.Post, path, """{"reason":"Request 7"}""");
 
         Assert.Equal("""{"purged":1,"unfinished":0}""", result!.ToJsonString());
-        var audit = await guarded.Host.Client.Events.ReadAsync(new ReadFeed { After = "", Kind = "purge", Types = [AuditEvents.All] }, Cancel);
-        Assert.Equal([("olga", """{"records":["entity/customer/ada"],"reason":"Request 7"}""")], audit.Events.Select(read => (read.By, read.Data)));
+        var audit = await guarded.Host.Client.Events.ReadAsync(
+            new ReadFeed { After = "", Kind = "purge", Types = [AuditEvents.All] }, Cancel);
+        Assert.Equal(
+            [("olga", """{"records":["entity/customer/ada"],"reason":"Request 7"}""")], audit.Events.Select(read => (read.By, read.Data)));
     }
 
     [Fact]
@@ -239,11 +245,13 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
 
         await Eventually.HoldsAsync(async () => await TypesAsync() == "$purged $purged");
 
-        async Task<string> TypesAsync() => string.Join(' ', (await other.ReadFeedAsync(start, filter, 1000, Cancel)).Events.Select(read => read.Event.Type));
+        async Task<string> TypesAsync()
+            => string.Join(' ', (await other.ReadFeedAsync(start, filter, 1000, Cancel)).Events.Select(read => read.Event.Type));
     }
 
     private Task<PurgeResult> PurgeAsync(string id, string? requestId = null)
-        => Host.Client.Entities.Get<Echo>(id).PurgeAsync(new PurgeOptions { RequestId = requestId }, Cancel).WaitAsync(Eventually.DefaultTimeout, Cancel);
+        => Host.Client.Entities.Get<Echo>(id).PurgeAsync(new PurgeOptions { RequestId = requestId }, Cancel)
+            .WaitAsync(Eventually.DefaultTimeout, Cancel);
 
     private async Task<int?> CountAsync(string id) => (await Host.Client.Entities.Get<Echo>(id).DescribeAsync(Cancel))?.State.Count;
 
@@ -254,10 +262,12 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
 
         IDatabaseEraser IRecordDatabase.Eraser => IsRepaired ? Inner.Eraser! : this;
 
-        public IAsyncEnumerable<IReadOnlyList<FoundEvent>> FindEventsAsync(IReadOnlyCollection<string> records, string type, CancellationToken cancel)
+        public IAsyncEnumerable<IReadOnlyList<FoundEvent>> FindEventsAsync(
+            IReadOnlyCollection<string> records, string type, CancellationToken cancel)
             => Inner.Eraser!.FindEventsAsync(records, type, cancel);
 
-        public Task ReplaceEventsAsync(IReadOnlyList<FoundEvent> events, CancellationToken cancel) => Inner.Eraser!.ReplaceEventsAsync(events, cancel);
+        public Task ReplaceEventsAsync(IReadOnlyList<FoundEvent> events, CancellationToken cancel)
+            => Inner.Eraser!.ReplaceEventsAsync(events, cancel);
 
         public IAsyncEnumerable<IReadOnlyList<FoundReceipt>> FindReceiptsAsync(IReadOnlyCollection<string> marks, CancellationToken cancel)
             => throw new IOException("Injected.");

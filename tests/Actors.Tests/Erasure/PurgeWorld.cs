@@ -20,12 +20,14 @@ internal static class PurgeWorld
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    internal static Task<ActorsTestHost> StartAsync(Action<ActorsBuilder>? store = null, bool encrypts = false) => ActorsTestHost.StartAsync(
+    internal static Task<ActorsTestHost> StartAsync(Action<ActorsBuilder>? store = null, bool encrypts = false)
+        => ActorsTestHost.StartAsync(
         actors =>
         {
             store?.Invoke(actors);
             actors.AddEntity<Customer>().AddEntity<Echo>().AddSaga<Greeting>().Services.AddSingleton<ConcurrentQueue<object>>();
-            actors.Services.AddSubscriber<Mailer>(Subscription, options => options.On<Customer, CustomerRegistered>().FromOldest().Attempts = 1);
+            actors.Services.AddSubscriber<Mailer>(
+                Subscription, options => options.On<Customer, CustomerRegistered>().FromOldest().Attempts = 1);
         },
         silo =>
         {
@@ -36,7 +38,8 @@ internal static class PurgeWorld
     internal static ConcurrentQueue<object> Mailed(this ActorsTestHost host) => host.Services.GetRequiredService<ConcurrentQueue<object>>();
 
     internal static Task<CustomerState> RegisterAsync(this ActorsTestHost host, string id, string mail, string? requestId = null)
-        => host.Client.Entities.Get<Customer>(id).ExecuteAsync(new Register(id, mail), new ExecuteOptions { RequestId = requestId }, Cancel);
+        => host.Client.Entities.Get<Customer>(id)
+            .ExecuteAsync(new Register(id, mail), new ExecuteOptions { RequestId = requestId }, Cancel);
 
     /// <summary>Starts a saga, and waits for its end if it gets its signal.</summary>
     internal static async Task<SagaHandle> GreetAsync(this ActorsTestHost host, string id, string customer, string mail, bool ends = true)
@@ -67,7 +70,8 @@ internal static class PurgeWorld
         var batch = new FeedBatch([], "") { HasMore = true };
         while (batch.HasMore)
         {
-            batch = await host.Client.Events.ReadAsync(new ReadFeed { After = batch.Next, Kind = kind, Prefix = prefix, Limit = 1000 }, Cancel);
+            batch = await host.Client.Events.ReadAsync(
+                new ReadFeed { After = batch.Next, Kind = kind, Prefix = prefix, Limit = 1000 }, Cancel);
             events.AddRange(batch.Events);
         }
 
@@ -75,7 +79,7 @@ internal static class PurgeWorld
     }
 
     internal static Task<SubscriptionDescription?> UntilFailedAsync(this ActorsTestHost host, int count) => Eventually.ReadAsync(
-        () => host.Client.Subscriptions.DescribeAsync(Subscription, Cancel), read => read?.Failed.Length == count, $"{count} events have failed");
+        () => host.Client.Subscriptions.DescribeAsync(Subscription, Cancel), read => read?.Failed.Length == count);
 
     internal static async Task<ActorsErrorCode> CodeAsync(Func<Task> call) => (await Assert.ThrowsAnyAsync<ActorsException>(call)).Code;
 

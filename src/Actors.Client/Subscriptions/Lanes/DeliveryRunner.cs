@@ -40,7 +40,10 @@ internal sealed partial class DeliveryRunner(
     {
         if (outcome is DeliveryOutcome.Handled)
         {
-            foreach (var handled in delivery.Events.Where(one => !IsPurged(one))) SubscriberInstruments.Handled(settings.Name, now - handled.At);
+            foreach (var handled in delivery.Events.Where(one => !IsPurged(one)))
+            {
+                SubscriberInstruments.Handled(settings.Name, now - handled.At);
+            }
         }
 
         if (outcome is not DeliveryOutcome.Failed failed) return;

@@ -4,7 +4,8 @@ import { execute } from '../lib/data.js';
 import { link, navigate, query } from '../lib/route.js';
 import { html } from '../lib/ui.js';
 
-const limits = 'This cannot be undone. Backups and copies in other entities are not changed. The reason is kept, so leave out personal data.';
+const limits = 'This cannot be undone. Backups and copies in other entities are not changed. '
+  + 'The reason is kept, so leave out personal data.';
 
 /**
  * Whether a saga's data was erased.

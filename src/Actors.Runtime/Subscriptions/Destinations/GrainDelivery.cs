@@ -45,7 +45,8 @@ internal sealed class GrainDelivery(string subscription, SubscriptionConfigurati
         var body = command.Body ?? received.Data;
         try
         {
-            await EventContext.SendAsync(calls, subscription, received, kind, id, command.Name, body, cancellationToken).ConfigureAwait(false);
+            await EventContext.SendAsync(calls, subscription, received, kind, id, command.Name, body, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (ActorsException exception) when (exception.Code == ActorsErrorCode.Purged)
         {
@@ -71,7 +72,8 @@ internal sealed class GrainDelivery(string subscription, SubscriptionConfigurati
     {
         try
         {
-            return (await actors.Sagas.StartAsync(_to.Saga!, received.Key, received.Data, [tag], cancellationToken).ConfigureAwait(false)).Saga.Tags;
+            var start = actors.Sagas.StartAsync(_to.Saga!, received.Key, received.Data, [tag], cancellationToken);
+            return (await start.ConfigureAwait(false)).Saga.Tags;
         }
         catch (ActorsException exception) when (exception.Code == ActorsErrorCode.Purged)
         {
