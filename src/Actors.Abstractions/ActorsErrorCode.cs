@@ -183,10 +183,14 @@ public enum ActorsErrorCode
     /// <summary>Entities may be missing from the result of a query, because their states cannot be read.</summary>
     QueryIncomplete = 93,
 
-    /// <summary>The entity's stored state does not fit its type in this build. The refusal is not stored: repeat the request after a fix.</summary>
+    /// <summary>
+    /// The entity's stored state does not fit its type in this build. The refusal is not stored: repeat the request after a fix.
+    /// </summary>
     StateUnreadable = 95,
 
-    /// <summary>The request was carried out earlier, or the saga has run, and a purge has removed the outcome. Nothing happens again.</summary>
+    /// <summary>
+    /// The request was carried out earlier, or the saga has run, and a purge has removed the outcome. Nothing happens again.
+    /// </summary>
     Purged = 96,
 
     /// <summary>The saga has not ended, so it cannot be purged.</summary>

@@ -16,7 +16,8 @@ internal sealed record Right(string Area, Verb Verb, string Pattern)
     }.ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>Everything.</summary>
-    internal static IReadOnlyList<Right> Everything { get; } = [new(All, Verb.Write, All), new(All, Verb.Operate, All), new(All, Verb.Purge, All)];
+    internal static IReadOnlyList<Right> Everything { get; } =
+        [new(All, Verb.Write, All), new(All, Verb.Operate, All), new(All, Verb.Purge, All)];
 
     /// <summary>Parses a right.</summary>
     /// <exception cref="FormatException">It is invalid. The message says what is allowed.</exception>
@@ -35,7 +36,8 @@ internal sealed record Right(string Area, Verb Verb, string Pattern)
             [var area, ..] when !Areas.Contains(area) => $"The area '{area}' does not exist. Use {string.Join(", ", Areas.Order(StringComparer.Ordinal))}.",
             _ when verb == Verb.Unknown => $"The verb '{parts[1]}' does not exist. Use {WireWords.Of(typeof(Verb))}.",
             [not Need.Sagas, ..] when verb == Verb.Start => "The verb 'start' is only for the area 'sagas'.",
-            [not (All or Need.Entities or Need.Sagas), ..] when verb == Verb.Purge => "The verb 'purge' is only for 'entities' and 'sagas'.",
+            [not (All or Need.Entities or Need.Sagas), ..] when verb == Verb.Purge
+                => "The verb 'purge' is only for 'entities' and 'sagas'.",
             [Need.Signals, ..] when verb != Verb.Write => "The area 'signals' has only the verb 'write'.",
             [Need.Signals, _, var names] when !names.EndsWith('*') && names.Split('/').Length != 3
                 => "Name the definition, the signal and the id, such as 'purchase/approval/*'.",

@@ -55,7 +55,8 @@ internal sealed partial class EntityGrain(
             : new EntityReply.Refused(new Refusal(ActorsErrorCode.NotFound, $"The {TypeName} '{Key.Key}' does not exist."));
     }
 
-    public Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken) => request.CommitAsync(Cell, ClearingMachine.Clear);
+    public Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)
+        => request.CommitAsync(Cell, ClearingMachine.Clear);
 
     public override async Task WakeAsync(CancellationToken cancellationToken)
     {

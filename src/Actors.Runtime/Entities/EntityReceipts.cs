@@ -33,7 +33,8 @@ internal static class EntityReceipts
             && (reply is CommandReply.Refused refused ? !call.Retries(refused.Refusal) : call.ReceiptRetention is not null);
 
     /// <summary>Whether the request of a receipt has changed something. A refused or barred request has not.</summary>
-    internal static bool HasChanged(StoredReceipt receipt) => Read(receipt with { BodyHash = default }) is CommandReply.Done { Unchanged: false };
+    internal static bool HasChanged(StoredReceipt receipt)
+        => Read(receipt with { BodyHash = default }) is CommandReply.Done { Unchanged: false };
 
     /// <summary>Whether the reply is a refusal after which the caller retries the request under the same id.</summary>
     internal static bool IsRetriedRefusal(CommandCall call, CommandReply reply)

@@ -22,7 +22,9 @@ internal sealed class SagaCalls(
 
     // In a rolling deployment the target may run on a build that does not know the command. It is sent again until one does.
     private static readonly ImmutableArray<ActorsErrorCode> OtherBuild =
-        [ActorsErrorCode.UnknownEntityType, ActorsErrorCode.UnknownCommand, ActorsErrorCode.InvalidCommand, ActorsErrorCode.StateUnreadable];
+    [
+        ActorsErrorCode.UnknownEntityType, ActorsErrorCode.UnknownCommand, ActorsErrorCode.InvalidCommand, ActorsErrorCode.StateUnreadable,
+    ];
 
     private static readonly ImmutableArray<string> OtherBuildCodes = [.. OtherBuild.Select(code => WireNames.Of(code))];
 
