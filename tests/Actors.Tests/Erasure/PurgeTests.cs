@@ -134,7 +134,7 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
 
         Assert.Equal(ActorsErrorCode.Purged, await CodeAsync(() => Host.GreetAsync("ended", "bo", "hello")));
         var purged = await ended.DescribeAsync(Cancel);
-        Assert.Equal((SagaStatus.Completed, "{}", null), (purged.Status, purged.Input, purged.Result));
+        Assert.Equal((SagaStatus.Completed, "{}", null, true), (purged.Status, purged.Input, purged.Result, purged.IsPurged));
         Assert.Equal("""{"text":"hello"}""", (await running.DescribeAsync(Cancel)).Input);
         Assert.Equal(1, await CountAsync("hall-ended"));
     }

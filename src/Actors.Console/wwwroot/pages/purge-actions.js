@@ -8,12 +8,6 @@ const limits = 'This cannot be undone. Backups and copies in other entities are 
   + 'The reason is kept, so leave out personal data.';
 
 /**
- * Whether a saga's data was erased.
- * @param {{ tags?: string[], status: string }} saga
- */
-export const isPurged = saga => Boolean(saga.tags?.includes('$purged')) && ['completed', 'compensated', 'terminated'].includes(saga.status);
-
-/**
  * A button that purges after a confirmation.
  * @param {object} props
  * @param {string} props.needs The right.
