@@ -15,6 +15,10 @@ public sealed record SagaDescription
     [Id(1)]
     public required string Id { get; init; }
 
+    /// <summary>Whether a purge has erased the saga's input, results, errors and tags.</summary>
+    [Id(30)]
+    public bool IsPurged { get; init; }
+
     /// <summary>The status.</summary>
     [Id(2)]
     public required SagaStatus Status { get; init; }

@@ -13,6 +13,7 @@ internal static class SagaBodies
         saga.Step,
         saga.Direction,
         saga.Version,
+        saga.IsPurged ? true : null,
         saga.Input.Length == 0 ? null : Json(saga.Input),
         saga.StartedAt,
         saga.UpdatedAt,
@@ -97,6 +98,7 @@ internal static class SagaBodies
     /// <param name="Step">The current step.</param>
     /// <param name="Direction">Whether it carries out its steps or undoes them.</param>
     /// <param name="Version">Rises when the saga makes progress, but not with retries and waits.</param>
+    /// <param name="Purged">True if its data was erased.</param>
     /// <param name="Input">Its input, with '***' instead of secrets. Left out in lists without 'view=full'.</param>
     /// <param name="StartedAt">When it started.</param>
     /// <param name="UpdatedAt">When it last changed.</param>
@@ -115,6 +117,7 @@ internal static class SagaBodies
         string? Step,
         SagaDirection Direction,
         long Version,
+        bool? Purged,
         JsonElement? Input,
         DateTimeOffset StartedAt,
         DateTimeOffset UpdatedAt,

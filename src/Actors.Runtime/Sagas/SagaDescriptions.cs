@@ -1,4 +1,5 @@
 using System.Text;
+using Actors.Erasure;
 using Actors.Records;
 
 namespace Actors.Sagas;
@@ -34,6 +35,7 @@ internal static class SagaDescriptions
     {
         Definition = state.Definition,
         Id = id,
+        IsPurged = ClearingMachine.IsPurged(state),
         Status = state.Status,
         Step = state.Step,
         Direction = state.Direction,

@@ -12,7 +12,7 @@ import { useRefusal } from '../lib/rights.js';
 import { encode, link } from '../lib/route.js';
 import { Since, Time, duration } from '../lib/time.js';
 import { html } from '../lib/ui.js';
-import { PurgeSaga, isPurged } from './purge-actions.js';
+import { PurgeSaga } from './purge-actions.js';
 
 const invalid = Symbol('invalid');
 const text = value => writeJson(value, 2);
@@ -43,12 +43,12 @@ export function Saga({ definition, id }) {
       ${' '}${isFinal ? html`after ${duration(Date.parse(saga.updatedAt) - Date.parse(saga.startedAt))}, <${Since} at=${saga.updatedAt} suffix=" ago" />` : html`for <${Since} at=${saga.updatedAt} />`}
       ${saga.nextAttemptAt && html`. ${waitsAt(saga, plan) ? 'Waits until' : 'Next attempt at'} <${Time} at=${saga.nextAttemptAt} />`}${saga.deadlineAt && html`. Deadline: <${Time} at=${saga.deadlineAt} />`}`}>
       ${!isFinal && html`<${Actions} path=${path} saga=${saga} plan=${plan} />`}
-      ${isFinal && !isPurged(saga) && html`<${PurgeSaga} definition=${definition} id=${id} path=${path} />`}
+      ${isFinal && !saga.purged && html`<${PurgeSaga} definition=${definition} id=${id} path=${path} />`}
     <//>
-    ${isPurged(saga) && html`<p class="soft">This saga was purged. Its input, results and steps are gone.</p>`}
+    ${saga.purged && html`<p class="soft">This saga was purged. Its input, results and steps are gone.</p>`}
     ${saga.error && html`<p class=${`error is-${status}`}><b>${saga.error.code}</b> ${saga.error.detail}</p>`}
-    ${planned.problem?.status === 404 && !isPurged(saga) && html`<p class="soft">This version of the server does not have the saga's definition, so later steps are not shown.</p>`}
-    ${refusal ? html`<p class="soft">You may not read the steps and data of this saga. ${refusal}</p>` : !isPurged(saga) && html`
+    ${planned.problem?.status === 404 && !saga.purged && html`<p class="soft">This version of the server does not have the saga's definition, so later steps are not shown.</p>`}
+    ${refusal ? html`<p class="soft">You may not read the steps and data of this saga. ${refusal}</p>` : !saga.purged && html`
       ${plan && history ? html`<${SagaSteps} saga=${saga} plan=${plan} history=${history} />` : html`<${Loading} />`}
       ${saga.input !== undefined && html`<section class="block"><h2>Input</h2><${Json} value=${saga.input} /></section>`}`}
     ${history && html`<${History} items=${history} />`}
