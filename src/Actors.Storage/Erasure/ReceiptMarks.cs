@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -18,7 +19,7 @@ internal static class ReceiptMarks
     // A step's request id begins with "saga", its definition, its id, and a number that tells it from other sagas with that id.
     private const int PartsOfSaga = 4;
 
-    internal static string Of(RecordKey key) => Hash($"record\0{key}");
+    internal static string Of(RecordKey key) => Hash($"record\0{key.Kind}/{key.Key}");
 
     /// <summary>The mark of the saga that has sent a request; null if the id is not that of a step.</summary>
     internal static string? OfSaga(string requestId)
@@ -38,7 +39,9 @@ internal static class ReceiptMarks
     {
         if (write.Receipts.IsEmpty || !IsMarked(write.Key)) return write;
         var own = Of(write.Key);
-        return write with { Receipts = [.. write.Receipts.Select(Mark)] };
+        var marked = ImmutableArray.CreateBuilder<NewReceipt>(write.Receipts.Length);
+        foreach (var receipt in write.Receipts) marked.Add(Mark(receipt));
+        return write with { Receipts = marked.MoveToImmutable() };
 
         NewReceipt Mark(NewReceipt receipt)
         {

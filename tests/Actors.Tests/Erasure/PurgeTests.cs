@@ -170,6 +170,23 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
             => Host.Client.Subscriptions.PullAsync("pull", wait: TimeSpan.FromSeconds(1), cancellationToken: Cancel);
     }
 
+    [Fact]
+    public async Task A_subscription_that_repeats_what_was_purged_goes_on()
+    {
+        var events = new EventSelection("entity/customer", [], "twice");
+        var to = new Destination { Command = new CommandDestination("echo", "say", Body: """{"text":"hello"}"""), Attempts = 1 };
+        await Host.Client.Subscriptions.OpenAsync("twice", new OpenSubscription(events, "") { To = to }, Cancel);
+        await Host.RegisterAsync("twice", "a@example.com");
+        await Eventually.HoldsAsync(async () => await CountAsync("twice") == 1);
+        await PurgeAsync("twice");
+        await Host.Client.Subscriptions.ActAsync("twice", new ActOnSubscription { Verb = SubscriptionVerb.Seek, To = "" }, Cancel);
+        await Host.RegisterAsync("twice", "b@example.com");
+
+        await Eventually.HoldsAsync(async () => await CountAsync("twice") is not null);
+        await Host.SendAsync("twice", "hello", "last");
+        Assert.Equal(2, await CountAsync("twice"));
+    }
+
     [Theory]
     [InlineData("/v1/sagas/purge", 400, "invalid-request")]
     [InlineData("/v1/sagas/purge?status=completed", 400, "invalid-request")]
