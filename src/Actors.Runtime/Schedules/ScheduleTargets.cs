@@ -15,7 +15,10 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
 
     /// <summary>Another build, or a definition that is added again, can end these.</summary>
     private static readonly ImmutableArray<ActorsErrorCode> Retried =
-        [ActorsErrorCode.UnknownEntityType, ActorsErrorCode.UnknownCommand, ActorsErrorCode.UnknownSagaDefinition];
+    [
+        ActorsErrorCode.UnknownEntityType, ActorsErrorCode.UnknownCommand, ActorsErrorCode.StateUnreadable,
+        ActorsErrorCode.UnknownSagaDefinition,
+    ];
 
     /// <summary>Returns the target in the form in which it is stored, with its secrets marked, or why it could never run.</summary>
     internal async Task<(ScheduleTarget Target, Refusal? Refusal)> ReadAsync(

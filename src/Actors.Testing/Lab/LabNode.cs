@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Sagas;
+using Actors.Schedules;
 using Actors.Storage;
 using Actors.Storage.Memory;
 using Actors.Testing.Storage;
@@ -74,6 +75,9 @@ internal sealed class LabNode : IAsyncDisposable
         silo.Services.AddSingleton<TimeProvider>(Clock);
         silo.Services.RemoveAll<IRecordDatabase>().AddSingleton<IRecordDatabase>(new Database(this));
         silo.Services.AddSingleton<SagaTransport>(services => ActivatorUtilities.CreateInstance<Transport>(services, this));
+
+        // The lab's jumps of the clock would run them in the middle of a trial.
+        silo.Services.RemoveAll<DeclaredSchedule>();
         silo.AddIncomingGrainCallFilter(call =>
         {
             if (call.Grain is ISagaGrain or IEntityGrain) _activations[call.TargetContext] = true;
