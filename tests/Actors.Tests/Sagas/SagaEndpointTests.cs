@@ -143,7 +143,7 @@ public sealed class SagaEndpointTests(SagaHost host) : IClassFixture<SagaHost>
         Assert.Equal("integer", Text(definition.GetProperty("inputSchema").GetProperty("properties").GetProperty("quantity"), "type"));
 
         var types = (await GetAsync("/v1/entity-types")).GetProperty("items").EnumerateArray().ToList();
-        Assert.Equal(["cart", "counter"], types.Take(2).Select(type => Text(type, "type")));
+        Assert.Equal(["cart", "counter", "customer", "document"], types.Take(4).Select(type => Text(type, "type")));
         var reserve = types[^1].GetProperty("commands").EnumerateArray().Single(command => Text(command, "name") == "reserve");
         Assert.Equal(["orderId", "quantity"], reserve.GetProperty("schema").GetProperty("required").EnumerateArray().Select(name => name.GetString()));
         Assert.Equal("object", Text(reserve.GetProperty("replySchema"), "type"));
