@@ -52,6 +52,9 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
         new CalledBy($"{GrainTypes.Schedule}/{name}").Enter();
         var sending = send.Target.Saga is null ? ExecuteAsync(send, cancellationToken) : StartAsync(name, send, cancellationToken);
         var refusal = await sending;
+
+        // An earlier attempt has taken effect, and its reply was erased since.
+        if (refusal?.Code == ActorsErrorCode.Purged) refusal = null;
         return new AttemptResult(refusal, IsFinal: refusal is not null && !Retried.Contains(refusal.Code));
     }
 
