@@ -58,7 +58,8 @@ public static class ActorsTestClusterExtensions
     }
 
     /// <inheritdoc cref="ActorsTestHost.SettleAsync"/>
-    public static Task SettleAsync(this InProcessTestCluster cluster, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    public static Task SettleAsync(
+        this InProcessTestCluster cluster, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(cluster);
         return Settling.SettleAsync([.. cluster.GetActiveSilos().Select(silo => silo.ServiceProvider)], timeout, cancellationToken);

@@ -25,7 +25,11 @@ internal static class Settling
         while (await find().ConfigureAwait(false) is { } found)
         {
             var isOver = limit != Timeout.InfiniteTimeSpan && TimeProvider.System.GetElapsedTime(started) > limit;
-            if (isOver) throw new TimeoutException(FormattableString.Invariant($"{found} That has not ended within {limit.TotalSeconds} s."));
+            if (isOver)
+            {
+                throw new TimeoutException(FormattableString.Invariant($"{found} That has not ended within {limit.TotalSeconds} s."));
+            }
+
             await Task.Delay(Pause, cancellationToken).ConfigureAwait(false);
         }
     }

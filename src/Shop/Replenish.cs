@@ -7,8 +7,8 @@ namespace Shop;
 
 /// <summary>The nightly job: fills up the stock of each product that is running low.</summary>
 /// <remarks>
-/// A server runs it with <c>actors.AddSchedule&lt;Replenish&gt;("0 2 * * *", "Europe/Berlin")</c>. The server of this repository leaves that
-/// to its operator, because it also holds other data than the shop's: see docs/schedules.md.
+/// A server runs it with <c>actors.AddSchedule&lt;Replenish&gt;("0 2 * * *", "Europe/Berlin")</c>. The server of this repository leaves
+/// that to its operator, because it also holds other data than the shop's: see docs/schedules.md.
 /// </remarks>
 [Saga("replenish")]
 public sealed class Replenish : SagaDefinition<Occurrence>

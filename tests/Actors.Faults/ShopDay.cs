@@ -28,7 +28,8 @@ internal sealed class ShopDay(HttpClient http)
         var count = new { command = new { type = "counter", id = "ticks", name = "add", body = new { amount = 1 } } };
         await SendAsync(HttpMethod.Put, "/v1/schedules/tick", new { intervalSeconds = 5, to = count });
         var replenish = new { saga = new { definition = "replenish" } };
-        await SendAsync(HttpMethod.Put, "/v1/schedules/replenish", new { cron = "*/3 * * * * *", timeZone = "Europe/Berlin", to = replenish });
+        await SendAsync(
+            HttpMethod.Put, "/v1/schedules/replenish", new { cron = "*/3 * * * * *", timeZone = "Europe/Berlin", to = replenish });
     }
 
     /// <summary>One round, in which a fault strikes during the first checkout.</summary>
@@ -103,7 +104,8 @@ internal sealed class ShopDay(HttpClient http)
 
     private async Task CheckHoldsAsync()
     {
-        await Eventually.HoldsAsync(async () => (await GetAsync("/v1/entities/stock/held/timers")).GetProperty("items").GetArrayLength() == 0);
+        await Eventually.HoldsAsync(
+            async () => (await GetAsync("/v1/entities/stock/held/timers")).GetProperty("items").GetArrayLength() == 0);
         var (kept, sold) = (_rounds * Customers / 2, _rounds * (Customers + 1));
         Assert.Equal((Stocked - kept - sold, kept, sold), await LevelAsync("held"));
     }
@@ -115,7 +117,8 @@ internal sealed class ShopDay(HttpClient http)
             var query = $"where={Uri.EscapeDataString($"customer = c-{customer}")}&orderBy={Uri.EscapeDataString("placedAt desc")}";
             await GetAsync($"/v1/entities/order?{query}");
             var orders = await http.AllAsync($"/v1/entities/order?{query}&limit=2");
-            Assert.Equal(Enumerable.Range(0, _rounds).Reverse().Select(round => $"{round}-{customer}"), orders.Select(order => order.Text("id")));
+            Assert.Equal(
+                Enumerable.Range(0, _rounds).Reverse().Select(round => $"{round}-{customer}"), orders.Select(order => order.Text("id")));
         }
     }
 

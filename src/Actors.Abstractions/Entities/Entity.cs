@@ -87,7 +87,9 @@ public abstract class Entity<TState>
 public sealed record EntityContext<TState>(string Id = "", TState? State = null, DateTimeOffset Now = default)
     where TState : class
 {
-    /// <summary>When each of the entity's timers is due, by its name. A timer that is firing is no longer among them. Default: none.</summary>
+    /// <summary>
+    /// When each of the entity's timers is due, by its name. A timer that is firing is no longer among them. Default: none.
+    /// </summary>
     public IReadOnlyDictionary<string, DateTimeOffset> Timers { get; init; } = ImmutableDictionary<string, DateTimeOffset>.Empty;
 }
 

@@ -25,7 +25,9 @@ public abstract record HandlerResult
     /// <summary>The new tags, at most 32 with 200 characters each; null keeps the current tags.</summary>
     public ImmutableArray<string>? Tags { get; init; }
 
-    /// <summary>The new time to live from now on; null keeps the current one, and <see cref="Timeout.InfiniteTimeSpan"/> removes it.</summary>
+    /// <summary>
+    /// The new time to live from now on; null keeps the current one, and <see cref="Timeout.InfiniteTimeSpan"/> removes it.
+    /// </summary>
     public TimeSpan? Ttl { get; init; }
 
     /// <summary>The timers that are set or cancelled with the change, in order. A result without a change cannot have any.</summary>

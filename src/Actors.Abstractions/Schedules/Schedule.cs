@@ -54,7 +54,9 @@ public sealed record ScheduleTarget
     [Id(3)]
     public string? Command { get; init; }
 
-    /// <summary>The saga's input or the command, as JSON text. Null: a saga gets the <see cref="Occurrence"/>, and a command is empty.</summary>
+    /// <summary>
+    /// The saga's input or the command, as JSON text. Null: a saga gets the <see cref="Occurrence"/>, and a command is empty.
+    /// </summary>
     [Id(4)]
     public string? Body { get; init; }
 

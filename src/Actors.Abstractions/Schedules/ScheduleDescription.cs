@@ -55,7 +55,9 @@ public sealed record ScheduleRun
     [Id(3)]
     public string? Saga { get; init; }
 
-    /// <summary>The number of earlier occurrences that this run stands for, because they could not run in time. Counted up to 10,000.</summary>
+    /// <summary>
+    /// The number of earlier occurrences that this run stands for, because they could not run in time. Counted up to 10,000.
+    /// </summary>
     [Id(4)]
     public int Missed { get; init; }
 

@@ -28,7 +28,14 @@ internal static class TimerEndpoints
     }
 
     private static async Task<NoContent> ActAsync(
-        HttpContext http, ActorsClient actors, string type, string id, string name, string verb, IdempotencyKey key, OptionalBody<TimerActionBody> body)
+        HttpContext http,
+        ActorsClient actors,
+        string type,
+        string id,
+        string name,
+        string verb,
+        IdempotencyKey key,
+        OptionalBody<TimerActionBody> body)
     {
         var known = WireWords.Read<TimerVerb>(verb) ?? throw new RefusedException(
             new Refusal(ActorsErrorCode.NotFound, $"Unknown timer action '{verb}'. Use {WireWords.Of(typeof(TimerVerb))}."));
@@ -42,7 +49,10 @@ internal static class TimerEndpoints
         timer.Command,
         JsonElement.Parse(timer.Body),
         timer.DueAt.ToUniversalTime(),
-        timer.Failure is { } failure ? new TimerFailureBody(failure.Code, failure.Detail, failure.Attempts, failure.RetryAt.ToUniversalTime()) : null);
+        timer.Failure is { } failure ? Of(failure) : null);
+
+    private static TimerFailureBody Of(TimerFailure failure)
+        => new(failure.Code, failure.Detail, failure.Attempts, failure.RetryAt.ToUniversalTime());
 
     /// <summary>A timer: a command that its entity will get once.</summary>
     /// <param name="Name">Its name within the entity.</param>

@@ -21,7 +21,8 @@ internal static class ScheduleEndpoints
         schedules.MapPut("/{name}", PutAsync).WithName("PutSchedule")
             .WithSummary("Creates or replaces a schedule, which starts a saga or sends a command at fixed times.")
             .Produces<ScheduleBody>(StatusCodes.Status201Created)
-            .ProducesProblems(InvalidSchedule, UnknownEntityType, UnknownSagaDefinition, UnknownCommand, InvalidCommand, PreconditionFailed);
+            .ProducesProblems(
+                InvalidSchedule, UnknownEntityType, UnknownSagaDefinition, UnknownCommand, InvalidCommand, PreconditionFailed);
         schedules.MapPost("/{name}/actions/{verb}", ActAsync).WithName("ActOnSchedule")
             .WithSummary("Pauses or resumes a schedule, or runs it now ('run').")
             .ProducesProblems(ActorsErrorCode.NotFound, ScheduleBusy, RequestIdReused);
@@ -51,7 +52,8 @@ internal static class ScheduleEndpoints
         http.Response.Headers.Location = JsonReplies.PathOf(http.Request);
         return Answer(http, reply.Schedule, StatusCodes.Status201Created);
 
-        async Task<long?> VersionAsync() => (await actors.Schedules.DescribeAsync(name, http.RequestAborted).ConfigureAwait(false))?.Version;
+        async Task<long?> VersionAsync()
+            => (await actors.Schedules.DescribeAsync(name, http.RequestAborted).ConfigureAwait(false))?.Version;
     }
 
     private static async Task<Versioned<ScheduleBody>> ActAsync(

@@ -72,11 +72,19 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(TCommand 
     {
         foreach (var timer in result.Timers)
         {
-            if (result.Change == HandlerChange.Keep) return "It sets or cancels a timer without a change. Return Update(State, ...) with the timer.";
+            if (result.Change == HandlerChange.Keep)
+            {
+                return "It sets or cancels a timer without a change. Return Update(State, ...) with the timer.";
+            }
+
             if (timer.Command is not { } command) continue;
-            if (result.Change == HandlerChange.Remove) return "It sets a timer for an entity that it removes. Timers end with their entity.";
+            if (result.Change == HandlerChange.Remove)
+            {
+                return "It sets a timer for an entity that it removes. Timers end with their entity.";
+            }
+
             if (HandledCommands<TEntity>.Types.Contains(command.GetType())) continue;
-            return $"The timer '{timer.Name}' has a {command.GetType().Name}, which this entity does not handle. Use one of its own commands.";
+            return $"The timer '{timer.Name}' has a {command.GetType().Name}, which this entity does not handle. Use its own commands.";
         }
 
         return null;

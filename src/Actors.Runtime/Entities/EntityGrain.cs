@@ -69,7 +69,8 @@ internal sealed partial class EntityGrain(
         if (registry.Find(TypeName) is null) return new CommandReply.Refused(registry.RefuseUnknown(TypeName));
 
         // No command can have this name, so the receipts cannot be confused.
-        var call = new CommandCall { Command = $"timer/{action.Verb}", Body = ActorsJson.Write(action.Timer), RequestId = action.RequestId };
+        var command = $"timer/{action.Verb}";
+        var call = new CommandCall { Command = command, Body = ActorsJson.Write(action.Timer), RequestId = action.RequestId };
         if ((EntityRules.Validate(call) ?? TimerMachine.Validate(action)) is { } wrong) return new CommandReply.Refused(wrong);
         try
         {

@@ -24,7 +24,8 @@ internal static class EntityMachine
     /// <param name="live">The entity that the handler sees; null if there is none.</param>
     /// <param name="request">The command.</param>
     /// <param name="now">The current time.</param>
-    internal static Decision<EntityState, CommandReply> Handle(RecordImage<EntityState> image, EntityState? live, EntityRequest request, Moment now)
+    internal static Decision<EntityState, CommandReply> Handle(
+        RecordImage<EntityState> image, EntityState? live, EntityRequest request, Moment now)
     {
         if (request.Command.Validate(live?.State) is { } unreadable) return Refuse(unreadable);
         var (result, state, body) = request.Command.Handle(request.Id, live?.State, now.Utc, live?.Timers);

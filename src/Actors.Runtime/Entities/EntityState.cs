@@ -58,7 +58,9 @@ internal sealed record EntityState : ISecondFormat
         }
     }
 
-    /// <summary>Whether the entity exists at the given time. It does not expire before the timers that were due in its lifetime have fired.</summary>
+    /// <summary>
+    /// Whether the entity exists at the given time. It does not expire before the timers that were due in its lifetime have fired.
+    /// </summary>
     internal bool IsLive(DateTimeOffset now)
     {
         if (State is null) return false;

@@ -66,7 +66,10 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         {
             missing.Remove(record.Key.Key);
             var state = StoredRows.Read<SubscriptionState>(record);
-            if (await HasWorkAsync(state, cancellationToken).ConfigureAwait(false)) return $"The subscription '{record.Key.Key}' has events to handle.";
+            if (await HasWorkAsync(state, cancellationToken).ConfigureAwait(false))
+            {
+                return $"The subscription '{record.Key.Key}' has events to handle.";
+            }
         }
 
         return missing.Select(name => $"The subscriber '{name}' has not started.").FirstOrDefault();

@@ -42,7 +42,8 @@ internal static class SagaStepMachine
 
         // A batch of items could push everything else out of the history.
         var noted = last.Attempt.Item is null ? failed : [last];
-        var state = noted.Aggregate(image.State!, (before, one) => AddHistory(before, plan, one, one.Failure.MayHaveRun ? "in-doubt" : "refused", now));
+        var state = noted.Aggregate(
+            image.State!, (before, one) => AddHistory(before, plan, one, one.Failure.MayHaveRun ? "in-doubt" : "refused", now));
         var inDoubt = InDoubt(state, plan, failed);
         state = state with { Attempts = last.Attempt.Number, InDoubt = inDoubt.Count > 0 };
         return !last.Failure.NeedsOperator && Compensates(plan, last.Attempt, last.Failure)

@@ -36,6 +36,7 @@ internal sealed class DeclaredScheduleValidator(
         return ScheduleTargets.ReadInput(saga, name, schedule.Target, time.GetUtcNow()).Refusal?.Detail;
     }
 
-    private bool IsRegistered(string type) => entities.Any(
-        registration => Attribute.GetCustomAttribute(registration.Entity, typeof(EntityAttribute)) is EntityAttribute entity && entity.Type == type);
+    private bool IsRegistered(string type) => entities
+        .Select(registration => Attribute.GetCustomAttribute(registration.Entity, typeof(EntityAttribute)))
+        .Any(attribute => attribute is EntityAttribute entity && entity.Type == type);
 }

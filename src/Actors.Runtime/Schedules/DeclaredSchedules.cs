@@ -6,7 +6,9 @@ namespace Actors.Schedules;
 /// <summary>A schedule that the host has registered.</summary>
 internal sealed record DeclaredSchedule(string Name, Schedule Schedule);
 
-/// <summary>Stores the schedules that the host has registered, when it has started. A store that is down delays that, and not the start.</summary>
+/// <summary>
+/// Stores the schedules that the host has registered, when it has started. A store that is down delays that, and not the start.
+/// </summary>
 internal sealed partial class DeclaredSchedules(
     IEnumerable<DeclaredSchedule> declared,
     ActorsClient actors,

@@ -2,7 +2,9 @@ using System.Diagnostics.Metrics;
 
 namespace Actors.Schedules;
 
-/// <summary>The metrics of schedules, from the meter "Actors.Schedules". They have no label for the name, because users may create many.</summary>
+/// <summary>
+/// The metrics of schedules, from the meter "Actors.Schedules". They have no label for the name, because users may create many.
+/// </summary>
 internal static class ScheduleInstruments
 {
     private static readonly Meter Meter = new("Actors.Schedules");

@@ -16,7 +16,8 @@ internal static class ScheduleMachine
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromMinutes(1);
 
     /// <summary>Creates or replaces the schedule, whose times and target are valid.</summary>
-    internal static Decision<ScheduleState, ScheduleOutcome> Put(RecordImage<ScheduleState> image, Schedule schedule, long? ifVersion, Moment now)
+    internal static Decision<ScheduleState, ScheduleOutcome> Put(
+        RecordImage<ScheduleState> image, Schedule schedule, long? ifVersion, Moment now)
     {
         var stored = image.State;
         if (stored?.Schedule == schedule) return Keep();
@@ -65,7 +66,8 @@ internal static class ScheduleMachine
     /// <param name="name">The schedule's name.</param>
     /// <param name="ended">A saga that is known to have ended.</param>
     /// <param name="now">The current time.</param>
-    internal static Decision<ScheduleState, ScheduleOutcome> Wake(RecordImage<ScheduleState> image, string name, ScheduledSaga? ended, Moment now)
+    internal static Decision<ScheduleState, ScheduleOutcome> Wake(
+        RecordImage<ScheduleState> image, string name, ScheduledSaga? ended, Moment now)
     {
         if (image.State is not { } state) return Keep();
         if (!(state.DueAt <= now.Utc)) return Write(state, now, []);
@@ -90,10 +92,15 @@ internal static class ScheduleMachine
     }
 
     /// <summary>Records the result of an attempt, unless the run has ended otherwise.</summary>
-    internal static Decision<ScheduleState, ScheduleOutcome> Record(RecordImage<ScheduleState> image, string runId, AttemptResult result, Moment now)
+    internal static Decision<ScheduleState, ScheduleOutcome> Record(
+        RecordImage<ScheduleState> image, string runId, AttemptResult result, Moment now)
     {
         if (image.State is not { Pending: { } pending, Runs: [var run, ..] } state || run.Id != runId) return Keep();
-        if (result.Refusal is not { } refusal) return End(state, run with { Status = ScheduleRunStatus.Done, Code = null, Detail = null }, now);
+        if (result.Refusal is not { } refusal)
+        {
+            return End(state, run with { Status = ScheduleRunStatus.Done, Code = null, Detail = null }, now);
+        }
+
         if (result.IsFinal) return End(state, WithRefusal(run with { Status = ScheduleRunStatus.Failed }, refusal), now);
 
         var attempts = pending.Attempts + 1;
@@ -120,7 +127,9 @@ internal static class ScheduleMachine
     private static ScheduleState Continue(ScheduleState state, DateTimeOffset now)
         => state with { NextAt = Timetable.Read(state.Schedule, state.Start, out _) is { } timetable ? timetable.After(now) : now };
 
-    /// <summary>This silo lacks the time zone. The occurrence stays due, and is shown as a run that has failed until it can be decided.</summary>
+    /// <summary>
+    /// This silo lacks the time zone. The occurrence stays due, and is shown as a run that has failed until it can be decided.
+    /// </summary>
     private static Decision<ScheduleState, ScheduleOutcome> Wait(ScheduleState state, string name, Refusal refusal, Moment now)
     {
         var dueAt = state.NextAt!.Value;
@@ -135,7 +144,8 @@ internal static class ScheduleMachine
     {
         if (state.Pending is not null)
         {
-            return Refuse(new Refusal(ActorsErrorCode.ScheduleBusy, $"The run '{state.Runs[0].Id}' is pending. Try again when it has ended."));
+            return Refuse(
+                new Refusal(ActorsErrorCode.ScheduleBusy, $"The run '{state.Runs[0].Id}' is pending. Try again when it has ended."));
         }
 
         if (FindOverlap(state, ended) is { } busy) return Refuse(busy);
@@ -188,7 +198,8 @@ internal static class ScheduleMachine
 
     private static Decision<ScheduleState, ScheduleOutcome> Write(
         ScheduleState next, Moment now, ImmutableArray<RecordEvent> events, ScheduleOutcome? outcome = null)
-        => Decide.Write(next, outcome ?? new ScheduleOutcome(), events, next.DueAt is { } at ? DueChange.In(at - now.Utc) : DueChange.Never);
+        => Decide.Write(
+            next, outcome ?? new ScheduleOutcome(), events, next.DueAt is { } at ? DueChange.In(at - now.Utc) : DueChange.Never);
 
     private static Decision<ScheduleState, ScheduleOutcome> Keep() => Decide.Keep<ScheduleState, ScheduleOutcome>(new ScheduleOutcome());
 
@@ -196,7 +207,7 @@ internal static class ScheduleMachine
         => Decide.Keep<ScheduleState, ScheduleOutcome>(new ScheduleOutcome { Refusal = refusal });
 
     private static Decision<ScheduleState, ScheduleOutcome> RefuseVersion(long version, long expected) => Refuse(
-        new Refusal(ActorsErrorCode.PreconditionFailed, $"The schedule has version {version}, but the request expects {expected}. Read it again.")
+        new Refusal(ActorsErrorCode.PreconditionFailed, $"The schedule has version {version}, not {expected}. Read it again.")
             .With("version", version));
 
     private static RecordEvent Audit(string type, string? reason = null) => new(type, new ScheduleActionData(reason));

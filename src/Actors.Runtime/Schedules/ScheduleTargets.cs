@@ -38,7 +38,8 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
     }
 
     /// <summary>Returns the target with its input as the saga stores it, or why the saga would refuse that input.</summary>
-    internal static (ScheduleTarget Target, Refusal? Refusal) ReadInput(SagaBlueprint saga, string name, ScheduleTarget target, DateTimeOffset now)
+    internal static (ScheduleTarget Target, Refusal? Refusal) ReadInput(
+        SagaBlueprint saga, string name, ScheduleTarget target, DateTimeOffset now)
     {
         var (input, refusal) = saga.ReadInput(ScheduleMachine.IdOf(name, now), InputOf(name, target, now));
         if (target.Body is not null) return (target with { Body = input }, refusal);

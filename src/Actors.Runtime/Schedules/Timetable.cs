@@ -37,7 +37,9 @@ internal sealed class Timetable
             : null;
     }
 
-    /// <summary>Reads the times of a schedule. Returns null and a refusal if they are invalid, or this machine lacks the time zone.</summary>
+    /// <summary>
+    /// Reads the times of a schedule. Returns null and a refusal if they are invalid, or this machine lacks the time zone.
+    /// </summary>
     /// <param name="schedule">The schedule.</param>
     /// <param name="start">The time from which an interval counts.</param>
     /// <param name="refusal">What is wrong.</param>

@@ -9,7 +9,8 @@ internal sealed class Bell : Entity<BellState>, IHandle<SetBell, bool>, IHandle<
 {
     public HandlerResult<bool> Handle(SetBell command) => Update(State, true).Schedule("ring", command.At, new RingBell(command.At));
 
-    public HandlerResult<bool> Handle(RingBell command) => Update(State with { Rung = State.Rung + 1 }, true).Emit(new BellRung(command.DueAt));
+    public HandlerResult<bool> Handle(RingBell command)
+        => Update(State with { Rung = State.Rung + 1 }, true).Emit(new BellRung(command.DueAt));
 }
 
 internal sealed record BellState

@@ -74,7 +74,8 @@ internal static class TimerLines
         var meter = ProcessorMeter.Start([("PostgreSQL", database.Server)]);
         await Task.Delay(Idle, cancellationToken);
         var shares = meter.Read().Select(process => process.Seconds / Idle.TotalSeconds).ToArray();
-        var grains = await silo.Grains.GetGrain<IManagementGrain>(0).GetActiveGrains(GrainType.Create(GrainTypes.Entity), cancellationToken);
+        var grains = await silo.Grains.GetGrain<IManagementGrain>(0).GetActiveGrains(
+            GrainType.Create(GrainTypes.Entity), cancellationToken);
         Console.WriteLine("\n| pending timers | commits | active entities | silo, of a core | PostgreSQL, of a core |");
         Console.WriteLine("|---:|---:|---:|---:|---:|");
         Console.WriteLine(string.Create(
@@ -113,13 +114,18 @@ internal static class TimerLines
     }
 
     /// <summary>Sets the timers of a round, and ends their activations, so that each must read its row when it fires.</summary>
-    private static async Task SetAllAsync(BenchSilo silo, Round round, Func<string, DateTimeOffset, Task> set, CancellationToken cancellationToken)
+    private static async Task SetAllAsync(
+        BenchSilo silo, Round round, Func<string, DateTimeOffset, Task> set, CancellationToken cancellationToken)
     {
         var first = Now + round.Lead;
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = 128, CancellationToken = cancellationToken };
-        await Parallel.ForAsync(0, round.Count, parallel, async (i, _) => await set($"{round.Name} {i}", first + (round.Over * i / round.Count)));
+        await Parallel.ForAsync(
+            0, round.Count, parallel, async (i, _) => await set($"{round.Name} {i}", first + (round.Over * i / round.Count)));
         await DeactivateAsync(silo, cancellationToken);
-        if (Now > first) throw new InvalidOperationException($"The timers of '{round.Name}' were due before all were set. Use a quiet machine.");
+        if (Now > first)
+        {
+            throw new InvalidOperationException($"The timers of '{round.Name}' were due before all were set. Use a quiet machine.");
+        }
     }
 
     private static async Task DeactivateAsync(BenchSilo silo, CancellationToken cancellationToken)

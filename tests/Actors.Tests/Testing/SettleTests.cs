@@ -122,7 +122,8 @@ public sealed class SettleTests
 
     private sealed class Broken : ISubscriber
     {
-        public Task HandleAsync(EventContext context, CancellationToken cancellationToken) => throw new InvalidOperationException("Broken.");
+        public Task HandleAsync(EventContext context, CancellationToken cancellationToken)
+            => throw new InvalidOperationException("Broken.");
     }
 
     private sealed class Chief(ActorsClient actors) : ILeaderService

@@ -8,7 +8,8 @@ namespace Actors.Tests.Timers;
 /// <summary>An entity that sets the timers that it is told to, and notes which have rung.</summary>
 [Entity("alarm")]
 public sealed class Alarm : Entity<AlarmState>,
-    IHandle<SetAlarm, int>, IHandle<SetAlarms, int>, IHandle<StopAlarm, int>, IHandle<Ring, int>, IHandle<SetLife, int>, IHandle<Misuse, int>
+    IHandle<SetAlarm, int>, IHandle<SetAlarms, int>, IHandle<StopAlarm, int>, IHandle<Ring, int>,
+    IHandle<SetLife, int>, IHandle<Misuse, int>
 {
     public HandlerResult<int> Handle(SetAlarm command)
         => Update(State, Context.Timers.Count).Schedule(command.Name, TimeSpan.FromSeconds(command.Seconds), command.Ring);

@@ -159,7 +159,8 @@ public sealed class TimerTests : IAsyncLifetime
     private Task<int> SendAsync(string id, ICommand<Alarm, int> command)
         => _host.Client.Entities.Get<Alarm>(id).ExecuteAsync(command, cancellationToken: Cancel);
 
-    private async Task<IReadOnlyList<string>> RungAsync(string id) => (await _host.Client.Entities.Get<Alarm>(id).DescribeAsync(Cancel))!.State.Rung;
+    private async Task<IReadOnlyList<string>> RungAsync(string id)
+        => (await _host.Client.Entities.Get<Alarm>(id).DescribeAsync(Cancel))!.State.Rung;
 
     private async Task<IEnumerable<string>> EventsAsync()
         => (await _host.Client.Events.ReadAsync(new ReadFeed { After = "", Kind = "entity/alarm" }, Cancel)).Events.Select(one => one.Type);

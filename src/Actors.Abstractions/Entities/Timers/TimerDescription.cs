@@ -32,4 +32,7 @@ public sealed record TimerDescription
 /// <param name="RetryAt">When it is tried again.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Entities.TimerFailure")]
 public sealed record TimerFailure(
-    [property: Id(0)] string Code, [property: Id(1)] string Detail, [property: Id(2)] int Attempts, [property: Id(3)] DateTimeOffset RetryAt);
+    [property: Id(0)] string Code,
+    [property: Id(1)] string Detail,
+    [property: Id(2)] int Attempts,
+    [property: Id(3)] DateTimeOffset RetryAt);

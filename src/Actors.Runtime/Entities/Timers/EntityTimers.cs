@@ -40,6 +40,7 @@ internal sealed partial class EntityTimers(RecordKey key, RecordCell<EntityState
         if (outcome.Failure is { } failure) LogFailed(outcome.Exception, name, key, failure.Code, failure.Attempts);
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The timer '{Timer}' of '{Key}' has failed with '{Code}' (attempt {Attempts}). Retrying.")]
+    [LoggerMessage(
+        Level = LogLevel.Warning, Message = "The timer '{Timer}' of '{Key}' has failed with '{Code}' (attempt {Attempts}). Retrying.")]
     private partial void LogFailed(Exception? exception, string timer, RecordKey key, string code, int attempts);
 }

@@ -13,7 +13,9 @@ internal static class TimerList
 
     private static readonly TimeSpan DelayMax = TimeSpan.FromDays(3650);
 
-    /// <summary>Returns what is wrong with the timers that a handler sets, or null. Their names and times often come from callers.</summary>
+    /// <summary>
+    /// Returns what is wrong with the timers that a handler sets, or null. Their names and times often come from callers.
+    /// </summary>
     internal static Refusal? Validate(ImmutableArray<HandlerTimer> changes, DateTimeOffset now)
     {
         foreach (var timer in changes)

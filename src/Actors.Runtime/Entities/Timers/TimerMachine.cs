@@ -91,7 +91,8 @@ internal static class TimerMachine
         Decision<EntityState, CommandReply> Write(ImmutableList<StoredTimer>? timers, RecordEvent audit)
         {
             var (next, due) = (state with { Timers = timers }).DueNext(now.Utc);
-            return Decide.Write<EntityState, CommandReply>(next, new CommandReply.Done("null", next.Version, Replayed: false), [audit], due);
+            return Decide.Write<EntityState, CommandReply>(
+                next, new CommandReply.Done("null", next.Version, Replayed: false), [audit], due);
         }
 
         static Decision<EntityState, CommandReply> Refuse(ActorsErrorCode code, string detail)
@@ -133,7 +134,8 @@ internal static class TimerMachine
         EntityState state, StoredTimer timer, string code, string detail, DateTimeOffset now)
     {
         var attempts = (timer.Failure?.Attempts ?? 0) + 1;
-        var failure = new TimerFailure(code, FailureText.Shorten(detail, DetailLengthMax), attempts, now + Backoff.After(attempts, RetryDelayMax));
+        var failure = new TimerFailure(
+            code, FailureText.Shorten(detail, DetailLengthMax), attempts, now + Backoff.After(attempts, RetryDelayMax));
         var (next, due) = (state with { Timers = TimerList.Set(state.Timers, timer with { Failure = failure }) }).DueNext(now);
         var outcome = new TimerOutcome("failed", Delay: now - timer.NextAt) { Failure = failure };
         return Decide.Write(next, outcome, attempts == 1 ? [EventOf("timer-failed", timer, code)] : [], due);

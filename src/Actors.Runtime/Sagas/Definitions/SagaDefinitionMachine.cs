@@ -19,7 +19,11 @@ internal static class SagaDefinitionMachine
                 : Refuse(ActorsErrorCode.SagaDefinitionConflict, $"Version {plan.Version} has different content, and sagas may use it. Use a version above {hashes.Keys.Last()}.");
         }
 
-        if (hashes.Count >= VersionsMax) return Refuse(ActorsErrorCode.TooLarge, $"The definition has {VersionsMax} versions, which is the maximum. Delete old ones.");
+        if (hashes.Count >= VersionsMax)
+        {
+            return Refuse(ActorsErrorCode.TooLarge, $"The definition has {VersionsMax} versions, which is the maximum. Delete old ones.");
+        }
+
         return Decide.Write<SagaDefinitionState, SagaDefinitionReply>(
             new SagaDefinitionState(hashes.Add(plan.Version, plan.Hash)),
             new SagaDefinitionReply.Done(plan, document, Created: true),
