@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
 using Microsoft.Extensions.Logging;
@@ -13,9 +15,18 @@ namespace Actors.Sweeping;
 /// </summary>
 [Reentrant, GrainType(GrainTypes.Sweeper)]
 internal sealed partial class SweeperGrain(
-    IRecordStore store, IOptions<SweepOptions> options, TimeProvider time, ILogger<SweeperGrain> logger) : Grain, ISweeperGrain
+    IRecordStore store, IOptions<SweepOptions> options, TimeProvider time, SiloEnding ending, ILogger<SweeperGrain> logger)
+    : Grain, ISweeperGrain, IDisposable
 {
     private readonly SweepOptions _options = options.Value;
+    private readonly CancellationToken _ending = ending.Begun;
+
+    [SuppressMessage("Usage", "CA2213", Justification = "It has no handle to release, and wake-ups that are under way still use it.")]
+    private readonly SemaphoreSlim _places = new(options.Value.Concurrency);
+
+    // The records that are being woken, also by earlier sweeps. They are still due, and are not woken twice.
+    private readonly HashSet<RecordKey> _waking = [];
+    private bool _isDisposed;
     private bool _running;
     private long? _swept;
 
@@ -37,28 +48,37 @@ internal sealed partial class SweeperGrain(
         }
     }
 
+    public void Dispose() => _isDisposed = true;
+
     private async Task WakeDueAsync(CancellationToken cancellationToken)
     {
         var index = (int)this.GetPrimaryKeyLong();
-        using var places = new SemaphoreSlim(_options.Concurrency);
 
         // If a scan fails, the exception is thrown after the records of the other scans were woken.
         await Task.WhenAll(store.ScanDue(SlotRange.Split(_options.Sweepers)[index], _options.RowsMax, cancellationToken).Select(async scan =>
         {
             var due = await scan;
             SweepInstruments.Found(due.Count, due.Count == 0 ? default : time.GetUtcNow() - due.Min(record => record.DueAt));
-            await Task.WhenAll(due.Select(record => WakeAsync(record.Key, places, cancellationToken)));
+            var wakes = Task.WhenAll(due.Select(record => record.Key).Where(_waking.Add).Select(WakeAsync));
+
+            // A slow grain continues, and does not hold up the records that become due meanwhile.
+            await wakes.WaitAsync(_options.Period, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }));
     }
 
-    private async Task WakeAsync(RecordKey key, SemaphoreSlim places, CancellationToken cancellationToken)
+    private async Task WakeAsync(RecordKey key)
     {
-        await places.WaitAsync(cancellationToken);
+        await _places.WaitAsync();
         try
         {
-            await GrainFactory.GetRecordGrain<IRecordGrain>(key.Kind, key.Key).WakeAsync(cancellationToken);
+            if (!_isDisposed) await GrainFactory.GetRecordGrain<IRecordGrain>(key.Kind, key.Key).WakeAsync(_ending);
         }
-        catch (Exception exception) when (exception is not OperationCanceledException)
+        catch (Exception) when (_ending.IsCancellationRequested)
+        {
+            // The record stays due for the sweeper's next activation.
+        }
+        catch (Exception exception)
         {
             // The record stays due, and the next sweep retries.
             SweepInstruments.Failed();
@@ -68,7 +88,8 @@ internal sealed partial class SweeperGrain(
         }
         finally
         {
-            places.Release();
+            _places.Release();
+            _waking.Remove(key);
         }
     }
 }

@@ -11,11 +11,17 @@ internal sealed partial class SweeperService(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(options.Value.Period, time);
+        var sweeps = Enumerable.Repeat(Task.CompletedTask, options.Value.Sweepers).ToArray();
         while (await TickAsync(timer, stoppingToken).ConfigureAwait(false))
         {
-            var sweeps = Enumerable.Range(0, options.Value.Sweepers).Select(index => SweepAsync(index, stoppingToken));
-            await Task.WhenAll(sweeps).ConfigureAwait(false);
+            // A sweeper on a silo that hangs must not delay the others.
+            for (var index = 0; index < sweeps.Length; index++)
+            {
+                if (sweeps[index].IsCompleted) sweeps[index] = SweepAsync(index, stoppingToken);
+            }
         }
+
+        await Task.WhenAll(sweeps).ConfigureAwait(false);
     }
 
     private static async Task<bool> TickAsync(PeriodicTimer timer, CancellationToken stopping)
