@@ -8,8 +8,10 @@ internal static class WriteRules
 {
     internal const int RequestIdLengthMax = 512;
     private const int FacetLengthMax = 512;
-    // Those of a user, and one that marks an entity with a failed timer.
-    private const int TagsMax = 33;
+    /// <summary>Marks an entity that has a failed timer. Like the entries of indexes, it comes in addition to the user's tags.</summary>
+    internal const string FailedTimerTag = "actors:timer-failed";
+
+    private const int TagsMax = 32;
 
     // More than any use needs, and within the range of every database's calendar.
     private static readonly TimeSpan FarthestMax = TimeSpan.FromDays(36_500);
@@ -37,7 +39,7 @@ internal static class WriteRules
     private static string? ValidateFacets(RecordWrite write)
     {
         if (write.Due.After > FarthestMax) return $"it is due in {write.Due.After}, but the maximum is {FarthestMax.TotalDays} days";
-        if (write.Tags.Length > TagsMax && write.Tags.Count(tag => !EntryTags.IsEntry(tag)) > TagsMax)
+        if (write.Tags.Length > TagsMax && write.Tags.Count(tag => !EntryTags.IsEntry(tag) && tag != FailedTimerTag) > TagsMax)
         {
             return $"it has {write.Tags.Length} tags, but the maximum is {TagsMax}";
         }

@@ -75,7 +75,7 @@ public sealed record ClusterOverview
         init => _timerProblems = value;
     }
 
-    /// <summary>The schedules that are not paused and whose last run was not done, by name. At most 100.</summary>
+    /// <summary>The schedules whose last run was not done, by name, unless they are paused and idle. At most 100.</summary>
     public ImmutableArray<ScheduleProblem> ScheduleProblems
     {
         get => _scheduleProblems.IsDefault ? [] : _scheduleProblems;

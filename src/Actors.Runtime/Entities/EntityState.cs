@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
+using Actors.Records;
 using Actors.Storage;
 using Actors.Upgrades;
 
 namespace Actors.Entities;
 
 /// <summary>The record of an entity: the user's state and what the grain needs to know.</summary>
-internal sealed record EntityState : ISecondFormat
+internal sealed record EntityState : ISecondFormat, IReservesRoom
 {
     /// <summary>The status of rows that have an entity.</summary>
     internal const string Present = "present";
@@ -48,27 +49,15 @@ internal sealed record EntityState : ISecondFormat
 
     bool ISecondFormat.IsNeeded => Timers is not null || OwnTtl == Timeout.InfiniteTimeSpan;
 
+    int IReservesRoom.Bytes => Timers?.Count(timer => timer.Failure is null) * StoredTimer.FailureBytes ?? 0;
+
     /// <summary>When the next timer fires or the entity expires; null if neither will happen.</summary>
-    internal DateTimeOffset? NextDueAt
-    {
-        get
-        {
-            if (Timers is null) return ExpiresAt;
-            return Timers.Find(timer => !ExpiresBefore(timer))?.NextAt ?? ExpiresAt;
-        }
-    }
+    internal DateTimeOffset? NextDueAt => HasTimerBeforeExpiry() ? Timers![0].NextAt : ExpiresAt;
 
     /// <summary>
     /// Whether the entity exists at the given time. It does not expire before the timers that were due in its lifetime have fired.
     /// </summary>
-    internal bool IsLive(DateTimeOffset now)
-    {
-        if (State is null) return false;
-        return !(ExpiresAt <= now) || Timers?.Exists(timer => !ExpiresBefore(timer)) is true;
-    }
-
-    /// <summary>Whether the entity expires before the timer is due, which then never fires.</summary>
-    internal bool ExpiresBefore(StoredTimer timer) => ExpiresAt < timer.DueAt;
+    internal bool IsLive(DateTimeOffset now) => State is not null && (!(ExpiresAt <= now) || HasTimerBeforeExpiry());
 
     /// <summary>Makes the row due exactly at <see cref="NextDueAt"/>.</summary>
     internal (EntityState State, DueChange Due) DueNext(DateTimeOffset now) => DueOn(NextDueAt, now);
@@ -77,4 +66,6 @@ internal sealed record EntityState : ISecondFormat
     internal (EntityState State, DueChange Due) DueOn(DateTimeOffset? at, DateTimeOffset now) => (
         this with { DueAt = at },
         at is { } due ? DueChange.In(due - now) : DueChange.Never);
+
+    private bool HasTimerBeforeExpiry() => Timers?.Exists(timer => !(ExpiresAt < timer.DueAt)) is true;
 }

@@ -35,6 +35,7 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
 
     private async Task<string?> LookAsync(CancellationToken cancellationToken) => FindUnstoredSchedule()
         ?? await FindDueAsync(cancellationToken).ConfigureAwait(false)
+        ?? await FindRunAsync(cancellationToken).ConfigureAwait(false)
         ?? await FindSagaAsync(cancellationToken).ConfigureAwait(false)
         ?? await FindSubscriptionAsync(cancellationToken).ConfigureAwait(false);
 
@@ -42,6 +43,18 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
     {
         var scans = await Task.WhenAll(_store.ScanDue(SlotRange.All, limit: 1, cancellationToken)).ConfigureAwait(false);
         return scans.SelectMany(records => records).Select(record => $"'{record.Key}' is due.").FirstOrDefault();
+    }
+
+    private async Task<string?> FindRunAsync(CancellationToken cancellationToken)
+    {
+        var query = new RecordQuery { Kind = GrainTypes.Schedule, Status = ScheduleState.Failing };
+        await foreach (var record in RecordScans.ByKey(_store, query, cancellationToken).ConfigureAwait(false))
+        {
+            var state = StoredRows.Read<ScheduleState>(record);
+            if (state.Pending is { } pending && !IsLate(pending.AttemptAt)) return $"The run '{state.Runs[0].Id}' is being retried.";
+        }
+
+        return null;
     }
 
     private async Task<string?> FindSagaAsync(CancellationToken cancellationToken)

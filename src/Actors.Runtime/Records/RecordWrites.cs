@@ -20,7 +20,7 @@ internal static class RecordWrites
         try
         {
             var write = Build(key, type, from, to, commands);
-            return TooLarge(write.State) is null ? write : null;
+            return TooLarge(write.State, to.State) is null ? write : null;
         }
         catch (Exception)
         {
@@ -39,7 +39,8 @@ internal static class RecordWrites
             _ = command.Receipts();
             if (command.After.State is not { } state) return null;
             _ = type.Facets(state);
-            return TooLarge(SecondFormat.Write(state)) is { } large ? new RecordTooLargeException(large, RecordWrite.StateBytesMax) : null;
+            var large = TooLarge(SecondFormat.Write(state), state);
+            return large is null ? null : new RecordTooLargeException(large.Value, RecordWrite.StateBytesMax);
         }
         catch (Exception exception)
         {
@@ -79,10 +80,11 @@ internal static class RecordWrites
     }
 
     /// <summary>Returns the size of a state that is too large, or null if it fits.</summary>
-    private static int? TooLarge(string state)
+    private static int? TooLarge(string text, object? state)
     {
-        if (state.Length * 3 <= RecordWrite.StateBytesMax) return null;
-        var bytes = Encoding.UTF8.GetByteCount(state);
+        var reserved = (state as IReservesRoom)?.Bytes ?? 0;
+        if ((text.Length * 3) + reserved <= RecordWrite.StateBytesMax) return null;
+        var bytes = Encoding.UTF8.GetByteCount(text) + reserved;
         return bytes > RecordWrite.StateBytesMax ? bytes : null;
     }
 

@@ -101,8 +101,10 @@ internal sealed partial class ScheduleGrain(
         catch (Exception exception) when (!SiloEnding.IsCancellationRequested)
         {
             LogAttemptFailed(exception, send.Run.Id);
-            var code = (exception as RecordFaultException)?.Code ?? ActorsErrorCode.OutcomeUnknown;
-            return new AttemptResult(new Refusal(code, exception.Message), IsFinal: false);
+            var refusal = exception is RecordFaultException fault
+                ? new Refusal(fault.Code, fault.Message)
+                : new Refusal(ActorsErrorCode.OutcomeUnknown, FailureText.WithoutMessage(exception));
+            return new AttemptResult(refusal, IsFinal: false);
         }
     }
 

@@ -27,7 +27,7 @@ internal static class ScheduleMachine
         if (stored is null) return Write(Continue(next, now.Utc), now, [Audit("schedule-created")], new ScheduleOutcome { Created = true });
 
         next = stored with { Schedule = schedule, Revision = next.Revision };
-        if (!HaveSameTimes(stored.Schedule, schedule)) next = ChangeTimes(next, now.Utc);
+        if (!HaveSameTimes(stored.Schedule, schedule)) next = ChangeTimes(next, CatchUp(stored, now.Utc), now.Utc);
         if (next.Pending is null || stored.Schedule.Target == schedule.Target) return Write(next, now, [Audit("schedule-changed")]);
 
         // The run was for the former target.
@@ -55,10 +55,11 @@ internal static class ScheduleMachine
         var pauses = action.Verb == ScheduleVerb.Pause;
         if (pauses == state.IsPaused) return Decide.Write(state, new ScheduleOutcome());
 
-        var next = state with { IsPaused = pauses, Reason = pauses ? action.Reason : null, NextAt = null, Revision = image.VersionAfter() };
-        return pauses
-            ? Write(next, now, [Audit("schedule-paused", action.Reason)])
-            : Write(Continue(next, now.Utc), now, [Audit("schedule-resumed", action.Reason)]);
+        var next = state with { IsPaused = pauses, Reason = null, Revision = image.VersionAfter() };
+        if (!pauses) return Write(Continue(next, now.Utc), now, [Audit("schedule-resumed", action.Reason)]);
+
+        var missed = CatchUp(state, now.Utc).Missed + (state.NextAt <= now.Utc ? 1 : 0);
+        return Write(next with { Reason = action.Reason, NextAt = null, Missed = missed }, now, [Audit("schedule-paused", action.Reason)]);
     }
 
     /// <summary>Handles a due row: decides a run for the last due occurrence, gives up an old run, or corrects the due time.</summary>
@@ -80,10 +81,11 @@ internal static class ScheduleMachine
         }
 
         if (Timetable.Read(state.Schedule, state.Start, out var refusal) is not { } timetable) return Wait(state, name, refusal!, now);
-        var (dueAt, missed) = timetable.CatchUp(state.NextAt!.Value, now.Utc);
+        var due = CatchUp(state, now.Utc);
+        var (dueAt, missed) = (due.NextAt!.Value, due.Missed);
         var run = NewRun(state, IdOf(name, dueAt), dueAt) with { Missed = missed };
         ImmutableArray<RecordEvent> events = missed > 0 ? [EventOf("schedule-runs-missed", run)] : [];
-        var advanced = state with { NextAt = timetable.After(dueAt) };
+        var advanced = state with { NextAt = timetable.After(dueAt), Missed = 0 };
         if (FindOverlap(state, ended) is not { } busy) return Begin(advanced, run, now, events) with { Due = DueChange.Keep };
 
         var skipped = WithRefusal(run with { Status = ScheduleRunStatus.Skipped }, busy);
@@ -116,10 +118,18 @@ internal static class ScheduleMachine
     private static bool HaveSameTimes(Schedule one, Schedule other)
         => (one.Cron, one.TimeZone, one.Interval) == (other.Cron, other.TimeZone, other.Interval);
 
-    /// <summary>An occurrence that is already due still runs.</summary>
-    private static ScheduleState ChangeTimes(ScheduleState state, DateTimeOffset now)
+    /// <summary>Moves on to the last occurrence that is due, and counts those before it.</summary>
+    private static ScheduleState CatchUp(ScheduleState state, DateTimeOffset now)
     {
-        var changed = state with { Start = now };
+        if (!(state.NextAt <= now) || Timetable.Read(state.Schedule, state.Start, out _) is not { } timetable) return state;
+        var (last, missed) = timetable.CatchUp(state.NextAt.Value, now);
+        return state with { NextAt = last, Missed = Math.Min(state.Missed + missed, Timetable.MissedMax) };
+    }
+
+    /// <summary>What is already due by the former times still runs, or is counted.</summary>
+    private static ScheduleState ChangeTimes(ScheduleState state, ScheduleState former, DateTimeOffset now)
+    {
+        var changed = state with { Start = now, NextAt = former.NextAt, Missed = former.Missed };
         return state.IsPaused || state.NextAt <= now ? changed : Continue(changed, now);
     }
 

@@ -27,6 +27,9 @@ internal sealed record ScheduleState
     /// <summary>The first occurrence that has not run; null while it is paused.</summary>
     public DateTimeOffset? NextAt { get; init; }
 
+    /// <summary>Occurrences that were due when the times were changed or paused. The next occurrence counts them as missed.</summary>
+    public int Missed { get; init; }
+
     /// <summary>The last runs, the newest first.</summary>
     public ImmutableList<ScheduleRun> Runs { get; init; } = [];
 
@@ -41,7 +44,7 @@ internal sealed record ScheduleState
 
     internal static Facets Facets(ScheduleState state) => state switch
     {
-        { IsPaused: true } => new Facets("paused", []),
+        { IsPaused: true, Pending: null } => new Facets("paused", []),
         { Runs: [{ Code: not null }, ..] } => new Facets(Failing, []),
         _ => new Facets("active", []),
     };

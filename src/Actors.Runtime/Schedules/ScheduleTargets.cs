@@ -16,8 +16,8 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
     /// <summary>Another build, or a definition that is added again, can end these.</summary>
     private static readonly ImmutableArray<ActorsErrorCode> Retried =
     [
-        ActorsErrorCode.UnknownEntityType, ActorsErrorCode.UnknownCommand, ActorsErrorCode.StateUnreadable,
-        ActorsErrorCode.UnknownSagaDefinition,
+        ActorsErrorCode.UnknownEntityType, ActorsErrorCode.UnknownCommand, ActorsErrorCode.InvalidCommand, ActorsErrorCode.StateUnreadable,
+        ActorsErrorCode.UnknownSagaDefinition, ActorsErrorCode.InvalidRequest,
     ];
 
     /// <summary>Returns the target in the form in which it is stored, with its secrets marked, or why it could never run.</summary>

@@ -41,14 +41,14 @@ internal sealed class Timetable
     /// Reads the times of a schedule. Returns null and a refusal if they are invalid, or this machine lacks the time zone.
     /// </summary>
     /// <param name="schedule">The schedule.</param>
-    /// <param name="start">The time from which an interval counts.</param>
+    /// <param name="start">When the times were set. Nothing occurs before, and an interval counts from here.</param>
     /// <param name="refusal">What is wrong.</param>
     internal static Timetable? Read(Schedule schedule, DateTimeOffset start, out Refusal? refusal)
     {
         Timetable? timetable = null;
         var fault = schedule switch
         {
-            { Cron: { } cron, Interval: null } => ReadCron(cron, schedule.TimeZone, out timetable),
+            { Cron: { } cron, Interval: null } => ReadCron(cron, schedule.TimeZone, start, out timetable),
             { Cron: null, Interval: { } interval, TimeZone: null } => ReadInterval(interval, start, out timetable),
             { Cron: null, Interval: not null } => "An interval has no time zone. Remove the time zone, or use a cron expression.",
             _ => "A schedule needs either a cron expression or an interval.",
@@ -100,7 +100,7 @@ internal sealed class Timetable
         return null;
     }
 
-    private static string? ReadCron(string cron, string? zoneId, out Timetable? timetable)
+    private static string? ReadCron(string cron, string? zoneId, DateTimeOffset start, out Timetable? timetable)
     {
         timetable = null;
         if (cron.Length > CronLengthMax) return $"The cron expression has {cron.Length} characters. Use at most {CronLengthMax}.";
@@ -114,7 +114,7 @@ internal sealed class Timetable
         {
             var format = FieldsOf(cron).Length == FieldsWithSeconds ? CronFormat.IncludeSeconds : CronFormat.Standard;
             var expression = CronExpression.Parse(cron, format);
-            timetable = new Timetable(time => expression.GetNextOccurrence(time, zone));
+            timetable = new Timetable(time => expression.GetNextOccurrence(time > start ? time : start, zone));
             return null;
         }
         catch (Exception exception) when (exception is FormatException or ArgumentException or MissingSeedException)

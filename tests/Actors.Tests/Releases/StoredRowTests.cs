@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Actors.Entities;
+using Actors.Erasure;
 using Actors.GrainStorage;
 using Actors.Leaders;
 using Actors.Leaders.Partitions;
@@ -9,6 +10,7 @@ using Actors.Locks;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
+using Actors.Schedules;
 using Actors.Sessions;
 using Actors.Storage;
 using Actors.Streams;
@@ -25,12 +27,14 @@ public sealed class StoredRowTests(SharedPostgres postgres)
         ["entity"] = typeof(EntityState),
         ["lock"] = typeof(LockState),
         ["partition-group"] = typeof(PartitionState),
+        ["purge"] = typeof(PurgeState),
         ["receipt"] = typeof(EntityReceipts).GetNestedType("StoredReply", System.Reflection.BindingFlags.NonPublic)!,
         ["reminder"] = typeof(ReminderState),
         ["role"] = typeof(LeaderState),
         ["saga"] = typeof(SagaState),
         ["saga-definition"] = typeof(SagaDefinitionState),
         ["saga-document"] = typeof(SagaDocument),
+        ["schedule"] = typeof(ScheduleState),
         ["session"] = typeof(SessionState),
         ["stream"] = typeof(StreamState),
         ["subscription"] = typeof(SubscriptionState),

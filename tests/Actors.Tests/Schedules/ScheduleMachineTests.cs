@@ -69,10 +69,25 @@ public sealed class ScheduleMachineTests
     }
 
     [Fact]
-    public void New_times_do_not_drop_an_occurrence_that_is_due()
+    public void New_times_drop_no_occurrence_that_is_due_and_add_none_in_the_past()
     {
-        Apply(ScheduleMachine.Put(_image, Hourly with { Cron = "@yearly" }, null, At(1.5)));
-        Assert.Equal("s-20260101T010000Z", Wake(1.5).Sends?.Run.Id);
+        Apply(ScheduleMachine.Put(_image, Hourly with { Cron = "* * * * *" }, null, At(5.5)));
+        var run = Wake(5.5).Sends!.Run;
+        Assert.Equal(("s-20260101T050000Z", 4), (run.Id, run.Missed));
+    }
+
+    [Fact]
+    public void Occurrences_that_were_due_before_a_pause_are_counted_and_a_failing_run_stays_visible()
+    {
+        Wake(1);
+        Apply(ScheduleMachine.Record(_image, "s-20260101T010000Z", Unknown, At(1)));
+        Apply(ScheduleMachine.Act(_image, "s", new ActOnSchedule(ScheduleVerb.Pause), null, At(4.5)));
+        Assert.Equal(ScheduleState.Failing, ScheduleState.Facets(State).Status);
+
+        Apply(ScheduleMachine.Record(_image, "s-20260101T010000Z", Done, At(5)));
+        Apply(ScheduleMachine.Act(_image, "s", new ActOnSchedule(ScheduleVerb.Resume), null, At(9.5)));
+
+        Assert.Equal(3, Wake(10, ended: State.LastSaga).Sends!.Run.Missed);
     }
 
     [Fact]

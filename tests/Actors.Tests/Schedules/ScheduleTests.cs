@@ -46,7 +46,7 @@ public sealed class ScheduleTests : IAsyncLifetime
         {
             await fault();
             await _host.AdvanceAsync(Hour);
-            await Eventually.HoldsAsync(async () => (await RunsAsync("count"))[0].Status == ScheduleRunStatus.Done);
+            await _host.SettleAsync(cancellationToken: Cancel);
         }
 
         Assert.Equal((5, 5), (await CountAsync(), (await RunsAsync("count")).Count));

@@ -11,8 +11,13 @@ public sealed class Alarm : Entity<AlarmState>,
     IHandle<SetAlarm, int>, IHandle<SetAlarms, int>, IHandle<StopAlarm, int>, IHandle<Ring, int>,
     IHandle<SetLife, int>, IHandle<Misuse, int>
 {
+    /// <summary>Lets the handlers continue that block.</summary>
+    internal static ManualResetEventSlim Gate { get; } = new();
+
     public HandlerResult<int> Handle(SetAlarm command)
-        => Update(State, Context.Timers.Count).Schedule(command.Name, TimeSpan.FromSeconds(command.Seconds), command.Ring);
+        => Update(State, Context.Timers.Count)
+            .Tagged([.. Enumerable.Range(0, EntityRules.TagsMax).Select(tag => $"{tag}")])
+            .Schedule(command.Name, TimeSpan.FromSeconds(command.Seconds), command.Ring);
 
     public HandlerResult<int> Handle(SetAlarms command) => Enumerable.Range(0, command.Count)
         .Aggregate(Update(State, 0), (result, i) => result.Schedule($"t{i}", Now.AddHours(1), new Ring($"t{i}")));
@@ -28,12 +33,12 @@ public sealed class Alarm : Entity<AlarmState>,
         var rung = Update(State with { Rung = State.Rung.Add(command.Note) }, 0);
         return command.Does switch
         {
-            "throw" when !State.IsRepaired => throw new InvalidOperationException("The bell is broken."),
+            "throw" when !State.IsRepaired => throw new InvalidOperationException($"The bell {command.Pin} is broken."),
             "refuse" => Refuse("silent", "Not now."),
             "reply" => Reply(0),
             "remove" => Remove(0),
             "grow" => Update(State with { Rung = [new string('x', 2_000_000)] }, 0),
-            "repeat" => rung.Schedule("again", TimeSpan.FromHours(1), command),
+            "block" when Gate.Wait(TimeSpan.FromMinutes(3)) => rung,
             _ => rung,
         };
     }

@@ -71,6 +71,31 @@ public sealed class TimerMachineTests
         Assert.Equal(["command", "early"], row.Rung);
     }
 
+    [Fact]
+    public void Timers_fire_while_a_failed_one_keeps_the_entity_from_expiring()
+    {
+        var row = new Row();
+        row.Execute(new SetAlarm("failing", 10, new Ring("failing", "throw")));
+        row.Execute(new SetLife(20));
+        row.Pass(100);
+        row.Execute(new SetAlarm("new", 1, new Ring("new")));
+
+        row.Pass(1);
+
+        Assert.Equal(["new"], row.Rung);
+    }
+
+    [Fact]
+    public void The_failure_of_a_timer_with_a_secret_has_no_message_that_could_quote_it()
+    {
+        var row = new Row();
+        row.Execute(new SetAlarm("a", 1, new Ring("a", "throw", Pin: "4711")));
+
+        row.Pass(1);
+
+        Assert.StartsWith("InvalidOperationException was thrown.", row.Image.State!.Timers![0].Failure!.Detail, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -138,6 +163,7 @@ public sealed class TimerMachineTests
     [Theory]
     [InlineData("a/b", 1, ActorsErrorCode.InvalidKey)]
     [InlineData("", 1, ActorsErrorCode.InvalidKey)]
+    [InlineData("a", -0.001, ActorsErrorCode.InvalidRequest)]
     [InlineData("a", 9e11, ActorsErrorCode.InvalidRequest)]
     public void A_timer_with_an_invalid_name_or_time_refuses_the_command(string name, double seconds, ActorsErrorCode code)
     {

@@ -8,6 +8,7 @@ using Actors.Storage;
 using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Configuration;
 
 namespace Actors.Tests.Timers;
 
@@ -118,13 +119,51 @@ public sealed class TimerTests : IAsyncLifetime
         await SendAsync("broken", new SetAlarm("a", 0, new Ring("a", does)));
         await _host.SettleAsync(cancellationToken: Cancel);
         var entity = await _host.Client.Entities.Get<Alarm>("broken").DescribeAsync(Cancel);
-        Assert.Equal((code, 0, 0), (entity!.Timers.Single().Failure!.Code, entity.State.Rung.Count, entity.Tags.Length));
+        Assert.Equal((code, 0, 32), (entity!.Timers.Single().Failure!.Code, entity.State.Rung.Count, entity.Tags.Length));
         Assert.Equal(1, await _host.Client.Entities.CountAsync(new ListEntities { Type = "alarm", Tag = "actors:timer-failed" }, Cancel));
 
         Assert.Equal(HttpStatusCode.NoContent, await ActAsync("broken/timers/a/actions/cancel"));
 
         Assert.Equal(HttpStatusCode.NotFound, await ActAsync("broken/timers/a/actions/cancel"));
         Assert.Equal(["timer-failed", "timer-cancelled"], await EventsAsync());
+    }
+
+    [Fact]
+    public async Task The_failure_of_a_timer_is_stored_although_its_entity_is_full()
+    {
+        await SendAsync("full", new SetAlarm("a", 3600, new Ring("a", "throw")));
+        for (var length = RecordWrite.StateBytesMax; length > 0; length /= 2)
+        {
+            var refusal = await Record.ExceptionAsync(() => SendAsync("full", new Ring(new string('x', length))));
+            Assert.True(refusal is null or EntityRefusedException { Code: ActorsErrorCode.TooLarge }, $"{refusal}");
+        }
+
+        await _host.AdvanceAsync(Hour);
+
+        Assert.Equal("full", Assert.Single((await _host.Client.GetOverviewAsync(Cancel)).TimerProblems).Id);
+    }
+
+    [Fact]
+    public async Task A_handler_that_blocks_does_not_hold_up_the_timers_of_other_entities()
+    {
+        await _host.DisposeAsync();
+        _host = await ActorsTestHost.StartAsync(
+            actors => actors.AddEntity<Alarm>(), silo => silo.Configure<SiloMessagingOptions>(options => options.ResponseTimeout = Hour));
+        await SendAsync("blocked", new SetAlarm("a", 0, new Ring("blocked", "block")));
+        try
+        {
+            for (var round = 0; round < 3; round++)
+            {
+                await SendAsync("free", new SetAlarm("a", 0, new Ring("free")));
+                await Eventually.HoldsAsync(async () => (await RungAsync("free")).Count > round);
+            }
+        }
+        finally
+        {
+            Alarm.Gate.Set();
+        }
+
+        await Eventually.HoldsAsync(async () => (await RungAsync("blocked")).Count == 1);
     }
 
     [Fact]

@@ -32,7 +32,7 @@ internal sealed partial class EntityTimers(RecordKey key, RecordCell<EntityState
         }
         catch (Exception exception) when (exception is not RecordFaultException)
         {
-            // The handler has succeeded, but its result cannot be stored.
+            // The handler's result, or the message of its failure, cannot be stored.
             outcome = await cell.ExecuteAsync((image, now) => TimerMachine.Fail(image, name, exception, now));
         }
 

@@ -3,6 +3,9 @@ namespace Actors.Entities;
 /// <summary>A timer in the record of its entity.</summary>
 internal sealed record StoredTimer
 {
+    /// <summary>Enough for a failure without its message.</summary>
+    internal const int FailureBytes = 200;
+
     public required string Name { get; init; }
 
     /// <summary>The command's name.</summary>

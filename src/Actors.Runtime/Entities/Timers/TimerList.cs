@@ -22,7 +22,8 @@ internal static class TimerList
         {
             if (timer.Command is null) continue;
             if (Names.Validate("timer name", timer.Name) is { } wrong) return wrong;
-            if (DelayOf(timer, now) <= DelayMax) continue;
+            var isInfinite = timer is { At: null } && timer.Delay == Timeout.InfiniteTimeSpan;
+            if (!isInfinite && DelayOf(timer, now) <= DelayMax) continue;
             return new Refusal(
                 ActorsErrorCode.InvalidRequest,
                 $"The timer '{timer.Name}' is too far in the future. Use at most {DelayMax.TotalDays} days. Nothing was changed.");

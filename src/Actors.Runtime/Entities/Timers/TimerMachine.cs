@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Leases;
 using Actors.Records;
+using Actors.Storage;
 
 namespace Actors.Entities;
 
@@ -9,7 +10,7 @@ namespace Actors.Entities;
 internal static class TimerMachine
 {
     /// <summary>The tag by which the store finds entities that have a failed timer.</summary>
-    internal const string FailedTag = "actors:timer-failed";
+    internal const string FailedTag = WriteRules.FailedTimerTag;
 
     private const string HandlerFailed = "handler-failed";
     private const int DetailLengthMax = 300;
@@ -19,8 +20,8 @@ internal static class TimerMachine
     /// <summary>The names of the timers that are due, in the order in which they fire.</summary>
     internal static ImmutableArray<string> Due(EntityState? state, DateTimeOffset now)
     {
-        if (state?.Timers is not { } timers) return [];
-        return [.. timers.TakeWhile(timer => timer.NextAt <= now).Where(timer => !state.ExpiresBefore(timer)).Select(timer => timer.Name)];
+        if (state?.Timers is not { } timers || !state.IsLive(now)) return [];
+        return [.. timers.TakeWhile(timer => timer.NextAt <= now).Select(timer => timer.Name)];
     }
 
     /// <summary>Fires a timer if it is still due. Its removal and its command's effect are one write, so it takes effect once.</summary>
@@ -42,13 +43,14 @@ internal static class TimerMachine
     internal static Decision<EntityState, TimerOutcome> Fail(RecordImage<EntityState> image, string name, Exception exception, Moment now)
     {
         if (FindDue(image.State, name, now.Utc) is not { } timer) return Decide.Keep<EntityState, TimerOutcome>(TimerOutcome.None);
-        var code = exception switch
+        var (code, detail) = exception switch
         {
-            RecordTooLargeException => WireNames.Of(ActorsErrorCode.TooLarge),
-            RecordFaultException fault => WireNames.Of(fault.Code),
-            _ => HandlerFailed,
+            // Without a message, the failure fits into the room that the record keeps for it.
+            RecordTooLargeException => (WireNames.Of(ActorsErrorCode.TooLarge), ""),
+            _ when HasSecrets(image.State!, timer) => (HandlerFailed, FailureText.WithoutMessage(exception)),
+            _ => (HandlerFailed, exception.Message),
         };
-        var decision = Fail(image.State!, timer, code, exception.Message, now.Utc);
+        var decision = Fail(image.State!, timer, code, detail, now.Utc);
         return decision with { Reply = decision.Reply with { Exception = exception } };
     }
 
@@ -99,10 +101,14 @@ internal static class TimerMachine
             => Decide.Keep<EntityState, CommandReply>(new CommandReply.Refused(new Refusal(code, detail)));
     }
 
+    private static bool HasSecrets(EntityState state, StoredTimer timer)
+        => timer.Body.Contains(SecretJson.Member, StringComparison.Ordinal)
+            || state.State!.Json.Contains(SecretJson.Member, StringComparison.Ordinal);
+
     private static StoredTimer? FindDue(EntityState? state, string name, DateTimeOffset now)
     {
         if (TimerList.Find(state?.Timers, name) is not { } timer) return null;
-        return timer.NextAt <= now && !state!.ExpiresBefore(timer) ? timer : null;
+        return timer.NextAt <= now && state!.IsLive(now) ? timer : null;
     }
 
     private static Decision<EntityState, TimerOutcome> Execute(
