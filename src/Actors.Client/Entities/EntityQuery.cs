@@ -1,5 +1,6 @@
 using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using Actors.Entities.Queries;
 
 namespace Actors.Entities;
@@ -50,7 +51,21 @@ public sealed class EntityQuery<TState>
         int limit = 100, string? cursor = null, CancellationToken cancellationToken = default)
     {
         var page = await _entities.QueryAsync(_request with { Limit = limit, Cursor = cursor }, cancellationToken).ConfigureAwait(false);
-        return new([.. page.Items.Select(entity => entity.As<TState>())], page.NextCursor, page.Unreadable);
+        var (items, unreadable) = (new List<EntityDescription<TState>>(), page.Unreadable);
+        foreach (var entity in page.Items)
+        {
+            try
+            {
+                items.Add(entity.As<TState>());
+            }
+            catch (JsonException)
+            {
+                // It was indexed before its type changed. The page names it, and the others can be used.
+                unreadable = unreadable.Add(entity.Id);
+            }
+        }
+
+        return new([.. items], page.NextCursor, unreadable);
     }
 
     /// <summary>Returns all entities that match, and reads them page by page.</summary>

@@ -76,8 +76,8 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["GetEntity"] = One(Entities, Verb.Read, "type", "id"),
         ["ListEntities"] = Many(Entities, Verb.Read, "type"),
 
-        // Counts by condition reveal the states.
-        ["CountEntities"] = request => Many(Entities, request.Query.ContainsKey("where") ? Verb.Read : Verb.See, "type")(request),
+        // The count of a query reveals states, and names the entities that cannot be read.
+        ["CountEntities"] = request => Many(Entities, IsQuery(request) ? Verb.Read : Verb.See, "type")(request),
         ["ListTimers"] = One(Entities, Verb.Read, "type", "id"),
         ["ActOnTimer"] = One(Entities, Verb.Operate, "type", "id"),
         ["ListEntityTypes"] = One(Cluster, Verb.See),
@@ -158,6 +158,8 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
 
     private static Func<HttpRequest, Need> One(string area, Verb verb, params string[] route) => request
         => new Need(area, verb, string.Join('/', route.Select(part => request.RouteValues[part])), IsPrefix: route.Length == 0);
+
+    private static bool IsQuery(HttpRequest request) => request.Query.ContainsKey("where") || request.Query.ContainsKey("orderBy");
 
     /// <summary>A member of the group of a subscription gets its events.</summary>
     private static Need OfGroup(HttpRequest request) => $"{request.RouteValues["group"]}" is var name && name.StartsWith(SubscriptionRules.GroupPrefix, StringComparison.Ordinal)

@@ -33,7 +33,7 @@ internal sealed class QueryExpressions
     private static string WriteValue(object? value, Type member)
     {
         // The compiler compares enums as numbers.
-        if (value is not null && member.IsEnum) return JsonSerializer.Serialize(Enum.ToObject(member, value), member, ActorsJson.Stored);
+        if (value is not null && member.IsEnum) return WriteEnum(Enum.ToObject(member, value), member);
         return JsonSerializer.Serialize(value switch
         {
             DateTime { Kind: DateTimeKind.Local } local => local.ToUniversalTime().ToString("O", CultureInfo.InvariantCulture),
@@ -41,6 +41,18 @@ internal sealed class QueryExpressions
             null => null,
             _ => Convert.ToString(value, CultureInfo.InvariantCulture),
         });
+    }
+
+    private static string WriteEnum(object value, Type member)
+    {
+        try
+        {
+            return JsonSerializer.Serialize(value, member, ActorsJson.Stored);
+        }
+        catch (JsonException exception)
+        {
+            throw new ArgumentException($"{value} is no value of {member.Name}. Compare with one of its named values.", exception);
+        }
     }
 
     /// <summary>Whether a conversion keeps the value, as those do that the compiler adds to compare.</summary>

@@ -86,7 +86,7 @@ internal static partial class QueryText
 
     [GeneratedRegex("""
         \G\s*(?<member>[^\s=<>!'"]+)\s*(?<operator>(?>==|<=|>=|=|<|>))\s*
-        ((?<json>"(?>[^"\\]+|\\.)*")|'(?<single>(?>[^']+|'')*)'|(?<word>[^\s=<>'"][^\s'"]*))\s*
+        ((?<json>"(?>[^"\\]+|\\.)*")|'(?<single>(?>[^']+|'')*)'|(?<word>((?!&&)[^\s=<>'"])+))\s*
         """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
     private static partial Regex Comparison();
 

@@ -47,7 +47,7 @@ internal sealed record ValueCodec(string Signature, string Allowed, Func<string,
         [typeof(TimeOnly)] = new(
             "time", "a time of day, such as 20:15:00", text => ParseClock<TimeOnly>(text), value => EncodeWhole(((TimeOnly)value).Ticks)),
         [typeof(TimeSpan)] = new(
-            "duration", "a duration, such as 01:30:00", text => ParseClock<TimeSpan>(text), value => EncodeWhole(((TimeSpan)value).Ticks)),
+            "duration", "a duration, such as 01:30:00 or 2.01:30:00", text => ParseSpan(text), value => EncodeWhole(((TimeSpan)value).Ticks)),
     };
 
     /// <summary>Returns null if the type cannot be indexed.</summary>
@@ -154,7 +154,11 @@ internal sealed record ValueCodec(string Signature, string Allowed, Func<string,
     private static DateOnly? ParseDate(string text)
         => DateOnly.TryParseExact(text, "yyyy-M-d", Invariant, DateTimeStyles.None, out var date) ? date : null;
 
-    // A number alone would be read as days.
+    // TimeSpan.Parse would read 25:00:00 as 25 days.
+    private static TimeSpan? ParseSpan(string text)
+        => text.Contains(':', StringComparison.Ordinal) && TimeSpan.TryParseExact(text, "c", Invariant, out var span) ? span : null;
+
+    // A number alone would be read as an hour.
     private static T? ParseClock<T>(string text)
         where T : struct, IParsable<T>
         => text.Contains(':', StringComparison.Ordinal) ? ParseAs<T>(text) : null;

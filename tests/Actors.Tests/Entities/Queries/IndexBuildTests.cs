@@ -209,6 +209,12 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
         await store.Copy.QueryAsync("""update record set state = '{"version":1,"state":{"price":0}}' where key = 'misfit'""");
         await Builder(host).StepAsync(Cancel);
         Assert.Equal(["good", "misfit"], await FindAsync(host, "price = 0"));
+
+        // As if the type of another member had changed since it was indexed.
+        await store.Copy.QueryAsync("""update record set state = '{"version":1,"state":{"price":0,"note":7}}' where key = 'misfit'""");
+        var changed = await query.ListAsync(cancellationToken: Cancel);
+        Assert.Equal("good", changed.Items.Single().Id);
+        Assert.Contains("misfit", changed.Unreadable);
     }
 
     private static string[] Ids(int count) => [.. Enumerable.Range(0, count).Select(number => $"{number:D4}")];

@@ -34,6 +34,8 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
     [InlineData("city = x or 1=1", null, "not valid at character 10")]
     [InlineData("city = 'x'; drop table record", null, "not valid at character 11")]
     [InlineData("city = New York", null, "Put text with spaces or quotes into a JSON string")]
+    [InlineData("city=x&&free>many", null, "'free' cannot be compared with 'many'")]
+    [InlineData("city = x>y", null, "Put text with spaces or quotes into a JSON string")]
     [InlineData("city != x", null, "The operators are")]
     [InlineData("city <> x", null, "The operators are")]
     [InlineData("city = \"x", null, "not valid at character 1")]
@@ -118,6 +120,7 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
             show => show.Free + 1 > 2,
             show => (int)show.Price == 2,
             show => show.City!.StartsWith('B'),
+            show => show.Genre < (Genre)7,
         ];
 
         Assert.All(
@@ -141,6 +144,7 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
     [Theory]
     [InlineData("where")]
     [InlineData("WHERE")]
+    [InlineData("orderBy")]
     public async Task A_count_by_condition_needs_the_right_to_read(string parameter)
     {
         var token = await _node.TokenAsync("watcher", "entities:see:*");

@@ -44,6 +44,15 @@ public sealed class ValueCodecTests
         Assert.Equal(Encode(Noon), Encode(Noon.LocalDateTime));
     }
 
+    [Theory]
+    [InlineData("1:30", 90.0)]
+    [InlineData("-01:30:00", -90.0)]
+    [InlineData("1.01:00:00", 1500.0)]
+    [InlineData("25:00:00", null)]
+    [InlineData("25", null)]
+    public void Hours_of_a_duration_are_never_read_as_days(string text, double? minutes)
+        => Assert.Equal(minutes, ((TimeSpan?)ValueCodec.Of(typeof(TimeSpan))!.Parse(text))?.TotalMinutes);
+
     // Entries are stored, so this fails if one changes without its signature.
     [Fact]
     public void The_stored_form_of_entries_stays()
