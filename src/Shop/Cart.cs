@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Entities;
-using Actors.Sagas;
 
 namespace Shop;
 
@@ -15,16 +14,21 @@ public sealed class Cart : Entity<CartState>,
 {
     private const decimal PriceMax = 1_000_000;
 
+    // With these, the lines and the replies of both loops always fit into the checkout's record.
+    private const int LinesMax = 500;
+    private const int SkuLengthMax = 40;
+
     public HandlerResult<CartView> Handle(SetLine command)
     {
         if (State.IsCheckingOut) return RefuseCheckingOut();
         if (string.IsNullOrWhiteSpace(command.Sku)) return Refuse("invalid-sku", "The product's SKU is missing.");
+        if (command.Sku.Length > SkuLengthMax) return Refuse("invalid-sku", $"A SKU has at most {SkuLengthMax} characters.");
         if (command.Quantity < 0) return Refuse("invalid-quantity", $"The quantity must be at least 0, but is {command.Quantity}.");
 
         var others = State.Lines.RemoveAll(line => line.Sku == command.Sku);
         if (command.Quantity == 0) return Update(State with { Lines = others });
         if (command.Price is <= 0 or > PriceMax) return Refuse("invalid-price", $"The price must be more than 0, and at most {PriceMax}.");
-        if (others.Length >= SagaRules.ItemsMax) return Refuse("cart-full", $"A cart has at most {SagaRules.ItemsMax} lines.");
+        if (others.Length >= LinesMax) return Refuse("cart-full", $"A cart has at most {LinesMax} lines.");
         return Update(State with { Lines = others.Add(new CartLine(command.Sku, command.Quantity, command.Price)) });
     }
 

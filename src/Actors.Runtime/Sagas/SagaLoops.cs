@@ -26,10 +26,13 @@ internal static class SagaLoops
     {
         var loop = state.LoopOf(step)!;
         var others = context.Results.Remove(step);
+        var result = undo && SagaLoop.IsDone(loop.Statuses[item]) ? ResultOf(state, step, item) : null;
         return context with
         {
             Item = new LoopItem(item, loop.Items[item].Text),
-            Results = undo && SagaLoop.IsDone(loop.Statuses[item]) ? others.Add(step, ResultOf(state, step, item)) : others,
+
+            // No type can read a null, so an undo that asks for it would wait permanently.
+            Results = result is null or "null" ? others : others.Add(step, result),
         };
     }
 

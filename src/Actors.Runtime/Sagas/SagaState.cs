@@ -173,9 +173,10 @@ internal sealed record SagaState : ISecondFormat
 
     internal bool IsFinal() => Status is SagaStatus.Completed or SagaStatus.Compensated or SagaStatus.Terminated;
 
-    /// <summary>The input and the results, as JSON text.</summary>
+    /// <summary>The input, the results and the items of the current loop, as JSON text.</summary>
     internal IEnumerable<string> Values() => Results.Select(result => result.Value)
         .Concat(LoopOf(Step)?.Results ?? [])
+        .Concat(LoopOf(Step)?.Items ?? [])
         .Append(Input)
         .Select(value => value.Text);
 

@@ -23,6 +23,7 @@ public sealed class CartTests(SagaHost host) : IClassFixture<SagaHost>
 
     [Theory]
     [InlineData(" ", 1, 1, "invalid-sku")]
+    [InlineData("an-apple-with-a-name-that-is-far-too-long", 1, 1, "invalid-sku")]
     [InlineData("apple", -1, 1, "invalid-quantity")]
     [InlineData("apple", 1, 0, "invalid-price")]
     public async Task A_wrong_line_is_refused(string sku, int quantity, int price, string code)

@@ -70,5 +70,8 @@ internal sealed class Booking(Halls halls) : SagaDefinition<BookingInput>
             .Retry(Twice));
 
     private static string Own(SagaContext<BookingInput, string?> x)
-        => x.Result<string>("pin") == $"pin {x.Item}" ? "" : " with another result";
+    {
+        if (x.Item == "misread") return $"{x.Result<int>("pin")}";
+        return x.Result<string>("pin") == $"pin {x.Item}" ? "" : " with another result";
+    }
 }

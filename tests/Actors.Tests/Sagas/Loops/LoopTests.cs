@@ -65,10 +65,20 @@ public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>
     }
 
     [Fact]
-    public async Task A_method_that_cannot_read_a_result_makes_the_saga_wait()
+    public async Task An_item_whose_reply_was_null_is_undone_without_a_result()
     {
         _hall.Answer = call => call == "pin a" ? Task.FromResult<string>(null!) : Hall.Refusing("pay 1")(call);
-        var handle = await host.StartAsync(_hall, "a");
+
+        await ReachesAsync(await host.StartAsync(_hall, "a"), SagaStatus.Compensated);
+
+        Assert.Equal(["free a in doubt"], _hall.Called("free"));
+    }
+
+    [Fact]
+    public async Task A_method_that_cannot_read_a_result_makes_the_saga_wait()
+    {
+        _hall.Answer = Hall.Refusing("pay 1");
+        var handle = await host.StartAsync(_hall, "misread");
 
         var saga = await ReachesAsync(handle, SagaStatus.Waiting);
 
