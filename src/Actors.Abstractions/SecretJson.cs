@@ -149,10 +149,10 @@ internal sealed class SecretConverter<T>(JsonSerializerOptions inner) : JsonConv
         if (reader.TokenType == JsonTokenType.String && reader.ValueTextEquals(SecretJson.Hidden)) throw new HiddenSecretException();
         var first = reader;
         var isMarked = reader.TokenType == JsonTokenType.StartObject && first.Read() && first.TokenType == JsonTokenType.PropertyName && first.ValueTextEquals(SecretJson.Member);
-        if (!isMarked) return JsonSerializer.Deserialize<T>(ref reader, inner);
+        if (!isMarked) return ReadValue(ref reader);
         reader.Read();
         reader.Read();
-        var value = JsonSerializer.Deserialize<T>(ref reader, inner);
+        var value = ReadValue(ref reader);
         reader.Read();
         return reader.TokenType == JsonTokenType.EndObject ? value : throw new JsonException();
     }
@@ -163,5 +163,18 @@ internal sealed class SecretConverter<T>(JsonSerializerOptions inner) : JsonConv
         writer.WritePropertyName(SecretJson.Member);
         JsonSerializer.Serialize(writer, value, inner);
         writer.WriteEndObject();
+    }
+
+    private T? ReadValue(ref Utf8JsonReader reader)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<T>(ref reader, inner);
+        }
+        catch (JsonException exception) when (exception is not HiddenSecretException)
+        {
+            // Its path and message can have the keys of a secret dictionary. The outer reader adds the member's own path.
+            throw new JsonException();
+        }
     }
 }

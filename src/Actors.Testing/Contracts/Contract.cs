@@ -28,6 +28,9 @@ internal sealed record TypeContract
     /// <summary>The members that every stored value has.</summary>
     public List<string>? Required { get; init; }
 
+    /// <summary>The members that are sets, so that stored values have no item twice.</summary>
+    public List<string>? Sets { get; init; }
+
     /// <summary>Members that are written, but not read.</summary>
     public List<string>? Computed { get; init; }
 

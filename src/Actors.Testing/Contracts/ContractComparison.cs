@@ -119,6 +119,12 @@ internal sealed class ContractComparison(Contract recorded)
             }
 
             if (member is null || member.HasConverter) continue;
+            if (ContractWriter.IsSet(member) && before.Sets?.Contains(name) is not true && Contract.SplitCollection(type) is var (item, _))
+            {
+                var text = $"'{name}' of {shape.Name} was a list, and a set drops repeated items. Restore the type, or {Convert}.";
+                yield return At(before, name, new JsonArray(_samples.Of(item), _samples.Of(item)), text);
+            }
+
             foreach (var inner in Compare(type, member.Type, $"'{name}' of {shape.Name}"))
             {
                 yield return At(before, name, inner.Witness, inner.Text);

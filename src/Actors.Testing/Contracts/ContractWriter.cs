@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json.Serialization.Metadata;
 using Actors.Contracts;
 
@@ -21,6 +22,11 @@ internal sealed class ContractWriter
         if (shape.Type == typeof(byte[])) return "bytes";
         return shape.Type.Namespace?.Split('.')[0] == "System" ? shape.Name : Contract.Custom;
     }
+
+    internal static bool IsSet(MemberShape member) => member.Type.GetInterfaces().Append(member.Type)
+        .Where(face => face.IsGenericType)
+        .Select(face => face.GetGenericTypeDefinition())
+        .Any(face => face == typeof(ISet<>) || face == typeof(IReadOnlySet<>) || face == typeof(IImmutableSet<>));
 
     private static SortedDictionary<string, string>? Sorted(IEnumerable<(string Key, string Value)> entries)
     {
@@ -75,6 +81,7 @@ internal sealed class ContractWriter
         {
             Members = Sorted(members.Select(member => (member.Name, member.HasConverter ? Contract.Custom : NameOf(member.Type)))),
             Required = Sorted(members.Where(member => member.IsRequired).Select(member => member.Name)),
+            Sets = Sorted(members.Where(IsSet).Select(member => member.Name)),
             Computed = Sorted(shape.Members.Where(member => member.IsWritten && !member.IsRead).Select(member => member.Name)),
             Discriminator = shape.Discriminator,
             Derived = Sorted(shape.Derived.Select(derived => (derived.Name, NameOf(derived.Shape.Type)))),

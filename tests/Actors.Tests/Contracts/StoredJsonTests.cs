@@ -49,6 +49,7 @@ public sealed class StoredJsonTests
     [InlineData("""{"name":"a","level":"silver"}""", "'$.level' has 'silver'", "[WasNamed(\"silver\")]")]
     [InlineData("""{"name":"a","byLevel":{"silver":1}}""", "'$.byLevel' has 'silver'", "no value of Level")]
     [InlineData("""{"name":"a","hidden":{"$actors-secret":"silver"}}""", "'$.hidden' has '***'", "no value of Level")]
+    [InlineData("""{"name":"a","cards":{"$actors-secret":{"4242":"x"}}}""", "'$.cards' does not match Person", "IUpgradable")]
     [InlineData("""{"name":1}""", "'$.name' does not match Person", "IUpgradable")]
     [InlineData("""{"name":"a","pet":{"$type":"eel"}}""", "'$.pet' is of the type 'eel'", "[JsonDerivedType]")]
     [InlineData("""{"name":"a","pet":{"lives":1}}""", "'$.pet' lacks '$type'", "IUpgradable")]
@@ -163,6 +164,8 @@ public sealed class StoredJsonTests
         [JsonIgnore(Condition = IfSet), Secret] public Address? Safe { get; init; }
 
         [JsonIgnore(Condition = IfSet), Secret] public Level? Hidden { get; init; }
+
+        [JsonIgnore(Condition = IfSet), Secret] public ImmutableDictionary<string, int>? Cards { get; init; }
 
         [JsonIgnore(Condition = IfSet)] public ImmutableList<Address>? All { get; init; }
 

@@ -48,7 +48,7 @@ public sealed class VerifyTests : IDisposable
 
     [Theory]
     [InlineData(typeof(Box<int>), typeof(Box<long?>), null)]
-    [InlineData(typeof(Box<int[]>), typeof(Box<HashSet<decimal>>), null)]
+    [InlineData(typeof(Box<int[]>), typeof(Box<List<decimal>>), null)]
     [InlineData(typeof(Box<Guid>), typeof(Box<string>), null)]
     [InlineData(typeof(Box<Dictionary<int, Tree>>), typeof(Box<Dictionary<string, Tree>>), null)]
     [InlineData(typeof(Box<int>), typeof(Noted), null)]
@@ -58,6 +58,9 @@ public sealed class VerifyTests : IDisposable
     [InlineData(typeof(Box<int?>), typeof(Box<int>), "can be stored as null")]
     [InlineData(typeof(Box<int>), typeof(Box<int[]>), "was stored as int")]
     [InlineData(typeof(Box<Dictionary<First.Level, int>>), typeof(Box<Dictionary<Careless.Level, int>>), "lacks the value 'gold'")]
+    [InlineData(typeof(Box<List<string>>), typeof(Box<HashSet<string>>), "a set drops repeated items")]
+    [InlineData(typeof(Box<HashSet<string>>), typeof(Box<SortedSet<string>>), null)]
+    [InlineData(typeof(Box<HashSet<string>>), typeof(Box<string[]>), null)]
     [InlineData(typeof(Box<int>), typeof(Computed), "no longer stores 'value'")]
     [InlineData(typeof(Noted), typeof(Converted), "no longer stores 'note'")]
     [InlineData(typeof(Converted), typeof(Careless.Pay), "Keep IUpgradable")]
