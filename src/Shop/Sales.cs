@@ -22,7 +22,7 @@ public sealed class SalesCounter : ISubscriber
 {
     public Task HandleAsync(EventContext context, CancellationToken cancellationToken) => context.Data switch
     {
-        OrderConfirmed confirmed => context.SendAsync(confirmed.Sku, new Count(confirmed.Quantity), cancellationToken),
+        OrderConfirmed confirmed => context.SendWithoutReplyAsync(confirmed.Sku, new Count(confirmed.Quantity), cancellationToken),
         _ => Task.CompletedTask,
     };
 }

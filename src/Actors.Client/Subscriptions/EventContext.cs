@@ -43,6 +43,7 @@ public sealed class EventContext
     /// <param name="cancellationToken">Stops waiting. The command may still be executed.</param>
     /// <exception cref="ActorsException">
     /// The command was refused, or its outcome is unknown. If you do not catch it, the event is retried later, and with it the command.
+    /// <see cref="ActorsErrorCode.Purged"/> means that it was executed, and that a purge has removed the reply.
     /// </exception>
     /// <exception cref="InvalidOperationException">The same type of command was already sent to this target for the event.</exception>
     public async Task<TReply> SendAsync<TTarget, TReply>(string id, ICommand<TTarget, TReply> command, CancellationToken cancellationToken = default)
@@ -63,6 +64,25 @@ public sealed class EventContext
         EnterAs(Subscription, Event.Hops);
         var body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options);
         return ActorsJson.Read<TReply>(await SendAsync(_calls, Subscription, Event, kind, id, name, body, cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <summary>
+    /// Sends a command like <see cref="SendAsync{TTarget, TReply}"/>, for callers that do not need the reply. So it also succeeds if the
+    /// command was executed for an earlier attempt, and a purge of the target has removed that reply.
+    /// </summary>
+    /// <inheritdoc cref="SendAsync{TTarget, TReply}"/>
+    public async Task SendWithoutReplyAsync<TTarget, TReply>(
+        string id, ICommand<TTarget, TReply> command, CancellationToken cancellationToken = default)
+        where TReply : notnull
+    {
+        try
+        {
+            await SendAsync(id, command, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ActorsException exception) when (exception.Code == ActorsErrorCode.Purged)
+        {
+            // The command has had its effect.
+        }
     }
 
     /// <summary>Makes a subscription the cause of what the calling method does, one hop after the event that it handles.</summary>
