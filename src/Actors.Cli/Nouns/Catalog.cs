@@ -67,7 +67,7 @@ internal static class Catalog
                 new(Query, "order", "Sorts by the time of the start instead of by id.") { Words = ["started-first", "started-last"] },
                 Tag) { Items = "items" },
             new("get", "Shows a saga.", "GET /sagas/{DEFINITION}/{ID}"),
-            new("history", "Lists what has happened to a saga.", "GET /sagas/{DEFINITION}/{ID}/history") { Items = "items", Columns = "at step item op outcome attempt by code detail" },
+            new("history", "Lists what has happened to a saga.", "GET /sagas/{DEFINITION}/{ID}/history") { Items = "items", Columns = "at step op outcome attempt by code detail item" },
             new("plan", "Lists the steps of a saga, and how far it is with each.", "GET /sagas/{DEFINITION}/{ID}/plan") { Items = "steps", Columns = "name class status group when unless items=items.total done=items.done undone=items.undone item=items.current" },
             new("start", "Starts a saga. Can be repeated with the same input.", "PUT /sagas/{DEFINITION}/{ID}") { Json = "input" },
             new("signal", "Sends a signal to the step that waits for it.", "POST /sagas/{DEFINITION}/{ID}/signals/{SIGNAL}") { Json = "payload" },
