@@ -68,7 +68,7 @@ export function Schedule({ name }) {
   if (!data) return html`<${NoDetails} kind="Schedule" name=${name} problem=${problem} />`;
   const schedule = /** @type {ScheduleBody} */ (data);
   const { status, text } = scheduleStatus(schedule);
-  const sentence = html`<${Status} status=${status}><b>${text}</b><//>${schedule.reason && `: ${schedule.reason}`}
+  const sentence = html`<${Status} status=${status}><b>${text}</b><//>${schedule.reason ? `: ${schedule.reason}` : '.'}
     ${` It ${targetOf(schedule)}, ${schedule.cron ? 'at ' : ''}${timesOf(schedule)}.`}`;
   return html`
     <${DetailsHeader} kind="Schedule" name=${name} status=${sentence}><${Actions} schedule=${schedule} path=${path} /><//>

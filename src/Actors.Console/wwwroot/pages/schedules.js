@@ -43,7 +43,7 @@ function Row({ schedule }) {
   return html`<tr>
     <td class="name"><${RowLink} names=${[schedule.name]}>${schedule.name}<//></td>
     <td><${Status} status=${status}>${text}<//></td>
-    <td class="w1 cut">${timesOf(schedule)}</td>
+    <td class="w1 cut rest" title=${timesOf(schedule)}>${timesOf(schedule)}</td>
     <td class="number soft">${schedule.next.length > 0 && html`<${Time} at=${schedule.next[0]} />`}</td>
   </tr>`;
 }
