@@ -13,14 +13,17 @@ namespace Actors.Benchmarks.Timers;
 internal static class TimerLines
 {
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan FiringMax = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan FiringMax = TimeSpan.FromMinutes(1);
 
     private static readonly Round[] Rounds =
     [
         new("warm-up", Count: 2_000, Over: TimeSpan.FromSeconds(2), Lead: TimeSpan.FromSeconds(10)),
         new("500 a second", Count: 5_000, Over: TimeSpan.FromSeconds(10), Lead: TimeSpan.FromSeconds(12)),
-        new("all at once", Count: 20_000, Over: TimeSpan.Zero, Lead: TimeSpan.FromSeconds(30)),
+        new("all at once", Count: 4_000, Over: TimeSpan.Zero, Lead: TimeSpan.FromSeconds(10)),
     ];
+
+    // Timers only. So many reminders at once overload the store, and those that it refuses wait for their next period.
+    private static readonly Round Flood = new("all at once, many", Count: 40_000, Over: TimeSpan.Zero, Lead: TimeSpan.FromSeconds(20));
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
@@ -39,6 +42,8 @@ internal static class TimerLines
             Print("timers", round, await FireTimersAsync(silo, round, cancellationToken));
             Print("reminders", round, await FireRemindersAsync(silo, round, cancellationToken));
         }
+
+        Print("timers", Flood, await FireTimersAsync(silo, Flood, cancellationToken));
     }
 
     /// <summary>Sets one timer, and copies its row.</summary>
