@@ -1,5 +1,4 @@
 using Actors.Entities.Counters;
-using Actors.Erasure;
 using Actors.Manual.Tests.Entities;
 using Actors.Subscriptions;
 using Actors.Testing;

@@ -5,7 +5,6 @@ using System.Text.Json;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Entities.Counters;
-using Actors.Hosting;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage.Memory;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Feed;
-using Actors.Hosting;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Subscriptions;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Actors.Commands;
-using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
 using Actors.Storage.Memory;

@@ -1,4 +1,3 @@
-using Actors.Entities;
 using Actors.Testing;
 using Shop;
 
