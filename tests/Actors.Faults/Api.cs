@@ -27,6 +27,27 @@ internal static class Api
         return answer;
     }
 
+    /// <summary>Null if the node or its store is away, overloaded or slow. Any other failure fails the test.</summary>
+    internal static async Task<JsonElement?> TryGetAsync(this HttpClient http, string path, TimeSpan timeout)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
+        limit.CancelAfter(timeout);
+        try
+        {
+            using var response = await http.GetAsync(path, limit.Token);
+            if ((int)response.StatusCode is 429 or 503 or 504) return null;
+
+            var text = await response.Content.ReadAsStringAsync(limit.Token);
+            Assert.True(response.IsSuccessStatusCode, $"GET {path} answered {(int)response.StatusCode}: {text}");
+            return JsonDocument.Parse(text).RootElement.Clone();
+        }
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
+        {
+            Cancel.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
     internal static string Text(this JsonElement element, string member) => element.GetProperty(member).GetString()!;
 
     internal static long Number(this JsonElement element, string member) => element.GetProperty(member).GetInt64();

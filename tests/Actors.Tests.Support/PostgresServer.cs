@@ -75,6 +75,19 @@ public sealed class PostgresServer : ServerProcess
         await StartAsync(cancellationToken);
     }
 
+    /// <summary>Freezes the sessions too, each of which is a process. Needs Linux.</summary>
+    public override async Task FreezeAsync(CancellationToken cancellationToken)
+    {
+        await base.FreezeAsync(cancellationToken);
+        await SignalAsync("STOP", Children(), cancellationToken);
+    }
+
+    public override async Task ThawAsync(CancellationToken cancellationToken)
+    {
+        await SignalAsync("CONT", Children(), cancellationToken);
+        await base.ThawAsync(cancellationToken);
+    }
+
     protected override IReadOnlyList<string> Command() => AsServerUser(
     [
         Path.Combine(_programs, "postgres"), "-D", Data, "-p", $"{Port}", "-c", $"listen_addresses={Place.Address}", "-c", "unix_socket_directories=",
@@ -105,6 +118,8 @@ public sealed class PostgresServer : ServerProcess
         // initdb lets in callers of this host only.
         if (Place != ServerPlace.Loopback) await File.AppendAllTextAsync(Path.Combine(Data, "pg_hba.conf"), "host all all samenet trust\n", cancellationToken);
     }
+
+    private string Children() => File.ReadAllText($"/proc/{ProcessId}/task/{ProcessId}/children");
 
     private string For(string database) => $"Host={Place.Address};Port={Port};Username=postgres;Database={database}";
 

@@ -94,9 +94,9 @@ public abstract class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>SIGSTOP: the process does nothing more until <see cref="ThawAsync"/>, and does not notice.</summary>
-    public Task FreezeAsync(CancellationToken cancellationToken) => SignalAsync("STOP", cancellationToken);
+    public virtual Task FreezeAsync(CancellationToken cancellationToken) => SignalAsync("STOP", cancellationToken);
 
-    public Task ThawAsync(CancellationToken cancellationToken) => SignalAsync("CONT", cancellationToken);
+    public virtual Task ThawAsync(CancellationToken cancellationToken) => SignalAsync("CONT", cancellationToken);
 
     /// <summary>SIGKILL to the server and all its processes: as a crash of the machine, but for the page cache.</summary>
     public void Kill()
@@ -146,10 +146,13 @@ public abstract class ServerProcess : IAsyncDisposable
         }
     }
 
-    private async Task SignalAsync(string signal, CancellationToken cancellationToken)
+    private Task SignalAsync(string signal, CancellationToken cancellationToken) => SignalAsync(signal, $"{ProcessId}", cancellationToken);
+
+    /// <summary>Sends a signal to processes, whose ids are separated by spaces.</summary>
+    protected static async Task SignalAsync(string signal, string processes, CancellationToken cancellationToken)
     {
         // The shell has kill built in. Minimal systems lack the program.
-        using var kill = Process.Start("sh", ["-c", $"kill -s {signal} {ProcessId}"]);
+        using var kill = Process.Start("sh", ["-c", $"kill -s {signal} {processes}"]);
         await kill.WaitForExitAsync(cancellationToken);
     }
 

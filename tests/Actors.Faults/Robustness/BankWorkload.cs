@@ -7,7 +7,7 @@ using Npgsql;
 namespace Actors.Faults.Robustness;
 
 /// <summary>Moves money between accounts by sagas; some accounts take none. Afterwards every balance is what the sagas say it must be.</summary>
-internal sealed class BankWorkload(int seed, IReadOnlyList<string> doors, string database, Func<bool> ended)
+internal sealed class BankWorkload(int seed, IReadOnlyList<string> doors, string? database, Func<bool> ended)
 {
     private const int Clients = 2;
 
@@ -69,6 +69,8 @@ internal sealed class BankWorkload(int seed, IReadOnlyList<string> doors, string
 
     private async Task AuditAsync()
     {
+        if (database is null) return;
+
         await using var source = NpgsqlDataSource.Create(database);
         while (!ended())
         {

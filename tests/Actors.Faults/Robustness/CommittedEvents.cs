@@ -8,7 +8,10 @@ internal sealed record CommittedEvent(string Kind, string Key, long Version, str
 /// <summary>Reads all events past the cluster.</summary>
 internal static class CommittedEvents
 {
-    internal static async Task<List<CommittedEvent>> ReadAsync(string database)
+    internal static async Task<List<CommittedEvent>> ReadAsync(IEnumerable<string> databases)
+        => [.. (await Task.WhenAll(databases.Select(ReadAsync))).SelectMany(events => events)];
+
+    private static async Task<List<CommittedEvent>> ReadAsync(string database)
     {
         await using var connection = new NpgsqlConnection($"{database};Pooling=false");
         await connection.OpenAsync();

@@ -38,9 +38,9 @@ internal sealed class FeedReader(string name, IReadOnlyList<HttpClient> fronts)
     }
 
     /// <summary>Compares, when nothing is written any more and the reader had time to catch up.</summary>
-    internal async Task<HistoryVerdict> CheckAsync(string database)
+    internal async Task<HistoryVerdict> CheckAsync(params string[] databases)
     {
-        var committed = (await CommittedEvents.ReadAsync(database)).ConvertAll(one => string.Join('\u001f', one.Kind, one.Key, one.Version, one.Type));
+        var committed = (await CommittedEvents.ReadAsync(databases)).ConvertAll(one => string.Join('\u001f', one.Kind, one.Key, one.Version, one.Type));
         for (var waited = TimeSpan.Zero; waited < CatchUp && Seen().Count < committed.Count; waited += TimeSpan.FromMilliseconds(200)) await Task.Delay(200);
         var seen = Seen();
         var violations = new List<string>();

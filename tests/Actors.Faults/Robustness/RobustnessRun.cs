@@ -21,7 +21,7 @@ internal sealed class RobustnessRun(RobustnessOptions options, Action<string> sa
     private static readonly TimeSpan ReadyWithin = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(3);
 
-    private static readonly (string Name, Func<IReadOnlyList<HistoryEvent>, HistoryVerdict> Check)[] Checkers =
+    internal static readonly (string Name, Func<IReadOnlyList<HistoryEvent>, HistoryVerdict> Check)[] Checkers =
     [
         ("registers", HistoryCheckers.Registers),
         ("counters", HistoryCheckers.Counters),
@@ -162,7 +162,7 @@ internal sealed class RobustnessRun(RobustnessOptions options, Action<string> sa
     }
 
     /// <summary>What a process logged when it answered 500: it met something that it has no name for, and callers cannot tell what to do.</summary>
-    private static IEnumerable<string> Unexplained(string node, string output)
+    internal static IEnumerable<string> Unexplained(string node, string output)
     {
         var lines = output.Split('\n');
         return Enumerable.Range(0, lines.Length)

@@ -42,13 +42,13 @@ internal sealed class SubscriptionWorkload(int seed, string folder, string redis
     }
 
     /// <summary>Mends the cause of the dead letters, has them retried, and compares what was handled with what was committed.</summary>
-    internal async Task<HistoryVerdict> CheckAsync(HttpClient http, string database)
+    internal async Task<HistoryVerdict> CheckAsync(HttpClient http, params string[] databases)
     {
         const string path = $"/v1/subscriptions/{SubscriberWorker.Subscription}";
         var dead = (await http.OkAsync(HttpMethod.Get, path)).GetProperty("failed").EnumerateArray().Count(one => !one.TryGetProperty("retryAt", out _));
         File.Delete(SubscriberWorker.Cause(folder));
         await http.OkAsync(HttpMethod.Post, $"{path}/actions/retry", new { });
-        var committed = (await CommittedEvents.ReadAsync(database)).Where(one => one.Kind == SubscriberWorker.Kind).Select(one => (one.Key, one.Version)).Distinct().ToList();
+        var committed = (await CommittedEvents.ReadAsync(databases)).Where(one => one.Kind == SubscriberWorker.Kind).Select(one => (one.Key, one.Version)).Distinct().ToList();
         var handled = Handled();
         for (var waited = TimeSpan.Zero; waited < CatchUp && committed.Except(handled).Any(); waited += TimeSpan.FromSeconds(1))
         {

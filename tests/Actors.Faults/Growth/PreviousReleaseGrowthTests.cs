@@ -1,0 +1,68 @@
+using System.Net;
+using Actors.Tests.Support;
+using static Actors.Faults.Api;
+
+namespace Actors.Faults.Growth;
+
+/// <summary>A silo of the previous release knows nothing of moved slots, and would write to their former database.</summary>
+public sealed class PreviousReleaseGrowthTests
+{
+    private const int Counters = 20;
+
+    [Fact]
+    [Seconds(30)]
+    public async Task A_silo_of_the_previous_release_prevents_the_first_plan_and_cannot_start_after_it()
+    {
+        await PreviousRelease.BuildAsync();
+        await using var redis = await RedisServer.TryStartAsync(Cancel);
+        await using var postgres = await PostgresServer.TryStartAsync(Cancel);
+        if (redis is null) Assert.Skip(ServerBinaries.RedisMissing);
+        if (postgres is null) Assert.Skip(ServerBinaries.PostgresMissing);
+        var settings = new Dictionary<string, string>
+        {
+            ["Actors:Clustering:Provider"] = "Redis",
+            ["Actors:Storage:Provider"] = "Postgres",
+            ["ConnectionStrings:actors-redis"] = redis.ConnectionString,
+            ["Actors:Storage:Databases:0"] = await postgres.CreateDatabaseAsync("first", Cancel),
+        };
+        await using var old = NodeProcess.Silo(settings);
+        old.OtherBuild = PreviousRelease.SiloFolder;
+        await old.StartAsync(Cancel);
+        await AddToEachAsync(old, expected: 1);
+        await using var silo = await NodeProcess.StartSiloAsync(settings, Cancel);
+        await silo.StopAsync(Cancel);
+        silo.Set("Actors:Storage:Databases:1", await postgres.CreateDatabaseAsync("second", Cancel));
+        await silo.StartAsync(Cancel);
+        var id = await postgres.ScalarAsync("second", "select value from actors.meta where key = 'id'", Cancel);
+        var add = $"/v1/store/databases/{id}/actions/add";
+
+        var (status, problem) = await silo.Http.SendAsync(HttpMethod.Post, add, new { });
+
+        Assert.True(status == HttpStatusCode.Conflict, $"'add' answered {(int)status}: {problem}");
+        Assert.Equal("store-change-refused", problem.Text("code"));
+        Assert.Contains("0.2.0", problem.Text("detail"), StringComparison.Ordinal);
+        Assert.Equal("0", await postgres.ScalarAsync("first", "select count(*) from actors.meta where key = 'layout'", Cancel));
+        await AddToEachAsync(old, expected: 2);
+
+        await old.StopAsync(Cancel);
+        await Eventually.ReadAsync(
+            () => silo.Http.SendAsync(HttpMethod.Post, add, new { }), answer => answer.Status == HttpStatusCode.Accepted);
+        await Eventually.HoldsAsync(() => GrowthOperator.IsIdleAsync(silo.Http), "the plan is complete");
+        var printed = old.Output.Length;
+        old.Launch();
+
+        Assert.NotEqual(0, await old.EndAsync(Cancel));
+        Assert.Contains("schema", old.Output[printed..], StringComparison.Ordinal);
+        Assert.NotEqual("0", await postgres.ScalarAsync("second", "select count(*) from actors.record", Cancel));
+        await AddToEachAsync(silo, expected: 3);
+    }
+
+    private static async Task AddToEachAsync(NodeProcess silo, long expected)
+    {
+        for (var i = 0; i < Counters; i++)
+        {
+            var reply = await silo.Http.OkAsync(HttpMethod.Post, $"/v1/entities/counter/c-{i}/commands/add", new { amount = 1 });
+            Assert.Equal(expected, reply.Number("value"));
+        }
+    }
+}
