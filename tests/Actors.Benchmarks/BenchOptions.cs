@@ -15,6 +15,7 @@ internal sealed record BenchOptions
                           lock-security: what tokens and TLS cost; or events; or timers; or webhooks; or sagas, or one of
                           its lines: saga-steps, saga-waits; or pages; or queries; or memory; or backup
           --records <n>   the size of the large store of pages (default 3000000), or queries or backup (1000000), 60000 to 30000000
+          --only growth   adds a second PostgreSQL server under load; takes --records too (default 1000000)
           --no-peers      runs the lines about locks, events or sagas with our side alone, to see where its time goes
           --lean-peer     gives AdoNet System.Text.Json and a sparse table too, which it does not ship with
           --peer-scripts <folder>  sets AdoNet up as its users do, with the scripts in src/AdoNet of a clone of dotnet/orleans
@@ -47,6 +48,8 @@ internal sealed record BenchOptions
     internal bool Webhooks => Only is "webhooks";
 
     internal bool Pages => Only is "pages";
+
+    internal bool Growth => Only is "growth";
 
     internal bool Queries => Only is "queries";
 
@@ -97,6 +100,7 @@ internal sealed record BenchOptions
         ["--records", var text, .. var rest]
             when int.TryParse(text, CultureInfo.InvariantCulture, out var records) && records is >= 60_000 and <= 30_000_000
             => Parse(rest) is { } options ? options with { Records = records } : null,
+        ["--only", "growth", .. var rest] => Parse(rest) is { } options ? options with { Only = "growth" } : null,
         ["--seconds", var text, .. var rest] when double.TryParse(text, CultureInfo.InvariantCulture, out var seconds) && seconds is >= 1 and <= 600
             => Parse(rest) is { } options ? options with { Length = TimeSpan.FromSeconds(seconds) } : null,
         _ => null,
