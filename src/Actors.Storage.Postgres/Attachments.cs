@@ -31,18 +31,26 @@ internal static class Attachments
         Sql.Texts([.. events.Select(item => item.Item.By)]), Sql.Ids([.. events.Select(item => item.Item.Id ?? Guid.NewGuid())]),
         Sql.Long(offset));
 
-    internal static NpgsqlBatchCommand Receipts((RecordWrite Write, NewReceipt Item)[] receipts) => Sql.Command(
-        $"""
-        insert into actors.receipt (id, body_hash, reply, expires_at)
-        select i.id, i.body_hash, i.reply, now() + i.retention * interval '1 microsecond'
-        from unnest($1, $2, $3, $4, $5, $6, $7) with ordinality as i (kind, key, version, id, body_hash, reply, retention, ord)
-        where {Written}
-        order by i.ord
-        """,
-        Sql.Texts([.. receipts.Select(item => item.Write.Key.Kind)]), Sql.Texts([.. receipts.Select(item => item.Write.Key.Key)]),
-        Sql.Longs([.. receipts.Select(item => item.Write.NewVersion)]), Ids(receipts),
-        Sql.Ids([.. receipts.Select(item => item.Item.BodyHash)]), Sql.Texts([.. receipts.Select(item => item.Item.Reply)]),
-        Sql.Longs([.. receipts.Select(item => item.Item.Retention.Ticks / TimeSpan.TicksPerMicrosecond)]));
+    /// <param name="receipts">The receipts.</param>
+    /// <param name="withUnits">Whether the database is sealed, and so has the column by which receipts move with their records.</param>
+    internal static NpgsqlBatchCommand Receipts((RecordWrite Write, NewReceipt Item)[] receipts, bool withUnits)
+    {
+        var (column, value) = withUnits ? (", unit", ", $8[i.ord]") : ("", "");
+        var command = Sql.Command(
+            $"""
+            insert into actors.receipt (id, body_hash, reply, expires_at{column})
+            select i.id, i.body_hash, i.reply, now() + i.retention * interval '1 microsecond'{value}
+            from unnest($1, $2, $3, $4, $5, $6, $7) with ordinality as i (kind, key, version, id, body_hash, reply, retention, ord)
+            where {Written}
+            order by i.ord
+            """,
+            Sql.Texts([.. receipts.Select(item => item.Write.Key.Kind)]), Sql.Texts([.. receipts.Select(item => item.Write.Key.Key)]),
+            Sql.Longs([.. receipts.Select(item => item.Write.NewVersion)]), Ids(receipts),
+            Sql.Ids([.. receipts.Select(item => item.Item.BodyHash)]), Sql.Texts([.. receipts.Select(item => item.Item.Reply)]),
+            Sql.Longs([.. receipts.Select(item => item.Item.Retention.Ticks / TimeSpan.TicksPerMicrosecond)]));
+        if (withUnits) command.Parameters.Add(Sql.Shorts([.. receipts.Select(item => (short)UnitSet.UnitOf(item.Write.Key))]));
+        return command;
+    }
 
     internal static NpgsqlBatchCommand DropExpired((RecordWrite Write, NewReceipt Item)[] receipts)
         => Sql.Command("delete from actors.receipt where id = any ($1) and expires_at <= now()", Ids(receipts));

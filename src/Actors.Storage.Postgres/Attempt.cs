@@ -31,12 +31,16 @@ internal sealed class Attempt(
         return place < 0 ? null : writes[place];
     }
 
-    /// <summary>Refuses the writes that were decided before a recovery. The guard keeps the others in their epoch.</summary>
+    /// <summary>
+    /// Refuses the writes that were decided before a recovery, or whose slots are paused or elsewhere. The guard keeps the others in their
+    /// epoch and layout.
+    /// </summary>
     internal void LeaveOutOutdated()
     {
         for (var place = 0; place < writes.Count; place++)
         {
-            if (writes[place].IsOutdatedIn(server.Epoch.Number)) Settle(place, WriteResult.Conflict);
+            if (server.Layout?.Accepts(writes[place].Key) is false) Settle(place, WriteResults.Moved);
+            else if (writes[place].IsOutdatedIn(server.Epoch.Number)) Settle(place, WriteResult.Conflict);
         }
     }
 

@@ -105,18 +105,18 @@ internal sealed class CommitPipeline
 
         if (_updates.Count > 0) commands.Add(_hot ? WriteHot(isAlone: false) : Write(isAlone: false));
         if (_inserts.Count > 0) commands.Add(Insert());
-        if (_attaches) Attach(commands, server.EventOffset);
+        if (_attaches) Attach(commands, server);
         if (_deletes.Count > 0) commands.Add(Delete());
     }
 
-    private void Attach(NpgsqlBatchCommandCollection commands, long eventOffset)
+    private void Attach(NpgsqlBatchCommandCollection commands, VerifiedServer server)
     {
         int[] ordered = [.. _updates, .. _inserts];
         var events = ordered.SelectMany(i => _writes[i].Events.Select(item => (Write: _writes[i], Item: item))).ToArray();
-        if (events.Length > 0) commands.Add(Attachments.Events(events, eventOffset));
+        if (events.Length > 0) commands.Add(Attachments.Events(events, server.EventOffset));
         var receipts = ordered.SelectMany(i => _writes[i].Receipts.Select(item => (Write: _writes[i], Item: item))).ToArray();
         if (receipts.Length > 0 && _dropExpired) commands.Add(Attachments.DropExpired(receipts));
-        if (receipts.Length > 0) commands.Add(Attachments.Receipts(receipts));
+        if (receipts.Length > 0) commands.Add(Attachments.Receipts(receipts, withUnits: server.Layout is not null));
     }
 
     private bool[] Read(NpgsqlDataReader reader, ServerGuard guard)

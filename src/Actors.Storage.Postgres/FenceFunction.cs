@@ -1,3 +1,5 @@
+using Npgsql;
+
 namespace Actors.Storage.Postgres;
 
 /// <summary>
@@ -11,25 +13,60 @@ internal static class FenceFunction
     /// <summary>The SQLSTATE for a token that is not current.</summary>
     internal const string StaleToken = "AC001";
 
-    internal static string Create { get; } = Define("create", isCurrent: "");
+    /// <summary>The SQLSTATE for a lock that may be in another database.</summary>
+    internal const string OtherDatabase = "AC002";
 
-    /// <summary>After a recovery, a lease from before it may have had a successor that the database has lost.</summary>
+    // "1" for each slot whose locks this database has. Absent if it has all.
+    private const string HeldKey = "held_locks";
+    private const string OthersKey = "other_locks";
+    private const string Held = $"(select m.value from actors.meta m where m.key = '{HeldKey}')";
+
+    // A row counts only if its slot was held before and after it was locked: it can be the unfinished copy of a move. Without a row,
+    // the slot is not known, because SQL does not have the hash.
+    private const string CheckOwner =
+        $"""
+
+            select r.slot into lock_slot from actors.record r where r.kind = 'lock' and r.key = check_fence.name and lock_state is not null;
+            if strpos(coalesce(
+                substr(held_before, lock_slot + 1, 1) || substr({Held}, lock_slot + 1, 1), concat(held_before, {Held})), '0') > 0
+            then
+                raise exception 'This database does not have the lock "%", so it cannot check its token. Other locks are in %.',
+                    check_fence.name, (select m.value from actors.meta m where m.key = '{OthersKey}')
+                using errcode = '{OtherDatabase}', hint = 'Roll back. "actors store locate lock NAME" names its database, and '
+                    '"actors store add ID --all-locks" moves all locks into one.';
+            end if;
+        """;
+
+    internal static string Create { get; } = Define("create", variables: "", checkOwner: "", isCurrent: "");
+
+    /// <summary>
+    /// For a store that was recovered, or has several databases. A lease from before a recovery may have had a successor that was lost.
+    /// </summary>
     internal static string Replace { get; } = Define(
         "create or replace",
+        $" lock_slot integer; held_before text := {Held};",
+        CheckOwner,
         $" and check_fence.token > coalesce((select m.value::bigint from actors.meta m where m.key = '{MetaKeys.Epoch}'), 0)");
+
+    /// <summary>Stores which locks the database has, and which databases have the others.</summary>
+    internal static NpgsqlBatchCommand[] Describe(UnitSet held, IEnumerable<string> others) =>
+    [
+        PostgresSchema.SetMeta(HeldKey, held.ToBits()[Slots.Count..]),
+        PostgresSchema.SetMeta(OthersKey, $"the database {string.Join(" or ", others.DefaultIfEmpty("that is being added"))}"),
+    ];
 
     // Volatile, so that under "read committed" it sees the newest row however long the transaction has run; under a stricter
     // level a row that has changed since its snapshot is an error of its own (40001). Security definer, so that callers need no
     // right on the table but only usage of the schema. A lock has its grants in "holders"; "holder" is how older rows have it.
-    private static string Define(string verb, string isCurrent) =>
+    private static string Define(string verb, string variables, string checkOwner, string isCurrent) =>
         $"""
         {verb} function actors.check_fence(name text, token bigint) returns void
         language plpgsql volatile security definer set search_path = pg_catalog, pg_temp as $function$
         declare
-            lock_state jsonb;
+            lock_state jsonb;{variables}
         begin
             select r.state::jsonb into lock_state from actors.record r
-            where r.kind = 'lock' and r.key = check_fence.name for share;
+            where r.kind = 'lock' and r.key = check_fence.name for share;{checkOwner}
             if not exists (
                 select from jsonb_array_elements(coalesce(lock_state -> 'holders', '[]') || jsonb_build_array(lock_state -> 'holder')) as held
                 where (held ->> 'token')::bigint = check_fence.token{isCurrent})

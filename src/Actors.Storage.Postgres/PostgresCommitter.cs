@@ -26,11 +26,14 @@ internal sealed class PostgresCommitter(NpgsqlDataSource source, PostgresMember 
     internal IReadOnlyList<WriteResult> Commit(IReadOnlyList<RecordWrite> writes)
     {
         var server = member.Guard.Server ?? Verify(failed: null);
-        for (var attempt = 1; attempt <= ServerGuard.AttemptsMax; attempt++)
+        for (var attempt = 1; attempt <= ServerGuard.AttemptsMax;)
         {
             if (TryCommit(server, writes) is { } results) return results;
+            var failed = server;
+            server = Verify(failed);
+            if (failed.HasOtherLayout(server.Token)) continue;
             _kindsWithFloors.Clear();
-            server = Verify(server);
+            attempt++;
         }
 
         throw new StoreOverloadedException("The database keeps changing.");
@@ -74,9 +77,12 @@ internal sealed class PostgresCommitter(NpgsqlDataSource source, PostgresMember 
             EnsureFloors(connection, server, writes);
             Send(attempt);
         }
-        catch (PostgresException exception) when (ServerGuard.HasFailed(exception) && attempt.FindCommitted() is null)
+        catch (PostgresException exception) when (ServerGuard.HasFailed(exception))
         {
-            return null;
+            if (attempt.FindCommitted() is null) return null;
+
+            // The guard has failed between two halves. The store sends the rest again.
+            foreach (var place in attempt.Pending.ToArray()) attempt.Settle(place, WriteResults.Moved);
         }
 
         if (attempt.FindCommitted() is { } committed) member.LastCommits.Add(committed, server.Epoch.Number);

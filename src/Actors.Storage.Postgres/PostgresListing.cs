@@ -45,9 +45,14 @@ internal sealed class PostgresListing
     {
         var listing = new PostgresListing(query, hasTagTable);
         var order = $"order by {listing._key}.kind, {listing._key}.key limit {listing.Number(query.Limit)}";
-        var sql = $"select {PostgresPages.Columns} from {listing._from} where {listing._where} {order}";
-        if (query.BytesMax is { } bytes) sql = PostgresPages.WithinBytes(sql, "kind, key", listing.Number(bytes));
-        return PostgresPages.ReadAsync(source, listing.Plan, listing.Command(sql), PostgresPages.Record, cancellationToken);
+        var bytesMax = query.BytesMax is { } bytes ? listing.Number(bytes) : null;
+        return PostgresPages.ReadAsync(source, listing.Plan, query.Share, Compose, PostgresPages.Record, cancellationToken);
+
+        NpgsqlBatchCommand Compose(bool filters)
+        {
+            var sql = $"select {PostgresPages.Columns} from {listing._from} where {listing._where}{OwnedRows.And(filters, "r")} {order}";
+            return listing.Command(bytesMax is null ? sql : PostgresPages.WithinBytes(sql, "kind, key", bytesMax));
+        }
     }
 
     // Each step jumps to the next kind in the index, instead of reading all records.
@@ -74,8 +79,8 @@ internal sealed class PostgresListing
         GuardedSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
     {
         var listing = ForCount(query, hasTagTable);
-        var command = listing.Command($"select count(*) from ({listing.Counted(query)}) found");
-        var counting = PostgresPages.ReadAsync(source, listing.PlanOfCount(query), command, row => row.GetInt64(0), cancellationToken);
+        var compose = listing.Counted(query, "count(*)", grouping: "");
+        var counting = PostgresPages.ReadAsync(source, listing.PlanOfCount(query), query.Share, compose, row => row.GetInt64(0), cancellationToken);
         return (await counting.ConfigureAwait(false))[0];
     }
 
@@ -84,8 +89,8 @@ internal sealed class PostgresListing
     {
         var listing = ForCount(query, hasTagTable);
         listing.And("r.status <> ''");
-        var command = listing.Command($"select kind, status, count(*) from ({listing.Counted(query)}) found group by kind, status");
-        return PostgresPages.ReadAsync(source, listing.PlanOfCount(query), command, Read, cancellationToken);
+        var compose = listing.Counted(query, "kind, status, count(*)", "group by kind, status");
+        return PostgresPages.ReadAsync(source, listing.PlanOfCount(query), query.Share, compose, Read, cancellationToken);
 
         static StatusCount Read(NpgsqlDataReader row) => new(row.GetString(0), row.GetString(1), row.GetInt64(2));
     }
@@ -97,10 +102,14 @@ internal sealed class PostgresListing
     // A bitmap scan reads all matches before it returns the first.
     private string PlanOfCount(RecordQuery query) => query.CountMax is null ? PostgresPages.PlanForValues : Plan;
 
-    private string Counted(RecordQuery query)
-        => $"select r.kind, r.status from {_from} where {_where}" + (query.CountMax is { } max ? $" limit {Number(max)}" : "");
+    private Func<bool, NpgsqlBatchCommand> Counted(RecordQuery query, string columns, string grouping)
+    {
+        var limit = query.CountMax is { } max ? $" limit {Number(max)}" : "";
+        return filters => Command(
+            $"select {columns} from (select r.kind, r.status from {_from} where {_where}{OwnedRows.And(filters, "r")}{limit}) found {grouping}");
+    }
 
-    private NpgsqlBatchCommand Command(string sql) => Sql.Command(sql, [.. _parameters]);
+    private NpgsqlBatchCommand Command(string sql) => Sql.Command(sql, [.. _parameters.Select(parameter => parameter.Clone())]);
 
     // If the kind is known, only a comparison of the keys lets the index start at the cursor, instead of at the first record of the kind.
     private void Compare(RecordQuery query, string comparison, RecordKey other) => And(query.KindIsPrefix

@@ -26,10 +26,16 @@ internal static class PostgresPages
     internal static StoredRecord Record(NpgsqlDataReader row)
         => PostgresReader.Record(row, 2, RecordKey.Create(row.GetString(0), row.GetString(1)));
 
+    /// <inheritdoc cref="GuardedSource.QueryShareAsync"/>
     internal static Task<IReadOnlyList<T>> ReadAsync<T>(
-        GuardedSource source, string plan, NpgsqlBatchCommand query, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
+        GuardedSource source,
+        string plan,
+        UnitSet? share,
+        Func<bool, NpgsqlBatchCommand> compose,
+        Func<NpgsqlDataReader, T> read,
+        CancellationToken cancellationToken)
     {
-        return source.QueryAsync(ReadRowsAsync, cancellationToken, Sql.Command(plan), query);
+        return source.QueryShareAsync(share, filters => [Sql.Command(plan), compose(filters)], ReadRowsAsync, cancellationToken);
 
         async Task<IReadOnlyList<T>> ReadRowsAsync(NpgsqlDataReader reader)
         {

@@ -8,16 +8,18 @@ internal static class PostgresReader
     internal static Task<RecordSnapshot[]> ReadAsync(
         GuardedSource source, IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
     {
-        return source.QueryAsync(ReadAsync, cancellationToken, Sql.Command(
+        return source.QueryAsync(_ => [Command()], ReadAsync, cancellationToken);
+
+        NpgsqlBatchCommand Command() => Sql.Command(
             """
             select i.ord, f.floor, now(), r.version, r.state, r.status, r.due_at, r.tags, r.updated_at
             from unnest($1, $2, $3) with ordinality as i (kind, key, slot, ord)
             left join lateral (select * from actors.record r where r.kind = i.kind and r.key = i.key limit 1) r on true
             left join lateral (select * from actors.slot_floor f where r.kind is null and f.kind = i.kind and f.slot = i.slot limit 1) f on true
             """,
-            Sql.Texts([.. keys.Select(key => key.Kind)]), Sql.Texts([.. keys.Select(key => key.Key)]), Sql.Shorts([.. keys.Select(key => key.Slot)])));
+            Sql.Texts([.. keys.Select(key => key.Kind)]), Sql.Texts([.. keys.Select(key => key.Key)]), Sql.Shorts([.. keys.Select(key => key.Slot)]));
 
-        async Task<RecordSnapshot[]> ReadAsync(NpgsqlDataReader reader)
+        async Task<RecordSnapshot[]> ReadAsync(NpgsqlDataReader reader, DatabaseLayout? layout)
         {
             var snapshots = new RecordSnapshot[keys.Count];
             while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
@@ -27,6 +29,7 @@ internal static class PostgresReader
                 snapshots[place] = reader.IsDBNull(3)
                     ? new RecordSnapshot(null, reader.IsDBNull(1) ? 0 : reader.GetInt64(1), now)
                     : new RecordSnapshot(Record(reader, 3, keys[place]), 0, now);
+                if (layout?.Holds(keys[place]) is false) snapshots[place] = new RecordSnapshot { IsMoved = true };
             }
 
             return snapshots;
@@ -35,45 +38,57 @@ internal static class PostgresReader
 
     internal static Task<ReceiptSnapshot> ReadReceiptAsync(
         GuardedSource source, RecordKey key, string requestId, CancellationToken cancellationToken)
-        => source.QueryAsync(
-            async reader =>
-            {
-                await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
-                var receipt = reader.IsDBNull(0) ? null : new StoredReceipt(requestId, reader.GetGuid(0), reader.GetString(1));
-                return new ReceiptSnapshot(receipt, reader.IsDBNull(2) ? 0 : reader.GetInt64(2));
-            },
-            cancellationToken,
-            Sql.Command(
-                """
-                select x.body_hash, x.reply, r.version from (values (1)) as one
-                left join actors.receipt x on x.id = any ($1) and x.expires_at > now()
-                left join actors.record r on r.kind = $2 and r.key = $3
-                """,
-                Sql.Ids([ReceiptId.Of(key, requestId)]), Sql.Text(key.Kind), Sql.Text(key.Key)));
+    {
+        return source.QueryAsync(layout => [Command(layout)], ReadAsync, cancellationToken);
 
-    // Slot by slot, so that only due rows are read.
+        NpgsqlBatchCommand Command(DatabaseLayout? layout) => layout?.Holds(key) is false ? throw new LayoutChangedException() : Sql.Command(
+            """
+            select x.body_hash, x.reply, r.version from (values (1)) as one
+            left join actors.receipt x on x.id = any ($1) and x.expires_at > now()
+            left join actors.record r on r.kind = $2 and r.key = $3
+            """,
+            Sql.Ids([ReceiptId.Of(key, requestId)]), Sql.Text(key.Kind), Sql.Text(key.Key));
+
+        async Task<ReceiptSnapshot> ReadAsync(NpgsqlDataReader reader, DatabaseLayout? layout)
+        {
+            await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
+            var receipt = reader.IsDBNull(0) ? null : new StoredReceipt(requestId, reader.GetGuid(0), reader.GetString(1));
+            return new ReceiptSnapshot(receipt, reader.IsDBNull(2) ? 0 : reader.GetInt64(2));
+        }
+    }
+
+    // Slot by slot, so that only due rows are read. Copies of other databases' rows would stay due, and fill the result.
     internal static Task<IReadOnlyList<DueRecord>> ScanDueAsync(
         GuardedSource source, SlotRange slots, int limit, CancellationToken cancellationToken)
-        => source.QueryAsync<IReadOnlyList<DueRecord>>(
-            async reader =>
-            {
-                var due = new List<DueRecord>();
-                while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
-                {
-                    due.Add(new DueRecord(RecordKey.Create(reader.GetString(0), reader.GetString(1)), reader.GetFieldValue<DateTimeOffset>(2)));
-                }
+    {
+        return source.QueryAsync(layout => [Command(layout)], ReadAsync, cancellationToken);
 
-                return due;
-            },
-            cancellationToken,
-            Sql.Command(
-                """
+        NpgsqlBatchCommand Command(DatabaseLayout? layout)
+        {
+            var isHeld = layout is null ? "" : $" and substr($3, {OwnedRows.UnitOf("r")} + 1, 1) = '1'";
+            var command = Sql.Command(
+                $"""
                 select d.kind, d.key, d.due_at from unnest($1) as s (slot) cross join lateral (
                     select r.kind, r.key, r.due_at from actors.record r
-                    where r.slot = s.slot and r.due_at is not null and r.due_at <= now() order by r.due_at limit $2) d
+                    where r.slot = s.slot and r.due_at is not null and r.due_at <= now(){isHeld} order by r.due_at limit $2) d
                 order by d.due_at limit $2
                 """,
-                Sql.Shorts([.. Enumerable.Range(slots.First, slots.Last - slots.First + 1).Select(slot => (short)slot)]), Sql.Long(limit)));
+                Sql.Shorts([.. Enumerable.Range(slots.First, slots.Last - slots.First + 1).Select(slot => (short)slot)]), Sql.Long(limit));
+            if (layout is not null) command.Parameters.Add(Sql.Text(layout.Held.ToBits()));
+            return command;
+        }
+
+        async Task<IReadOnlyList<DueRecord>> ReadAsync(NpgsqlDataReader reader, DatabaseLayout? layout)
+        {
+            var due = new List<DueRecord>();
+            while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
+            {
+                due.Add(new DueRecord(RecordKey.Create(reader.GetString(0), reader.GetString(1)), reader.GetFieldValue<DateTimeOffset>(2)));
+            }
+
+            return due;
+        }
+    }
 
     /// <summary>Reads the columns version, state, status, due_at, tags, updated_at, the first at <paramref name="from"/>.</summary>
     internal static StoredRecord Record(NpgsqlDataReader reader, int from, RecordKey key) => new()

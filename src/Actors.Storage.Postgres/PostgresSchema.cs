@@ -50,6 +50,8 @@ internal static class PostgresSchema
         insert into actors.meta values ('{MetaKeys.CreatedAt}', to_char(now() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"'));
         """;
 
+    private const string UpsertMeta = "insert into actors.meta values ($1, $2) on conflict (key) do update set value = excluded.value";
+
     // Not to_regclass: after the wait for the migration's lock, it can still answer from what this session has cached before.
     private const string HasMeta =
         """
@@ -158,7 +160,9 @@ internal static class PostgresSchema
         => (string?)await ScalarAsync(connection, "select value from actors.meta where key = $1", cancellationToken, key).ConfigureAwait(false);
 
     internal static Task<object?> SetMetaAsync(NpgsqlConnection connection, string key, string value, CancellationToken cancellationToken)
-        => ScalarAsync(connection, "insert into actors.meta values ($1, $2) on conflict (key) do update set value = excluded.value", cancellationToken, key, value);
+        => ScalarAsync(connection, UpsertMeta, cancellationToken, key, value);
+
+    internal static NpgsqlBatchCommand SetMeta(string key, string value) => Sql.Command(UpsertMeta, Sql.Text(key), Sql.Text(value));
 
     private static Task<object?> ExecuteAsync(NpgsqlConnection connection, string sql, CancellationToken cancellationToken)
         => ScalarAsync(connection, sql, cancellationToken);

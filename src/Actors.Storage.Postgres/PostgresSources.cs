@@ -21,6 +21,7 @@ internal sealed class PostgresSources : IAsyncDisposable
 
     private const int ListConnectionsMax = 4;
 
+    private const int MoveConnectionsMax = 3;
     private const string StartName = "actors-start";
 
     /// <summary>The application name of the connections for commits. Users' programs with the same connection string do not have it.</summary>
@@ -32,6 +33,7 @@ internal sealed class PostgresSources : IAsyncDisposable
         // No timeout in the driver; see CommitConnection.
         var forCommits = $"{CommitGate.Declare}; set lock_timeout = {Milliseconds(options.LockTimeout)}; {GatedMark.Take}";
         Commits = Build(options, options.Lanes, TimeSpan.Zero, forCommits, CommitsName);
+        Moves = Build(options, MoveConnectionsMax, TimeSpan.Zero, forCommits, CommitsName);
         Reads = Build(options, options.ReadConnectionsMax, options.CommandTimeout, "");
         Start = Build(options, 1, options.CommandTimeout, "", StartName);
         // Also limited by the server, so that a count does not outlive its caller.
@@ -40,6 +42,9 @@ internal sealed class PostgresSources : IAsyncDisposable
     }
 
     internal NpgsqlDataSource Commits { get; }
+
+    /// <summary>For the commits of a mover, which must not take a lane. It has no connection unless slots move.</summary>
+    internal NpgsqlDataSource Moves { get; }
 
     internal NpgsqlDataSource Reads { get; }
 
@@ -69,6 +74,7 @@ internal sealed class PostgresSources : IAsyncDisposable
     internal void Clear()
     {
         Commits.Clear();
+        Moves.Clear();
         Reads.Clear();
         Lists.Clear();
     }
@@ -76,6 +82,7 @@ internal sealed class PostgresSources : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Commits.DisposeAsync().ConfigureAwait(false);
+        await Moves.DisposeAsync().ConfigureAwait(false);
         await Reads.DisposeAsync().ConfigureAwait(false);
         await Start.DisposeAsync().ConfigureAwait(false);
         await Lists.DisposeAsync().ConfigureAwait(false);

@@ -14,39 +14,51 @@ internal sealed class PostgresStartIndex(GuardedSource source) : IStartIndex
     public async Task<RecordPage> ListAsync(StartQuery query, CancellationToken cancellationToken)
     {
         var (entries, order) = Entries(query);
-        var rows =
-            $"""
-            select {PostgresPages.Columns}, e.start from (select e.* {Ranges} ({Range} and {entries}) e order by {order} limit $7) e
-            cross join lateral (select * from actors.record r where r.kind = e.kind and r.key = e.key limit 1) r
-            """;
-        var command = Sql.Command(
-            PostgresPages.WithinBytes(rows, order, "$8"),
-            Sql.Texts(await KindsAsync(query, cancellationToken).ConfigureAwait(false)),
-            Sql.Texts([.. query.Statuses]),
-            Sql.Long(query.Seek.Start),
-            Sql.Text(query.Seek.Key),
-            Sql.Long(query.Order == RecordOrder.NewestFirst ? query.First : query.Last),
-            Sql.Texts([query.After?.Key.Kind, query.After?.Key.Key]),
-            Sql.Long(query.Records.Limit),
-            Sql.Long(query.Records.BytesMax ?? long.MaxValue),
-            Sql.Long(query.AfterStart));
-        var reading = PostgresPages.ReadAsync(source, PostgresPages.PlanInIndexOrder, command, Read, cancellationToken);
+        var kinds = await KindsAsync(query, cancellationToken).ConfigureAwait(false);
+        var reading = PostgresPages.ReadAsync(source, PostgresPages.PlanInIndexOrder, query.Records.Share, Compose, Read, cancellationToken);
         return RecordPage.Take(await reading.ConfigureAwait(false), query.Records);
+
+        NpgsqlBatchCommand Compose(bool filters)
+        {
+            var range = Range + OwnedRows.And(filters, "record");
+            var rows =
+                $"""
+                select {PostgresPages.Columns}, e.start from (select e.* {Ranges} ({range} and {entries}) e order by {order} limit $7) e
+                cross join lateral (select * from actors.record r where r.kind = e.kind and r.key = e.key limit 1) r
+                """;
+            return Sql.Command(
+                PostgresPages.WithinBytes(rows, order, "$8"),
+                Sql.Texts(kinds),
+                Sql.Texts([.. query.Statuses]),
+                Sql.Long(query.Seek.Start),
+                Sql.Text(query.Seek.Key),
+                Sql.Long(query.Order == RecordOrder.NewestFirst ? query.First : query.Last),
+                Sql.Texts([query.After?.Key.Kind, query.After?.Key.Key]),
+                Sql.Long(query.Records.Limit),
+                Sql.Long(query.Records.BytesMax ?? long.MaxValue),
+                Sql.Long(query.AfterStart));
+        }
 
         static StoredRecord Read(NpgsqlDataReader row) => PostgresPages.Record(row) with { Start = row.GetInt64(8) };
     }
 
     public async Task<long> CountAsync(StartQuery query, CancellationToken cancellationToken)
     {
-        var command = Sql.Command(
-            $"select count(*) from (select 1 {Ranges} ({Range} and start between $3 and $4 order by start limit $5) e limit $5) found",
-            Sql.Texts(await KindsAsync(query, cancellationToken).ConfigureAwait(false)),
+        var kinds = await KindsAsync(query, cancellationToken).ConfigureAwait(false);
+        var counting = PostgresPages.ReadAsync(
+            source, PostgresPages.PlanInIndexOrder, query.Records.Share, Compose, row => row.GetInt64(0), cancellationToken);
+        return (await counting.ConfigureAwait(false))[0];
+
+        NpgsqlBatchCommand Compose(bool filters) => Sql.Command(
+            $"""
+            select count(*) from (select 1 {Ranges} (
+                {Range}{OwnedRows.And(filters, "record")} and start between $3 and $4 order by start limit $5) e limit $5) found
+            """,
+            Sql.Texts(kinds),
             Sql.Texts([.. query.Statuses]),
             Sql.Long(query.First),
             Sql.Long(query.Last),
             Sql.Long(query.Records.CountMax ?? long.MaxValue));
-        var counting = PostgresPages.ReadAsync(source, PostgresPages.PlanInIndexOrder, command, row => row.GetInt64(0), cancellationToken);
-        return (await counting.ConfigureAwait(false))[0];
     }
 
     // It waits for no row, so it cannot deadlock with a batch.

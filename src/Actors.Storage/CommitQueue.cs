@@ -40,6 +40,9 @@ internal sealed class CommitQueue : IAsyncDisposable
     /// <summary>Called with the writes of each batch that the database has answered. It must not block or throw.</summary>
     internal Action<RecordWrite[]>? OnAnswered { get; init; }
 
+    /// <summary>Commits a write elsewhere, or later, because the database does not accept its slot now.</summary>
+    internal Func<RecordWrite, Task<WriteResult>>? OnMoved { get; init; }
+
     /// <summary>The number of waiting writes. For a gauge, so it may be outdated.</summary>
     internal int Depth => _waiting.Count;
 
@@ -161,7 +164,7 @@ internal sealed class CommitQueue : IAsyncDisposable
             var results = await _database.CommitAsync(writes).ConfigureAwait(false);
             // Thrown here, it makes the outcome unknown. Where the writes are completed, it would end the process.
             if (results.Count != writes.Length) throw new InvalidOperationException($"The database returned {results.Count} results for {writes.Length} writes.");
-            Settle(sent, (pending, i) => pending.TrySetResult(results[i]));
+            Settle(sent, (pending, i) => Complete(pending, results[i]));
             OnAnswered?.Invoke(writes);
             StoreInstruments.Answered(results, _time.GetElapsedTime(started));
         }
@@ -170,7 +173,7 @@ internal sealed class CommitQueue : IAsyncDisposable
             Settle(sent, (pending, i) =>
             {
                 if (failed.Errors.TryGetValue(i, out var error)) pending.TrySetException(new WriteFailedException(error));
-                else pending.TrySetResult(failed.Results[i]);
+                else Complete(pending, failed.Results[i]);
             });
             OnAnswered?.Invoke(writes);
             StoreInstruments.Answered(failed.Results, _time.GetElapsedTime(started));
@@ -206,6 +209,12 @@ internal sealed class CommitQueue : IAsyncDisposable
                 },
                 (Sent: sent, Settle: settle, From: from), preferLocal: false);
         }
+    }
+
+    private void Complete(Pending pending, WriteResult result)
+    {
+        if (result != WriteResults.Moved) pending.TrySetResult(result);
+        else OnMoved!(pending.Write).ContinueWith(pending.TrySetFromTask, TaskScheduler.Default);
     }
 
     private void Observe(List<Pending> batch)

@@ -17,6 +17,16 @@ public interface IRecordStore
     /// <summary>The databases, for the indexes of entities.</summary>
     internal IReadOnlyList<IndexedDatabase> Indexed => [];
 
+    /// <summary>The positions in <see cref="Indexed"/> of the databases that have slots.</summary>
+    internal IReadOnlyList<int> IndexedOwners => [];
+
+    /// <summary>Adds, drains and removes databases; null for other stores than ours.</summary>
+    internal StoreGrowth? Growth => null;
+
+    /// <summary>Reads an index in every database. Each record is in one of the results.</summary>
+    internal Task<EntrySnapshot[]> ReadEntriesAsync(EntryQuery query, CancellationToken cancellationToken)
+        => throw new NotSupportedException("The store has no indexes.");
+
     /// <summary>Removes the contents of events and receipts; null unless every database can.</summary>
     internal StoreEraser? Eraser => null;
 

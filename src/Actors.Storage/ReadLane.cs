@@ -50,7 +50,11 @@ internal sealed class ReadLane : IAsyncDisposable
             try
             {
                 var snapshots = await _database.ReadAsync([.. batch.Select(pending => pending.Key)], CancellationToken.None).ConfigureAwait(false);
-                for (var i = 0; i < batch.Count; i++) batch[i].Completion.TrySetResult(snapshots[i]);
+                for (var i = 0; i < batch.Count; i++)
+                {
+                    if (snapshots[i].IsMoved) batch[i].Completion.TrySetException(new LayoutChangedException());
+                    else batch[i].Completion.TrySetResult(snapshots[i]);
+                }
             }
             catch (Exception exception)
             {

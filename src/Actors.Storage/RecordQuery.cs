@@ -31,6 +31,9 @@ public sealed record RecordQuery
     /// <summary>The database stops reading when the states have this many bytes. Null: only <see cref="Limit"/> ends a page.</summary>
     internal int? BytesMax { get; init; }
 
+    /// <summary>The units that a database answers for. Null: all of its rows, also copies that it does not own.</summary>
+    internal UnitSet? Share { get; init; }
+
     /// <summary>A database stops counting at this number. So only a result below it is exact. Null: it counts all.</summary>
     internal int? CountMax { get; init; }
 

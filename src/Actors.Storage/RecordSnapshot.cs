@@ -8,7 +8,11 @@ namespace Actors.Storage;
 /// The state of a key at one moment. <see cref="Floor"/> is the floor of its slot if there is no record (a new one starts above it),
 /// otherwise 0. <see cref="Now"/> is the database's clock at the read.
 /// </summary>
-public readonly record struct RecordSnapshot(StoredRecord? Record, long Floor, DateTimeOffset Now);
+public readonly record struct RecordSnapshot(StoredRecord? Record, long Floor, DateTimeOffset Now)
+{
+    /// <summary>Whether the database does not hold the key, so that the rest says nothing.</summary>
+    internal bool IsMoved { get; init; }
+}
 
 /// <summary>
 /// A receipt, if there is one, and the version of its record at the same moment (0 if there is none). So a refusal can be checked

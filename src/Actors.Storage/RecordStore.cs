@@ -1,19 +1,18 @@
 using Actors.Storage.Queries;
-using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Actors.Storage;
 
-/// <summary>The record store over one or more databases. The slots are divided evenly among them, in the given order.</summary>
+/// <summary>The record store over one or more databases. A new store divides the slots evenly among them, in the given order.</summary>
 public sealed class RecordStore : IRecordStore, IAsyncDisposable
 {
     private readonly IReadOnlyList<IRecordDatabase> _databases;
-    private readonly IReadOnlyList<SlotRange> _ranges;
+    private readonly SlotRouter _router;
     private readonly IReadOnlyList<CommitQueue> _commits;
     private readonly IReadOnlyList<ReadLane> _readers;
     private readonly IReadOnlyList<QueryRoom> _queries;
-    private readonly IReadOnlyList<FeedTail> _tails;
+    private readonly StoreFeed _feed;
     private readonly SecretCipher _cipher;
     private readonly StoreMembers _members;
 
@@ -28,14 +27,18 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         _databases = databases;
         BusyRetryMax = options.BusyRetryMax;
         WaitingCommandsMax = options.WaitingCommandsMax;
-        _ranges = SlotRange.Split(databases.Count);
-        _tails = [.. databases.Select(database => new FeedTail(database, time) { OnPurge = ForgetRecentEvents })];
         logger ??= NullLogger<RecordStore>.Instance;
-        _commits = [.. databases.Zip(_tails, (database, tail) => new CommitQueue(database, options, time, logger) { OnAnswered = tail.OnCommitted })];
+        _router = new SlotRouter(databases, logger);
         _readers = [.. databases.Select(database => new ReadLane(database, options.WaitingReadsMax))];
         _queries = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
         _cipher = new SecretCipher(options.SecretKeys, logger);
-        _members = new StoreMembers(databases, options, time, logger);
+        _feed = new StoreFeed(databases, _queries, _router, _cipher, time);
+        _commits = [.. databases.Zip(_feed.Tails, NewQueue)];
+        _members = new StoreMembers(databases, _router, options, time, logger);
+        Growth = new StoreGrowth(databases, _router, logger);
+
+        CommitQueue NewQueue(IRecordDatabase database, FeedTail tail)
+            => new(database, options, time, logger) { OnAnswered = tail.OnCommitted, OnMoved = CommitLaterAsync };
     }
 
     public TimeSpan BusyRetryMax { get; }
@@ -44,12 +47,17 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     public int Databases => _databases.Count;
 
-    /// <summary>The ids of the databases, if several silos can use them; otherwise null. Known after <see cref="MigrateAsync"/>.</summary>
-    internal string? SharedIds
-        => _databases[0].Member is { IsShared: true } ? string.Join(',', _databases.Select(database => database.Id)) : null;
+    internal SlotMap Map => _router.Map;
+
+    internal StoreGrowth Growth { get; }
+
+    StoreGrowth IRecordStore.Growth => Growth;
+
+    /// <summary>Identifies the store, if several silos can use it; otherwise null. Known after <see cref="MigrateAsync"/>.</summary>
+    internal string? SharedIds => _databases[0].Member is { IsShared: true } ? string.Join(',', Map.Founders) : null;
 
     /// <inheritdoc cref="IStoreMember.CreatedAt"/>
-    internal DateTimeOffset? CreatedAt => _databases.Max(database => database.Member?.CreatedAt);
+    internal DateTimeOffset? CreatedAt => Members.Where(one => Map.Founders.Contains(one.Id)).Max(one => one.Member?.CreatedAt);
 
     /// <summary>Names the first database as the subject of a sentence.</summary>
     internal string? Place => _databases[0].Member?.Place;
@@ -57,14 +65,17 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     IReadOnlyList<IndexedDatabase> IRecordStore.Indexed
         => field ??= [.. _databases.Zip(_queries, (database, room) => new IndexedDatabase(database, room, _cipher))];
 
+    IReadOnlyList<int> IRecordStore.IndexedOwners => [.. Map.Shares.Select(share => share.Database)];
+
+    Task<EntrySnapshot[]> IRecordStore.ReadEntriesAsync(EntryQuery query, CancellationToken cancellationToken) => _router.AskSharesAsync(
+        (map, i, held) => ((IRecordStore)this).Indexed[i].ReadAsync(
+            query with { BytesMax = query.BytesMax / map.Shares.Length, Share = held }, cancellationToken),
+        cancellationToken);
+
     IStartIndex? IRecordStore.Starts
-    {
-        get
-        {
-            IStartIndex[] indexes = [.. _databases.Select(database => database.Starts).OfType<IStartIndex>()];
-            return indexes.Length == _databases.Count ? new StoreStartIndex(indexes, _queries, IndexOf, _cipher) : null;
-        }
-    }
+        => Members.All(database => database.Starts is not null) ? new StoreStartIndex(_databases, _queries, _router, _cipher) : null;
+
+    private IEnumerable<IRecordDatabase> Members => Map.Members.Select(database => _databases[database]);
 
     /// <summary>
     /// Checks that the databases are one store, and creates or updates their schemas. Call this once, before anything else. If one of
@@ -73,9 +84,9 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     public Task MigrateAsync(CancellationToken cancellationToken) => _members.OpenAsync(cancellationToken);
 
     StoreEraser? IRecordStore.Eraser
-        => _databases.All(database => database.Eraser is not null) ? new StoreEraser(_databases, _cipher, ForgetRecentEvents) : null;
+        => _databases.All(database => database.Eraser is not null) ? new StoreEraser([.. Members], _cipher, _feed.ForgetRecentEvents) : null;
 
-    long IRecordStore.EpochOf(RecordKey key) => _members.EpochOf(IndexOf(key));
+    long IRecordStore.EpochOf(RecordKey key) => _members.EpochOf(key);
 
     TimeSpan IRecordStore.HoldLeft(long epoch) => _members.Recovery.HoldLeft(epoch);
 
@@ -95,28 +106,40 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(write);
         WriteRules.Check(write);
-        return _commits[IndexOf(write.Key)].CommitAsync(_cipher.Encrypt(ReceiptMarks.Add(write)));
+        write = _cipher.Encrypt(ReceiptMarks.Add(write));
+        var database = _router.Map.WriterOf(write.Key);
+        return database == SlotMap.None ? CommitLaterAsync(write) : _commits[database].CommitAsync(write);
     }
 
     public async Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken)
     {
-        var read = await _readers[IndexOf(key)].ReadAsync(key, cancellationToken).ConfigureAwait(false);
+        var reading = _router.AskOwnerAsync(key, database => _readers[database].ReadAsync(key, cancellationToken), cancellationToken);
+        var read = await reading.ConfigureAwait(false);
         return read.Record is { } record ? read with { Record = _cipher.Decrypt(record) } : read;
     }
 
     public async Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
     {
-        var database = IndexOf(key);
-        var read = await _queries[database].AskAsync(() => _databases[database].ReadReceiptAsync(key, requestId, cancellationToken)).ConfigureAwait(false);
+        var read = await _router.AskOwnerAsync(key, AskAsync, cancellationToken).ConfigureAwait(false);
         return read.Receipt is { } receipt ? read with { Receipt = ReceiptMarks.Remove(key, _cipher.Decrypt(key, receipt)) } : read;
+
+        Task<ReceiptSnapshot> AskAsync(int i) => _queries[i].AskAsync(() => _databases[i].ReadReceiptAsync(key, requestId, cancellationToken));
     }
 
     public IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanDue(SlotRange slots, int limit, CancellationToken cancellationToken)
     {
         var scans = new List<Task<IReadOnlyList<DueRecord>>>();
-        for (var i = 0; i < _databases.Count; i++)
+        var map = _router.Map;
+
+        // A slot that is on its way would otherwise have no database here until a request asks for it.
+        if (!map.IsWhole) _router.RefreshSoon();
+        var wanted = UnitSet.Of(slots);
+        foreach (var (database, held) in map.Shares)
         {
-            if (_ranges[i].Intersect(slots) is { } range) scans.Add(_databases[i].ScanDueAsync(range, limit, cancellationToken));
+            var units = held.Intersect(wanted);
+            var own = units.WithoutLocks.Union(units.SlotsOfLocks);
+            if (own.IsEmpty) continue;
+            scans.Add(_databases[database].ScanDueAsync(new SlotRange((short)own.Min(), (short)own.Max()), limit, cancellationToken));
         }
 
         return scans;
@@ -151,7 +174,8 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
             return count;
         }
 
-        var counts = await AskAllAsync(database => database.CountAsync(query, cancellationToken)).ConfigureAwait(false);
+        var counts = await AskAllAsync(query, (database, part) => database.CountAsync(part, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
         return counts.Sum();
     }
 
@@ -170,7 +194,8 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
             return all;
         }
 
-        var counts = await AskAllAsync(database => database.CountByStatusAsync(query, cancellationToken)).ConfigureAwait(false);
+        var counts = await AskAllAsync(query, (database, part) => database.CountByStatusAsync(part, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
         return [.. counts.SelectMany(some => some).GroupBy(one => (one.Kind, one.Status)).Select(same => new StatusCount(same.Key.Kind, same.Key.Status, same.Sum(one => one.Count)))];
     }
 
@@ -179,29 +204,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(after);
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         QueryRules.Check(filter);
-        after = LegacyCursors.Resolve(after, _databases);
-        if (after.Positions.Keys.Except(_databases.Select(database => database.Id)).Any()) return new FeedRead([], after, Gone: true);
-        var events = new List<(StoredEvent, FeedCursor)>();
-        var cursor = after;
-        var more = false;
-        for (var i = 0; i < _databases.Count; i++)
-        {
-            var (id, database) = (_databases[i].Id, _databases[i]);
-            var position = after.Positions.GetValueOrDefault(id);
-            var page = await _tails[i].TryReadAsync(position, filter, limit, cancellationToken).ConfigureAwait(false)
-                ?? await _queries[i].AskAsync(() => database.ReadFeedAsync(position, filter, limit, cancellationToken)).ConfigureAwait(false);
-            if (page.Gone) return new FeedRead([], after, Gone: true);
-            foreach (var read in page.Events)
-            {
-                cursor = cursor.With(id, read.Position);
-                events.Add((_cipher.Decrypt(read), cursor));
-            }
-
-            cursor = cursor.With(id, page.Next);
-            more |= page.More;
-        }
-
-        return new FeedRead(events, cursor, Gone: false, more);
+        return await _feed.ReadAsync(after, filter, limit, cancellationToken).ConfigureAwait(false);
     }
 
     public Task<bool> WaitForEventsAsync(FeedCursor after, TimeSpan limit, CancellationToken cancellationToken)
@@ -210,23 +213,21 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     async Task<bool> IRecordStore.WaitForMatchAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(after);
-        after = LegacyCursors.Resolve(after, _databases);
-        var tails = _tails.Select(
-            (tail, i) => tail.WaitAsync(after.Positions.GetValueOrDefault(_databases[i].Id), filter, limit, cancellationToken));
-        return await (await Task.WhenAny(tails).ConfigureAwait(false)).ConfigureAwait(false);
+        return await _feed.WaitAsync(after, filter, limit, cancellationToken).ConfigureAwait(false);
     }
 
-    public Task<FeedCursor> FeedEndAsync(CancellationToken cancellationToken) => CursorAsync(database => database.FeedEndAsync(cancellationToken));
+    public Task<FeedCursor> FeedEndAsync(CancellationToken cancellationToken)
+        => _feed.CursorAsync(database => database.FeedEndAsync(cancellationToken));
 
     public Task<FeedCursor> FeedStartAsync(FeedStart start, CancellationToken cancellationToken)
-        => CursorAsync(database => database.FeedStartAsync(start, cancellationToken));
+        => _feed.CursorAsync(database => database.FeedStartAsync(start, cancellationToken));
 
     public Task PurgeAsync(TimeSpan eventRetention, CancellationToken cancellationToken)
-        => Task.WhenAll(_databases.Select(database => database.PurgeAsync(eventRetention, cancellationToken)));
+        => Task.WhenAll(Members.Select(database => database.PurgeAsync(eventRetention, cancellationToken)));
 
     public async Task PingAsync(CancellationToken cancellationToken)
     {
-        var pings = _databases.Select(database => database.PingAsync(cancellationToken)).ToArray();
+        var pings = Members.Select(database => database.PingAsync(cancellationToken)).ToArray();
         await foreach (var ping in Task.WhenEach(pings).ConfigureAwait(false))
         {
             if (ping.IsCompletedSuccessfully) return;
@@ -246,8 +247,9 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     private async Task<RecordPage> PageAsync(RecordQuery query, CancellationToken cancellationToken)
     {
-        var part = query.SharedBy(_databases.Count);
-        var lists = await AskAllAsync(database => database.ListAsync(part, cancellationToken)).ConfigureAwait(false);
+        var part = query.SharedBy(Map.Shares.Length);
+        var lists = await AskAllAsync(part, (database, share) => database.ListAsync(share, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
         return RecordPage.Merge([.. lists.Select(list => RecordPage.Take(list, part))], RecordOrder.ByKey, query);
     }
 
@@ -268,34 +270,25 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     private async Task<IEnumerable<string>> ListKindsAsync(RecordQuery query, CancellationToken cancellationToken)
     {
-        var kinds = await AskAllAsync(database => database.ListKindsAsync(query.Kind, cancellationToken)).ConfigureAwait(false);
+        var kinds = await _router.AskSharesAsync(AskAsync, cancellationToken).ConfigureAwait(false);
         return kinds.SelectMany(some => some).Distinct().Order(StringComparer.Ordinal).Where(query.Reaches);
-    }
 
-    private async Task<FeedCursor> CursorAsync(Func<IRecordDatabase, Task<FeedPosition>> query)
-    {
-        var positions = await AskAllAsync(query).ConfigureAwait(false);
-        return positions.Zip(_databases).Aggregate(
-            FeedCursor.Start, (cursor, found) => cursor.With(found.Second.Id, found.First == default ? FeedPosition.Origin : found.First));
-    }
-
-    private Task<T[]> AskAllAsync<T>(Func<IRecordDatabase, Task<T>> query)
-        => Task.WhenAll(_databases.Select((database, i) => _queries[i].AskAsync(() => query(database))));
-
-    private void ForgetRecentEvents()
-    {
-        foreach (var tail in _tails) tail.Forget();
-    }
-
-    private int IndexOf(RecordKey key)
-    {
-        if (_ranges.Count == 1) return 0;
-        var slot = key.Slot;
-        for (var i = 0; i < _ranges.Count; i++)
+        // Kinds of other databases do no harm, but the last record of a kind can have left.
+        async Task<IReadOnlyList<string>> AskAsync(SlotMap map, int i, UnitSet held)
         {
-            if (slot <= _ranges[i].Last) return i;
+            var some = await _queries[i].AskAsync(() => _databases[i].ListKindsAsync(query.Kind, cancellationToken)).ConfigureAwait(false);
+            return Map.HasOwnersOf(map) ? some : throw new LayoutChangedException();
         }
+    }
 
-        throw new ArgumentOutOfRangeException(nameof(key), slot, $"Slots are 0 to {Slots.Count - 1}.");
+    private Task<T[]> AskAllAsync<T>(RecordQuery query, Func<IRecordDatabase, RecordQuery, Task<T>> ask, CancellationToken cancellationToken)
+        => _router.AskSharesAsync(
+            (_, i, held) => _queries[i].AskAsync(() => ask(_databases[i], query with { Share = held })), cancellationToken);
+
+    /// <summary>Commits a write of which nothing was written, when its slot has a database that accepts it.</summary>
+    private async Task<WriteResult> CommitLaterAsync(RecordWrite write)
+    {
+        var database = await _router.FindWriterAsync(write.Key).ConfigureAwait(false);
+        return await _commits[database].CommitAsync(write).ConfigureAwait(false);
     }
 }

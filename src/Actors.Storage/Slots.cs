@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
 
@@ -37,6 +38,11 @@ public readonly record struct SlotRange(short First, short Last)
 {
     public static SlotRange All { get; } = new(0, Slots.Count - 1);
 
+    /// <summary>The slots of a spare database.</summary>
+    internal static SlotRange None { get; } = new(0, -1);
+
+    internal bool IsEmpty => Last < First;
+
     public bool Contains(short slot) => slot >= First && slot <= Last;
 
     /// <summary>Returns the slots in both ranges, or null if there are none.</summary>
@@ -57,5 +63,10 @@ public readonly record struct SlotRange(short First, short Last)
             (short)(((part + 1) * Slots.Count / parts) - 1)))];
     }
 
-    public override string ToString() => $"{First}-{Last}";
+    /// <summary>Returns <see cref="None"/> for any text that is no range.</summary>
+    internal static SlotRange Parse(string? text) => text?.Split('-') is [var first, var last]
+        ? new SlotRange(short.Parse(first, CultureInfo.InvariantCulture), short.Parse(last, CultureInfo.InvariantCulture))
+        : None;
+
+    public override string ToString() => this == None ? "none" : $"{First}-{Last}";
 }

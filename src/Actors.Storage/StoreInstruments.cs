@@ -75,7 +75,12 @@ public static class StoreInstruments
     {
         CommitDuration.Record(elapsed.TotalSeconds);
         Span<int> counts = stackalloc int[Outcomes.Length];
-        for (var i = 0; i < results.Count; i++) counts[(int)results[i]]++;
+        for (var i = 0; i < results.Count; i++)
+        {
+            // A moved write is counted where it ends.
+            if (results[i] != WriteResults.Moved) counts[(int)results[i]]++;
+        }
+
         for (var i = 1; i < counts.Length; i++)
         {
             if (counts[i] > 0) CountWrites(counts[i], Outcomes[i]);

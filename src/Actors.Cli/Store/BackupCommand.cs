@@ -68,7 +68,7 @@ internal static class BackupCommand
     {
         progress.Report(new StoreProgress("Checking the databases"));
         using var source = new PostgresBackup(databases);
-        for (var index = 0; index < databases.Count; index++)
+        for (var index = 0; index < source.Count; index++)
         {
             foreach (var other in source.FindOthers(index))
             {
@@ -81,12 +81,12 @@ internal static class BackupCommand
         var now = source.Cut();
 
         List<BackupPart> parts = [];
-        for (var index = 0; index < databases.Count; index++)
+        for (var index = 0; index < source.Count; index++)
         {
             var name = BackupManifest.FileOf(BackupManifest.Postgres, index);
             DatabaseContents contents;
             using (var file = draft.Create(name))
-            using (new FileProgress(progress, $"Dumping database {index + 1} of {databases.Count}", file.Name))
+            using (new FileProgress(progress, $"Dumping database {index + 1} of {source.Count}", file.Name))
             {
                 contents = source.Dump(index, file);
             }

@@ -59,6 +59,7 @@ internal sealed record BackupManifest(int Format, Guid Id, DateTimeOffset Create
         if (Databases.Count == 0 || Databases.Count > countMax) return $"it lists {Databases.Count} databases";
 
         var ranges = SlotRange.Split(Databases.Count);
+        var hasGrown = Databases.Any(part => part?.Contents.IsSealed is true);
         foreach (var (index, part) in Databases.Index())
         {
             var name = $"database {index + 1}";
@@ -66,7 +67,8 @@ internal sealed record BackupManifest(int Format, Guid Id, DateTimeOffset Create
 
             // No other name is ever opened, so a manifest cannot lead out of its folder.
             if (part.File != FileOf(Provider, index)) return $"the file of {name} must be '{FileOf(Provider, index)}'";
-            if (part.Contents.Slots != $"{ranges[index]}") return $"{name} of {Databases.Count} must have the slots {ranges[index]}";
+            var isMisplaced = !hasGrown && part.Contents.Slots != $"{ranges[index]}";
+            if (isMisplaced) return $"{name} of {Databases.Count} must have the slots {ranges[index]}";
             if (!DatabaseContents.Tables.All(part.Contents.Rows.ContainsKey)) return $"{name} lacks the number of rows of a table";
         }
 

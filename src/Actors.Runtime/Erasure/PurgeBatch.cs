@@ -26,13 +26,22 @@ internal sealed partial class PurgeBatch(IRecordStore store, IGrainFactory grain
         var records = clearings.Where(one => one.Value.Version > 0).ToDictionary(one => one.Key, one => one.Value.Version);
         if (records.Count == 0) return clearings;
 
+        // A move could copy what is about to be erased to a place that was already searched.
+        var rest = await FindRestAsync(cancellationToken);
         var eraser = store.Eraser!;
         await EraseEventsAsync(eraser, records, cancellationToken);
         var steps = clearings.Values.SelectMany(clearing => clearing.Steps);
         await eraser.EraseReceiptsAsync(records, steps, PurgedReceipts.Clean, cancellationToken);
+        if (await FindRestAsync(cancellationToken) != rest) throw SlotsMove();
         if (!await eraser.CompactAsync(cancellationToken)) LogNotCompacted();
         return clearings;
     }
+
+    private static RecordFaultException SlotsMove()
+        => new(ActorsErrorCode.Overloaded, "Slots are moving between databases. The purge continues when their plan has ended.");
+
+    private async Task<string> FindRestAsync(CancellationToken cancellationToken)
+        => store.Growth is { } growth ? await growth.FindRestAsync(cancellationToken) ?? throw SlotsMove() : "";
 
     private async Task EraseEventsAsync(StoreEraser eraser, Dictionary<RecordKey, long> records, CancellationToken cancellationToken)
     {

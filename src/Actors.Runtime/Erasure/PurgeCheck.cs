@@ -26,6 +26,13 @@ internal sealed class PurgeCheck(IRecordStore store, EntityRegistry entities, Le
                 "A silo of release 0.2.0 is running, or one is just starting. Nothing was changed. Purge when all silos are upgraded.");
         }
 
+        if (store.Growth is { } growth && await store.AskAsync(_ => growth.FindRestAsync(cancellationToken)) is null)
+        {
+            return new Refusal(
+                ActorsErrorCode.Unavailable,
+                "Slots are moving between databases. Nothing was changed. Purge when their plan has ended, or run 'actors store cancel'.");
+        }
+
         if (request.Target is not { } target) return await ValidateFilterAsync(request.Sagas!, cancellationToken);
         return target.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal)
             ? await ValidateEntityAsync(target, cancellationToken)

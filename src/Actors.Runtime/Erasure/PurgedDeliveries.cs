@@ -24,12 +24,12 @@ internal static class PurgedDeliveries
     /// <summary>Returns the subscriptions that may not have delivered all of the erased events.</summary>
     /// <param name="store">The store.</param>
     /// <param name="records">The purged records.</param>
-    /// <param name="erased">The last erased event of each record that has one.</param>
+    /// <param name="erased">The last erased event of each record in each database.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
     internal static async Task<List<string>> FindAsync(
         IRecordStore store,
         ICollection<RecordKey> records,
-        Dictionary<RecordKey, (string Database, FeedPosition Position)> erased,
+        Dictionary<(RecordKey Key, string Database), FeedPosition> erased,
         CancellationToken cancellationToken)
     {
         var slots = SlotRange.Split(SubscriptionRules.Lanes);
@@ -38,7 +38,7 @@ internal static class PurgedDeliveries
         {
             var state = StoredRows.Read<SubscriptionState>(row);
             var hasBacklog = state.Lanes.SelectMany(lane => lane.Failed).Any(backlog => records.Contains(KeyOf(backlog)));
-            if (hasBacklog || erased.Any(last => IsBehind(state, last.Key, last.Value.Database, last.Value.Position)))
+            if (hasBacklog || erased.Any(last => IsBehind(state, last.Key.Key, last.Key.Database, last.Value)))
             {
                 names.Add(row.Key.Key);
             }

@@ -8,6 +8,7 @@ internal sealed class PostgresBackup : IDisposable
     private static readonly string[] LostConnection = ["terminating connection", "server closed the connection"];
 
     private readonly IReadOnlyList<PostgresStorageOptions> _databases;
+    private readonly List<(int Position, string? Id)> _members;
     private readonly PostgresLinks _readers;
     private readonly List<PostgresProgram> _programs = [];
     private readonly List<List<string>> _exclusions = [];
@@ -16,11 +17,11 @@ internal sealed class PostgresBackup : IDisposable
     /// <summary>Connects, and throws unless the databases are one whole store, and pg_dump can read them.</summary>
     internal PostgresBackup(IReadOnlyList<PostgresStorageOptions> databases)
     {
-        _databases = databases;
-        _readers = PostgresLinks.Open(databases);
+        using (var all = PostgresLinks.Open(databases)) _members = RequireStore(all);
+        _databases = [.. _members.Select(member => databases[member.Position])];
+        _readers = PostgresLinks.Open(_databases);
         try
         {
-            RequireStore(_readers);
             foreach (var reader in _readers) RequireRestorable(reader);
             _exclusions.AddRange(_readers.Select(StoreObjects.Exclusions));
             var programs = _readers.Select(MajorOf).Distinct()
@@ -34,12 +35,19 @@ internal sealed class PostgresBackup : IDisposable
         }
     }
 
-    /// <summary>Throws unless the databases are one whole store that this build knows.</summary>
-    internal static void RequireStore(PostgresLinks links)
+    /// <summary>The number of databases in the backup. Spares and removed databases have nothing to keep.</summary>
+    internal int Count => _members.Count;
+
+    /// <summary>Returns the members, and throws unless they are one whole store that this build knows.</summary>
+    internal static List<(int Position, string? Id)> RequireStore(PostgresLinks links)
     {
         List<Inspected> found = [.. links.Select(Inspect)];
-        var fault = MemberRules.Explain(found, MemberRules.RecordedIds(found));
-        if (fault is not null) throw new StoreTaskException(StoreTaskFault.Invalid, fault);
+        var lineup = Lineup.Of(found, canGrow: true);
+        if (lineup.Fault is { } fault) throw new StoreTaskException(StoreTaskFault.Invalid, fault);
+        return [.. found.Select((database, position) => (position, database.Facts!.Id)).Where(IsMember)];
+
+        bool IsMember((int Position, string? Id) database)
+            => lineup.Roster?.Members.Contains(database.Id!) ?? !lineup.Slots[database.Position].IsEmpty;
     }
 
     /// <summary>Names the objects of users that are in the store's schema, and not in its backup.</summary>
@@ -74,6 +82,11 @@ internal sealed class PostgresBackup : IDisposable
 
         // Only now: with our locks on the tables, a migration would wait for us, and pg_dump for the migration.
         var contents = reader.ReadContents();
+        if (LayoutOf(reader.ReadMeta())?.Roster.Members.Except(_members.Select(member => member.Id)).Any() is true)
+        {
+            throw new StoreTaskException(StoreTaskFault.Conflict, "A database was added while the backup began. Repeat the command.");
+        }
+
         reader.Run("commit");
         return contents;
     }
@@ -124,7 +137,10 @@ internal sealed class PostgresBackup : IDisposable
         }
 
         var members = meta.GetValueOrDefault(MetaKeys.Members);
-        return new Inspected(
-            link.Place, new DatabaseFacts(link.Place, meta.GetValueOrDefault("id"), meta.GetValueOrDefault("slots", ""), members));
+        var facts = new DatabaseFacts(link.Place, meta.GetValueOrDefault("id"), meta.GetValueOrDefault("slots", ""), members);
+        return new Inspected(link.Place, facts with { Layout = LayoutOf(meta) });
     }
+
+    private static DatabaseLayout? LayoutOf(Dictionary<string, string> meta)
+        => meta.TryGetValue(MetaKeys.Layout, out var text) ? DatabaseLayout.Parse(text) : null;
 }

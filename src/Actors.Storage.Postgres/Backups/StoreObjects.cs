@@ -40,6 +40,9 @@ internal static class StoreObjects
     [
         .. Tables.SelectMany(table => new[] { $"table actors.{table}", $"table constraint {table}_pkey on actors.{table}" }),
         .. Indexes.Select(index => $"index actors.{index}"),
+
+        // These are not restored. They can be dropped during a dump, and a mover builds them when it needs them.
+        .. MovedTable.All.Select(table => $"index actors.{table.Index}"),
         .. Functions.Select(function => $"function actors.{function.Replace("text, ", "pg_catalog.text,", StringComparison.Ordinal)}"),
         .. Triggers.Select(trigger => $"trigger {trigger} on actors.record"),
         $"sequence actors.{Sequence}",

@@ -27,7 +27,8 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
     public Task<IReadOnlyList<IndexRegistration>> ListRegistrationsAsync(CancellationToken cancellationToken) => PostgresPages.ReadAsync(
         source,
         PostgresPages.PlanForValues,
-        Sql.Command($"select value from actors.meta where starts_with(key, '{IndexRegistration.KeyPrefix}')"),
+        share: null,
+        _ => Sql.Command($"select value from actors.meta where starts_with(key, '{IndexRegistration.KeyPrefix}')"),
         row => IndexRegistration.Parse(row.GetString(0)),
         cancellationToken);
 
@@ -90,8 +91,9 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
         var snapshot = new EntrySnapshot(null, default, new RecordPage([], false), new RecordPage([], false), [], 0);
         if (!tags.IsComplete) return snapshot;
 
-        var rows = await PostgresPages.ReadAsync(lists, PostgresPages.PlanInIndexOrder, Command(query), Read, cancellationToken)
-            .ConfigureAwait(false);
+        var reading = PostgresPages.ReadAsync(
+            lists, PostgresPages.PlanInIndexOrder, query.Share, filters => Command(query, filters), Read, cancellationToken);
+        var rows = await reading.ConfigureAwait(false);
         return snapshot with
         {
             Page = RecordPage.Take(Of(Part.Page).Order(query.Order), query.PageSize),
@@ -116,21 +118,25 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
     }
 
     // One statement, because each has its own snapshot.
-    private static NpgsqlBatchCommand Command(EntryQuery query)
+    private static NpgsqlBatchCommand Command(EntryQuery query, bool filters)
     {
+        var isOwned = filters
+            ? $" and (select true from actors.record r where r.kind = t.kind and r.key = t.key{OwnedRows.And(filters, "r")})"
+            : "";
         var (range, direction) = query.IsDescending
             ? ("(t.tag, t.kind, t.key) < ($6, $1, $7) and t.tag >= $8", "desc")
             : ("(t.tag, t.kind, t.key) > ($6, $1, $7) and t.tag < $9", "asc");
-        var page = Rows(Part.Page, range, $"tag {direction}, kind {direction}, key {direction}", "$10");
-        var marked = Rows(Part.Marked, $"t.tag = {Registration}::json ->> 'mark' and t.kind = $1", "key", $"{EntryQuery.MarkedMax}");
+        var page = Rows(Part.Page, range + isOwned, $"tag {direction}, kind {direction}, key {direction}", "$10");
+        var isMarked = $"t.tag = {Registration}::json ->> 'mark' and t.kind = $1";
+        var marked = Rows(Part.Marked, isMarked + isOwned, "key", $"{EntryQuery.MarkedMax}");
         var count = query.Counts
-            ? $"(select count(*) from actors.record_tag t where t.tag >= $8 and t.tag < $9 and {InPrefix})"
+            ? $"(select count(*) from actors.record_tag t where t.tag >= $8 and t.tag < $9 and {InPrefix}{isOwned})"
             : "0::bigint";
         var prefixEnd = new NpgsqlParameter<string?> { TypedValue = TextPrefix.EndOf(query.KeyPrefix), DataTypeName = "text" };
         return Sql.Command(
             $"""
             select {NoRow}, {(int)Part.Summary}, {Registration}, now(), array (
-                select t.key from actors.record_tag t where t.tag = $5 and t.kind = $1 and {InPrefix}
+                select t.key from actors.record_tag t where t.tag = $5 and t.kind = $1 and {InPrefix}{isOwned}
                 order by t.key limit {EntryQuery.UnreadableMax}), {count}
             union all {page} union all {marked}
             """,

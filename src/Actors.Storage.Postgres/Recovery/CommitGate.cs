@@ -18,6 +18,9 @@ internal static class CommitGate
 
     internal static readonly string Close = $"select pg_advisory_xact_lock({Key})";
 
+    /// <summary>A change of the token must do this behind the gate, for <see cref="TryEnter"/>.</summary>
+    internal const string ReplaceStamp = $"update actors.meta set value = value where key = '{MetaKeys.Stamp}'";
+
     private static readonly string EnterText = $"select set_config('lock_timeout', $1, true), pg_advisory_xact_lock_shared({Key})";
 
     /// <summary>The first statement of a commit. The guard must be another one, because it needs a snapshot from after the wait.</summary>

@@ -2,7 +2,7 @@ using Npgsql;
 
 namespace Actors.Storage.Postgres;
 
-/// <summary>A pool whose statements only run on the verified server. After a change they are repeated on the new one.</summary>
+/// <summary>A pool whose statements only run on the verified server and layout. After a change they are repeated on the new one.</summary>
 internal sealed class GuardedSource(NpgsqlDataSource source, ServerGuard guard)
 {
     /// <summary>Runs the commands after the guard, in one round trip and one transaction.</summary>
@@ -10,14 +10,47 @@ internal sealed class GuardedSource(NpgsqlDataSource source, ServerGuard guard)
         Func<NpgsqlDataReader, Task<T>> read, CancellationToken cancellationToken, params NpgsqlBatchCommand[] commands)
     {
         var isRepeat = false;
-        return RepeatAsync(AttemptAsync, cancellationToken);
+        return QueryAsync(Unsent, (reader, _) => read(reader), cancellationToken);
 
-        Task<T> AttemptAsync(NpgsqlConnection connection, VerifiedServer server)
+        // A command that was sent remembers the prepared statement of its connection.
+        NpgsqlBatchCommand[] Unsent(DatabaseLayout? layout)
         {
-            // A command that was sent remembers the prepared statement of its connection.
             NpgsqlBatchCommand[] unsent = isRepeat ? [.. commands.Select(Copy)] : commands;
             isRepeat = true;
-            return QueryAsync(connection, server, read, unsent, cancellationToken);
+            return unsent;
+        }
+    }
+
+    /// <summary>Runs commands that depend on the layout. A sealed database has the same one before and after them.</summary>
+    internal Task<T> QueryAsync<T>(
+        Func<DatabaseLayout?, NpgsqlBatchCommand[]> compose,
+        Func<NpgsqlDataReader, DatabaseLayout?, Task<T>> read,
+        CancellationToken cancellationToken)
+        => RepeatAsync(
+            (connection, server) =>
+            {
+                NpgsqlBatchCommand[] after = server.Layout is null ? [] : [ServerGuard.Command(server.Token)];
+                NpgsqlBatchCommand[] commands = [ServerGuard.Command(server.Token), .. compose(server.Layout), .. after];
+                return RunAsync(connection, commands, reader => read(reader, server.Layout), cancellationToken);
+            },
+            cancellationToken);
+
+    /// <summary>
+    /// Runs a query for a share of the units, in one snapshot with its guard. So it can take longer than a move. The argument of
+    /// <paramref name="compose"/> says whether it needs <see cref="OwnedRows.And"/>.
+    /// </summary>
+    /// <exception cref="LayoutChangedException">The database does not hold the share.</exception>
+    internal Task<T> QueryShareAsync<T>(
+        UnitSet? share, Func<bool, NpgsqlBatchCommand[]> compose, Func<NpgsqlDataReader, Task<T>> read, CancellationToken cancellationToken)
+    {
+        return RepeatAsync((connection, server) => RunAsync(connection, Compose(server), read, cancellationToken), cancellationToken);
+
+        NpgsqlBatchCommand[] Compose(VerifiedServer server)
+        {
+            if (server.Layout is null || share is null) return [ServerGuard.Command(server.Token), .. compose(false)];
+            var filters = OwnedRows.Filters(server.Layout, share);
+            var check = filters ? ServerGuard.Command(server, share) : ServerGuard.Command(server.Token);
+            return [Sql.Command("begin isolation level repeatable read"), check, .. compose(filters), Sql.Command("commit")];
         }
     }
 
@@ -25,7 +58,8 @@ internal sealed class GuardedSource(NpgsqlDataSource source, ServerGuard guard)
     internal Task<T> UseAsync<T>(Func<NpgsqlConnection, VerifiedServer, Task<T>> work, CancellationToken cancellationToken) => RepeatAsync(
         async (connection, server) =>
         {
-            await QueryAsync(connection, server, static _ => Task.FromResult(true), [], cancellationToken).ConfigureAwait(false);
+            await RunAsync(connection, [ServerGuard.Command(server.Token)], static _ => Task.FromResult(true), cancellationToken)
+                .ConfigureAwait(false);
             return await work(connection, server).ConfigureAwait(false);
         },
         cancellationToken);
@@ -36,28 +70,26 @@ internal sealed class GuardedSource(NpgsqlDataSource source, ServerGuard guard)
     private async Task<T> RepeatAsync<T>(Func<NpgsqlConnection, VerifiedServer, Task<T>> work, CancellationToken cancellationToken)
     {
         var server = guard.Server ?? await guard.VerifyAsync(failed: null).WaitAsync(cancellationToken).ConfigureAwait(false);
-        for (var attempt = 1; ; attempt++)
+        for (var attempt = 1; ;)
         {
             try
             {
                 var connection = await source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
                 await using (connection.ConfigureAwait(false)) return await work(connection, server).ConfigureAwait(false);
             }
-            catch (PostgresException exception) when (ServerGuard.HasFailed(exception) && attempt < ServerGuard.AttemptsMax)
+            catch (PostgresException exception) when (ServerGuard.HasFailed(exception))
             {
-                server = await guard.VerifyAsync(server).WaitAsync(cancellationToken).ConfigureAwait(false);
+                var failed = server;
+                server = await guard.VerifyAsync(failed).WaitAsync(cancellationToken).ConfigureAwait(false);
+                if (!failed.HasOtherLayout(server.Token) && ++attempt > ServerGuard.AttemptsMax) throw;
             }
         }
     }
 
-    private async Task<T> QueryAsync<T>(
-        NpgsqlConnection connection,
-        VerifiedServer server,
-        Func<NpgsqlDataReader, Task<T>> read,
-        NpgsqlBatchCommand[] commands,
-        CancellationToken cancellationToken)
+    private async Task<T> RunAsync<T>(
+        NpgsqlConnection connection, NpgsqlBatchCommand[] commands, Func<NpgsqlDataReader, Task<T>> read, CancellationToken cancellationToken)
     {
-        var batch = new NpgsqlBatch { BatchCommands = { ServerGuard.Command(server) } };
+        var batch = new NpgsqlBatch();
         await using var disposing = batch.ConfigureAwait(false);
         foreach (var command in commands) batch.BatchCommands.Add(command);
         var reader = await Sql.RunAsync(connection, batch, cancellationToken).ConfigureAwait(false);
@@ -65,6 +97,10 @@ internal sealed class GuardedSource(NpgsqlDataSource source, ServerGuard guard)
         await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
         guard.Note(reader);
         await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
-        return await read(reader).ConfigureAwait(false);
+        var result = await read(reader).ConfigureAwait(false);
+
+        // The failure of a last guard only appears when its result is read.
+        while (await reader.NextResultAsync(cancellationToken).ConfigureAwait(false)) { }
+        return result;
     }
 }

@@ -9,10 +9,11 @@ internal sealed class LastCommits
     private const int Kept = 4;
 
     private const string Lacks =
-        """
+        $"""
         select exists (select from unnest($1, $2, $3, $4) as i (kind, key, slot, version) where i.version > coalesce(
             (select r.version from actors.record r where r.kind = i.kind and r.key = i.key),
             (select f.floor from actors.slot_floor f where f.kind = i.kind and f.slot = i.slot), 0))
+            and coalesce((select value::bigint from actors.meta where key = '{MetaKeys.LayoutVersion}'), 0) = $5
         """;
 
     private readonly Lock _gate = new();
@@ -27,11 +28,12 @@ internal sealed class LastCommits
         }
     }
 
-    /// <summary>Whether one is missing. Those of other epochs do not count: a recovery has dealt with them.</summary>
-    internal async Task<bool> IsAnyMissingAsync(NpgsqlConnection connection, long epoch, CancellationToken cancellationToken)
+    /// <summary>Whether one is missing. Those that have moved do not count, nor those of other epochs: a recovery has dealt with them.</summary>
+    internal async Task<bool> IsAnyMissingAsync(NpgsqlConnection connection, StoredFacts facts, CancellationToken cancellationToken)
     {
         (RecordKey Key, long Version, long Epoch)[] writes;
-        lock (_gate) writes = [.. _writes.Where(write => write.Epoch == epoch)];
+        var (epoch, layout) = (facts.Epoch.Number, facts.Layout);
+        lock (_gate) writes = [.. _writes.Where(write => write.Epoch == epoch && layout?.Holds(write.Key) is not false)];
         if (writes.Length == 0) return false;
 
         var missing = await Sql.ScalarAsync(
@@ -41,7 +43,8 @@ internal sealed class LastCommits
             Sql.Texts([.. writes.Select(write => write.Key.Kind)]),
             Sql.Texts([.. writes.Select(write => write.Key.Key)]),
             Sql.Shorts([.. writes.Select(write => write.Key.Slot)]),
-            Sql.Longs([.. writes.Select(write => write.Version)])).ConfigureAwait(false);
+            Sql.Longs([.. writes.Select(write => write.Version)]),
+            Sql.Long(facts.LayoutVersion)).ConfigureAwait(false);
         return missing is true;
     }
 }

@@ -32,11 +32,14 @@ internal sealed class PostgresMember : IStoreMember
         _check = new ServerCheck(Place, _writes, LastCommits, logger);
         Guard = new ServerGuard(sources, _check, Place, time, logger);
         Reads = new GuardedSource(sources.Reads, Guard);
+        Host = new PostgresSlotHost(sources, Reads, Guard, options);
     }
 
     public string Place { get; }
 
     public bool IsShared => true;
+
+    public ISlotHost Host { get; }
 
     public DateTimeOffset? CreatedAt => Guard.Server?.CreatedAt;
 
@@ -65,10 +68,13 @@ internal sealed class PostgresMember : IStoreMember
                 Id = await PostgresSchema.MetaAsync(connection, "id", cancel).ConfigureAwait(false),
                 Slots = await PostgresSchema.MetaAsync(connection, "slots", cancel).ConfigureAwait(false),
                 Members = await PostgresSchema.MetaAsync(connection, MetaKeys.Members, cancel).ConfigureAwait(false),
+                Layout = await PostgresSchema.MetaAsync(connection, MetaKeys.Layout, cancel).ConfigureAwait(false) is { } layout
+                    ? DatabaseLayout.Parse(layout)
+                    : null,
             };
 
             // Only then is it needed. The tables may be locked by the migration of another silo, which can take long.
-            if (facts.Members is not null || facts.Slots == SlotRange.All.ToString()) return;
+            if (facts.Members is not null || SlotRange.Parse(facts.Slots) is { IsEmpty: true } or (0, Slots.Count - 1)) return;
             facts = facts with { IsUsed = await ScanAsync(connection, IsUsed, cancel).ConfigureAwait(false) is true };
         }
     }
@@ -88,8 +94,20 @@ internal sealed class PostgresMember : IStoreMember
 
     public void DeferRecovery() => _check.DefersRecovery = true;
 
-    public Task JoinAsync(string members, CancellationToken cancellationToken) => ExecuteAsync(
-        $"insert into actors.meta values ('{MetaKeys.Members}', $1) on conflict do nothing", Sql.Text(members), cancellationToken);
+    public async Task JoinAsync(string members, CancellationToken cancellationToken)
+    {
+        var ids = members.Split(',');
+        if (ids.Length > 1) await Reads.UseAsync(DescribeLocksAsync, cancellationToken).ConfigureAwait(false);
+        var join = $"insert into actors.meta values ('{MetaKeys.Members}', $1) on conflict do nothing";
+        await ExecuteAsync(join, Sql.Text(members), cancellationToken).ConfigureAwait(false);
+
+        async Task<bool> DescribeLocksAsync(NpgsqlConnection connection, VerifiedServer server)
+        {
+            var held = UnitSet.Of(SlotRange.Split(ids.Length)[Array.IndexOf(ids, server.Id)]);
+            await _writes.DescribeLocksAsync(connection, held, ids.Except([server.Id]), cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+    }
 
     public async Task<DatabaseReport> RefreshAsync(CancellationToken cancellationToken)
     {

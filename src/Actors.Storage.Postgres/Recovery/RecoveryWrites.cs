@@ -25,7 +25,7 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
         on conflict (key) do update set value = excluded.value
         """;
 
-    private const string RefuseEarlierBuilds =
+    internal const string RefuseEarlierBuilds =
         $"""
         create or replace function actors.refuse_earlier_build() returns trigger language plpgsql as $function$
         begin
@@ -60,6 +60,26 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
 
     internal Task<bool> StampAsync(NpgsqlConnection connection, StoredFacts facts, ServerStamp stamp, CancellationToken cancellationToken)
         => ChangeAsync(connection, facts, closesGate: false, () => SetStampAsync(connection, stamp, cancellationToken), cancellationToken);
+
+    /// <summary>Lets <c>check_fence</c> tell the locks of other databases from stale tokens.</summary>
+    internal async Task DescribeLocksAsync(
+        NpgsqlConnection connection, UnitSet held, IEnumerable<string> others, CancellationToken cancellationToken)
+    {
+        var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
+        await using var ending = transaction.ConfigureAwait(false);
+
+        // Two replacements of a function at once fail.
+        await Sql.ScalarAsync(connection, "select from actors.meta where key = 'id' for update", cancellationToken).ConfigureAwait(false);
+        if (await PostgresSchema.MetaAsync(connection, MetaKeys.Members, cancellationToken).ConfigureAwait(false) is not null) return;
+
+        var batch = new NpgsqlBatch(connection);
+        await using var disposing = batch.ConfigureAwait(false);
+        foreach (var command in FenceFunction.Describe(held, others)) batch.BatchCommands.Add(command);
+        await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
+        await TryAlterAsync(connection, FenceFunction.Replace, "check_fence takes the locks of other databases for stale", cancellationToken)
+            .ConfigureAwait(false);
+        await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     // Not "on conflict do update": that leaves xmax set in the new row, and CommitGate.TryEnter would always fail.
     private static async Task SetStampAsync(NpgsqlConnection connection, ServerStamp stamp, CancellationToken cancellationToken)

@@ -16,6 +16,8 @@ internal static class RestoreSigns
         var isSynchronousFailover = seen is { HadSynchronousStandby: true } && seen.Server.Stamp == stamp;
         if (stamp.HasOtherTimeline(current) && !isSynchronousFailover) return "has a new timeline, after a recovery or a failover";
         if (facts.Epoch.Number < seen?.Server.Epoch.Number) return "is from before its last recovery";
+        var isSameEpoch = facts.Epoch.Number == seen?.Server.Epoch.Number;
+        if (isSameEpoch && facts.LayoutVersion < seen?.Server.Layout?.Version) return "has lost a change of its slots that this silo saw";
         if (seen is { LacksCommit: true }) return "has lost a commit that this silo saw";
         return facts.HasEventsAhead ? "has events of another server" : null;
     }
@@ -37,4 +39,10 @@ internal sealed record VerifiedServer(string Token, string Id, ServerStamp Stamp
 {
     /// <inheritdoc cref="IStoreMember.CreatedAt"/>
     internal DateTimeOffset? CreatedAt { get; init; }
+
+    /// <inheritdoc cref="ISlotHost.Layout"/>
+    internal DatabaseLayout? Layout { get; init; }
+
+    /// <summary>Whether a token differs from this one only in its layout.</summary>
+    internal bool HasOtherLayout(string token) => token != Token && token.Split("/#")[0] == Token.Split("/#")[0];
 }

@@ -26,7 +26,7 @@ internal sealed partial class ServerCheck(string place, RecoveryWrites writes, L
         {
             var facts = await StoredFacts.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
             var stamp = await ServerStamp.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
-            var lacksCommit = await commits.IsAnyMissingAsync(connection, facts.Epoch.Number, cancellationToken).ConfigureAwait(false);
+            var lacksCommit = await commits.IsAnyMissingAsync(connection, facts, cancellationToken).ConfigureAwait(false);
             if (before is not null && before.Epoch.Number == facts.Epoch.Number && before.Stamp.HasOtherTimeline(stamp))
             {
                 // Only once: a change by this silo takes a transaction number.
@@ -38,7 +38,11 @@ internal sealed partial class ServerCheck(string place, RecoveryWrites writes, L
             if (!DefersRecovery && await ChangeAsync(connection, facts, stamp, seen, cancellationToken).ConfigureAwait(false)) continue;
 
             if (before is null && !stamp.IsComplete) LogWithheld(place);
-            return new VerifiedServer(facts.Token, id, stamp, facts.Epoch, facts.EventOffset) { CreatedAt = facts.CreatedAt };
+            return new VerifiedServer(facts.Token, id, stamp, facts.Epoch, facts.EventOffset)
+            {
+                CreatedAt = facts.CreatedAt,
+                Layout = facts.Layout,
+            };
         }
     }
 

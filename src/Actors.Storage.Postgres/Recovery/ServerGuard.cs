@@ -10,15 +10,15 @@ namespace Actors.Storage.Postgres;
 /// </summary>
 internal sealed partial class ServerGuard(PostgresSources sources, ServerCheck check, string place, TimeProvider time, ILogger logger)
 {
-    /// <summary>How often a batch is sent. The second attempt follows a change, so a third one needs another.</summary>
+    /// <summary>How often a batch is sent. The second attempt follows a change of the server, so a third one needs another.</summary>
     internal const int AttemptsMax = 3;
 
-    private const string Changed = "actors.store_has_changed";
+    private const string Failure = "actors.store_has_changed";
 
     // Plain SQL has no statement that raises an error, and a function would need a migration. Reading an unknown setting does.
     private const string Guard =
         $"""
-        select case when {StoredFacts.TokenSql} = $1 then {StandbyWitness.LastCommitSql} else current_setting('{Changed}')::bigint end
+        select case when {StoredFacts.TokenSql} = $1 then {StandbyWitness.LastCommitSql} else current_setting('{Failure}')::bigint end
         """;
 
     private readonly Lock _gate = new();
@@ -33,7 +33,14 @@ internal sealed partial class ServerGuard(PostgresSources sources, ServerCheck c
     /// <summary>Whether the database was down at the start. Nothing may use it before it was checked against the others.</summary>
     internal bool IsAwaited { get; set; }
 
-    internal static NpgsqlBatchCommand Command(VerifiedServer server) => Sql.Command(Guard, Sql.Text(server.Token));
+    /// <summary>Raised after <see cref="Server"/> was verified.</summary>
+    internal event Action? Changed;
+
+    internal static NpgsqlBatchCommand Command(string token) => Sql.Command(Guard, Sql.Text(token));
+
+    /// <summary>The guard of a query, which also sets the units for <see cref="OwnedRows"/>.</summary>
+    internal static NpgsqlBatchCommand Command(VerifiedServer server, UnitSet units)
+        => Sql.Command($"{Guard}, set_config('{OwnedRows.Setting}', $2, true)", Sql.Text(server.Token), Sql.Text(units.ToBits()));
 
     /// <summary>The guard of a commit, which also sets how long the next statements wait for a lock.</summary>
     internal static NpgsqlBatchCommand Command(VerifiedServer server, TimeSpan lockTimeout) => Sql.Command(
@@ -42,7 +49,7 @@ internal sealed partial class ServerGuard(PostgresSources sources, ServerCheck c
     /// <summary>Whether the guard has failed, or the tables are gone. Nothing of the batch was done.</summary>
     internal static bool HasFailed(PostgresException exception) => exception.SqlState switch
     {
-        PostgresErrorCodes.UndefinedObject => exception.MessageText.Contains(Changed, StringComparison.Ordinal),
+        PostgresErrorCodes.UndefinedObject => exception.MessageText.Contains(Failure, StringComparison.Ordinal),
         PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName => true,
         _ => false,
     };
@@ -81,6 +88,8 @@ internal sealed partial class ServerGuard(PostgresSources sources, ServerCheck c
 
     private async Task<VerifiedServer> VerifyNowAsync()
     {
+        if (await TryFollowLayoutAsync().ConfigureAwait(false) is { } followed) return followed;
+
         // The address may lead elsewhere now than for the connections in the pools.
         sources.Clear();
         try
@@ -108,7 +117,32 @@ internal sealed partial class ServerGuard(PostgresSources sources, ServerCheck c
     {
         var server = await check.RunAsync(connection, _server, _standby, cancellationToken).ConfigureAwait(false);
         await _standby.ResetAsync(connection, cancellationToken).ConfigureAwait(false);
-        lock (_gate) return _server = server;
+        lock (_gate) _server = server;
+        Changed?.Invoke();
+        return server;
+    }
+
+    /// <summary>Takes over a later layout on the same server. That happens several times per move, so it keeps the connections.</summary>
+    private async Task<VerifiedServer?> TryFollowLayoutAsync()
+    {
+        if (_server is not { } before) return null;
+        try
+        {
+            var connection = await sources.Reads.OpenConnectionAsync().ConfigureAwait(false);
+            await using var closing = connection.ConfigureAwait(false);
+            var facts = await StoredFacts.ReadAsync(connection, CancellationToken.None).ConfigureAwait(false);
+            if (!before.HasOtherLayout(facts.Token) || facts.LayoutVersion < before.Layout?.Version) return null;
+
+            var server = before with { Token = facts.Token, Layout = facts.Layout, Epoch = facts.Epoch };
+            lock (_gate) _server = server;
+            Changed?.Invoke();
+            return server;
+        }
+        catch (NpgsqlException)
+        {
+            // The full check follows, and reports what is wrong.
+            return null;
+        }
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The database has changed, and is not used until it can be verified. {Fault}")]

@@ -12,11 +12,12 @@ namespace Actors.Storage.Postgres;
 internal sealed record StoredFacts(
     string Token, IReadOnlyDictionary<string, string> Meta, DateTimeOffset Now, DateTimeOffset? LastEventAt, bool HasEventsAhead)
 {
-    /// <summary>Changes with a recovery, a restart, other tables or another server.</summary>
+    /// <summary>Changes with a recovery, a restart, other tables or another server. Its part after '#' changes with the layout.</summary>
     internal const string TokenSql =
         $"""
         concat_ws('/', (select value from actors.meta where key = '{MetaKeys.Epoch}'), {ServerStamp.TablesSql},
-            extract(epoch from pg_postmaster_start_time()), pg_is_in_recovery())
+            extract(epoch from pg_postmaster_start_time()), pg_is_in_recovery(),
+            (select '#' || value from actors.meta where key = '{MetaKeys.LayoutVersion}'))
         """;
 
     /// <summary>The transaction of the last event's position, also if it was purged.</summary>
@@ -41,7 +42,14 @@ internal sealed record StoredFacts(
 
     internal DateTimeOffset? CreatedAt => DatabaseReport.ParseTime(Get(MetaKeys.CreatedAt));
 
-    internal DatabaseReport Report => new(Epoch, Now, LastEventAt, DatabaseReport.ParseTime(Get(MetaKeys.BackupAt)));
+    internal DatabaseReport Report => new(Epoch, Now, LastEventAt, DatabaseReport.ParseTime(Get(MetaKeys.BackupAt)))
+    {
+        Obstacle = Get(MetaKeys.Obstacle),
+    };
+
+    internal DatabaseLayout? Layout => Get(MetaKeys.Layout) is { } text ? DatabaseLayout.Parse(text) : null;
+
+    internal long LayoutVersion => long.Parse(Get(MetaKeys.LayoutVersion) ?? "0", CultureInfo.InvariantCulture);
 
     internal string? Get(string key) => Meta.GetValueOrDefault(key);
 

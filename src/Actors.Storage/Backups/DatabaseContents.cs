@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Actors.Storage.Backups;
 
 /// <summary>What one database of a backup has.</summary>
@@ -10,11 +12,18 @@ internal sealed record DatabaseContents(string? Id, string Slots, string Schema,
     /// <summary>The tables that every release has.</summary>
     internal static IReadOnlyList<string> Tables { get; } = ["record", "event", "receipt", "slot_floor"];
 
+    /// <summary>Whether slots can have moved, so that <see cref="Slots"/> are only those that it was created with.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsSealed { get; init; }
+
     internal static DatabaseContents Of(IReadOnlyDictionary<string, string> meta, Func<string, long> countRows) => new(
         meta.GetValueOrDefault("id"),
         meta.GetValueOrDefault("slots", ""),
         meta.GetValueOrDefault("schema", ""),
-        Tables.ToDictionary(table => table, countRows));
+        Tables.ToDictionary(table => table, countRows))
+    {
+        IsSealed = meta.ContainsKey(MetaKeys.Layout),
+    };
 
     /// <summary>Returns the first difference, as the rest of a sentence about this database; null if there is none.</summary>
     internal string? DifferenceFrom(DatabaseContents expected)

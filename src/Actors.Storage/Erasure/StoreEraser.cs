@@ -13,20 +13,20 @@ internal sealed class StoreEraser(IReadOnlyList<IRecordDatabase> databases, Secr
     private const int RepliesPerRead = 50;
     private const int RowsPerWrite = 1000;
 
-    /// <summary>Empties the events that records have below a version. Returns the last of them for each record that has any.</summary>
+    /// <summary>Empties the events that records have below a version. Returns the last of them for each record and database.</summary>
     /// <param name="records">The records, with the first versions that stay.</param>
     /// <param name="copies">Other events that quote those.</param>
     /// <param name="cancellationToken">Cancels the work.</param>
-    internal async Task<Dictionary<RecordKey, (string Database, FeedPosition Position)>> EraseEventsAsync(
+    internal async Task<Dictionary<(RecordKey Key, string Database), FeedPosition>> EraseEventsAsync(
         IReadOnlyDictionary<RecordKey, long> records, EventCopies copies, CancellationToken cancellationToken)
     {
-        var last = new Dictionary<RecordKey, (string Database, FeedPosition Position)>();
+        var last = new Dictionary<(RecordKey Key, string Database), FeedPosition>();
         List<string> names = [.. records.Keys.Select(key => key.ToString())];
         foreach (var database in databases)
         {
             await foreach (var found in database.Eraser!.FindEventsAsync(names, copies.Type, cancellationToken).ConfigureAwait(false))
             {
-                foreach (var own in found.Where(IsErased)) last[own.Key] = (database.Id, own.Position);
+                foreach (var own in found.Where(IsErased)) last[(own.Key, database.Id)] = own.Position;
                 foreach (var some in found.Select(Replace).OfType<FoundEvent>().Chunk(RowsPerWrite))
                 {
                     await database.Eraser.ReplaceEventsAsync(some, cancellationToken).ConfigureAwait(false);

@@ -41,6 +41,9 @@ internal sealed record EntryQuery(string Kind, string Index, string From, string
     /// <summary>Applies to all parts of the result.</summary>
     internal string KeyPrefix { get; init; } = "";
 
+    /// <inheritdoc cref="RecordQuery.Share"/>
+    internal UnitSet? Share { get; init; }
+
     internal bool IsDescending { get; init; }
 
     /// <summary>The position to continue after, inside the range.</summary>

@@ -17,6 +17,9 @@ internal interface IStoreMember
     /// <summary>The epoch that this process last saw; null until the database is open.</summary>
     DatabaseEpoch? Epoch { get; }
 
+    /// <summary>Moves its slots; null if it cannot.</summary>
+    ISlotHost? Host => null;
+
     /// <summary>Reads what the database is, before it is migrated. Writes nothing, and throws if its format is unknown.</summary>
     Task<DatabaseFacts> InspectAsync(CancellationToken cancellationToken);
 
@@ -62,12 +65,21 @@ internal interface IStoreMember
 /// <param name="IsUsed">Whether a record was ever written.</param>
 internal sealed record DatabaseFacts(string Location, string? Id = null, string? Slots = null, string? Members = null, bool IsUsed = false)
 {
+    /// <summary>Null unless it is sealed.</summary>
+    internal DatabaseLayout? Layout { get; init; }
+
     internal bool IsEmpty => Slots is null;
+
+    /// <summary>Whether it belongs to no store yet.</summary>
+    internal bool IsSpare => Layout is null && (IsEmpty || Slots == $"{SlotRange.None}");
 }
 
 /// <summary>The state of an open database. All times are by its clock.</summary>
 internal sealed record DatabaseReport(DatabaseEpoch Epoch, DateTimeOffset Now, DateTimeOffset? LastEventAt, DateTimeOffset? BackupAt)
 {
+    /// <summary>See <see cref="MetaKeys.Obstacle"/>.</summary>
+    internal string? Obstacle { get; init; }
+
     /// <summary>Reads a time in <c>meta</c>. No number depends on one, so an unreadable value counts as none.</summary>
     internal static DateTimeOffset? ParseTime(string? text)
         => DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;

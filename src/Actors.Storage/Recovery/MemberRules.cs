@@ -3,16 +3,17 @@ namespace Actors.Storage;
 /// <summary>Decides whether the configured databases are one store.</summary>
 internal static class MemberRules
 {
-    private const string SameOrder = "Nothing was changed. Configure the same databases in the same order as at the first start.";
+    internal const string SameOrder = "Nothing was changed. Configure the same databases in the same order as at the first start. "
+        + "To add one, start this release once without it, and then put it at the end.";
 
     /// <summary>Returns the ids that most of the databases have recorded for their store, or null if none has any that fit.</summary>
-    internal static string[]? RecordedIds(IReadOnlyList<Inspected> databases) => databases
+    internal static string[]? RecordedIds(IReadOnlyList<Inspected> databases, bool canGrow) => databases
         .Select(database => database.Facts?.Members)
         .OfType<string>()
         .CountBy(members => members)
         .OrderByDescending(vote => vote.Value)
         .Select(vote => vote.Key.Split(','))
-        .FirstOrDefault(ids => ids.Length == databases.Count);
+        .FirstOrDefault(ids => ids.Length == databases.Count || (canGrow && ids.Length < databases.Count));
 
     /// <summary>Returns why the databases cannot be used together, or null. Those that did not answer are left out.</summary>
     /// <param name="databases">All databases, in their order.</param>
@@ -20,7 +21,7 @@ internal static class MemberRules
     internal static string? Explain(IReadOnlyList<Inspected> databases, string[]? ids)
         => ExplainDoubled(databases) ?? ExplainStranger(databases, ids) ?? ExplainSlots(databases) ?? ExplainEmpty(databases);
 
-    private static string? ExplainDoubled(IReadOnlyList<Inspected> databases)
+    internal static string? ExplainDoubled(IReadOnlyList<Inspected> databases)
     {
         var seen = new Dictionary<string, int>(StringComparer.Ordinal);
         foreach (var (index, place, facts) in Answered(databases))

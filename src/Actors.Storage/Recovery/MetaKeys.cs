@@ -3,7 +3,7 @@ namespace Actors.Storage;
 /// <summary>The entries of the table <c>meta</c> that describe the store. See README.md in this folder.</summary>
 internal static class MetaKeys
 {
-    /// <summary>The ids of the store's databases in their order, separated by commas.</summary>
+    /// <summary>The ids of the databases that the store was created with, in their order, separated by commas.</summary>
     internal const string Members = "members";
 
     /// <summary>See <see cref="Epochs"/>. Absent until the first recovery.</summary>
@@ -26,4 +26,13 @@ internal static class MetaKeys
 
     /// <summary>PostgreSQL: the difference between the positions of new events and their transaction numbers.</summary>
     internal const string EventOffset = "event_offset";
+
+    /// <summary>PostgreSQL: a <see cref="DatabaseLayout"/>. Absent until the store's first plan.</summary>
+    internal const string Layout = "layout";
+
+    /// <summary>PostgreSQL: the version of the layout, which every guard reads.</summary>
+    internal const string LayoutVersion = "layout_version";
+
+    /// <summary>PostgreSQL, in the first member: why the plan does not advance.</summary>
+    internal const string Obstacle = "obstacle";
 }

@@ -9,21 +9,31 @@ internal sealed class StoreMembers : IAsyncDisposable
 
     private readonly IReadOnlyList<IRecordDatabase> _databases;
     private readonly IStoreMember[] _members;
+    private readonly SlotRouter _router;
     private readonly StoreOpening _opening;
     private readonly CancellationTokenSource _closing = new();
     private Task? _watching;
 
-    internal StoreMembers(IReadOnlyList<IRecordDatabase> databases, RecordStoreOptions options, TimeProvider time, ILogger logger)
+    internal StoreMembers(
+        IReadOnlyList<IRecordDatabase> databases, SlotRouter router, RecordStoreOptions options, TimeProvider time, ILogger logger)
     {
+        _router = router;
         _databases = databases;
         _members = [.. databases.Select(database => database.Member ?? new PlainMember(time))];
-        _opening = new StoreOpening(databases, _members, logger) { BeforeCreate = options.BeforeCreate };
-        Recovery = new StoreRecovery(_members, options.RestoreHold, time, logger);
+        _opening = new StoreOpening(databases, _members, router, logger) { BeforeCreate = options.BeforeCreate };
+        Recovery = new StoreRecovery(_members, router, options.RestoreHold, time, logger);
     }
 
     internal StoreRecovery Recovery { get; }
 
-    internal long EpochOf(int database) => _members[database].Epoch?.Number ?? 0;
+    internal long EpochOf(RecordKey key)
+    {
+        var map = _router.Map;
+        var database = map.ReaderOf(key);
+
+        // Between two owners. The epochs only differ during a recovery, and a write in the earlier one conflicts.
+        return database == SlotMap.None ? map.Members.Select(EpochOf).DefaultIfEmpty().Min() : EpochOf(database);
+    }
 
     internal async Task OpenAsync(CancellationToken cancellationToken)
     {
@@ -51,9 +61,15 @@ internal sealed class StoreMembers : IAsyncDisposable
     internal async Task<StoreStatus> DescribeAsync(CancellationToken cancellationToken)
     {
         var answers = await Task.WhenAll(_members.Select(member => AskAsync(member, cancellationToken))).ConfigureAwait(false);
-        var ranges = SlotRange.Split(_members.Length);
-        DatabaseStatus[] databases = [.. answers.Select((answer, i) => new DatabaseStatus(_databases[i].Id, ranges[i], answer.Fault))];
-        var epoch = _members.Max(member => member.Epoch?.Number ?? 0);
+        var map = _router.Map;
+        var fault = await ExplainOwnersAsync(map, map.Members.Select(i => answers[i].Fault), cancellationToken).ConfigureAwait(false);
+        DatabaseStatus[] databases =
+        [
+            .. answers.Select((answer, i) => GrowthStatus.Of(map, i, _databases[i].Id, answer.Fault)),
+            .. map.Missing.Select(GrowthStatus.OfMissing),
+        ];
+        answers = [.. map.Members.Select(i => answers[i])];
+        var epoch = map.Members.Select(EpochOf).DefaultIfEmpty().Max();
 
         // The oldest, in case a backup ended before it had told all databases.
         var backup = answers.Select(answer => answer.Report).MinBy(report => report?.BackupAt);
@@ -61,6 +77,8 @@ internal sealed class StoreMembers : IAsyncDisposable
         return new StoreStatus(databases, epoch, Recovery.HoldLeft(epoch), backup?.BackupAt, age < TimeSpan.Zero ? TimeSpan.Zero : age)
         {
             Now = answers.Max(answer => answer.Report?.Now),
+            Plan = GrowthStatus.PlanOf(map, answers.FirstOrDefault().Report?.Obstacle),
+            Fault = fault,
         };
     }
 
@@ -70,6 +88,16 @@ internal sealed class StoreMembers : IAsyncDisposable
         await _closing.CancelAsync().ConfigureAwait(false);
         if (_watching is not null) await _watching.ConfigureAwait(false);
         _closing.Dispose();
+    }
+
+    private long EpochOf(int database) => _members[database].Epoch?.Number ?? 0;
+
+    // Layouts that were read before and after a move look the same as a fault, but do not stay so.
+    private async Task<string?> ExplainOwnersAsync(SlotMap map, IEnumerable<string?> faults, CancellationToken cancellationToken)
+    {
+        if (!map.Missing.IsEmpty || faults.Any(fault => fault is not null) || GrowthStatus.ExplainOwners(map) is not { } fault) return null;
+        var again = await _router.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        return again.Layouts.All(layout => map.Layouts.GetValueOrDefault(layout.Key)?.Version == layout.Value.Version) ? fault : null;
     }
 
     private static async Task<(DatabaseReport? Report, string? Fault)> AskAsync(IStoreMember member, CancellationToken cancellationToken)

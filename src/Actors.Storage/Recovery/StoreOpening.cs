@@ -4,12 +4,14 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Storage;
 
 /// <summary>Opens the databases of a store, after it has checked all of them. One that is down is opened later.</summary>
-internal sealed partial class StoreOpening(IReadOnlyList<IRecordDatabase> databases, IReadOnlyList<IStoreMember> members, ILogger logger)
+internal sealed partial class StoreOpening(
+    IReadOnlyList<IRecordDatabase> databases, IReadOnlyList<IStoreMember> members, SlotRouter router, ILogger logger)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    private readonly IReadOnlyList<SlotRange> _ranges = SlotRange.Split(databases.Count);
-    private string[]? _ids;
+    private readonly bool _canGrow = members.All(member => member.Host is not null);
+    private Lineup _lineup = null!;
+    private string[] _founders = [];
 
     internal Action? BeforeCreate { get; init; }
 
@@ -18,24 +20,29 @@ internal sealed partial class StoreOpening(IReadOnlyList<IRecordDatabase> databa
     {
         var found = await CheckAsync(cancellationToken).ConfigureAwait(false);
         if (found.All(database => database.Facts is { IsEmpty: true })) BeforeCreate?.Invoke();
+        var isMemberMissing = _lineup.Roster?.Members.Except(found.Select(database => database.Facts?.Id)).Any() is true;
         List<int> down = [];
         foreach (var (index, database) in found.Index())
         {
-            if (database.Outage is null)
+            router.SetSlots(index, _lineup.Slots[index]);
+
+            // An empty database may be at the address of the missing member, and must then stay empty for its restore.
+            if (database.Facts is { } facts && !(facts.IsEmpty && isMemberMissing))
             {
-                await databases[index].MigrateAsync(_ranges[index], cancellationToken).ConfigureAwait(false);
+                await databases[index].MigrateAsync(_lineup.Slots[index], cancellationToken).ConfigureAwait(false);
                 continue;
             }
 
-            members[index].Expect(_ids![index]);
-            LogDown(_ranges[index], database.Outage.Message);
+            members[index].Expect(IsPlacedFounder(index) ? _lineup.Founders![index] : "");
+            if (database.Outage is { } outage) LogDown(outage.Message);
             down.Add(index);
         }
 
-        _ids ??= [.. databases.Select(database => database.Id)];
+        _founders = _lineup.Founders ?? [.. databases.Select(database => database.Id)];
+        router.SetFounders(_founders);
         foreach (var (index, database) in found.Index())
         {
-            if (database.Facts is { Members: null }) await JoinAsync(index, cancellationToken).ConfigureAwait(false);
+            if (database.Facts is { Members: null } && IsPlacedFounder(index)) await JoinAsync(index, cancellationToken).ConfigureAwait(false);
         }
 
         return down;
@@ -55,7 +62,7 @@ internal sealed partial class StoreOpening(IReadOnlyList<IRecordDatabase> databa
             }
             catch (Exception exception)
             {
-                if (exception.Message != logged && !closing.IsCancellationRequested) LogDown(_ranges[index], exception.Message);
+                if (exception.Message != logged && !closing.IsCancellationRequested) LogDown(exception.Message);
                 logged = exception.Message;
             }
 
@@ -63,22 +70,21 @@ internal sealed partial class StoreOpening(IReadOnlyList<IRecordDatabase> databa
         }
     }
 
+    /// <summary>Whether the position in the settings says which founder a database is.</summary>
+    private bool IsPlacedFounder(int index) => _lineup.Roster is null && !_lineup.Slots[index].IsEmpty;
+
     private async Task<Inspected[]> CheckAsync(CancellationToken cancellationToken)
     {
         var found = await InspectAllAsync(cancellationToken).ConfigureAwait(false);
 
-        // Another silo may have created the store between two of the answers.
-        if (MemberRules.Explain(found, MemberRules.RecordedIds(found)) is not null)
-        {
-            found = await InspectAllAsync(cancellationToken).ConfigureAwait(false);
-        }
-
-        _ids = MemberRules.RecordedIds(found);
-        if (MemberRules.Explain(found, _ids) is { } fault) throw members[0].Refuse(fault);
+        // Another silo may have created or changed the store between two of the answers.
+        if (Lineup.Of(found, _canGrow).Fault is not null) found = await InspectAllAsync(cancellationToken).ConfigureAwait(false);
+        _lineup = Lineup.Of(found, _canGrow);
+        if (_lineup.Fault is { } fault) throw members[0].Refuse(fault);
 
         // Without recorded ids, nobody could tell later whether the missing one is the right one.
         var outage = found.Select(database => database.Outage).OfType<Exception>().FirstOrDefault();
-        if (outage is not null && _ids is null) ExceptionDispatchInfo.Throw(outage);
+        if (outage is not null && _lineup.Founders is null) ExceptionDispatchInfo.Throw(outage);
         return found;
     }
 
@@ -100,19 +106,33 @@ internal sealed partial class StoreOpening(IReadOnlyList<IRecordDatabase> databa
     private async Task OpenOneAsync(int index, CancellationToken cancellationToken)
     {
         var facts = await members[index].InspectAsync(cancellationToken).ConfigureAwait(false);
-        Inspected[] found = [.. members.Select((member, at) => new Inspected(member.Place, at == index ? facts : null))];
-        if (MemberRules.Explain(found, _ids) is { } fault) throw members[index].Refuse(fault);
-        await databases[index].MigrateAsync(_ranges[index], cancellationToken).ConfigureAwait(false);
-        if (facts.Members is null) await JoinAsync(index, cancellationToken).ConfigureAwait(false);
+        if (ExplainLate(index, facts) is { } fault) throw members[index].Refuse(fault);
+        var slots = IsPlacedFounder(index) ? _lineup.Slots[index] : SlotRange.Parse(facts.Slots);
+        router.SetSlots(index, slots);
+        await databases[index].MigrateAsync(slots, cancellationToken).ConfigureAwait(false);
+        router.Update();
+        if (facts.Members is null && IsPlacedFounder(index)) await JoinAsync(index, cancellationToken).ConfigureAwait(false);
+    }
+
+    private string? ExplainLate(int index, DatabaseFacts facts)
+    {
+        if (IsPlacedFounder(index))
+        {
+            var founders = members.Take(_founders.Length).Select((member, at) => new Inspected(member.Place, at == index ? facts : null));
+            return MemberRules.Explain([.. founders], _founders);
+        }
+
+        var others = databases.Where((_, at) => at != index).Select(database => database.Id);
+        return Lineup.ExplainLate(new Inspected(members[index].Place, facts), router.Map, others);
     }
 
     private Task JoinAsync(int index, CancellationToken cancellationToken)
-        => members[index].JoinAsync(string.Join(',', _ids!), cancellationToken);
+        => members[index].JoinAsync(string.Join(',', _founders), cancellationToken);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The records of the slots {Slots}, and all lists and events, are unavailable until their database can be used. {Fault}")]
-    private partial void LogDown(SlotRange slots, string fault);
+        Message = "A database cannot be used yet. If it is a member, its records, and all lists and events, are unavailable. {Fault}")]
+    private partial void LogDown(string fault);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Place} is available now.")]
     private partial void LogOpened(string place);

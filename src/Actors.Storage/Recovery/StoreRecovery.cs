@@ -3,7 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Storage;
 
 /// <summary>Brings all databases to the same epoch, and holds grants until lost leases have ended. See README.md in this folder.</summary>
-internal sealed partial class StoreRecovery(IReadOnlyList<IStoreMember> members, TimeSpan usualHold, TimeProvider time, ILogger logger)
+internal sealed partial class StoreRecovery(
+    IReadOnlyList<IStoreMember> configured, SlotRouter router, TimeSpan usualHold, TimeProvider time, ILogger logger)
 {
     // A holder's clock may run 5 % slower than this one.
     private const double ClockRateBound = 1.05;
@@ -12,13 +13,16 @@ internal sealed partial class StoreRecovery(IReadOnlyList<IStoreMember> members,
 
     private volatile Countdown? _countdown;
 
+    // Spares have epochs of their own, until they are added.
+    private List<IStoreMember> Members => [.. router.Map.Members.Select(database => configured[database])];
+
     /// <summary>Returns zero if a grain that was loaded in this epoch may grant, and otherwise an estimate above zero.</summary>
     internal TimeSpan HoldLeft(long epoch)
     {
         if (epoch == 0) return TimeSpan.Zero;
-        for (var i = 0; i < members.Count; i++)
+        foreach (var database in router.Map.Members)
         {
-            if (members[i].Epoch is { IsHeld: false } ended && ended.Number == epoch) return TimeSpan.Zero;
+            if (configured[database].Epoch is { IsHeld: false } ended && ended.Number == epoch) return TimeSpan.Zero;
         }
 
         if (_countdown is { } countdown && countdown.Epoch == epoch)
@@ -33,6 +37,8 @@ internal sealed partial class StoreRecovery(IReadOnlyList<IStoreMember> members,
     /// <summary>Starts a new epoch in all databases, and returns it.</summary>
     internal async Task<long> RecoverAsync(TimeSpan? hold, long? above, CancellationToken cancellationToken)
     {
+        SlotRouter.RequireMembers(router.Map);
+        var members = Members;
         var reports = await Task.WhenAll(members.Select(member => member.RefreshAsync(cancellationToken))).ConfigureAwait(false);
         var epoch = above is { } given
             ? await EpochAboveAsync(given, reports, cancellationToken).ConfigureAwait(false)
@@ -46,12 +52,12 @@ internal sealed partial class StoreRecovery(IReadOnlyList<IStoreMember> members,
     internal async Task AdvanceAsync(CancellationToken cancellationToken)
     {
         if (IsSettled()) return;
-        var answers = await Task.WhenAll(members.Select(member => TryRefreshAsync(member, cancellationToken))).ConfigureAwait(false);
+        var answers = await Task.WhenAll(Members.Select(member => TryRefreshAsync(member, cancellationToken))).ConfigureAwait(false);
         await AlignAsync([.. answers.OfType<(IStoreMember, DatabaseReport)>()], cancellationToken).ConfigureAwait(false);
         StartCountdown();
         if (_countdown is not { } countdown || HoldLeft(countdown.Epoch) > TimeSpan.Zero) return;
 
-        var holding = members.Where(member => member.Epoch is { IsHeld: true } held && held.Number == countdown.Epoch).ToList();
+        var holding = Members.Where(member => member.Epoch is { IsHeld: true } held && held.Number == countdown.Epoch).ToList();
         foreach (var member in holding) await member.EndHoldAsync(countdown.Epoch, cancellationToken).ConfigureAwait(false);
         if (holding.Count > 0) LogEnded();
     }
@@ -78,9 +84,9 @@ internal sealed partial class StoreRecovery(IReadOnlyList<IStoreMember> members,
     private bool IsSettled()
     {
         DatabaseEpoch? first = null;
-        for (var i = 0; i < members.Count; i++)
+        foreach (var database in router.Map.Members)
         {
-            if (members[i].Epoch is not { } epoch) continue;
+            if (configured[database].Epoch is not { } epoch) continue;
             first ??= epoch;
             if (epoch.IsHeld || epoch.Number != first.Number) return false;
         }
@@ -126,17 +132,19 @@ internal sealed partial class StoreRecovery(IReadOnlyList<IStoreMember> members,
 
     private async Task<long> EpochAboveAsync(long above, DatabaseReport[] reports, CancellationToken cancellationToken)
     {
-        var versions = await Task.WhenAll(members.Select(member => member.HighestVersionAsync(cancellationToken))).ConfigureAwait(false);
+        var versions = await Task.WhenAll(Members.Select(member => member.HighestVersionAsync(cancellationToken))).ConfigureAwait(false);
         var used = Math.Max(versions.Max(), reports.Max(report => report.Epoch.Number));
         var clock = reports.Max(report => Epochs.At(report.Now));
         var epoch = clock <= Epochs.Max ? Math.Max(above, clock) : above;
         if (epoch > used && epoch <= Epochs.Max) return epoch;
-        throw members[0].Refuse($"The number {above} cannot be used. Nothing was changed. Use one from {used + 1} to {Epochs.Max}.");
+        throw configured[0].Refuse($"The number {above} cannot be used. Nothing was changed. Use one from {used + 1} to {Epochs.Max}.");
     }
 
     // Only when no database can still renew a lease from before the recovery.
     private void StartCountdown()
     {
+        if (!router.Map.Missing.IsEmpty) return;
+        var members = Members;
         if (members[0].Epoch is not { } first || members.Any(member => member.Epoch?.Number != first.Number)) return;
         if (_countdown?.Epoch == first.Number || members.All(member => member.Epoch is { IsHeld: false })) return;
         var length = HoldLength();
@@ -144,7 +152,7 @@ internal sealed partial class StoreRecovery(IReadOnlyList<IStoreMember> members,
         LogHolding(Math.Ceiling(length.TotalSeconds), first.Number);
     }
 
-    private TimeSpan HoldLength() => (members.Max(member => member.Epoch?.Hold) ?? usualHold) * ClockRateBound;
+    private TimeSpan HoldLength() => (Members.Max(member => member.Epoch?.Hold) ?? usualHold) * ClockRateBound;
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -12,9 +12,38 @@ internal sealed record StoreStatus(
     /// <summary>The latest clock of the databases; null if none answers.</summary>
     internal DateTimeOffset? Now { get; init; }
 
+    internal PlanStatus? Plan { get; init; }
+
+    /// <summary>Which slots have two owners or none; null if each has one.</summary>
+    internal string? Fault { get; init; }
+
     /// <summary>An epoch that is well ahead of the clock was given with <c>--above</c>, and is no time.</summary>
     internal DateTimeOffset? RecoveredAt => Epoch > 0 && Epochs.TimeOf(Epoch) <= Now?.AddMinutes(1) ? Epochs.TimeOf(Epoch) : null;
 }
 
 /// <summary>One database. <paramref name="Fault"/> says why it cannot be used now, and is null if it can.</summary>
-internal sealed record DatabaseStatus(string Id, SlotRange Slots, string? Fault);
+internal sealed record DatabaseStatus(string Id, string Slots, string? Fault)
+{
+    internal DatabaseRole Role { get; init; }
+
+    internal int SlotCount { get; init; }
+
+    /// <summary>The slots whose locks it has.</summary>
+    internal string LockSlots { get; init; } = "";
+
+    internal int LockSlotCount { get; init; }
+}
+
+/// <summary>What a database is to its store.</summary>
+internal enum DatabaseRole
+{
+    Unknown = 0,
+    Member = 1,
+
+    /// <summary>It is configured, and can be added.</summary>
+    Spare = 2,
+
+    /// <summary>A member without slots and locks.</summary>
+    Drained = 3,
+    Removed = 4,
+}

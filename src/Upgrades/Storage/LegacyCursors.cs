@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Actors.Storage;
 
@@ -20,15 +21,15 @@ internal static class LegacyCursors
     }
 
     /// <summary>Replaces the placeholders. A cursor of another number of databases keeps them, and is refused as foreign.</summary>
-    internal static FeedCursor Resolve(FeedCursor cursor, IReadOnlyList<IRecordDatabase> databases)
+    internal static FeedCursor Resolve(FeedCursor cursor, ImmutableArray<string> founders)
     {
-        if (cursor.Positions.Count != databases.Count) return cursor;
+        if (cursor.Positions.Count != founders.Length) return cursor;
 
         var resolved = FeedCursor.Start;
-        for (var index = 0; index < databases.Count; index++)
+        for (var index = 0; index < founders.Length; index++)
         {
             if (!cursor.Positions.TryGetValue(Placeholder(index), out var position)) return cursor;
-            resolved = resolved.With(databases[index].Id, position);
+            resolved = resolved.With(founders[index], position);
         }
 
         return resolved;

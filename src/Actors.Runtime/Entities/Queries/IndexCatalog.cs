@@ -42,5 +42,5 @@ internal sealed class IndexCatalog
 
     private EntityIndexDescription Describe(IndexDefinition index) => new(
         [.. index.Members.Select(member => member.Name)],
-        Enumerable.Range(0, _store.Indexed.Count).All(database => _ready.GetValueOrDefault((database, index.Id))));
+        _store.IndexedOwners.All(database => _ready.GetValueOrDefault((database, index.Id))));
 }

@@ -24,8 +24,7 @@ internal sealed record QueryMatches(RecordPage Page, long Count, ImmutableArray<
                 new Refusal(ActorsErrorCode.NotSupported, "The store has no indexes. Use SQLite or PostgreSQL."));
         }
 
-        var share = query with { BytesMax = query.BytesMax / databases.Count };
-        var reads = await store.AskAsync(_ => Task.WhenAll(databases.Select(database => database.ReadAsync(share, cancellationToken))));
+        var reads = await store.AskAsync(one => one.ReadEntriesAsync(query, cancellationToken));
         if (reads.Any(read => read.Registration is not { IsUsable: true })) throw Incomplete(type, plan, "is being built");
         if (reads.Any(read => read.Marked.HasMore))
         {

@@ -1,0 +1,79 @@
+using Npgsql;
+
+namespace Actors.Storage.Postgres;
+
+/// <summary>
+/// Runs a mover's statements only while the database has the layout that they were decided on. Unlike <see cref="GuardedSource"/>, it
+/// repeats nothing. See src/Actors.Storage/Growth/README.md.
+/// </summary>
+internal sealed class PinnedSource(PostgresSources sources, PostgresStorageOptions options)
+{
+    /// <summary>The layout only rises. So if it is still the pinned one after the query, it was during it.</summary>
+    internal async Task<List<T>> ReadAsync<T>(
+        MemberView seen, NpgsqlBatchCommand query, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var connection = await sources.Reads.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+            await using var closing = connection.ConfigureAwait(false);
+            var batch = new NpgsqlBatch { BatchCommands = { query, ServerGuard.Command(seen.Pin) } };
+            await using var disposing = batch.ConfigureAwait(false);
+            var reader = await Sql.RunAsync(connection, batch, cancellationToken).ConfigureAwait(false);
+            await using var ending = reader.ConfigureAwait(false);
+            var rows = new List<T>();
+            while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false)) rows.Add(read(reader));
+            await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
+            return rows;
+        }
+        catch (PostgresException exception) when (ServerGuard.HasFailed(exception))
+        {
+            throw new LayoutChangedException(exception);
+        }
+    }
+
+    /// <summary>Commits a statement behind the gate, as a batch of writes is. Returns the number of rows that it has changed.</summary>
+    internal Task<int> WriteAsync(MemberView seen, params NpgsqlBatchCommand[] commands)
+        => CommitAsync(seen, [CommitGate.Enter(options.CommandTimeout / 2), ServerGuard.Command(seen.Pin), .. commands]);
+
+    /// <summary>Commits statements that have their own guard. The caller cannot cancel, for the reasons of <see cref="CommitConnection"/>.</summary>
+    internal Task<int> CommitAsync(MemberView seen, IEnumerable<NpgsqlBatchCommand> commands) => Task.Factory.StartNew(
+        () => Commit(seen.Id, commands), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    /// <summary>Explains the errors that an operator can correct.</summary>
+    internal static GrowthRefusedException? Explain(string id, PostgresException exception)
+    {
+        var obstacle = exception.SqlState switch
+        {
+            PostgresErrorCodes.LockNotAvailable
+                => "is busy: a commit, a backup or a transaction with check_fence has not ended in time. Look for it in pg_stat_activity",
+            PostgresErrorCodes.InsufficientPrivilege
+                => $"refuses a change ({exception.MessageText}). Let the silos connect as the owner of its tables",
+            PostgresErrorCodes.DiskFull => "has a full disk. Free some space, or cancel the plan",
+            _ => null,
+        };
+        return obstacle is null ? null : new GrowthRefusedException(GrowthFault.Conflict, $"The database {id} {obstacle}.", exception);
+    }
+
+    private int Commit(string id, IEnumerable<NpgsqlBatchCommand> commands)
+    {
+        using var connection = new CommitConnection(sources.Moves, options.CommandTimeout);
+        using var batch = new NpgsqlBatch();
+        foreach (var command in commands) batch.BatchCommands.Add(command);
+        try
+        {
+            connection.Run(batch, static _ => true);
+            return batch.BatchCommands[^1].RecordsAffected;
+        }
+        catch (PostgresException exception) when (ServerGuard.HasFailed(exception))
+        {
+            throw new LayoutChangedException(exception);
+        }
+        catch (PostgresException exception) when (Explain(id, exception) is { } obstacle)
+        {
+            // The commit of a frozen silo would keep the gate.
+            using var ending = new NpgsqlBatch { BatchCommands = { HalfSentCommits.End(options.HalfSentAge) } };
+            if (exception.SqlState == PostgresErrorCodes.LockNotAvailable) connection.Run(ending, static _ => true);
+            throw obstacle;
+        }
+    }
+}

@@ -1,0 +1,162 @@
+using static Actors.Storage.LayoutChanges;
+using static Actors.Storage.MoveStep;
+
+namespace Actors.Storage;
+
+/// <summary>
+/// Chooses a mover's next step. A pure function of the layouts, which may be outdated: each step is pinned to the views that it names.
+/// </summary>
+internal static class MoveMachine
+{
+    internal static readonly TimeSpan StuckRetry = TimeSpan.FromMinutes(10);
+
+    // The mover opens the target at once, unless it has died.
+    private static readonly TimeSpan OpeningDelayMax = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Returns null if there is nothing to do now. The view must have all members.</summary>
+    internal static MoveStep? Next(StoreView view)
+        => FirstOf(view, member => Decided(view, member))
+            ?? FirstOf(view, member => Align(view, member))
+            ?? FirstOf(view, member => DropAbandoned(view, member))
+            ?? FirstOf(view, member => Index(view, member))
+            ?? FirstOf(view, member => Continue(view, member))
+            ?? FirstOf(view, member => Clean(view, member))
+            ?? BeginNext(view)
+            ?? Finish(view);
+
+    /// <summary>Returns the change that lets writes continue which the mover has left waiting. The view may lack members.</summary>
+    internal static Change? Rescue(StoreView view) => view.Members
+        .Where(member => member.Layout.Move is { Stage: MoveStage.Paused } || member.Now - member.Layout.Move?.Since > OpeningDelayMax)
+        .Select(member => Decided(view, member))
+        .OfType<Change>()
+        .FirstOrDefault();
+
+    private static MoveStep? FirstOf(StoreView view, Func<MemberView, MoveStep?> step)
+        => view.Members.Select(step).FirstOrDefault(found => found is not null);
+
+    /// <summary>The steps that end a wait of writers, whatever the plan is.</summary>
+    private static MoveStep? Decided(StoreView view, MemberView source)
+    {
+        if (source.Layout.Move is not { IsIncoming: false, Stage: not MoveStage.Copying } move) return null;
+        var target = view.Find(move.Peer);
+        var isTaken = target?.Layout.HasTaken(source.Id, move.Attempt) is true;
+        if (move.Stage == MoveStage.Given) return isTaken ? Release(source) : OpenGiven(view, source, target);
+
+        // The source has failed over to a standby that lacks its last change. It has written nothing since.
+        if (isTaken) return Give(source, target!);
+        var pauseMax = source.Layout.Roster.Plan?.Request.PauseMax ?? TimeSpan.Zero;
+        return source.Now - move.Since >= pauseMax ? SetBack(source) : null;
+    }
+
+    private static MoveStep? OpenGiven(StoreView view, MemberView source, MemberView? target)
+    {
+        // In an earlier epoch, the target could repeat numbers that the source has lost.
+        if (target is null || target.Epoch.Number < source.Epoch.Number) return null;
+        var move = source.Layout.Move!;
+        if (IncomingOf(source, target) is not { Stage: MoveStage.Paused } incoming) return Accept(source, target, MoveStage.Paused);
+
+        // The source has deleted its locks. The recovery has ended their leases.
+        var isIntact = incoming.Epoch == target.Epoch.Number && move.Epoch == target.Epoch.Number;
+        return isIntact ? Open(view, source, target) : new Repair(source, move.Units.WithoutLocks, Open(view, source, target));
+    }
+
+    private static Change? Align(StoreView view, MemberView member)
+        => member.Layout.Roster.Version < view.Roster.Version ? SetRoster(member, view.Roster) : null;
+
+    private static Change? DropAbandoned(StoreView view, MemberView member)
+    {
+        if (member.Layout.Move is not { } move) return null;
+        if (!move.IsIncoming)
+        {
+            var isWanted = view.Roster.Plan is { IsCancelled: false } plan && plan.Id == move.Plan;
+            return isWanted || move.Stage == MoveStage.Given ? null : Abandon(member);
+        }
+
+        // A view from before the attempt says nothing about it.
+        var source = view.Find(move.Peer)?.Layout;
+        var isOver = source is null || (source.Version >= move.Attempt && source.Move?.Attempt != move.Attempt);
+        return isOver ? DropCopy(member) : null;
+    }
+
+    private static AddIndexes? Index(StoreView view, MemberView member)
+    {
+        var isNeeded = !member.Layout.Remains.IsEmpty || Pending(view).Any(part => part.From == member.Id || part.To == member.Id);
+        return isNeeded && member.Indexes != MoveIndexes.All ? new AddIndexes(member) : null;
+    }
+
+    private static MoveStep? Continue(StoreView view, MemberView source)
+    {
+        if (source.Layout.Move is not { IsIncoming: false, Stage: not MoveStage.Given } move) return null;
+        var (target, pauseMax) = (view[move.Peer], view.Roster.Plan!.Request.PauseMax);
+        if (IncomingOf(source, target) is not { } incoming)
+        {
+            var isFree = target.Layout.Move is null && !target.Layout.HasTaken(source.Id, move.Attempt);
+            return isFree && !target.Layout.Held.Overlaps(move.Units) ? Accept(source, target, MoveStage.Copying) : null;
+        }
+
+        if (incoming.Stage == MoveStage.Copying)
+        {
+            return new Copy(source, pauseMax, Accept(source, target, MoveStage.Paused, target.Epoch.Number));
+        }
+
+        if (move.Stage == MoveStage.Paused) return new Complete(target, pauseMax, Give(source, target));
+        return target.Epoch.Number == source.Epoch.Number ? Pause(source) : null;
+    }
+
+    // The copy of an attempt that was set back stays, because the next attempt has less to copy with it.
+    private static Delete? Clean(StoreView view, MemberView member)
+    {
+        var layout = member.Layout;
+        var expected = Pending(view).Where(part => part.To == member.Id).Aggregate(UnitSet.Empty, (all, part) => all.Union(part.Units));
+        var unwanted = layout.Remains.Except(expected);
+        if (unwanted.IsEmpty) return null;
+        return new Delete(unwanted.Except(layout.Held), new Change(member, layout with { Remains = layout.Remains.Except(unwanted) }));
+    }
+
+    private static MoveStep? BeginNext(StoreView view)
+    {
+        if (!view.IsWhole || view.Members.Any(member => member.Layout.Move is not null)) return null;
+        foreach (var part in Pending(view))
+        {
+            var (plan, source, target) = (view.Roster.Plan!, view[part.From], view[part.To]);
+            if (target.Layout.ReceiptsOf.GetValueOrDefault(source.Id) != plan.Id)
+            {
+                var copied = target.Layout with { ReceiptsOf = target.Layout.ReceiptsOf.SetItem(source.Id, plan.Id) };
+                return new CopyOldReceipts(source, plan, new Change(target, copied));
+            }
+
+            var setbacks = SetbacksOf(source, plan.Id);
+            var units = part.Units.Except(setbacks.Stuck);
+            if (units.IsEmpty) continue;
+            var (first, last) = units.Runs().First();
+            return new Begin(source, target.Id, plan, UnitSet.Between(first, Math.Min(last, first + setbacks.UnitsMax - 1)));
+        }
+
+        return Pending(view).Select(part => RetryStuck(view[part.From])).FirstOrDefault(retry => retry is not null);
+    }
+
+    private static Change? RetryStuck(MemberView source)
+        => source.Now - source.Layout.Setbacks?.StuckAt >= StuckRetry ? new Change(source, source.Layout with { Setbacks = null }) : null;
+
+    private static MoveStep? Finish(StoreView view)
+    {
+        var isBusy = view.Members.Any(member => member.Layout is not { Move: null, Remains.IsEmpty: true });
+        if (isBusy || !view.IsWhole || Pending(view).Any()) return null;
+        if (view.Members.FirstOrDefault(member => member.Indexes != MoveIndexes.None) is { } indexed) return new DropIndexes(indexed);
+        return view.Roster.Plan is null ? null : SetRoster(view.Home, view.Roster with { Version = view.Roster.Version + 1, Plan = null });
+    }
+
+    /// <summary>Returns the parts of the plan, with the units that their sources still hold.</summary>
+    private static IEnumerable<PlanPart> Pending(StoreView view)
+    {
+        if (view.Roster.Plan is not { IsCancelled: false } plan) return [];
+        return plan.Parts
+            .Select(part => part with { Units = part.Units.Intersect(view[part.From].Layout.Held) })
+            .Where(part => !part.Units.IsEmpty);
+    }
+
+    private static Move? IncomingOf(MemberView source, MemberView target)
+        => target.Layout.Move is { IsIncoming: true } move && move.Peer == source.Id && move.Attempt == source.Layout.Move!.Attempt
+            ? move
+            : null;
+}

@@ -1,0 +1,72 @@
+namespace Actors.Storage;
+
+/// <summary>What each of the configured databases is: a member of the store, or a spare.</summary>
+/// <param name="Founders">See <see cref="Roster.Founders"/>; null if no database has recorded them.</param>
+/// <param name="Roster">The newest roster; null if no database has a layout.</param>
+/// <param name="Slots">The slots that each database was, or is, created with.</param>
+/// <param name="Fault">Why the databases cannot be used together; null if they can.</param>
+internal sealed record Lineup(string[]? Founders, Roster? Roster, IReadOnlyList<SlotRange> Slots, string? Fault)
+{
+    private const string Unchanged = "Nothing was changed.";
+
+    /// <param name="databases">All databases, in their order.</param>
+    /// <param name="canGrow">Whether the store can have spares.</param>
+    internal static Lineup Of(IReadOnlyList<Inspected> databases, bool canGrow)
+    {
+        var rosters = databases.Select(database => database.Facts?.Layout?.Roster).OfType<Roster>().ToList();
+        var founders = MemberRules.RecordedIds(databases, canGrow);
+        if (rosters.Count > 0) return OfSealed(databases, rosters);
+
+        var count = founders?.Length ?? databases.Count;
+        SlotRange[] slots = [.. SlotRange.Split(count), .. Enumerable.Repeat(SlotRange.None, databases.Count - count)];
+        var fault = MemberRules.ExplainDoubled(databases)
+            ?? ExplainMisplaced(databases.Skip(count), founders)
+            ?? MemberRules.Explain([.. databases.Take(count)], founders)
+            ?? ExplainForeign(databases.Skip(count), founders: null);
+        return new Lineup(founders, Roster: null, slots, fault);
+    }
+
+    /// <summary>Returns why a database that answers only after the start cannot be used, or null.</summary>
+    internal static string? ExplainLate(Inspected database, SlotMap map, IEnumerable<string> openIds)
+    {
+        var facts = database.Facts!;
+        if (openIds.Contains(facts.Id)) return $"{database.Place} is configured twice, or is a copy. Configure each database once.";
+        if (facts.IsEmpty && !map.Missing.IsEmpty) return ExplainEmpty(database, map.Missing[0]);
+        return ExplainForeign([database], [.. map.Founders]);
+    }
+
+    // The order of the databases no longer matters.
+    private static Lineup OfSealed(IReadOnlyList<Inspected> databases, List<Roster> rosters)
+    {
+        string[] founders = [.. rosters[0].Founders];
+        var roster = rosters.Where(one => one.Founders.SequenceEqual(founders)).MaxBy(one => one.Version)!;
+        var fault = MemberRules.ExplainDoubled(databases) ?? ExplainForeign(databases, founders) ?? ExplainMissing(databases, roster);
+        return new Lineup(founders, roster, [.. databases.Select(database => SlotRange.Parse(database.Facts?.Slots))], fault);
+    }
+
+    private static string? ExplainMisplaced(IEnumerable<Inspected> spares, string[]? founders) => spares
+        .Where(spare => founders?.Contains(spare.Facts?.Id) is true)
+        .Select(spare => $"{spare.Place} is a member of the store, but comes after another database. {MemberRules.SameOrder}")
+        .FirstOrDefault();
+
+    private static string? ExplainForeign(IEnumerable<Inspected> databases, string[]? founders) => databases
+        .Where(database => database.Facts is { IsSpare: false } facts && !IsOf(facts, founders))
+        .Select(database => $"{database.Place} belongs to another store (its id is {database.Facts!.Id ?? "missing"}). {Unchanged} "
+            + "Correct its address. A database that is to be added must be empty.")
+        .FirstOrDefault();
+
+    private static bool IsOf(DatabaseFacts facts, string[]? founders)
+        => founders is not null && (facts.Layout?.Roster.Founders.SequenceEqual(founders) ?? founders.Contains(facts.Id));
+
+    private static string? ExplainMissing(IReadOnlyList<Inspected> databases, Roster roster)
+    {
+        var missing = roster.Members.Except(databases.Select(database => database.Facts?.Id)).ToList();
+        if (missing.Count <= databases.Count(database => database.Facts is null)) return null;
+        if (databases.FirstOrDefault(database => database.Facts is { IsEmpty: true }) is { } empty) return ExplainEmpty(empty, missing[0]!);
+        return $"The store has the database {missing[0]}, which is not among the configured ones. {Unchanged} Add its address.";
+    }
+
+    private static string ExplainEmpty(Inspected database, string missing)
+        => $"{database.Place} is empty, but the store's database {missing} is missing. {Unchanged} Correct the addresses. If it was lost, "
+            + "restore a backup of all databases.";
+}

@@ -1,0 +1,156 @@
+using Actors.Upgrades;
+
+namespace Actors.Storage;
+
+/// <summary>The feeds of all databases as one. See "Readers" in Growth/README.md.</summary>
+internal sealed class StoreFeed
+{
+    // For a reader whose events wait for those of another database. They are committed, so it need not wait long.
+    private static readonly TimeSpan HandoverPause = TimeSpan.FromMilliseconds(20);
+
+    private static readonly FeedStart Oldest = new(DateTimeOffset.UnixEpoch);
+
+    private readonly IReadOnlyList<IRecordDatabase> _databases;
+    private readonly IReadOnlyList<QueryRoom> _queries;
+    private readonly SlotRouter _router;
+    private readonly SecretCipher _cipher;
+
+    internal StoreFeed(
+        IReadOnlyList<IRecordDatabase> databases, IReadOnlyList<QueryRoom> queries, SlotRouter router, SecretCipher cipher, TimeProvider time)
+    {
+        (_databases, _queries, _router, _cipher) = (databases, queries, router, cipher);
+        Tails = [.. databases.Select(database => new FeedTail(database, time) { OnPurge = ForgetRecentEvents })];
+    }
+
+    internal IReadOnlyList<FeedTail> Tails { get; }
+
+    internal async Task<FeedRead> ReadAsync(FeedCursor after, FeedFilter filter, int limit, CancellationToken cancellationToken)
+    {
+        var map = _router.Map;
+        after = LegacyCursors.Resolve(after, map.Founders);
+
+        // Another silo can have issued the cursor after a database was added.
+        if (NamesStranger(map, after)) map = await RequireLayoutsAsync(map, cancellationToken).ConfigureAwait(false);
+        if (NamesStranger(map, after)) return new FeedRead([], after, Gone: true);
+        SlotRouter.RequireMembers(map);
+
+        var cursor = map.Roster is { } roster ? await CompleteAsync(map, roster, after, cancellationToken).ConfigureAwait(false) : after;
+        if (map.Roster?.Removed.Any(removed => cursor.Positions.GetValueOrDefault(removed.Key) < removed.Value) is true)
+        {
+            return new FeedRead([], after, Gone: true);
+        }
+
+        var events = new List<(StoredEvent, FeedCursor)>();
+        var more = false;
+        List<int>? held = null;
+        foreach (var i in map.Members)
+        {
+            var (id, database) = (_databases[i].Id, _databases[i]);
+            var position = cursor.Positions.GetValueOrDefault(id);
+            var page = await Tails[i].TryReadAsync(position, filter, limit, cancellationToken).ConfigureAwait(false)
+                ?? await _queries[i].AskAsync(() => database.ReadFeedAsync(position, filter, limit, cancellationToken)).ConfigureAwait(false);
+            if (page.Gone) return new FeedRead([], after, Gone: true);
+
+            // Only now, because the read has brought the layout up to date.
+            if (BarrierOf(i, cursor) is { } barrier && page.Next > barrier)
+            {
+                var next = position < barrier ? barrier : position;
+                page = new FeedPage([.. page.Events.TakeWhile(read => read.Position <= barrier)], next, Gone: false);
+                (held ??= []).Add(i);
+            }
+
+            foreach (var read in page.Events)
+            {
+                cursor = cursor.With(id, read.Position);
+                events.Add((_cipher.Decrypt(read), cursor));
+            }
+
+            cursor = cursor.With(id, page.Next);
+            more |= page.More;
+        }
+
+        more |= held?.Exists(i => !(BarrierOf(i, cursor) <= cursor.Positions.GetValueOrDefault(_databases[i].Id))) is true;
+        more |= !_router.Map.Members.SequenceEqual(map.Members);
+        return new FeedRead(events, cursor, Gone: false, more);
+    }
+
+    internal async Task<bool> WaitAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        var changed = _router.Changed;
+        var map = _router.Map;
+        after = LegacyCursors.Resolve(after, map.Founders);
+        if (map.Members.Any(i => BarrierOf(i, after) is not null))
+        {
+            await Task.Delay(limit < HandoverPause ? limit : HandoverPause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+
+        var tails = map.Members.Select(
+            i => Tails[i].WaitAsync(after.Positions.GetValueOrDefault(_databases[i].Id), filter, limit, cancellationToken));
+
+        // A database can be added meanwhile.
+        var first = await Task.WhenAny(_databases.Count > 1 ? tails.Append(changed) : tails).ConfigureAwait(false);
+        return first == changed || await ((Task<bool>)first).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns a cursor with the position that each database answers.</summary>
+    internal async Task<FeedCursor> CursorAsync(Func<IRecordDatabase, Task<FeedPosition>> query)
+    {
+        while (true)
+        {
+            var map = _router.Map;
+            SlotRouter.RequireMembers(map);
+            var positions = await Task.WhenAll(map.Members.Select(i => _queries[i].AskAsync(() => query(_databases[i])))).ConfigureAwait(false);
+            var now = _router.Map;
+            if (!now.MemberIds.SequenceEqual(map.MemberIds)) continue;
+
+            var named = map.Members.Select(i => _databases[i].Id).Zip(positions, KeyValuePair.Create).Concat(now.Roster?.Removed ?? []);
+            var cursor = named.Aggregate(FeedCursor.Start, (all, one) => all.With(one.Key, OrOrigin(one.Value)));
+            return Handovers.Raise(cursor, now.Layouts);
+        }
+    }
+
+    internal void ForgetRecentEvents()
+    {
+        foreach (var tail in Tails) tail.Forget();
+    }
+
+    private static FeedPosition OrOrigin(FeedPosition position) => position == default ? FeedPosition.Origin : position;
+
+    private FeedPosition? BarrierOf(int database, FeedCursor cursor) => Handovers.BarrierOf(_databases[database].Member?.Host?.Layout, cursor);
+
+    private bool NamesStranger(SlotMap map, FeedCursor cursor)
+    {
+        var members = map.Roster?.Members.Concat(map.Roster.Removed.Keys) ?? map.Members.Select(i => _databases[i].Id);
+        return cursor.Positions.Keys.Except(members).Any();
+    }
+
+    // A failure must not look like a foreign cursor, which would stop a subscription.
+    private async Task<SlotMap> RequireLayoutsAsync(SlotMap map, CancellationToken cancellationToken)
+    {
+        var members = map.Members.Select(i => _databases[i].Member).OfType<IStoreMember>().Where(member => member.Host is not null);
+        await Task.WhenAll(members.Select(member => member.RefreshAsync(cancellationToken))).ConfigureAwait(false);
+        return _router.Map;
+    }
+
+    /// <summary>Names every database, so that no later read takes a missing one for one that was added.</summary>
+    private async ValueTask<FeedCursor> CompleteAsync(SlotMap map, Roster roster, FeedCursor cursor, CancellationToken cancellationToken)
+    {
+        var isStart = cursor.Positions.IsEmpty;
+        foreach (var id in roster.Members.Concat(roster.Removed.Keys).Except(cursor.Positions.Keys))
+        {
+            var wasAddedSince = !isStart && !roster.Founders.Contains(id);
+            var oldest = wasAddedSince ? FeedPosition.Origin : await OldestAsync(id).ConfigureAwait(false);
+            cursor = cursor.With(id, OrOrigin(oldest));
+        }
+
+        return cursor;
+
+        Task<FeedPosition> OldestAsync(string id)
+        {
+            if (roster.Removed.TryGetValue(id, out var last)) return Task.FromResult(last);
+            var i = map.Members.First(member => _databases[member].Id == id);
+            return _queries[i].AskAsync(() => _databases[i].FeedStartAsync(Oldest, cancellationToken));
+        }
+    }
+}
