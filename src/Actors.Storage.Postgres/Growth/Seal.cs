@@ -7,7 +7,7 @@ namespace Actors.Storage.Postgres;
 internal static class Seal
 {
     /// <summary>Gets the tables from a vacuum before the gate is closed. Writers continue meanwhile.</summary>
-    internal const string Reserve = "lock table actors.record, actors.receipt in share update exclusive mode";
+    internal const string Reserve = "do $$ begin lock table actors.record, actors.receipt in share update exclusive mode; end $$";
 
     // One statement, because a batch is prepared.
     private static readonly string Alter =
