@@ -99,6 +99,15 @@ groups:
           description: >-
             All leases have ended, and none is granted until the hold is over. 'actors store show' has the time that is left. If nobody has
             restored the store, its database has failed over or was replaced, and the latest writes may be lost.
+      - alert: ActorsStorePlanBlocked
+        expr: max(actors_store_plan_obstacles) > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: The plan to add or drain a database has an obstacle.
+          description: >-
+            'actors store show' names it, such as a full or unreachable database, or a slot that is too large for the pause. The plan
+            continues when the cause is gone. 'actors store cancel' ends it, and keeps the slots that have moved.
       - alert: ActorsSweepsBehind
         expr: histogram_quantile(0.95, sum by (le) (rate(actors_sweep_lag_seconds_bucket[5m]))) > 30
         for: 5m

@@ -201,4 +201,7 @@ public enum ActorsErrorCode
 
     /// <summary>The schedule's last run has not ended.</summary>
     ScheduleBusy = 101,
+
+    /// <summary>A database cannot be added, drained or removed now. The detail names the obstacle.</summary>
+    StoreChangeRefused = 110,
 }

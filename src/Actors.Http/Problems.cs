@@ -79,6 +79,7 @@ public static class Problems
         [ActorsErrorCode.StateUnreadable] = new(409, "The stored state does not fit its type.", Retryable: true),
         [ActorsErrorCode.Purged] = new(410, "The request was carried out earlier, and its outcome was purged."),
         [ActorsErrorCode.SagaNotEnded] = new(409, "The saga has not ended."),
+        [ActorsErrorCode.StoreChangeRefused] = new(409, "The databases of the store cannot be changed now."),
     }.ToFrozenDictionary();
 
     /// <summary>The stable code in kebab case: the error code's name, or the entity's own reason.</summary>

@@ -2,13 +2,29 @@ using System.Collections.Immutable;
 
 namespace Actors.Cluster;
 
-/// <summary>Describes the store. Silos of release 0.2.0 do not have this grain.</summary>
+/// <summary>Describes the store, and changes its databases. Silos of release 0.2.0 do not have this grain.</summary>
 [Alias("Actors.Cluster.IStoreGrain")]
 internal interface IStoreGrain : IGrainWithStringKey
 {
     /// <summary>Asks every database. One that is down is reported, and does not fail the call.</summary>
     [Alias("Describe")]
     Task<StoreDescription> DescribeAsync(CancellationToken cancellationToken);
+
+    /// <summary>Stores a plan, which the silos then work off. Repeating it changes nothing.</summary>
+    [Alias("Plan"), ResponseTimeout("00:00:25")]
+    Task<StoreReply<PlanPreview>> PlanAsync(StoreChange change, CancellationToken cancellationToken);
+
+    /// <summary>Cancels the plan. The value is false if there was none.</summary>
+    [Alias("Cancel"), ResponseTimeout("00:00:25")]
+    Task<StoreReply<bool>> CancelAsync(CancellationToken cancellationToken);
+
+    /// <summary>Ends the membership of a drained database. Returns null if it is done, also if it was done before.</summary>
+    [Alias("Remove"), ResponseTimeout("00:00:25")]
+    Task<Refusal?> RemoveAsync(string database, CancellationToken cancellationToken);
+
+    /// <summary>Finds the database that has a record, or would have it.</summary>
+    [Alias("Locate")]
+    Task<StoreReply<LocationDescription>> LocateAsync(string kind, string key, CancellationToken cancellationToken);
 }
 
 /// <summary>The store as one silo sees it.</summary>
@@ -35,8 +51,28 @@ internal sealed record StoreDescription
     /// <summary>The age of the last backup, by the clock of the database.</summary>
     [Id(5)]
     public TimeSpan? BackupAge { get; init; }
+
+    [Id(6)]
+    public PlanDescription? Plan { get; init; }
+
+    /// <summary>Names the slots that have two owners or none.</summary>
+    [Id(7)]
+    public string? Fault { get; init; }
 }
 
 /// <summary>A database. <paramref name="Fault"/> says why it cannot be used now, and is null if it can.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Cluster.DatabaseDescription")]
-internal sealed record DatabaseDescription([property: Id(0)] string Id, [property: Id(1)] string Slots, [property: Id(2)] string? Fault);
+internal sealed record DatabaseDescription([property: Id(0)] string Id, [property: Id(1)] string Slots, [property: Id(2)] string? Fault)
+{
+    [Id(3)]
+    public required string Role { get; init; }
+
+    [Id(4)]
+    public int SlotCount { get; init; }
+
+    [Id(5)]
+    public required string LockSlots { get; init; }
+
+    [Id(6)]
+    public int LockSlotCount { get; init; }
+}

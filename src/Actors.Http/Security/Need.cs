@@ -30,6 +30,13 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["DescribeStore"] = One(Cluster, Verb.See),
         ["GetOverview"] = One(Cluster, Verb.See),
 
+        // The answer depends only on the name, and does not say whether the record exists.
+        ["LocateRecord"] = One(Cluster, Verb.See),
+        ["AddDatabase"] = One(Cluster, Verb.Operate),
+        ["DrainDatabase"] = One(Cluster, Verb.Operate),
+        ["RemoveDatabase"] = One(Cluster, Verb.Operate),
+        ["CancelStorePlan"] = One(Cluster, Verb.Operate),
+
         ["AcquireLock"] = One(Locks, Verb.Write, "name"),
         ["RenewLock"] = One(Locks, Verb.Write, "name"),
         ["ReleaseLock"] = One(Locks, Verb.Write, "name"),

@@ -70,11 +70,13 @@ internal sealed class SameStoreCheck(IServiceProvider services, RecordStore stor
     }
 }
 
-/// <summary>Tells a joining silo which store this one uses.</summary>
+/// <summary>Tells other silos which store this one uses.</summary>
 internal sealed class StoreIdService(GrainId id, Silo silo, ILoggerFactory loggers, RecordStore store)
     : GrainService(id, silo, loggers), IStoreIdService
 {
     public Task<string?> GetAsync() => Task.FromResult(store.SharedIds);
+
+    public Task<string[]> ListOpenAsync() => Task.FromResult(store.Growth.OpenIds.ToArray());
 }
 
 /// <summary>The store of one silo.</summary>
@@ -84,4 +86,8 @@ internal interface IStoreIdService : IGrainService
     /// <inheritdoc cref="RecordStore.SharedIds"/>
     [Alias("Get")]
     Task<string?> GetAsync();
+
+    /// <summary>Returns the ids of the databases that the silo has opened, also those of spares.</summary>
+    [Alias("ListOpen")]
+    Task<string[]> ListOpenAsync();
 }

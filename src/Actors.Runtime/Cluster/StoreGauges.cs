@@ -4,7 +4,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Actors.Cluster;
 
-/// <summary>The gauges for backups and recoveries. The databases are asked at intervals, and never for a scrape.</summary>
+/// <summary>The gauges for backups, recoveries and plans. The databases are asked at intervals, and never for a scrape.</summary>
 internal sealed class StoreGauges(IRecordStore store, TimeProvider time) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(15);
@@ -22,6 +22,16 @@ internal sealed class StoreGauges(IRecordStore store, TimeProvider time) : Backg
         if (_last is { } last) yield return store.HoldLeft(last.Status.Epoch).TotalSeconds;
     }
 
+    internal IEnumerable<double> SlotsLeft()
+    {
+        if (_last is { } last) yield return last.Status.Plan is { IsCancelled: false } plan ? plan.Total - plan.Moved : 0;
+    }
+
+    internal IEnumerable<double> Obstacles()
+    {
+        if (_last is { } last) yield return last.Status.Plan?.Obstacle is null ? 0 : 1;
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var meter = new Meter(ClusterInstruments.MeterName);
@@ -29,6 +39,10 @@ internal sealed class StoreGauges(IRecordStore store, TimeProvider time) : Backg
             "actors.store.backup.age", () => Measure(BackupAge()), "s", "Age of the last backup that 'actors store backup' has made.");
         meter.CreateObservableGauge(
             "actors.store.hold", () => Measure(HoldLeft()), "s", "Time until locks, roles and partitions are granted after a restore.");
+        meter.CreateObservableGauge(
+            "actors.store.plan.slots", () => Measure(SlotsLeft()), "{slot}", "Slots that the plan to add or drain a database has to move.");
+        meter.CreateObservableGauge(
+            "actors.store.plan.obstacles", () => Measure(Obstacles()), "{obstacle}", "1 while something keeps the plan from completing.");
         try
         {
             while (true)

@@ -50,6 +50,7 @@ public static class ActorsSiloBuilderExtensions
         silo.Configure<SiloMessagingOptions>(options => options.MaxEnqueuedRequestsHardLimit = EnqueuedRequestsMax);
         silo.Services.AddRecordStore().AddNearPlacement().AddSweeping().AddHostedService<ClusterGauges>().AddHostedService<InstrumentsStartup>();
         silo.Services.AddHostedService<StoreGauges>();
+        silo.Services.AddSingleton<PlanCheck>().AddSingleton<StoreChanges>().AddHostedService<SlotMoverService>();
         silo.Services.AddSingleton(typeof(SiloCalls<>)).AddSingleton<OverviewReader>();
         silo.Services.AddSingleton<ISiloStoppingHandler, LegacyStoppingHandlers>().AddSingleton<LegacySilos>();
         silo.Services.AddSingleton<SiloEnding>().AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<SiloEnding>());
