@@ -41,8 +41,10 @@ internal sealed class GrowthCluster : IAsyncDisposable
             ["Actors:Clustering:Provider"] = "Redis",
             ["ConnectionStrings:actors-redis"] = Redis,
 
-            // Leaves processor time for the silo that is starting.
+            // Recompiling and spinning would take the processors from the silo that is starting.
+            ["DOTNET_TC_CallCounting"] = "0",
             ["DOTNET_TieredPGO"] = "0",
+            ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
         };
         _silos.AddRange(Enumerable.Range(0, SiloCount).Select(_ => NodeProcess.Silo(settings)));
         Configure(0, databases: 1);

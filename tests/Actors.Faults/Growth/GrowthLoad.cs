@@ -6,7 +6,7 @@ using static Actors.Faults.Api;
 
 namespace Actors.Faults.Growth;
 
-/// <summary>The workloads of the robustness suite, and lists, on a store whose slots move.</summary>
+/// <summary>The workloads of the robustness suite, and lists. They run at a lower rate, because killed silos must start quickly.</summary>
 internal sealed class GrowthLoad : IAsyncDisposable
 {
     private const int LockClients = 3;
@@ -30,12 +30,12 @@ internal sealed class GrowthLoad : IAsyncDisposable
         (_cluster, _folder, _seed) = (cluster, folder, seed);
         var silos = cluster.Silos.Select(silo => silo.Http).ToList();
         _log = new HistoryLog(folder, "run");
-        _counters = new CounterWorkload(silos, _log, () => _ended);
+        _counters = new CounterWorkload(silos, _log, () => _ended) { Period = TimeSpan.FromMilliseconds(500) };
 
         // No snapshot spans several databases, so the books are checked at the end only.
         _bank = new BankWorkload(seed, Doors, database: null, () => _ended);
         _lists = new ListWorkload(silos, () => _ended);
-        _subscription = new SubscriptionWorkload(seed, folder, cluster.Redis, () => _ended);
+        _subscription = new SubscriptionWorkload(seed, folder, cluster.Redis, () => _ended) { Calm = TimeSpan.FromSeconds(40) };
         _feed = new FeedReader("reader", silos);
     }
 
@@ -46,7 +46,7 @@ internal sealed class GrowthLoad : IAsyncDisposable
         await _lists.WriteAsync();
         _following = _feed.RunAsync(_reading.Token);
         _work.AddRange(_counters.RunAsync(), _bank.RunAsync(), _lists.RunAsync(), _subscription.RunAsync());
-        _work.Add(new RegisterWorkload(_seed, Doors, _log, () => _ended).RunAsync());
+        _work.Add(new RegisterWorkload(_seed, Doors, _log, () => _ended) { PauseMaxMilliseconds = 300 }.RunAsync());
         _work.AddRange(Enumerable.Range(0, LockClients).Select(LockAsync));
     }
 

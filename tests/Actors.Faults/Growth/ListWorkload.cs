@@ -29,7 +29,7 @@ internal sealed class ListWorkload(IReadOnlyList<HttpClient> silos, Func<bool> e
         {
             await ListAsync(silos[turn % silos.Count]);
             await CountAsync(silos[turn % silos.Count]);
-            await Task.Delay(300, Cancel);
+            await Task.Delay(600, Cancel);
         }
     }
 

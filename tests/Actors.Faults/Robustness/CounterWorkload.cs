@@ -11,9 +11,10 @@ internal sealed class CounterWorkload(IReadOnlyList<HttpClient> fronts, HistoryL
 {
     internal const int Counters = 36;
 
-    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(150);
-
     private readonly ConcurrentQueue<CounterProbe> _probes = [];
+
+    /// <summary>The time between a counter's response and its next addition.</summary>
+    internal TimeSpan Period { get; init; } = TimeSpan.FromMilliseconds(150);
 
     /// <summary>What each request met.</summary>
     internal IReadOnlyCollection<CounterProbe> Probes => _probes;

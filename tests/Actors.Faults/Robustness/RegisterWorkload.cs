@@ -14,6 +14,8 @@ internal sealed class RegisterWorkload(int seed, IReadOnlyList<string> doors, Hi
 
     private long _values;
 
+    internal int PauseMaxMilliseconds { get; init; } = 80;
+
     internal Task RunAsync() => Task.WhenAll(Enumerable.Range(0, Clients).Select(client => Task.Factory.StartNew(
         () => WorkAsync(client), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap()));
 
@@ -28,7 +30,7 @@ internal sealed class RegisterWorkload(int seed, IReadOnlyList<string> doors, Hi
             for (var operation = 0; operation < OperationsEach && !ended(); operation++)
             {
                 seen = await OperateAsync(http, random, name, seen);
-                await Task.Delay(random.Next(10, 80));
+                await Task.Delay(random.Next(10, PauseMaxMilliseconds));
             }
         }
     }

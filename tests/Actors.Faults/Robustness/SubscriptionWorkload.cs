@@ -17,6 +17,9 @@ internal sealed class SubscriptionWorkload(int seed, string folder, string redis
         .. new[] { "follower-0", "follower-1" }.Select(name => new WorkerProcess(SubscriberWorker.Argument, folder, name, seed, [redis])),
     ];
 
+    /// <summary>The least time between two faults of the processes.</summary>
+    internal TimeSpan Calm { get; init; } = TimeSpan.FromSeconds(5);
+
     internal async Task RunAsync()
     {
         await File.WriteAllTextAsync(SubscriberWorker.Cause(folder), "");
@@ -37,7 +40,7 @@ internal sealed class SubscriptionWorkload(int seed, string folder, string redis
                 await worker.ThawAsync(CancellationToken.None);
             }
 
-            await WaitAsync(TimeSpan.FromSeconds(random.Next(5, 15)));
+            await WaitAsync(Calm + TimeSpan.FromSeconds(random.Next(10)));
         }
     }
 
