@@ -133,13 +133,9 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
         // A slot that is on its way would otherwise have no database here until a request asks for it.
         if (!map.IsWhole) _router.RefreshSoon();
-        var wanted = UnitSet.Of(slots);
         foreach (var (database, held) in map.Shares)
         {
-            var units = held.Intersect(wanted);
-            var own = units.WithoutLocks.Union(units.SlotsOfLocks);
-            if (own.IsEmpty) continue;
-            scans.Add(_databases[database].ScanDueAsync(new SlotRange((short)own.Min(), (short)own.Max()), limit, cancellationToken));
+            if (held.Narrow(slots) is { IsEmpty: false } own) scans.Add(_databases[database].ScanDueAsync(own, limit, cancellationToken));
         }
 
         return scans;

@@ -29,7 +29,7 @@ internal sealed class PurgeCheck(IRecordStore store, EntityRegistry entities, Le
         if (store.Growth is { } growth && await store.AskAsync(_ => growth.FindRestAsync(cancellationToken)) is null)
         {
             return new Refusal(
-                ActorsErrorCode.Unavailable,
+                ActorsErrorCode.StoreChangeRefused,
                 "Slots are moving between databases. Nothing was changed. Purge when their plan has ended, or run 'actors store cancel'.");
         }
 

@@ -14,7 +14,8 @@ internal sealed class PostgresSlotHost(PostgresSources sources, GuardedSource re
     private static readonly string Extent =
         $"""
         select e.txid, e.position, e.id, {MoveIndexBuilder.State},
-            (select case when reltuples < 0 then (select count(*) from actors.record) else reltuples::bigint end
+            (select case when reltuples >= 0 then reltuples::bigint
+                else (select count(*) from (select from actors.record limit {RowsPerMove}) r) end
                 from pg_class where oid = 'actors.record'::regclass)
         from (values (1)) one left join (select * from actors.event order by txid desc, position desc limit 1) e on true
         """;

@@ -16,8 +16,8 @@ internal sealed class SlotMover(Func<string, ISlotHost> hostOf)
     internal Task RunAsync(StoreView view, MoveStep step, CancellationToken cancellationToken) => step switch
     {
         Change change => ChangeAsync(view, change),
-        AddIndexes add => AddIndexesAsync(view, add.Member, cancellationToken),
-        DropIndexes drop => hostOf(drop.Member.Id).DropIndexesAsync(cancellationToken),
+        AddIndexes { Member.Id: var id } => IndexAsync(view, id, hostOf(id).AddIndexesAsync(cancellationToken), cancellationToken),
+        DropIndexes { Member.Id: var id } => IndexAsync(view, id, hostOf(id).DropIndexesAsync(cancellationToken), cancellationToken),
         CopyOldReceipts copy => CopyOldReceiptsAsync(view, copy, cancellationToken),
         Begin begin => BeginAsync(view, begin, cancellationToken),
         Copy copy => CopyAsync(view, copy, cancellationToken),
@@ -30,14 +30,13 @@ internal sealed class SlotMover(Func<string, ISlotHost> hostOf)
     internal Task ChangeAsync(StoreView view, Change change)
         => hostOf(change.Member.Id).ChangeAsync(change.Member, change.Next, view.LockOwnersBeside(change.Member.Id));
 
-    private async Task AddIndexesAsync(StoreView view, MemberView member, CancellationToken cancellationToken)
+    private async Task IndexAsync(StoreView view, string id, Task building, CancellationToken cancellationToken)
     {
-        var building = hostOf(member.Id).AddIndexesAsync(cancellationToken);
         var patience = Task.Delay(IndexPatience, TimeProvider.System, cancellationToken);
         if (await Task.WhenAny(building, patience).ConfigureAwait(false) != building)
         {
-            var obstacle = $"The database {member.Id} is building the indexes for moves. This waits for its open transactions "
-                + "(pg_stat_activity), and takes minutes in a large store.";
+            var obstacle = $"The database {id} is building or dropping the indexes for moves. This waits for its open transactions "
+                + "(pg_stat_activity), and can take minutes in a large store.";
             await hostOf(view.Home.Id).SetObstacleAsync(obstacle, cancellationToken).ConfigureAwait(false);
         }
 

@@ -35,8 +35,19 @@ internal sealed partial class StoreGrowth
     internal MoveWorker Worker { get; }
 
     /// <summary>Runs until the silo stops. All silos end overdue pauses, and the mover works off the plan. Two movers are safe.</summary>
-    internal Task RunAsync(Func<bool> isMover, CancellationToken stopping)
-        => CanGrow && _databases.Count > 1 ? Worker.RunAsync(isMover, stopping) : Task.CompletedTask;
+    internal async Task RunAsync(Func<bool> isMover, CancellationToken stopping)
+    {
+        if (!CanGrow) return;
+
+        // A silo with one database has nothing to do, unless it joined just as a plan began. As the mover, it must then report that.
+        for (var changed = _router.Changed; _databases.Count == 1 && !_router.Map.IsBusy; changed = _router.Changed)
+        {
+            await changed.WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (stopping.IsCancellationRequested) return;
+        }
+
+        await Worker.RunAsync(isMover, stopping).ConfigureAwait(false);
+    }
 
     /// <summary>Stores a plan, unless it is a dry run or nothing would move.</summary>
     /// <exception cref="GrowthRefusedException">Nothing was changed.</exception>

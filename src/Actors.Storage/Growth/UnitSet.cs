@@ -79,6 +79,17 @@ internal sealed class UnitSet : IReadOnlyCollection<int>
 
     internal UnitSet Except(UnitSet other) => new([.. _words.Zip(other._words, (own, theirs) => own & ~theirs)]);
 
+    /// <summary>Leaves out the slots at both ends of a range of which the set has neither the records nor the locks.</summary>
+    internal SlotRange Narrow(SlotRange range)
+    {
+        var (first, last) = range;
+        while (first <= last && !Has(first)) first++;
+        while (first <= last && !Has(last)) last--;
+        return new SlotRange(first, last);
+
+        bool Has(short slot) => Contains(slot) || Contains(slot + Slots.Count);
+    }
+
     /// <summary>Returns the ranges of consecutive units, in order.</summary>
     internal IEnumerable<(int First, int Last)> Runs()
     {

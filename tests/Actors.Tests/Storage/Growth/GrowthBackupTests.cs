@@ -1,0 +1,46 @@
+using Actors.Cli.Store;
+using Actors.Storage;
+using Actors.Tests.Backups;
+using Actors.Tests.Support;
+
+namespace Actors.Tests.Storage;
+
+/// <summary>A backup from any step of a move restores a whole store, whose plan continues.</summary>
+public sealed class GrowthBackupTests(SharedPostgres postgres) : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("actors-growth-").FullName;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData(MoveStage.Copying)]
+    [InlineData(MoveStage.Paused)]
+    [InlineData(MoveStage.Given)]
+    internal async Task The_plan_continues_after_a_restore(MoveStage stage)
+    {
+        await using var store = await GrowingStore.CreateAsync(postgres, spares: 2);
+        await Task.WhenAll(Enumerable.Range(0, 200).Select(n => store.Silo.WriteAsync($"k{n}", "written")));
+        await store.PlanAsync(PlanAction.Add, 1);
+        await store.StepUntilAsync((view, _) => view.Home.Layout.Move?.Stage == stage && view[store.Ids[1]].Layout.Move is not null);
+
+        var backup = BackupCommand.Run(StoreLocation.Find(null, [.. store.Addresses]), _folder, TestLocation.Silent);
+        string[] targets = [await postgres.CreateDatabaseAsync(Cancel), await postgres.CreateDatabaseAsync(Cancel)];
+        var location = StoreLocation.Find(null, [.. targets]);
+        await RestoreCommand.RunAsync(Backup.Open(_folder), location, new Recovery(TimeSpan.Zero), TestLocation.Silent);
+        await using var restored = await GrowingStore.OpenAsync(targets);
+        await restored.FinishAsync();
+
+        Assert.Equal(2, backup.Manifest.Databases.Count);
+        Assert.Equal([512, 512], (await restored.Silo.Port.DescribeAsync(Cancel)).Databases.Select(database => database.SlotCount));
+        Assert.Equal(200, await restored.Silo.Store.CountAsync(new RecordQuery { Kind = "entity/thing" }, Cancel));
+        var key = GrowingStore.MovedFirst().First();
+        Assert.True(await restored.Silo.WriteAsync(key, "later") > restored.Silo.EpochOf(key));
+        await Eventually.HoldsAsync(async () =>
+        {
+            var read = await restored.Silo.Store.ReadFeedAsync(FeedCursor.Start, new FeedFilter(KeyPrefix: key), 1000, Cancel);
+            return read.Events.Where(item => item.Event.Key.Key == key).Select(item => item.Event.Type).SequenceEqual(["written", "later"]);
+        });
+    }
+}
