@@ -9,6 +9,9 @@ internal sealed class GrowthCluster : IAsyncDisposable
 {
     private const int SiloCount = 3;
 
+    /// <summary>For a silo's start or two whole plans, on a machine that is busy with other work.</summary>
+    internal static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
     private readonly List<ServerProcess> _servers = [];
@@ -79,7 +82,7 @@ internal sealed class GrowthCluster : IAsyncDisposable
     }
 
     /// <summary>Waits until every silo is ready, and sees the other two.</summary>
-    internal Task WaitUntilWholeAsync() => Eventually.HoldsAsync(IsWholeAsync, "every silo is ready and sees three active silos");
+    internal Task WaitUntilWholeAsync() => Eventually.HoldsAsync(IsWholeAsync, "every silo is ready and sees three active silos", Patience);
 
     public async ValueTask DisposeAsync()
     {

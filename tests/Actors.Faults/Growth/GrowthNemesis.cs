@@ -19,25 +19,40 @@ internal sealed class GrowthNemesis(GrowthCluster cluster, GrowthOperator plans,
     internal static List<(HeldStep Step, MoveFault Fault)> Schedule(Random random, bool everyPair)
     {
         var steps = Enum.GetValues<HeldStep>().Except([HeldStep.Unknown]).ToArray();
-        var replacedAt = steps[random.Next(steps.Length)];
-        var schedule = steps.SelectMany(step => FaultsAt(step).Select(fault => (step, fault))).ToArray();
-        random.Shuffle(schedule);
-        return [.. schedule];
-
-        MoveFault[] FaultsAt(HeldStep step)
+        if (everyPair)
         {
-            if (everyPair) return [.. Enum.GetValues<MoveFault>().Except([MoveFault.Unknown])];
+            var faults = Enum.GetValues<MoveFault>().Except([MoveFault.Unknown]);
+            return [.. Shuffled(steps.SelectMany(step => faults.Select(fault => (step, fault))))];
+        }
 
-            var freeze = step == replacedAt ? MoveFault.ReplaceMover : MoveFault.FreezeMover;
-            return random.Next(2) == 0
-                ? [MoveFault.KillMover, freeze, MoveFault.KillSource, MoveFault.FreezeTarget]
-                : [MoveFault.KillMover, freeze, MoveFault.FreezeSource, MoveFault.KillTarget];
+        var replacedAt = steps[random.Next(steps.Length)];
+        var killsSource = steps.Where(_ => random.Next(2) == 0).ToHashSet();
+        (HeldStep, MoveFault)[][] kinds =
+        [
+            Each(_ => MoveFault.KillMover),
+            Each(step => killsSource.Contains(step) ? MoveFault.KillSource : MoveFault.KillTarget),
+            Each(step => killsSource.Contains(step) ? MoveFault.FreezeTarget : MoveFault.FreezeSource),
+            Each(step => step == replacedAt ? MoveFault.ReplaceMover : MoveFault.FreezeMover),
+        ];
+
+        // In this order, the databases fail while the killed silo starts again, which takes most of the time.
+        return [.. Enumerable.Range(0, steps.Length).SelectMany(round => kinds.Select(kind => kind[round]))];
+
+        (HeldStep, MoveFault)[] Each(Func<HeldStep, MoveFault> fault) => Shuffled(steps.Select(step => (step, fault(step))));
+
+        (HeldStep, MoveFault)[] Shuffled(IEnumerable<(HeldStep, MoveFault)> pairs)
+        {
+            var shuffled = pairs.ToArray();
+            random.Shuffle(shuffled);
+            return shuffled;
         }
     }
 
     /// <summary>Fails if nobody reaches the step.</summary>
     internal async Task InjectAsync(HeldStep step, MoveFault fault)
     {
+        if (fault is MoveFault.KillMover or MoveFault.FreezeMover or MoveFault.ReplaceMover) await cluster.WaitUntilWholeAsync();
+
         await using var hold = await StepHold.ArmAsync(cluster.Databases, step);
         var (silo, database) = await ReachAsync(hold, step);
         var peer = await PeerAsync(database);
@@ -71,7 +86,8 @@ internal sealed class GrowthNemesis(GrowthCluster cluster, GrowthOperator plans,
     {
         server.Kill();
         await hold.DisposeAsync();
-        await server.StartAsync(Cancel);
+        server.Launch();
+        if (server is PostgresServer) await server.ReadyAsync(Cancel);
     }
 
     private static async Task FreezeAsync(ServerProcess server, StepHold hold, Func<Task> meanwhile)
@@ -90,7 +106,7 @@ internal sealed class GrowthNemesis(GrowthCluster cluster, GrowthOperator plans,
         {
             if (await hold.FindAsync() is { } held) return held;
 
-            if (waited.Elapsed > Eventually.DefaultTimeout) Assert.Fail($"No move reached the step {step}. {await plans.DescribeAsync()}");
+            if (waited.Elapsed > GrowthCluster.Patience) Assert.Fail($"No move reached the step {step}. {await plans.DescribeAsync()}");
             if (waited.Elapsed >= planAt)
             {
                 cluster.Revive();

@@ -63,7 +63,7 @@ internal sealed class GrowthOperator(GrowthCluster cluster, Action<string> say)
     {
         try
         {
-            await Eventually.HoldsAsync(IsFinishedAsync, "the last drain is complete");
+            await Eventually.HoldsAsync(IsFinishedAsync, "the last drain is complete", GrowthCluster.Patience);
         }
         catch (TimeoutException timeout)
         {

@@ -31,7 +31,6 @@ public sealed class GrowthTests
         var nemesis = new GrowthNemesis(cluster, plans, Say);
         foreach (var (step, fault) in schedule)
         {
-            await cluster.WaitUntilWholeAsync();
             await load.WaitForServiceAsync();
             await nemesis.InjectAsync(step, fault);
         }
