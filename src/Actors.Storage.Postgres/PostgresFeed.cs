@@ -160,5 +160,6 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Time
         By = reader.GetString(9),
     };
 
-    internal static FeedPosition Position(NpgsqlDataReader reader) => FeedPosition.Of((long)reader.GetFieldValue<ulong>(0), reader.GetInt64(1), reader.GetGuid(2));
+    internal static FeedPosition Position(NpgsqlDataReader reader)
+        => FeedPosition.Of((long)reader.GetFieldValue<ulong>(0), reader.GetInt64(1), reader.GetGuid(2));
 }

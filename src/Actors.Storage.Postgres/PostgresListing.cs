@@ -80,7 +80,8 @@ internal sealed class PostgresListing
     {
         var listing = ForCount(query, hasTagTable);
         var compose = listing.Counted(query, "count(*)", grouping: "");
-        var counting = PostgresPages.ReadAsync(source, listing.PlanOfCount(query), query.Share, compose, row => row.GetInt64(0), cancellationToken);
+        var counting = PostgresPages.ReadAsync(
+            source, listing.PlanOfCount(query), query.Share, compose, row => row.GetInt64(0), cancellationToken);
         return (await counting.ConfigureAwait(false))[0];
     }
 
@@ -106,7 +107,9 @@ internal sealed class PostgresListing
     {
         var limit = query.CountMax is { } max ? $" limit {Number(max)}" : "";
         return filters => Command(
-            $"select {columns} from (select r.kind, r.status from {_from} where {_where}{OwnedRows.And(filters, "r")}{limit}) found {grouping}");
+            $"""
+            select {columns} from (select r.kind, r.status from {_from} where {_where}{OwnedRows.And(filters, "r")}{limit}) found {grouping}
+            """);
     }
 
     private NpgsqlBatchCommand Command(string sql) => Sql.Command(sql, [.. _parameters.Select(parameter => parameter.Clone())]);

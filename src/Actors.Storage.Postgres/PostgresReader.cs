@@ -17,7 +17,8 @@ internal static class PostgresReader
             left join lateral (select * from actors.record r where r.kind = i.kind and r.key = i.key limit 1) r on true
             left join lateral (select * from actors.slot_floor f where r.kind is null and f.kind = i.kind and f.slot = i.slot limit 1) f on true
             """,
-            Sql.Texts([.. keys.Select(key => key.Kind)]), Sql.Texts([.. keys.Select(key => key.Key)]), Sql.Shorts([.. keys.Select(key => key.Slot)]));
+            Sql.Texts([.. keys.Select(key => key.Kind)]), Sql.Texts([.. keys.Select(key => key.Key)]),
+            Sql.Shorts([.. keys.Select(key => key.Slot)]));
 
         async Task<RecordSnapshot[]> ReadAsync(NpgsqlDataReader reader, DatabaseLayout? layout)
         {
@@ -39,9 +40,12 @@ internal static class PostgresReader
     internal static Task<ReceiptSnapshot> ReadReceiptAsync(
         GuardedSource source, RecordKey key, string requestId, CancellationToken cancellationToken)
     {
-        return source.QueryAsync(layout => [Command(layout)], ReadAsync, cancellationToken);
+        return source.QueryAsync(Compose, ReadAsync, cancellationToken);
 
-        NpgsqlBatchCommand Command(DatabaseLayout? layout) => layout?.Holds(key) is false ? throw new LayoutChangedException() : Sql.Command(
+        NpgsqlBatchCommand[] Compose(DatabaseLayout? layout)
+            => layout?.Holds(key) is false ? throw new LayoutChangedException() : [Query()];
+
+        NpgsqlBatchCommand Query() => Sql.Command(
             """
             select x.body_hash, x.reply, r.version from (values (1)) as one
             left join actors.receipt x on x.id = any ($1) and x.expires_at > now()

@@ -15,7 +15,8 @@ internal sealed class PostgresStartIndex(GuardedSource source) : IStartIndex
     {
         var (entries, order) = Entries(query);
         var kinds = await KindsAsync(query, cancellationToken).ConfigureAwait(false);
-        var reading = PostgresPages.ReadAsync(source, PostgresPages.PlanInIndexOrder, query.Records.Share, Compose, Read, cancellationToken);
+        var reading = PostgresPages.ReadAsync(
+            source, PostgresPages.PlanInIndexOrder, query.Records.Share, Compose, Read, cancellationToken);
         return RecordPage.Take(await reading.ConfigureAwait(false), query.Records);
 
         NpgsqlBatchCommand Compose(bool filters)

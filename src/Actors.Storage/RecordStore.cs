@@ -84,7 +84,9 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     public Task MigrateAsync(CancellationToken cancellationToken) => _members.OpenAsync(cancellationToken);
 
     StoreEraser? IRecordStore.Eraser
-        => _databases.All(database => database.Eraser is not null) ? new StoreEraser([.. Members], _cipher, _feed.ForgetRecentEvents) : null;
+        => _databases.All(database => database.Eraser is not null)
+            ? new StoreEraser([.. Members], _cipher, _feed.ForgetRecentEvents)
+            : null;
 
     long IRecordStore.EpochOf(RecordKey key) => _members.EpochOf(key);
 
@@ -123,7 +125,8 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         var read = await _router.AskOwnerAsync(key, AskAsync, cancellationToken).ConfigureAwait(false);
         return read.Receipt is { } receipt ? read with { Receipt = ReceiptMarks.Remove(key, _cipher.Decrypt(key, receipt)) } : read;
 
-        Task<ReceiptSnapshot> AskAsync(int i) => _queries[i].AskAsync(() => _databases[i].ReadReceiptAsync(key, requestId, cancellationToken));
+        Task<ReceiptSnapshot> AskAsync(int i)
+            => _queries[i].AskAsync(() => _databases[i].ReadReceiptAsync(key, requestId, cancellationToken));
     }
 
     public IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanDue(SlotRange slots, int limit, CancellationToken cancellationToken)
@@ -277,7 +280,8 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         }
     }
 
-    private Task<T[]> AskAllAsync<T>(RecordQuery query, Func<IRecordDatabase, RecordQuery, Task<T>> ask, CancellationToken cancellationToken)
+    private Task<T[]> AskAllAsync<T>(
+        RecordQuery query, Func<IRecordDatabase, RecordQuery, Task<T>> ask, CancellationToken cancellationToken)
         => _router.AskSharesAsync(
             (_, i, held) => _queries[i].AskAsync(() => ask(_databases[i], query with { Share = held })), cancellationToken);
 

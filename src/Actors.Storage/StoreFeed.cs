@@ -16,7 +16,11 @@ internal sealed class StoreFeed
     private readonly SecretCipher _cipher;
 
     internal StoreFeed(
-        IReadOnlyList<IRecordDatabase> databases, IReadOnlyList<QueryRoom> queries, SlotRouter router, SecretCipher cipher, TimeProvider time)
+        IReadOnlyList<IRecordDatabase> databases,
+        IReadOnlyList<QueryRoom> queries,
+        SlotRouter router,
+        SecretCipher cipher,
+        TimeProvider time)
     {
         (_databases, _queries, _router, _cipher) = (databases, queries, router, cipher);
         Tails = [.. databases.Select(database => new FeedTail(database, time) { OnPurge = ForgetRecentEvents })];
@@ -48,7 +52,8 @@ internal sealed class StoreFeed
             var (id, database) = (_databases[i].Id, _databases[i]);
             var position = cursor.Positions.GetValueOrDefault(id);
             var page = await Tails[i].TryReadAsync(position, filter, limit, cancellationToken).ConfigureAwait(false)
-                ?? await _queries[i].AskAsync(() => database.ReadFeedAsync(position, filter, limit, cancellationToken)).ConfigureAwait(false);
+                ?? await _queries[i].AskAsync(() => database.ReadFeedAsync(position, filter, limit, cancellationToken))
+                    .ConfigureAwait(false);
             if (page.Gone) return new FeedRead([], after, Gone: true);
 
             // Only now, because the read has brought the layout up to date.
@@ -100,7 +105,8 @@ internal sealed class StoreFeed
         {
             var map = _router.Map;
             SlotRouter.RequireMembers(map);
-            var positions = await Task.WhenAll(map.Members.Select(i => _queries[i].AskAsync(() => query(_databases[i])))).ConfigureAwait(false);
+            var asked = map.Members.Select(i => _queries[i].AskAsync(() => query(_databases[i])));
+            var positions = await Task.WhenAll(asked).ConfigureAwait(false);
             var now = _router.Map;
             if (!now.MemberIds.SequenceEqual(map.MemberIds)) continue;
 
@@ -117,7 +123,8 @@ internal sealed class StoreFeed
 
     private static FeedPosition OrOrigin(FeedPosition position) => position == default ? FeedPosition.Origin : position;
 
-    private FeedPosition? BarrierOf(int database, FeedCursor cursor) => Handovers.BarrierOf(_databases[database].Member?.Host?.Layout, cursor);
+    private FeedPosition? BarrierOf(int database, FeedCursor cursor)
+        => Handovers.BarrierOf(_databases[database].Member?.Host?.Layout, cursor);
 
     private bool NamesStranger(SlotMap map, FeedCursor cursor)
     {

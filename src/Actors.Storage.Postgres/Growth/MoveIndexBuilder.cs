@@ -9,7 +9,8 @@ internal sealed class MoveIndexBuilder(NpgsqlDataSource source)
     internal static readonly string State =
         $"""
         (select case when count(*) = 0 then {(int)MoveIndexes.None}
-            when count(*) filter (where indisvalid) < {MovedTable.All.Count} then {(int)MoveIndexes.Unfinished} else {(int)MoveIndexes.All} end
+            when count(*) filter (where indisvalid) < {MovedTable.All.Count} then {(int)MoveIndexes.Unfinished}
+            else {(int)MoveIndexes.All} end
         from pg_index where indexrelid in ({string.Join(", ", MovedTable.All.Select(table => $"to_regclass('actors.{table.Index}')"))}))
         """;
 
@@ -75,7 +76,8 @@ internal sealed class MoveIndexBuilder(NpgsqlDataSource source)
             await RunAsync(connection, "set idle_session_timeout = 5000", cancellationToken).ConfigureAwait(false);
 
             // Not a waiting lock: a concurrent build would wait for the snapshot of its waiter.
-            while (await RunAsync(connection, $"select pg_try_advisory_lock({AdvisoryLock})", cancellationToken).ConfigureAwait(false) is false)
+            var tryLock = $"select pg_try_advisory_lock({AdvisoryLock})";
+            while (await RunAsync(connection, tryLock, cancellationToken).ConfigureAwait(false) is false)
             {
                 await Task.Delay(Pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
             }

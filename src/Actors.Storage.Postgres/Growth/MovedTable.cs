@@ -47,7 +47,8 @@ internal sealed record MovedTable(string Table, string Name, string Mark, string
     internal string Skip => $"select {Name} {InRange} order by 1 offset $3 limit 1";
 
     /// <summary>The rows with the names $1, as JSON.</summary>
-    internal string Fetch => $"select coalesce(json_agg(r), '[]')::text from (select {Columns} from actors.{Table} where {Name} = any ($1)) r";
+    internal string Fetch
+        => $"select coalesce(json_agg(r), '[]')::text from (select {Columns} from actors.{Table} where {Name} = any ($1)) r";
 
     /// <summary>Stores the rows of the JSON $1.</summary>
     internal string Store =>

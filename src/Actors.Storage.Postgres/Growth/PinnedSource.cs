@@ -35,7 +35,9 @@ internal sealed class PinnedSource(PostgresSources sources, PostgresStorageOptio
     internal Task<int> WriteAsync(MemberView seen, params NpgsqlBatchCommand[] commands)
         => CommitAsync(seen, [CommitGate.Enter(options.CommandTimeout / 2), ServerGuard.Command(seen.Pin), .. commands]);
 
-    /// <summary>Commits statements that have their own guard. The caller cannot cancel, for the reasons of <see cref="CommitConnection"/>.</summary>
+    /// <summary>
+    /// Commits statements that have their own guard. The caller cannot cancel, for the reasons of <see cref="CommitConnection"/>.
+    /// </summary>
     internal Task<int> CommitAsync(MemberView seen, IEnumerable<NpgsqlBatchCommand> commands) => Task.Factory.StartNew(
         () => Commit(seen.Id, commands), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 

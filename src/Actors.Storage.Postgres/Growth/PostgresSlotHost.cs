@@ -120,7 +120,8 @@ internal sealed class PostgresSlotHost(PostgresSources sources, GuardedSource re
     public Task CopyOldReceiptsAsync(CopyJob job, long plan, CancellationToken cancellationToken)
         => CopierOf(job).CopyOldReceiptsAsync(plan, cancellationToken);
 
-    public Task CopyAsync(CopyJob job, UnitSet units, CancellationToken cancellationToken) => CopierOf(job).CopyAsync(units, cancellationToken);
+    public Task CopyAsync(CopyJob job, UnitSet units, CancellationToken cancellationToken)
+        => CopierOf(job).CopyAsync(units, cancellationToken);
 
     public async Task DeleteAsync(MemberView seen, UnitSet units, Pace pace, CancellationToken cancellationToken)
     {

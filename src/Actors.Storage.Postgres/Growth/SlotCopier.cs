@@ -43,7 +43,8 @@ internal sealed class SlotCopier(PinnedSource source, PinnedSource target, CopyJ
                 while (after != end) after = await CopyPageAsync(table, after, end, cancellationToken).ConfigureAwait(false);
             }
 
-            var floors = await ReadJsonAsync(Sql.Command(ReadFloors, Sql.Long(first), Sql.Long(last)), cancellationToken).ConfigureAwait(false);
+            var query = Sql.Command(ReadFloors, Sql.Long(first), Sql.Long(last));
+            var floors = await ReadJsonAsync(query, cancellationToken).ConfigureAwait(false);
             if (floors != "[]") await target.WriteAsync(job.Target, Sql.Command(StoreFloors, Sql.Text(floors))).ConfigureAwait(false);
         }
     }
@@ -113,7 +114,11 @@ internal sealed class SlotCopier(PinnedSource source, PinnedSource target, CopyJ
         }
 
         string[] surplus = [.. present.Select(row => row.Name).Except(wanted.Select(row => row.Name))];
-        if (surplus.Length > 0) await target.WriteAsync(job.Target, Sql.Command(table.DeleteNamed, Sql.Texts(surplus))).ConfigureAwait(false);
+        if (surplus.Length > 0)
+        {
+            await target.WriteAsync(job.Target, Sql.Command(table.DeleteNamed, Sql.Texts(surplus))).ConfigureAwait(false);
+        }
+
         foreach (var names in Batches(wanted.Except(present)))
         {
             var rows = await ReadJsonAsync(Sql.Command(table.Fetch, Sql.Texts(names)), cancellationToken).ConfigureAwait(false);

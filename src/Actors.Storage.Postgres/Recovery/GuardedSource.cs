@@ -87,7 +87,10 @@ internal sealed class GuardedSource(NpgsqlDataSource source, ServerGuard guard)
     }
 
     private async Task<T> RunAsync<T>(
-        NpgsqlConnection connection, NpgsqlBatchCommand[] commands, Func<NpgsqlDataReader, Task<T>> read, CancellationToken cancellationToken)
+        NpgsqlConnection connection,
+        NpgsqlBatchCommand[] commands,
+        Func<NpgsqlDataReader, Task<T>> read,
+        CancellationToken cancellationToken)
     {
         var batch = new NpgsqlBatch();
         await using var disposing = batch.ConfigureAwait(false);

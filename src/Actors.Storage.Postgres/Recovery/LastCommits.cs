@@ -28,7 +28,9 @@ internal sealed class LastCommits
         }
     }
 
-    /// <summary>Whether one is missing. Those that have moved do not count, nor those of other epochs: a recovery has dealt with them.</summary>
+    /// <summary>
+    /// Whether one is missing. Those that have moved do not count, nor those of other epochs: a recovery has dealt with them.
+    /// </summary>
     internal async Task<bool> IsAnyMissingAsync(NpgsqlConnection connection, StoredFacts facts, CancellationToken cancellationToken)
     {
         (RecordKey Key, long Version, long Epoch)[] writes;

@@ -76,7 +76,7 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
         await using var disposing = batch.ConfigureAwait(false);
         foreach (var command in FenceFunction.Describe(held, others)) batch.BatchCommands.Add(command);
         await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
-        await TryAlterAsync(connection, FenceFunction.Replace, "check_fence takes the locks of other databases for stale", cancellationToken)
+        await TryAlterAsync(connection, FenceFunction.Replace, "check_fence does not name other databases", cancellationToken)
             .ConfigureAwait(false);
         await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
     }

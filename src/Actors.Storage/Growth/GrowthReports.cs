@@ -11,7 +11,14 @@ internal sealed record PlannedMove(string From, string To, string Slots, int Slo
 
 /// <summary>How far a plan is. <paramref name="Moved"/> and <paramref name="Total"/> count slots, and slots of locks.</summary>
 internal sealed record PlanStatus(
-    PlanAction Action, string Database, int Moved, int Total, DateTimeOffset StartedAt, bool IsCancelled, string? Obstacle, MoveStatus? Move);
+    PlanAction Action,
+    string Database,
+    int Moved,
+    int Total,
+    DateTimeOffset StartedAt,
+    bool IsCancelled,
+    string? Obstacle,
+    MoveStatus? Move);
 
 /// <summary>The move that is under way.</summary>
 internal sealed record MoveStatus(string From, string To, string Slots, string LockSlots, MoveStage Stage);

@@ -20,7 +20,8 @@ internal static class GrowthRules
 
         if (request is { Action: PlanAction.Drain, Locks: LockMoves.All })
         {
-            throw new GrowthRefusedException(GrowthFault.Invalid, "A drain cannot gather all locks. Use --locks to move those that it has.");
+            throw new GrowthRefusedException(
+                GrowthFault.Invalid, "A drain cannot gather all locks. Use --locks to move those that it has.");
         }
     }
 

@@ -29,7 +29,13 @@ internal static class LayoutChanges
 
     internal static Change Give(MemberView source, MemberView target)
     {
-        var move = source.Layout.Move! with { Stage = MoveStage.Given, Since = source.Now, Epoch = target.Epoch.Number, Last = source.Last };
+        var move = source.Layout.Move! with
+        {
+            Stage = MoveStage.Given,
+            Since = source.Now,
+            Epoch = target.Epoch.Number,
+            Last = source.Last,
+        };
         var setbacks = SetbacksOf(source, move.Plan);
         return new Change(source, source.Layout with
         {

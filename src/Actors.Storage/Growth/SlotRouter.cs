@@ -162,7 +162,8 @@ internal sealed partial class SlotRouter
     {
         try
         {
-            if (_databases[database].Member is { Host: not null } member) await member.RefreshAsync(CancellationToken.None).ConfigureAwait(false);
+            if (_databases[database].Member is not { Host: not null } member) return;
+            await member.RefreshAsync(CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception exception)
         {

@@ -179,7 +179,8 @@ internal sealed partial class StoreGrowth
         var view = new StoreView([home], _router.Map.Roster);
         if (view.Roster.Home != home.Id) throw new LayoutChangedException();
         if (view.Roster.Plan is not { } plan) return false;
-        if (!plan.IsCancelled) await ChangeRosterAsync(view, view.Roster with { Plan = plan with { IsCancelled = true } }).ConfigureAwait(false);
+        if (plan.IsCancelled) return true;
+        await ChangeRosterAsync(view, view.Roster with { Plan = plan with { IsCancelled = true } }).ConfigureAwait(false);
         return true;
     }
 

@@ -53,7 +53,8 @@ internal sealed class StoreViews(IReadOnlyList<IRecordDatabase> databases, SlotR
         var giver = await ReadAsync(source, cancellationToken).ConfigureAwait(false);
         var taker = ReadAsync(target, cancellationToken);
         var patience = giver.Layout.Move?.Stage == MoveStage.Given ? AnswerTimeout : TargetTimeout;
-        await ((Task)taker).WaitAsync(patience, TimeProvider.System, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)taker).WaitAsync(patience, TimeProvider.System, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return new StoreView(taker.IsCompletedSuccessfully ? [giver, await taker.ConfigureAwait(false)] : [giver]);
     }
 }

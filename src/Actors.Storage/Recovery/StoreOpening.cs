@@ -42,7 +42,8 @@ internal sealed partial class StoreOpening(
         router.SetFounders(_founders);
         foreach (var (index, database) in found.Index())
         {
-            if (database.Facts is { Members: null } && IsPlacedFounder(index)) await JoinAsync(index, cancellationToken).ConfigureAwait(false);
+            if (database.Facts is not { Members: null } || !IsPlacedFounder(index)) continue;
+            await JoinAsync(index, cancellationToken).ConfigureAwait(false);
         }
 
         return down;

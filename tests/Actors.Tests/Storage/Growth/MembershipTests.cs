@@ -191,5 +191,8 @@ public sealed class MembershipTests(SharedPostgres postgres)
         => Assert.Contains(cause, (await Assert.ThrowsAsync<GrowthRefusedException>(request)).Message, StringComparison.Ordinal);
 
     private static async Task StopsAsync(string cause, params string[] addresses)
-        => Assert.Contains(cause, (await Assert.ThrowsAsync<ActorsSetupException>(() => OnPostgresAsync(addresses))).Message, StringComparison.Ordinal);
+    {
+        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => OnPostgresAsync(addresses));
+        Assert.Contains(cause, refusal.Message, StringComparison.Ordinal);
+    }
 }

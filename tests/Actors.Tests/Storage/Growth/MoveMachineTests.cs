@@ -93,7 +93,10 @@ public sealed class MoveMachineTests
         }
 
         private void SetPlan(Plan plan)
-            => Assert.True(Apply(LayoutChanges.SetRoster(Fresh.Home, Fresh.Roster with { Version = Fresh.Roster.Version + 1, Plan = plan })));
+        {
+            var roster = Fresh.Roster with { Version = Fresh.Roster.Version + 1, Plan = plan };
+            Assert.True(Apply(LayoutChanges.SetRoster(Fresh.Home, roster)));
+        }
 
         private MemberView View(string id, int age)
             => _history[id][Math.Max(0, _history[id].Count - 1 - age)] with { Now = _now, Indexes = _indexes[id] };

@@ -100,8 +100,11 @@ public sealed class MoveTests(SharedPostgres postgres)
             Assert.Equal(WriteResult.ReceiptExists, await WriteAsync(request));
         }
 
-        async Task<WriteResult> WriteAsync(string request) => await store.Silo.Store.CommitAsync(
-            await store.Silo.DecideAsync(key) with { Receipts = [new(request, Guid.NewGuid(), $"[\"{request}\"]", TimeSpan.FromHours(1))] });
+        async Task<WriteResult> WriteAsync(string request)
+        {
+            var receipt = new NewReceipt(request, Guid.NewGuid(), $"[\"{request}\"]", TimeSpan.FromHours(1));
+            return await store.Silo.Store.CommitAsync(await store.Silo.DecideAsync(key) with { Receipts = [receipt] });
+        }
     }
 
     [Fact]
@@ -130,7 +133,8 @@ public sealed class MoveTests(SharedPostgres postgres)
 
         var all = Things with { Kind = "saga/thing" };
         var starts = new StartQuery(all, [EntryTags.Status], RecordOrder.OldestFirst);
-        var entries = new EntryQuery(all.Kind, index, EntryTags.Values(index), EntryTags.Values(index) + EntryTags.Top) { Limit = 1000, Counts = true };
+        var values = EntryTags.Values(index);
+        var entries = new EntryQuery(all.Kind, index, values, values + EntryTags.Top) { Limit = 1000, Counts = true };
         for (var step = 0; step < 25; step++)
         {
             await store.StepAsync();
@@ -168,11 +172,19 @@ public sealed class MoveTests(SharedPostgres postgres)
         Assert.Equal(WriteResult.Committed, await writer.Store.CommitAsync(write));
         Assert.Equal(2, (await reader.Store.ReadAsync(Key(key), Cancel)).Record!.Version);
         Assert.Equal(["moved"], await follower.EventsAfterAsync(cursor));
+    }
 
-        // Its last commit is no longer in the source, which must not look like a restore.
-        await store.SqlAsync(0, "select pg_terminate_backend(pid) from pg_stat_activity where datname = current_database() and pid <> pg_backend_pid()");
-        await store.Silo.WriteSoonAsync(KeyIn(0));
-        Assert.Equal(0, store.Silo.EpochOf(KeyIn(0)));
+    [Fact]
+    public async Task A_last_commit_that_has_moved_away_is_no_sign_of_a_restore()
+    {
+        await using var store = await GrowingStore.CreateAsync(postgres);
+        await store.Silo.WriteAsync(GrowingStore.MovedFirst().First());
+        await store.RunAsync(PlanAction.Add, 1);
+
+        // As a restart of the server does, another token makes the silo look for its last commits.
+        await store.SqlAsync(0, "insert into actors.meta values ('epoch', '0')");
+
+        Assert.Equal(1, await store.Silo.WriteAsync(KeyIn(0)));
     }
 
     [Theory]

@@ -27,9 +27,11 @@ public sealed class MovedFeatureTests(SharedPostgres postgres)
         foreach (var id in ids)
         {
             await host.Client.Entities.Get<Bell>(id).ExecuteAsync(new Wind(TimeSpan.FromHours(1)), cancellationToken: Cancel);
-            await host.Client.Entities.Get<Bell>($"soon-{id}").ExecuteAsync(new Wind(TimeSpan.FromSeconds(3)), cancellationToken: Cancel);
+            await host.Client.Entities.Get<Bell>($"soon-{id}")
+                .ExecuteAsync(new Wind(TimeSpan.FromSeconds(3)), cancellationToken: Cancel);
             versions[id] = (await records.InsertAsync(RecordKey.Create("grain/cart", id), "{}"))!.Value;
-            await reminders.UpsertRow(new ReminderEntry { GrainId = GrainId.Create("cart", id), ReminderName = "r", Period = TimeSpan.FromDays(1) });
+            var cart = GrainId.Create("cart", id);
+            await reminders.UpsertRow(new ReminderEntry { GrainId = cart, ReminderName = "r", Period = TimeSpan.FromDays(1) });
         }
 
         await store.PlanAsync(PlanAction.Add, 1);
@@ -40,10 +42,16 @@ public sealed class MovedFeatureTests(SharedPostgres postgres)
         var pending = await store.SqlAsync(1, "select count(*) from actors.record where key like 'b%' and due_at > now()");
         Assert.Equal($"{ids.Count(id => Slots.Of(id) >= 512)}", pending);
         Assert.Equal(ids.Length, (await reminders.ReadRows(0, 0)).Reminders.Count);
-        foreach (var (id, version) in versions) Assert.NotNull(await records.UpdateAsync(RecordKey.Create("grain/cart", id), version, "[]"));
+        foreach (var (id, version) in versions)
+        {
+            Assert.NotNull(await records.UpdateAsync(RecordKey.Create("grain/cart", id), version, "[]"));
+        }
 
         async Task<IEnumerable<string>> FindAsync(string where)
-            => (await host.Client.Entities.QueryAsync(new QueryEntities { Type = "bell", Where = where }, Cancel)).Items.Select(one => one.Id);
+        {
+            var page = await host.Client.Entities.QueryAsync(new QueryEntities { Type = "bell", Where = where }, Cancel);
+            return page.Items.Select(bell => bell.Id);
+        }
     }
 
     [Fact]

@@ -24,7 +24,8 @@ public sealed class SafeguardTests(SharedPostgres postgres)
         await using var holder = new NpgsqlConnection(store.Addresses[0] + ";Pooling=false");
         await holder.OpenAsync(Cancel);
         await using var hold = await holder.BeginTransactionAsync(Cancel);
-        await using (var locking = new NpgsqlCommand("select from actors.record for share", holder)) await locking.ExecuteNonQueryAsync(Cancel);
+        await using var locking = new NpgsqlCommand("select from actors.record for share", holder);
+        await locking.ExecuteNonQueryAsync(Cancel);
         var commit = slow.WriteAsync(key, "late");
         const string isWaiting = "select count(*) from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'";
         await Eventually.HoldsAsync(async () => await store.SqlAsync(0, isWaiting) == "1");
