@@ -12,6 +12,7 @@ using Actors.Benchmarks.Pages;
 using Actors.Benchmarks.Queries;
 using Actors.Benchmarks.Reports;
 using Actors.Benchmarks.Sagas;
+using Actors.Benchmarks.Scale;
 using Actors.Benchmarks.Timers;
 using Actors.Benchmarks.Webhooks;
 using Actors.Benchmarks.Writes;
@@ -31,6 +32,7 @@ Console.CancelKeyPress += (_, pressed) =>
 Console.WriteLine(Machine.Describe());
 if (options.Steady > TimeSpan.Zero) await SteadyLoad.RunAsync(options.Steady, interrupted.Token);
 else if (options.Cluster) await ClusterBench.RunAsync(options.Length, interrupted.Token);
+else if (options.Scale) await ScaleBench.RunAsync(options.Length, interrupted.Token);
 else if (options.Node) await RunNodesAsync(interrupted.Token);
 else if (options.Events) await EventLines.RunAsync(options, interrupted.Token);
 else if (options.Memory) return await MemoryBench.RunAsync(interrupted.Token) ? 0 : 1;
