@@ -51,6 +51,12 @@ public sealed class RecordStoreOptions
     public int QueriesMax { get; set; } = 512;
 
     /// <summary>
+    /// Whether a record is activated on a silo that specializes in its database. Commits get fuller, and most calls are forwarded once
+    /// more. Use it in a large cluster whose databases are short of processor time. It has no effect with one database. Default: false.
+    /// </summary>
+    public bool PlaceByDatabase { get; set; }
+
+    /// <summary>
     /// How long no lock, role or partition is granted after a restore, so that the leases that it has lost end first. Use the longest TTL
     /// of your leases. 0 to 24 h. Default: 60 s.
     /// </summary>
