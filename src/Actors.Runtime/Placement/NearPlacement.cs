@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Actors.Records;
+using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Orleans.Metadata;
 using Orleans.Runtime.Placement;
 
@@ -9,22 +11,44 @@ namespace Actors.Placement;
 /// <summary>
 /// Activates a grain on the silo that received the first call for it. A client keeps using that gateway, so its calls need not be
 /// forwarded to another silo. A silo with more than its share of the grains places new ones by the hash of their names.
+/// With <see cref="RecordStoreOptions.PlaceByDatabase"/>, <see cref="DatabasePlacement"/> decides first.
 /// </summary>
 internal sealed class NearPlacement : PlacementStrategy;
 
-internal sealed class NearPlacementDirector(GrainShare share, IServiceProvider services) : IPlacementDirector
+internal sealed class NearPlacementDirector(GrainShare share, IOptions<RecordStoreOptions> options, IServiceProvider services)
+    : IPlacementDirector
 {
     private static readonly HashBasedPlacement ByHash = new();
 
     private readonly IPlacementDirector _byHash = services.GetRequiredKeyedService<IPlacementDirector>(typeof(HashBasedPlacement));
+    private volatile DatabasePlacement? _byDatabase;
 
     public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
     {
         var silos = context.GetCompatibleSilos(target);
         var hinted = IPlacementDirector.GetPlacementHint(target.RequestContextData, silos) is not null;
+        if (!hinted && ChooseByDatabase(target.GrainIdentity, silos) is { } silo) return Task.FromResult(silo);
         return !hinted && !share.IsOver && context.LocalSiloStatus == SiloStatus.Active && silos.Contains(context.LocalSilo)
             ? Task.FromResult(context.LocalSilo)
             : _byHash.OnAddActivation(ByHash, target, context);
+    }
+
+    private SiloAddress? ChooseByDatabase(GrainId grain, SiloAddress[] silos)
+    {
+        if (!options.Value.PlaceByDatabase) return null;
+        var map = services.GetRequiredService<RecordStore>().Map;
+        var placement = _byDatabase;
+        if (placement?.Map != map) _byDatabase = placement = new DatabasePlacement(map);
+        var (kind, key) = GrainIds.RecordOf(grain);
+        try
+        {
+            return placement.Choose(RecordKey.Create(kind, key), silos);
+        }
+        catch (ArgumentException)
+        {
+            // The activation reports the invalid key to the caller, as it does without this setting.
+            return null;
+        }
     }
 }
 
