@@ -15,7 +15,8 @@ internal static class ScaleTables
         commit time = {model.CommitAlone * 1e3:0.00} ms + {model.CommitCrowding * 1e6:0.000} µs x queues x additions/s
         rows = a + e^-a, where a = additions/s / queues x {model.Stretch:0.00} x commit time
         PostgreSQL = {model.DatabasePerRow * 1e6:0} µs + {model.DatabasePerCommit * 1e6:0} µs / rows
-        silos = {model.SiloPerCall * 1e6:0} µs + {model.SiloPerCommit * 1e6:0} µs / rows + {model.SiloPerForward * 1e6:0} µs x forwarded + {model.SiloBase:0.000} s x silos / additions/s
+        silos = {model.SiloPerCall * 1e6:0} µs + {model.SiloPerCommit * 1e6:0} µs / rows
+            + {model.SiloPerForward * 1e6:0} µs x forwarded + {model.SiloBase:0.000} s x silos / additions/s
         connections = {model.ConnectionsPerPair:0.0} x silos x databases
 
         """);
@@ -31,16 +32,18 @@ internal static class ScaleTables
             ("connections", one => one.Connections, model.Connections, "0"),
         ];
         var text = new StringBuilder()
-            .AppendLine(Invariant, $"| silos | databases | placed | additions/s | {string.Join(" | ", figures.Select(figure => figure.Name))} | commit | p50 | cores |")
+            .Append("| silos | databases | placed | additions/s | ")
+            .AppendJoin(" | ", figures.Select(figure => figure.Name))
+            .AppendLine(" | commit | p50 | cores |")
             .AppendLine("|---:|---:|---|---:|---:|---:|---:|---:|---:|---:|---:|");
         foreach (var one in measured)
         {
             var shape = one.Shape;
-            var cells = figures.Select(figure => string.Create(
-                Invariant, $"{figure.Value(one).ToString(figure.Format, Invariant)} ({(figure.Predict(shape) / figure.Value(one)) - 1:+0 %;-0 %;0 %})"));
+            var cells = figures.Select(figure => Cell(figure.Value(one), figure.Predict(shape), figure.Format));
             var cores = (one.SiloCpu + one.DatabaseCpu + one.LoadCpu) * shape.Rate;
-            text.Append(Invariant, $"| {shape.Silos} | {shape.Databases} | {(shape.IsPlaced ? "yes" : "no")} | {shape.Rate:N0} | {string.Join(" | ", cells)} ")
-                .AppendLine(Invariant, $"| {one.CommitTime * 1e3:0.0} ms | {one.Latency * 1e3:0.0} ms | {cores:0.0} |");
+            text.Append(Invariant, $"| {shape.Silos} | {shape.Databases} | {(shape.IsPlaced ? "yes" : "no")} | {shape.Rate:N0} | ")
+                .AppendJoin(" | ", cells)
+                .AppendLine(Invariant, $" | {one.CommitTime * 1e3:0.0} ms | {one.Latency * 1e3:0.0} ms | {cores:0.0} |");
         }
 
         foreach (var figure in figures)
@@ -62,9 +65,13 @@ internal static class ScaleTables
         {
             var placed = near with { IsPlaced = true };
             text.Append(Invariant, $"| {near.Silos} | {near.Databases} | {cluster.SiloLimit(near):N0} | {cluster.DatabaseLimit(near):N0} ")
-                .AppendLine(Invariant, $"| {cluster.SiloLimit(placed):N0} | {cluster.DatabaseLimit(placed):N0} | {cluster.Gain(near):0.00}x |");
+                .Append(Invariant, $"| {cluster.SiloLimit(placed):N0} | {cluster.DatabaseLimit(placed):N0} ")
+                .AppendLine(Invariant, $"| {cluster.Gain(near):0.00}x |");
         }
 
         return text.ToString();
     }
+
+    private static string Cell(double measured, double predicted, string format)
+        => string.Create(Invariant, $"{measured.ToString(format, Invariant)} ({(predicted / measured) - 1:+0 %;-0 %;0 %})");
 }

@@ -6,7 +6,7 @@ internal sealed class LargeCluster(ScaleModel model)
     /// <summary>The cores of each silo and each database.</summary>
     internal const int Cores = 8;
 
-    /// <summary>The longest acceptable time from one commit of a queue to the next, in seconds. A busy database trades it for fuller commits.</summary>
+    /// <summary>The longest acceptable time from one commit of a queue to the next, in seconds. Longer ones are fuller.</summary>
     internal const double Period = 0.01;
 
     /// <summary>The additions per second at which the silos' cores are full.</summary>

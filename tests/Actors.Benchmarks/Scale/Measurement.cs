@@ -17,7 +17,8 @@ internal sealed record Measurement(
     {
         return new Measurement(
             rounds[0].Shape, Median(round => round.Rows), Median(round => round.CommitTime), Median(round => round.SiloCpu),
-            Median(round => round.DatabaseCpu), Median(round => round.LoadCpu), Median(round => round.Connections), Median(round => round.Latency));
+            Median(round => round.DatabaseCpu), Median(round => round.LoadCpu), Median(round => round.Connections),
+            Median(round => round.Latency));
 
         double Median(Func<Measurement, double> figure) => Load.Side.Median([.. rounds.Select(figure)]);
     }

@@ -31,7 +31,7 @@ internal sealed class OfferedLoad
 
     internal long Acknowledged => _acknowledged;
 
-    /// <summary>Activates the counters. Orleans' placement hint puts placed ones where placement by database would.</summary>
+    /// <summary>Activates the counters. Orleans' placement hint puts placed ones where PlaceByDatabase would.</summary>
     internal static async Task<OfferedLoad> StartAsync(ClusterSide side, bool isPlaced, CancellationToken cancellationToken)
     {
         var load = new OfferedLoad(side.Client, isPlaced);

@@ -35,8 +35,8 @@ internal sealed class ScaleBench : IAsyncDisposable
         await using var bench = new ScaleBench(redis);
         while (bench._servers.Count < Sizes[^1])
         {
-            bench._servers.Add(
-                await PostgresServer.TryStartAsync(cancellationToken) ?? throw new InvalidOperationException(ServerBinaries.PostgresMissing));
+            var server = await PostgresServer.TryStartAsync(cancellationToken);
+            bench._servers.Add(server ?? throw new InvalidOperationException(ServerBinaries.PostgresMissing));
         }
 
         var measured = new List<Measurement>();
@@ -64,11 +64,13 @@ internal sealed class ScaleBench : IAsyncDisposable
         Console.WriteLine(ScaleTables.Of(model, fitted));
         Console.WriteLine("Measured, and unknown to the model.");
         Console.WriteLine(ScaleTables.Of(model, [.. measured.Except(fitted)]));
-        Console.WriteLine($"Calculated: additions/s with {LargeCluster.Cores} cores each, and up to {LargeCluster.Period * 1000} ms for a commit.");
-        Console.WriteLine(ScaleTables.Of(new LargeCluster(model), Calculated.Select(size => new Shape(size.Silos, size.Databases, false, 0))));
+        Console.WriteLine($"Calculated additions/s: {LargeCluster.Cores} cores each, commits of up to {LargeCluster.Period * 1000} ms.");
+        var large = Calculated.Select(size => new Shape(size.Silos, size.Databases, IsPlaced: false, Rate: 0));
+        Console.WriteLine(ScaleTables.Of(new LargeCluster(model), large));
     }
 
-    private async Task<IReadOnlyList<Measurement>> RunClusterAsync(int silos, int databases, TimeSpan length, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<Measurement>> RunClusterAsync(
+        int silos, int databases, TimeSpan length, CancellationToken cancellationToken)
     {
         var name = $"scale-{silos}-{databases}";
         var addresses = await Task.WhenAll(_servers.Take(databases).Select(server => server.CreateDatabaseAsync(name, cancellationToken)));
@@ -79,24 +81,27 @@ internal sealed class ScaleBench : IAsyncDisposable
         }
 
         // Otherwise the next cluster would pay for vacuuming them.
-        foreach (var server in _servers.Take(databases)) await server.ExecuteAsync($"drop database \"{name}\" with (force)", cancellationToken);
+        var drop = $"drop database \"{name}\" with (force)";
+        foreach (var server in _servers.Take(databases)) await server.ExecuteAsync(drop, cancellationToken);
         return measured;
     }
 
-    private async Task<IReadOnlyList<Measurement>> RunRoundsAsync(ClusterSide side, int databases, TimeSpan length, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<Measurement>> RunRoundsAsync(
+        ClusterSide side, int databases, TimeSpan length, CancellationToken cancellationToken)
     {
         List<OfferedLoad> loads = [await OfferedLoad.StartAsync(side, isPlaced: false, cancellationToken)];
         if (side.Silos > 1) loads.Add(await OfferedLoad.StartAsync(side, isPlaced: true, cancellationToken));
         var warmUp = TimeSpan.FromSeconds(4);
         foreach (var load in loads) await load.RunAsync(Rates[^1], warmUp / loads.Count);
 
+        var servers = _servers.Take(databases).Select(server => ("PostgreSQL", (ServerProcess)server)).ToList();
         var rounds = new List<Measurement>();
         var commits = await side.ReadCommitsAsync(cancellationToken);
         var turns = Rates.SelectMany(rate => loads.Select(load => (rate, load))).ToList();
         foreach (var (rate, load) in Enumerable.Repeat(turns, Rounds).SelectMany(round => round))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var meter = ProcessorMeter.Start([.. side.Processes, .. _servers.Take(databases).Select(server => ("PostgreSQL", (ServerProcess)server))]);
+            var meter = ProcessorMeter.Start([.. side.Processes, .. servers]);
             var latencies = await load.RunAsync(rate, length);
             var processors = meter.Read().ToLookup(process => process.Name, process => process.Seconds / latencies.Length);
             var before = commits;
@@ -104,12 +109,12 @@ internal sealed class ScaleBench : IAsyncDisposable
             double count = commits.Count - before.Count;
             rounds.Add(new Measurement(
                 new Shape(side.Silos, databases, load.IsPlaced, rate), latencies.Length / count, (commits.Seconds - before.Seconds) / count,
-                processors["silo"].Sum(), processors["PostgreSQL"].Sum(), processors["load"].Sum(), await side.ConnectionsAsync(cancellationToken),
-                latencies.Order().ElementAt(latencies.Length / 2).TotalSeconds));
+                processors["silo"].Sum(), processors["PostgreSQL"].Sum(), processors["load"].Sum(),
+                await side.ConnectionsAsync(cancellationToken), latencies.Order().ElementAt(latencies.Length / 2).TotalSeconds));
         }
 
         var (stored, acknowledged) = (await side.SumAsync(cancellationToken), loads.Sum(load => load.Acknowledged));
-        if (stored != acknowledged) throw new InvalidOperationException($"The counters hold {stored}; {acknowledged} additions were acknowledged.");
+        if (stored != acknowledged) throw new InvalidOperationException($"The counters hold {stored} of {acknowledged} additions.");
         return [.. rounds.GroupBy(round => round.Shape).Select(shape => Measurement.MedianOf([.. shape]))];
     }
 }

@@ -12,7 +12,7 @@ internal sealed class ScaleModel
         _commitTime = LeastSquares.Fit(samples.Select(one => (CommitTerms(one.Shape), one.CommitTime)));
         _database = LeastSquares.Fit(samples.Select(one => (DatabaseTerms(one.Rows), one.DatabaseCpu)));
         _silo = LeastSquares.Fit(samples.Select(one => (SiloTerms(one.Shape, one.Rows), one.SiloCpu)));
-        ConnectionsPerPair = LeastSquares.Fit(samples.Select(one => (new double[] { one.Shape.Silos * one.Shape.Databases }, one.Connections)))[0];
+        ConnectionsPerPair = LeastSquares.Fit(samples.Select(one => (ConnectionTerms(one.Shape), one.Connections)))[0];
         Stretch = Enumerable.Range(100, 100)
             .Select(percent => percent / 100.0)
             .MinBy(stretch => samples.Sum(one => Math.Pow((RowsAt(one.Shape, stretch * one.CommitTime) / one.Rows) - 1, 2)));
@@ -61,6 +61,8 @@ internal sealed class ScaleModel
     internal double Connections(Shape shape) => ConnectionsPerPair * shape.Silos * shape.Databases;
 
     private static double[] CommitTerms(Shape shape) => [1, shape.Queues * shape.Rate];
+
+    private static double[] ConnectionTerms(Shape shape) => [shape.Silos * shape.Databases];
 
     private static double[] DatabaseTerms(double rows) => [1, 1 / rows];
 
