@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -49,7 +50,7 @@ internal sealed class ApiClient(Uri url, CallerToken token, bool curl)
         {
             var body = await response.Content.ReadAsByteArrayAsync(limited.Token).ConfigureAwait(false);
             var json = body.Length == 0 ? null : Parse(body);
-            return new ApiAnswer(json, response.Headers.ETag?.Tag, Address) { Date = response.Headers.Date };
+            return new ApiAnswer(json, response.Headers.ETag?.Tag, Address) { Date = response.Headers.Date, Status = response.StatusCode };
         }
         catch (Exception exception) when (IsFault(exception, cancellationToken))
         {
@@ -111,6 +112,8 @@ internal sealed record ApiAnswer(JsonNode? Json, string? ETag, string Address)
 {
     /// <summary>When it was sent, by the server's clock.</summary>
     internal DateTimeOffset? Date { get; init; }
+
+    internal HttpStatusCode Status { get; init; }
 
     /// <summary>Returns the body, which has this member if it is from an Actors server.</summary>
     /// <exception cref="ApiException">It is from another service.</exception>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using Actors.Cli.Output;
 
 namespace Actors.Cli.Store;
@@ -8,7 +9,7 @@ internal static class ShowCommand
 {
     internal static Command Create(GlobalOptions global)
     {
-        var show = new Command("show", "Shows the databases of a running server, its last backup and its last recovery.");
+        var show = new Command("show", "Shows the databases of a running server with their slots, its plan, backup and recovery.");
         show.SetAction(async (parsed, cancellationToken) =>
         {
             var store = await StoreHealth.ReadAsync(global.Client(parsed), cancellationToken).ConfigureAwait(false);
@@ -18,7 +19,7 @@ internal static class ShowCommand
                 return ExitCodes.NotFound;
             }
 
-            new Printer(global.Json(parsed)).Write(store);
+            new Printer(global.Json(parsed)).Write(global.Json(parsed) ? store : ForPeople(store));
             if (global.Json(parsed)) return ExitCodes.Done;
             foreach (var finding in StoreHealth.Examine(store).Where(finding => finding.Advice is not null))
             {
@@ -28,5 +29,17 @@ internal static class ShowCommand
             return ExitCodes.Done;
         });
         return show;
+    }
+
+    /// <summary>The findings have the obstacle of the plan, with advice.</summary>
+    private static JsonObject ForPeople(JsonNode store)
+    {
+        var shown = store.DeepClone().AsObject();
+        if (store["plan"] is not { } plan) return shown;
+
+        shown["plan"] = PlanText.Progress(plan);
+        shown["planStartedAt"] = plan["startedAt"]?.DeepClone();
+        if (plan["move"] is { } move) shown["moving"] = PlanText.Move(move);
+        return shown;
     }
 }

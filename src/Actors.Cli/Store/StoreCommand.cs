@@ -17,8 +17,13 @@ internal static class StoreCommand
 
     internal static Command Create(GlobalOptions global)
     {
-        var store = new Command("store", "The databases that keep all state: show, back up, restore and import.");
+        var store = new Command("store", "The databases that keep all state: show, add, drain, back up, restore and import.");
         store.Add(ShowCommand.Create(global));
+        store.Add(PlanCommand.Add(global));
+        store.Add(PlanCommand.Drain(global));
+        store.Add(GrowthCommands.Cancel(global));
+        store.Add(GrowthCommands.Remove(global));
+        store.Add(GrowthCommands.Locate(global));
         store.Add(BackupCommand.Create(global));
         store.Add(VerifyCommand.Create(global));
         store.Add(RestoreCommand.Create(global));

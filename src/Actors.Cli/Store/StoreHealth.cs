@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Actors.Cli.Api;
+using Actors.Cli.Output;
 
 namespace Actors.Cli.Store;
 
@@ -27,13 +28,16 @@ internal static class StoreHealth
     {
         var databases = store["databases"]!.AsArray().OfType<JsonNode>().ToList();
         var down = databases.FindAll(database => !database["healthy"]!.GetValue<bool>());
-        foreach (var database in down)
+        var plan = store["plan"];
+        foreach (var database in databases)
         {
-            yield return new Finding(
-                IsGood: false,
-                $"The database '{database["id"]}' is down: {database["fault"]?.ToString().TrimEnd('.')}.",
-                $"Check it. Until it answers, the records of the slots {database["slots"]}, lists and events are unavailable.");
+            var isInPlan = plan is not null && $"{plan["database"]}" == $"{database["id"]}";
+            if (down.Contains(database) && $"{database["role"]}" != "removed") yield return ExamineDown(database);
+            else if (!isInPlan && ExamineRole(database) is { } finding) yield return finding;
         }
+
+        if (store["fault"] is { } fault) yield return new Finding(IsGood: false, $"{fault}", Advice: null);
+        if (plan is not null) yield return ExaminePlan(plan);
 
         if (store["holdSeconds"]!.GetValue<long>() is > 0 and var seconds)
         {
@@ -45,6 +49,44 @@ internal static class StoreHealth
 
         if (down.Count < databases.Count) yield return ExamineBackup(store["backupAgeSeconds"]?.GetValue<long>());
     }
+
+    private static Finding ExamineDown(JsonNode database)
+    {
+        var name = $"{database["id"]}" is { Length: > 0 } id ? $"The database '{id}'" : "A database in the settings";
+        var effect = $"{database["role"]}" switch
+        {
+            "spare" => "It is a spare, so no request needs it.",
+            "drained" => "It is drained, but its events are unavailable until it answers.",
+            _ when $"{database["slots"]}" is { Length: > 0 } slots
+                => $"Until it answers, the records of the slots {slots}, lists and events are unavailable.",
+            _ => "Until it answers, any locks and events that it has are unavailable.",
+        };
+        return new Finding(IsGood: false, $"{name} is down: {database["fault"]?.ToString().TrimEnd('.')}.", $"Check it. {effect}");
+    }
+
+    /// <summary>Returns the next step for a database that is on its way into the store or out of it.</summary>
+    private static Finding? ExamineRole(JsonNode database)
+    {
+        var id = $"{database["id"]}";
+        return $"{database["role"]}" switch
+        {
+            "spare" => Next("is a spare", $"To use it: {Shell.Command("actors store add", id)}"),
+            "drained" => Next("is drained", $"When its events have expired: {Shell.Command("actors store remove", id)}"),
+            "removed" => Next("was removed", "Delete its address from the settings of every silo."),
+            "member" when database["slotCount"]!.GetValue<int>() == 0
+                => Next("has only locks", $"To move them: {Shell.Command("actors store drain --locks", id)}"),
+            _ => null,
+        };
+
+        Finding Next(string state, string advice) => new(IsGood: true, $"The database '{id}' {state}.", advice);
+    }
+
+    private static Finding ExaminePlan(JsonNode plan) => plan["obstacle"] is { } obstacle
+        ? new Finding(
+            IsGood: false,
+            $"The plan to {plan["action"]} '{plan["database"]}' has an obstacle: {$"{obstacle}".TrimEnd('.')}.",
+            "It continues when the cause is gone. To end it: actors store cancel")
+        : new Finding(IsGood: true, PlanText.Progress(plan), Advice: null);
 
     private static Finding ExamineBackup(long? ageSeconds)
     {
