@@ -57,12 +57,31 @@ test('The cluster page leads to the dashboard of Orleans where it is served', as
   await sees(page, 'h1', 'Orleans');
 });
 
+const member = (id, slots) => ({ id, role: 'member', slots, slotCount: 512, lockSlots: slots, lockSlotCount: 512, healthy: true });
+
+test('The cluster page shows the slots and the moves of a plan, and the overview its obstacle', async t => {
+  const spare = { ...member('c3', ''), role: 'spare', slotCount: 0, lockSlotCount: 0 };
+  const move = { from: 'a1', to: 'b2', slots: '448-510', lockSlots: '7', stage: 'copying' };
+  const before = page => respond(page, 'store', 200, {
+    databases: [member('a1', '0-510,700'), member('b2', '511-699,701-1023'), spare], epoch: 0, holdSeconds: 0,
+    plan: { action: 'drain', database: 'a1', moved: 64, total: 576, startedAt: new Date(), obstacle: 'The disk is <b>full</b>.', move },
+  });
+  const page = await open(t, '/cluster', { before });
+  await sees(page, '.store-plan', 'Draining a1: 64 of 576 slots have moved.');
+  await sees(page, '.store-plan', 'Copying slots 448-510 and the locks of slots 7, from a1 to b2.');
+  await sees(page, 'td', '512 0-510, 700');
+  assert.equal(await page.locator('.slot-map .moving').count(), 4);
+  await check(page);
+  await go(page, '/');
+  await sees(page, '.problems li', 'The disk is <b>full</b>.');
+});
+
 test('The overview and the cluster page show the last backup, a hold and a database that is down', async t => {
   const page = await open(t, '/cluster');
   await sees(page, '.store', 'No backup is recorded.');
   const ago = seconds => new Date(Date.now() - seconds * 1000);
   await respond(page, 'store', 200, {
-    databases: [{ id: 'a1', slots: '0-511', healthy: true }, { id: 'b2', slots: '512-1023', healthy: false, fault: 'It did <b>not</b> answer.' }],
+    databases: [member('a1', '0-511'), { ...member('b2', '512-1023'), healthy: false, fault: 'It did <b>not</b> answer.' }],
     epoch: 31e12, recoveredAt: ago(20), holdSeconds: 43, backupAt: ago(30 * 3600), backupAgeSeconds: 30 * 3600,
   });
   await sees(page, '.store', 'Last backup 30 h ago.');

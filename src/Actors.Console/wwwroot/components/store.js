@@ -4,7 +4,29 @@ import { html } from '../lib/ui.js';
 import { Problem } from './feedback.js';
 import { Status } from './status.js';
 
-/** @typedef {{ id: string, slots: string, healthy: boolean, fault?: string | null }} Database */
+/**
+ * @typedef {object} Database
+ * @property {string} id
+ * @property {string} role
+ * @property {string} slots
+ * @property {number} slotCount
+ * @property {string} lockSlots
+ * @property {number} lockSlotCount
+ * @property {boolean} healthy
+ * @property {string | null} [fault]
+ */
+/** @typedef {{ from: string, to: string, slots: string, lockSlots: string, stage: string }} Move */
+/**
+ * @typedef {object} Plan
+ * @property {string} action
+ * @property {string} database
+ * @property {number} moved
+ * @property {number} total
+ * @property {string} startedAt
+ * @property {boolean} cancelled
+ * @property {string | null} [obstacle]
+ * @property {Move | null} [move]
+ */
 /**
  * @typedef {object} Store
  * @property {Database[]} databases
@@ -12,13 +34,20 @@ import { Status } from './status.js';
  * @property {string | null} [recoveredAt]
  * @property {string | null} [backupAt]
  * @property {number | null} [backupAgeSeconds]
+ * @property {Plan | null} [plan]
+ * @property {string | null} [fault]
  */
 /** @typedef {{ title: string, detail: string, since?: string | null }} Finding */
 
 /** A daily backup, and time to finish it. The alert ActorsBackupOld and 'actors doctor' use the same age. */
 const backupAgeMax = 26 * 3600;
 
-export const useStore = () => useData('/v1/store', 5);
+const slotsInAll = 1024;
+
+/** @type {Record<string, string>} */
+const stages = { copying: 'Copying', paused: 'Comparing', given: 'Switching' };
+
+export const useStore = (seconds = 5) => useData('/v1/store', seconds);
 
 /**
  * What needs attention.
@@ -28,8 +57,13 @@ export const useStore = () => useData('/v1/store', 5);
 export function storeFindings(store) {
   if (!store) return [];
   /** @type {Finding[]} */
-  const findings = store.databases.filter(database => !database.healthy)
-    .map(({ id, fault }) => ({ title: `The database ${id} is down`, detail: fault ?? '' }));
+  const findings = store.databases.filter(isDown)
+    .map(({ id, fault }) => ({ title: id ? `The database ${id} is down` : 'A database is down', detail: fault ?? '' }));
+  if (store.fault) findings.push({ title: 'Some slots cannot be used', detail: store.fault });
+  if (store.plan?.obstacle) {
+    findings.push({ title: `The plan to ${store.plan.action} ${store.plan.database} has an obstacle`, detail: store.plan.obstacle });
+  }
+
   if (store.holdSeconds > 0) findings.push({ title: 'The store was restored', detail: holdText(store), since: store.recoveredAt });
   if (isBackupOld(store)) {
     findings.push({ title: 'The last backup is old', detail: "Check the job that runs 'actors store backup'.", since: store.backupAt });
@@ -47,14 +81,14 @@ export function LastBackup({ store }) {
   return store?.databases.some(database => database.healthy) ? 'No backup is recorded.' : null;
 }
 
-/** The databases, the last backup and the last recovery. */
+/** The databases with their slots, the plan, the last backup and the last recovery. */
 export function StoreSection() {
-  const { data: store, problem } = useStore();
+  const { data: store, problem } = useStore(2);
   return html`<div class="second store"><h2>Store</h2>${store && html`<${Facts} store=${store} />`}</div>
     <${Problem} problem=${problem} />
     ${store && html`<div class="scroll"><table>
-      <thead><tr><th>Database</th><th class="w1">Slots</th><th>Status</th></tr></thead>
-      <tbody>${store.databases.map(databaseRow)}</tbody>
+      <thead><tr><th>Database</th><th>Role</th><th class="w1">Slots</th><th class="w2">Slots of locks</th><th>Status</th></tr></thead>
+      <tbody>${store.databases.map(database => html`<${DatabaseRow} database=${database} move=${store.plan?.move} />`)}</tbody>
     </table></div>`}`;
 }
 
@@ -63,14 +97,70 @@ function Facts({ store }) {
   const backup = html`<${LastBackup} store=${store} />`;
   return html`<p>${isBackupOld(store) ? html`<${Status} status="attention">${backup}<//>` : backup}</p>
     ${store.recoveredAt && html`<p>Recovered from a restore <${Since} at=${store.recoveredAt} suffix=" ago" />.</p>`}
-    ${store.holdSeconds > 0 && html`<p><${Status} status="waiting">${holdText(store)}<//></p>`}`;
+    ${store.holdSeconds > 0 && html`<p><${Status} status="waiting">${holdText(store)}<//></p>`}
+    ${store.fault && html`<p><${Status} status="attention">${store.fault}<//></p>`}
+    ${store.plan && html`<${PlanProgress} plan=${store.plan} />`}`;
 }
 
-/** @param {Database} database */
-const databaseRow = ({ id, slots, healthy, fault }) => html`<tr key=${id}>
-  <td class="name plain">${id}</td><td class="w1">${slots}</td>
-  <td class="fault"><${Status} status=${healthy ? 'active' : 'attention'}>${healthy ? 'up' : 'down'}<//> <span class="soft">${fault}</span></td>
-</tr>`;
+/** @param {{ plan: Plan }} props */
+function PlanProgress({ plan }) {
+  const title = `${plan.action === 'drain' ? 'Draining' : 'Adding'} ${plan.database}`;
+  return html`<div class="store-plan">
+    <p><b>${title}</b>${plan.cancelled && ' was cancelled'}: ${plan.moved} of ${plan.total} slots have moved.
+      ${' '}<span class="soft">Started <${Since} at=${plan.startedAt} suffix=" ago" />.</span></p>
+    <progress aria-label=${title} max=${plan.total} value=${plan.moved}></progress>
+    <p class="soft">${plan.move ? moveText(plan.move) : 'No slot is moving at the moment.'}</p>
+    ${plan.obstacle && html`<p><${Status} status="attention">${plan.obstacle}<//></p>`}
+  </div>`;
+}
+
+/** @param {Move} move */
+function moveText({ from, to, slots, lockSlots, stage }) {
+  const parts = [slots && `slots ${spaced(slots)}`, lockSlots && `the locks of slots ${spaced(lockSlots)}`].filter(Boolean);
+  return `${stages[stage] ?? 'Moving'} ${parts.join(' and ')}, from ${from} to ${to}.`;
+}
+
+/** @param {{ database: Database, move?: Move | null }} props */
+function DatabaseRow({ database, move }) {
+  const { id, role, healthy, fault } = database;
+  const moving = move && [move.from, move.to].includes(id) ? move : null;
+  const downStatus = isDown(database) ? 'attention' : 'none';
+  return html`<tr>
+    <td class="name plain">${id || 'unknown'}</td><td>${role}</td>
+    <td class="w1 slots"><${Slots} slots=${database.slots} count=${database.slotCount} moving=${moving?.slots} /></td>
+    <td class="w2 slots"><${Slots} slots=${database.lockSlots} count=${database.lockSlotCount} moving=${moving?.lockSlots} /></td>
+    <td class="fault"><${Status} status=${healthy ? 'active' : downStatus}>${healthy ? 'up' : 'down'}<//>
+      ${' '}<span class="soft">${fault}</span></td>
+  </tr>`;
+}
+
+/**
+ * A map of all slots, with those of one database and those that it is giving or getting.
+ * @param {{ slots: string, count: number, moving?: string }} props
+ */
+const Slots = ({ slots, count, moving = '' }) => html`
+  <svg class="slot-map" viewBox=${`0 0 ${slotsInAll} 1`} preserveAspectRatio="none" aria-hidden="true">
+    ${marks(slots, 'held')}${marks(moving, 'moving')}
+  </svg>
+  ${count} <small>${spaced(slots)}</small>`;
+
+/**
+ * @param {string} slots Such as '0-511,700'.
+ * @param {string} name The class of the marks.
+ */
+const marks = (slots, name) => slots.split(',').filter(Boolean).map(range => {
+  const [first = 0, last = first] = range.split('-').map(Number);
+  return html`<rect class=${name} x=${first} width=${last - first + 1} height="1" />`;
+});
+
+/** @param {string} slots */
+const spaced = slots => slots.replaceAll(',', ', ');
+
+/**
+ * Nothing needs a database that was removed.
+ * @param {Database} database
+ */
+const isDown = database => !database.healthy && database.role !== 'removed';
 
 /** @param {Store} store */
 const isBackupOld = store => (store.backupAgeSeconds ?? 0) > backupAgeMax;
