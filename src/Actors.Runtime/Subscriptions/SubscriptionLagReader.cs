@@ -62,7 +62,7 @@ internal sealed class SubscriptionLagReader(IGrainFactory grains)
                     continue;
                 }
 
-                if (found == 0 && batch.Events is [var first, ..] && (oldest is null || first.At < oldest)) oldest = first.At;
+                oldest = Oldest(oldest, batch);
                 found += batch.Events.Length;
                 events += batch.Events.Length;
                 isEnd = !batch.HasMore;
@@ -84,7 +84,7 @@ internal sealed class SubscriptionLagReader(IGrainFactory grains)
         {
             var batch = await ReadFirstAsync(position, cancellationToken);
             if (batch.Refusal is not null) return DateTimeOffset.UnixEpoch;
-            if (batch.Events is [var first, ..] && (oldest is null || first.At < oldest)) oldest = first.At;
+            oldest = Oldest(oldest, batch);
         }
 
         return oldest;
@@ -93,6 +93,10 @@ internal sealed class SubscriptionLagReader(IGrainFactory grains)
     /// <summary>Whether events were deleted that a lane has not read.</summary>
     internal async Task<bool> HasLostAsync(LaneState lane, CancellationToken cancellationToken)
         => (await ReadFirstAsync(lane.Position, cancellationToken)).Refusal?.Code == ActorsErrorCode.CursorExpired;
+
+    // A batch has the events of one database after those of another, so its first one need not be the oldest.
+    private static DateTimeOffset? Oldest(DateTimeOffset? known, FeedBatch batch)
+        => batch.Events.Select(read => (DateTimeOffset?)read.At).Append(known).Min();
 
     private Task<FeedBatch> ReadFirstAsync(string? position, CancellationToken cancellationToken)
         => Feed.ReadAsync(new ReadFeed { After = position, Limit = 1, PassesLostEvents = true }, cancellationToken);

@@ -1,7 +1,10 @@
 using Actors.Feed;
+using Actors.Storage;
+using Actors.Storage.Memory;
 using Actors.Subscriptions;
 using Actors.Sweeping;
 using Actors.Testing;
+using Actors.Tests.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Subscriptions;
@@ -48,6 +51,28 @@ public sealed class RetentionTests
         async Task<SubscriptionDescription> DescribeAsync() => (await subscriptions.DescribeAsync(Name, Cancel))!;
 
         async Task<int> KeptDaysAsync() => (await host.Services.GetRequiredService<IEventConsumer>().NeedsAsync(Cancel)).Days;
+    }
+
+    [Fact]
+    public async Task The_oldest_event_of_any_database_decides_what_is_kept_and_the_lag()
+    {
+        await using var host = await ActorsTestHost.StartAsync(actors =>
+        {
+            for (var i = 0; i < 2; i++) actors.Services.AddSingleton<IRecordDatabase>(node => new MemoryDatabase(Clock(node)));
+            actors.AddEntity<Note>();
+        });
+        var opened = new OpenSubscription(new EventSelection("entity/note", [], ""), From: null);
+        await host.Client.Subscriptions.OpenAsync(Name, opened, Cancel);
+
+        // The feed has the events of the first database first.
+        await host.Client.Entities.Get<Note>(OpenStore.KeyIn(1)).ExecuteAsync(new Write(1), cancellationToken: Cancel);
+        await host.AdvanceAsync(TimeSpan.FromDays(10));
+        await host.Client.Entities.Get<Note>(OpenStore.KeyIn(0)).ExecuteAsync(new Write(2), cancellationToken: Cancel);
+
+        Assert.Equal(10, (await host.Services.GetRequiredService<IEventConsumer>().NeedsAsync(Cancel)).Days);
+        Assert.Equal(10, (await host.Client.Subscriptions.DescribeAsync(Name, Cancel))!.Lag!.Age.Days);
+
+        static TimeProvider Clock(IServiceProvider node) => node.GetRequiredService<TimeProvider>();
     }
 
     [Fact]
