@@ -47,7 +47,7 @@ internal sealed class StoreFeed
         var events = new List<(StoredEvent, FeedCursor)>();
         var more = false;
         List<int>? held = null;
-        foreach (var i in map.Members)
+        foreach (var i in map.Feeds)
         {
             var (id, database) = (_databases[i].Id, _databases[i]);
             var position = cursor.Positions.GetValueOrDefault(id);
@@ -75,7 +75,7 @@ internal sealed class StoreFeed
         }
 
         more |= held?.Exists(i => !(BarrierOf(i, cursor) <= cursor.Positions.GetValueOrDefault(_databases[i].Id))) is true;
-        more |= !_router.Map.Members.SequenceEqual(map.Members);
+        more |= !_router.Map.Feeds.SequenceEqual(map.Feeds);
         return new FeedRead(events, cursor, Gone: false, more);
     }
 
@@ -84,13 +84,13 @@ internal sealed class StoreFeed
         var changed = _router.Changed;
         var map = _router.Map;
         after = LegacyCursors.Resolve(after, map.Founders);
-        if (map.Members.Any(i => BarrierOf(i, after) is not null))
+        if (map.Feeds.Any(i => BarrierOf(i, after) is not null))
         {
             await Task.Delay(limit < HandoverPause ? limit : HandoverPause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
             return true;
         }
 
-        var tails = map.Members.Select(
+        var tails = map.Feeds.Select(
             i => Tails[i].WaitAsync(after.Positions.GetValueOrDefault(_databases[i].Id), filter, limit, cancellationToken));
 
         // A database can be added meanwhile.
@@ -105,12 +105,12 @@ internal sealed class StoreFeed
         {
             var map = _router.Map;
             SlotRouter.RequireMembers(map);
-            var asked = map.Members.Select(i => _queries[i].AskAsync(() => query(_databases[i])));
+            var asked = map.Feeds.Select(i => _queries[i].AskAsync(() => query(_databases[i])));
             var positions = await Task.WhenAll(asked).ConfigureAwait(false);
             var now = _router.Map;
-            if (!now.MemberIds.SequenceEqual(map.MemberIds)) continue;
+            if (!now.MemberIds.SequenceEqual(map.MemberIds) || !now.Feeds.SequenceEqual(map.Feeds)) continue;
 
-            var named = map.Members.Select(i => _databases[i].Id).Zip(positions, KeyValuePair.Create).Concat(now.Roster?.Removed ?? []);
+            var named = map.Feeds.Select(i => _databases[i].Id).Zip(positions, KeyValuePair.Create).Concat(now.Roster?.Removed ?? []);
             var cursor = named.Aggregate(FeedCursor.Start, (all, one) => all.With(one.Key, OrOrigin(one.Value)));
             return Handovers.Raise(cursor, now.Layouts);
         }
@@ -135,7 +135,7 @@ internal sealed class StoreFeed
     // A failure must not look like a foreign cursor, which would stop a subscription.
     private async Task<SlotMap> RequireLayoutsAsync(SlotMap map, CancellationToken cancellationToken)
     {
-        var members = map.Members.Select(i => _databases[i].Member).OfType<IStoreMember>().Where(member => member.Host is not null);
+        var members = map.Feeds.Select(i => _databases[i].Member).OfType<IStoreMember>().Where(member => member.Host is not null);
         await Task.WhenAll(members.Select(member => member.RefreshAsync(cancellationToken))).ConfigureAwait(false);
         return _router.Map;
     }
@@ -146,7 +146,7 @@ internal sealed class StoreFeed
         var isStart = cursor.Positions.IsEmpty;
         foreach (var id in roster.Members.Concat(roster.Removed.Keys).Except(cursor.Positions.Keys))
         {
-            var wasAddedSince = !isStart && !roster.Founders.Contains(id);
+            var wasAddedSince = map.Unused.Contains(id) || (!isStart && !roster.Founders.Contains(id));
             var oldest = wasAddedSince ? FeedPosition.Origin : await OldestAsync(id).ConfigureAwait(false);
             cursor = cursor.With(id, OrOrigin(oldest));
         }

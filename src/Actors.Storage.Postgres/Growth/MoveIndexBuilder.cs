@@ -51,6 +51,8 @@ internal sealed class MoveIndexBuilder(NpgsqlDataSource source)
     internal Task DropAsync(CancellationToken cancellationToken) => RunAloneAsync(
         async connection =>
         {
+            // The plan has changed the number of rows, on which the next plan's estimate relies.
+            await RunAsync(connection, "analyze actors.record", cancellationToken).ConfigureAwait(false);
             foreach (var table in MovedTable.All) await DropAsync(connection, table, cancellationToken).ConfigureAwait(false);
         },
         cancellationToken);

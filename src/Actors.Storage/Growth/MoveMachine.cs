@@ -31,6 +31,10 @@ internal static class MoveMachine
         .OfType<Change>()
         .FirstOrDefault();
 
+    /// <summary>Returns the next change until no member of the view can give units to another. The plan must be cancelled.</summary>
+    internal static Change? StopMoves(StoreView view)
+        => (Change?)(FirstOf(view, member => Align(view, member)) ?? FirstOf(view, member => DropAbandoned(view, member)));
+
     private static MoveStep? FirstOf(StoreView view, Func<MemberView, MoveStep?> step)
         => view.Members.Select(step).FirstOrDefault(found => found is not null);
 
@@ -143,7 +147,9 @@ internal static class MoveMachine
         var isBusy = view.Members.Any(member => member.Layout is not { Move: null, Remains.IsEmpty: true });
         if (isBusy || !view.IsWhole || Pending(view).Any()) return null;
         if (view.Members.FirstOrDefault(member => member.Indexes != MoveIndexes.None) is { } indexed) return new DropIndexes(indexed);
-        return view.Roster.Plan is null ? null : SetRoster(view.Home, view.Roster with { Version = view.Roster.Version + 1, Plan = null });
+        if (view.Roster is not { Plan: not null } roster) return null;
+        var untried = roster.Untried.RemoveAll(id => !view[id].Layout.Held.IsEmpty);
+        return SetRoster(view.Home, roster with { Version = roster.Version + 1, Plan = null, Untried = untried });
     }
 
     /// <summary>Returns the parts of the plan, with the units that their sources still hold.</summary>

@@ -11,6 +11,9 @@ internal sealed record Roster(long Version, ImmutableArray<string> Founders, Imm
     /// <summary>The databases that were removed, each with the position of its last event.</summary>
     public ImmutableDictionary<string, FeedPosition> Removed { get; init; } = [];
 
+    /// <summary>The added members that had no units at the end of any plan. One that has none now has never had an event.</summary>
+    public ImmutableArray<string> Untried { get; init; } = [];
+
     public Plan? Plan { get; init; }
 
     /// <summary>The member in which the roster is changed, so that two changes compete for one row.</summary>

@@ -36,6 +36,10 @@ internal sealed class SlotMap
         foreach (var (_, held) in Shares) (once, twice) = (once.Union(held), twice.Union(once.Intersect(held)));
         (Unowned, Contested) = (UnitSet.All.Except(once), twice);
 
+        var owners = Shares.Select(share => seats[share.Database].Id);
+        Unused = Roster is not null && Unowned.IsEmpty ? [.. Roster.Untried.Except(owners)] : [];
+        Feeds = [.. Members.Where(position => !Unused.Contains(seats[position].Id))];
+
         Array.Fill(_readers, (short)None);
         Array.Fill(_writers, (short)None);
         foreach (var (database, held) in Shares)
@@ -61,6 +65,12 @@ internal sealed class SlotMap
 
     /// <summary>The ids of the members that are not configured here, or have not answered yet.</summary>
     internal ImmutableArray<string> Missing { get; }
+
+    /// <summary>The ids of the members that have never had a unit. Nothing depends on them yet.</summary>
+    internal ImmutableArray<string> Unused { get; }
+
+    /// <summary>The members that can have events.</summary>
+    internal ImmutableArray<int> Feeds { get; }
 
     /// <summary>The stored layouts of the members, by id.</summary>
     internal ImmutableDictionary<string, DatabaseLayout> Layouts { get; }

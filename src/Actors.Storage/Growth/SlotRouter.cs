@@ -128,10 +128,10 @@ internal sealed partial class SlotRouter
         }
     }
 
-    /// <exception cref="StoreOverloadedException">A member is not available to this process.</exception>
+    /// <exception cref="StoreOverloadedException">A member that is in use is not available to this process.</exception>
     internal static void RequireMembers(SlotMap map)
     {
-        if (map.Missing is not [var missing, ..]) return;
+        if (map.Missing.IsEmpty || map.Missing.Except(map.Unused).FirstOrDefault() is not { } missing) return;
         throw new StoreOverloadedException($"The database {missing} has not answered since this silo started, or is not in its settings.");
     }
 

@@ -149,7 +149,7 @@ internal sealed partial class StoreGrowth
         if (view.Find(subject.Id) is null)
         {
             await ClaimAsync(view, subject, cancellationToken).ConfigureAwait(false);
-            roster = roster with { Members = roster.Members.Add(subject.Id) };
+            roster = roster with { Members = roster.Members.Add(subject.Id), Untried = roster.Untried.Add(subject.Id) };
         }
 
         await ChangeRosterAsync(view, roster).ConfigureAwait(false);
@@ -186,11 +186,16 @@ internal sealed partial class StoreGrowth
 
     private async Task<bool> TryRemoveAsync(string id, CancellationToken cancellationToken)
     {
-        var view = await _views.ReadAsync(cancellationToken).ConfigureAwait(false);
-        if (view.Find(id) is { } leaving)
+        var view = await _views.ReadOthersAsync(id, cancellationToken).ConfigureAwait(false);
+        if (view.Roster.Members.Contains(id))
         {
-            GrowthRules.CheckRemoval(view, leaving);
-            var roster = view.Roster with { Members = view.Roster.Members.Remove(id), Removed = view.Roster.Removed.Add(id, leaving.Last) };
+            (view, var last) = await CheckRemovalAsync(view, id, cancellationToken).ConfigureAwait(false);
+            var roster = view.Roster with
+            {
+                Members = view.Roster.Members.Remove(id),
+                Untried = view.Roster.Untried.Remove(id),
+                Removed = view.Roster.Removed.Add(id, last),
+            };
             await ChangeRosterAsync(view, roster).ConfigureAwait(false);
             LogRemoved(id);
             view = await _views.ReadAsync(cancellationToken).ConfigureAwait(false);
@@ -205,6 +210,29 @@ internal sealed partial class StoreGrowth
         }
 
         return true;
+    }
+
+    /// <summary>Returns the view that allows a removal, and the position of the database's last event.</summary>
+    private async Task<(StoreView View, FeedPosition Last)> CheckRemovalAsync(
+        StoreView others, string id, CancellationToken cancellationToken)
+    {
+        StoreView view;
+        try
+        {
+            view = await _views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (GrowthRefusedException) when (others.Roster.Untried.Contains(id) && others.IsWhole)
+        {
+            // It has failed before its first move, and may never return. The mover needs it, so its work is done here.
+            if (others.Roster.Plan is { IsCancelled: false }) GrowthRules.CheckNoPlan(others);
+            if (MoveMachine.StopMoves(others) is not { } change) return (others, default);
+            await _mover.ChangeAsync(others, change).ConfigureAwait(false);
+            throw new LayoutChangedException();
+        }
+
+        var leaving = view.Find(id) ?? throw new LayoutChangedException();
+        GrowthRules.CheckRemoval(view, leaving);
+        return (view, leaving.Last);
     }
 
     private Task ChangeRosterAsync(StoreView view, Roster roster)

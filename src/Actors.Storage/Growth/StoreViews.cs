@@ -18,12 +18,17 @@ internal sealed class StoreViews(IReadOnlyList<IRecordDatabase> databases, SlotR
 
     /// <summary>Reads all members.</summary>
     /// <exception cref="GrowthRefusedException">One does not answer.</exception>
-    internal async Task<StoreView> ReadAsync(CancellationToken cancellationToken)
+    internal Task<StoreView> ReadAsync(CancellationToken cancellationToken) => ReadOthersAsync(without: "", cancellationToken);
+
+    /// <summary>Reads all members but one, unless that is the only one.</summary>
+    /// <exception cref="GrowthRefusedException">One does not answer.</exception>
+    internal async Task<StoreView> ReadOthersAsync(string without, CancellationToken cancellationToken)
     {
         while (true)
         {
             var ids = router.Map.MemberIds;
-            var members = await Task.WhenAll(ids.Select(id => ReadAsync(id, cancellationToken))).ConfigureAwait(false);
+            var asked = ids.Length > 1 ? ids.Remove(without) : ids;
+            var members = await Task.WhenAll(asked.Select(id => ReadAsync(id, cancellationToken))).ConfigureAwait(false);
 
             // The reads have updated the map. A removed database can be the only one that knows of its removal.
             var view = new StoreView(members, router.Map.Roster);

@@ -113,6 +113,27 @@ public sealed class MembershipTests(SharedPostgres postgres)
     }
 
     [Fact]
+    public async Task A_target_that_dies_before_its_first_move_stops_no_reader_and_can_be_removed()
+    {
+        await using var store = await GrowingStore.CreateAsync(postgres);
+        await store.PlanAsync(PlanAction.Add, 1);
+        await store.StepToAsync(MoveStage.Given);
+        await store.SqlAsync(0, $"drop database {new NpgsqlConnectionStringBuilder(store.Addresses[1]).Database} with (force)");
+
+        var cursor = await store.Silo.Store.FeedEndAsync(Cancel);
+        await store.Silo.WriteAsync(KeyIn(0), "meanwhile");
+        Assert.Equal(["meanwhile"], await store.Silo.EventsAfterAsync(cursor));
+        await RefusedAsync("actors store cancel", () => store.Growth.RemoveAsync(store.Ids[1], Cancel));
+        await store.Growth.CancelAsync(Cancel);
+        await store.Growth.RemoveAsync(store.Ids[1], Cancel);
+        await store.FinishAsync();
+
+        await using var alone = await OnPostgresAsync(store.Addresses[0]);
+        await alone.WriteAsync(GrowingStore.MovedFirst().First(), "later");
+        Assert.Equal(["meanwhile", "later"], await alone.EventsAfterAsync(cursor));
+    }
+
+    [Fact]
     public async Task The_first_database_leaves_after_its_events_and_cursors_notice_what_they_have_missed()
     {
         await using var store = await GrowingStore.CreateAsync(postgres);
