@@ -73,7 +73,7 @@ internal static class StoreHealth
             "spare" => Next("is a spare", $"To use it: {Shell.Command("actors store add", id)}"),
             "drained" => Next("is drained", $"When its events have expired: {Shell.Command("actors store remove", id)}"),
             "removed" => Next("was removed", "Delete its address from the settings of every silo."),
-            "member" when database["slotCount"]!.GetValue<int>() == 0
+            "member" when $"{database["slots"]}".Length == 0 && $"{database["lockSlots"]}".Length > 0
                 => Next("has only locks", $"To move them: {Shell.Command("actors store drain --locks", id)}"),
             _ => null,
         };

@@ -48,7 +48,7 @@ public sealed class PlanWatchTests
     [Theory]
     [InlineData("{'id':'b','role':'spare','healthy':true}", "", "True The database 'b' is a spare.")]
     [InlineData("{'id':'b','role':'removed','healthy':false}", "", "True The database 'b' was removed.")]
-    [InlineData("{'id':'b','role':'member','slotCount':0,'healthy':true}", "", "True The database 'b' has only locks.")]
+    [InlineData("{'id':'b','role':'member','lockSlots':'7','healthy':true}", "", "True The database 'b' has only locks.")]
     [InlineData("{'id':'','role':'unknown','healthy':false,'fault':'No.'}", "", "False A database in the settings is down: No.")]
     [InlineData("{'id':'b','role':'spare','healthy':true}", $"{Running}}}", "True The plan to add 'b' has moved 128 of 512 slots.")]
     [InlineData("{'id':'b','healthy':true}", $"{Running},'obstacle':'Full'}}", "False The plan to add 'b' has an obstacle: Full.")]

@@ -88,7 +88,7 @@ export function StoreSection() {
     <${Problem} problem=${problem} />
     ${store && html`<div class="scroll"><table>
       <thead><tr><th>Database</th><th>Role</th><th class="w1">Slots</th><th class="w2">Slots of locks</th><th>Status</th></tr></thead>
-      <tbody>${store.databases.map(database => html`<${DatabaseRow} database=${database} move=${store.plan?.move} />`)}</tbody>
+      <tbody>${databaseRows(store)}</tbody>
     </table></div>`}`;
 }
 
@@ -120,8 +120,14 @@ function moveText({ from, to, slots, lockSlots, stage }) {
   return `${stages[stage] ?? 'Moving'} ${parts.join(' and ')}, from ${from} to ${to}.`;
 }
 
-/** @param {{ database: Database, move?: Move | null }} props */
-function DatabaseRow({ database, move }) {
+/** @param {Store} store */
+const databaseRows = ({ databases, plan }) => databases.map(database => databaseRow(database, plan?.move));
+
+/**
+ * @param {Database} database
+ * @param {Move | null | undefined} move
+ */
+function databaseRow(database, move) {
   const { id, role, healthy, fault } = database;
   const moving = move && [move.from, move.to].includes(id) ? move : null;
   const downStatus = isDown(database) ? 'attention' : 'none';
