@@ -17,7 +17,7 @@ internal sealed class PostgresBackup : IDisposable
     /// <summary>Connects, and throws unless the databases are one whole store, and pg_dump can read them.</summary>
     internal PostgresBackup(IReadOnlyList<PostgresStorageOptions> databases)
     {
-        using (var all = PostgresLinks.Open(databases)) _members = RequireStore(all);
+        _members = FindMembers(databases);
         _databases = [.. _members.Select(member => databases[member.Position])];
         _readers = PostgresLinks.Open(_databases);
         try
@@ -38,16 +38,11 @@ internal sealed class PostgresBackup : IDisposable
     /// <summary>The number of databases in the backup. Spares and removed databases have nothing to keep.</summary>
     internal int Count => _members.Count;
 
-    /// <summary>Returns the members, and throws unless they are one whole store that this build knows.</summary>
-    internal static List<(int Position, string? Id)> RequireStore(PostgresLinks links)
+    /// <summary>Throws unless the databases are one whole store that this build knows.</summary>
+    internal static void RequireStore(PostgresLinks links)
     {
-        List<Inspected> found = [.. links.Select(Inspect)];
-        var lineup = Lineup.Of(found, canGrow: true);
-        if (lineup.Fault is { } fault) throw new StoreTaskException(StoreTaskFault.Invalid, fault);
-        return [.. found.Select((database, position) => (position, database.Facts!.Id)).Where(IsMember)];
-
-        bool IsMember((int Position, string? Id) database)
-            => lineup.Roster?.Members.Contains(database.Id!) ?? !lineup.Slots[database.Position].IsEmpty;
+        var fault = Lineup.Of([.. links.Select(Inspect)], canGrow: true).Fault;
+        if (fault is not null) throw new StoreTaskException(StoreTaskFault.Invalid, fault);
     }
 
     /// <summary>Names the objects of users that are in the store's schema, and not in its backup.</summary>
@@ -98,6 +93,32 @@ internal sealed class PostgresBackup : IDisposable
     }
 
     public void Dispose() => _readers.Dispose();
+
+    /// <summary>Throws unless the databases have one whole store. The others need not answer.</summary>
+    private static List<(int Position, string? Id)> FindMembers(IReadOnlyList<PostgresStorageOptions> databases)
+    {
+        List<(int Position, Inspected Database)> found = [];
+        StoreTaskException? absence = null;
+        foreach (var (position, database) in databases.Index())
+        {
+            try
+            {
+                using var link = PostgresLink.Open(database.ConnectionString);
+                found.Add((position, Inspect(link)));
+            }
+            catch (StoreTaskException fault) when (fault.Fault is StoreTaskFault.Unavailable or StoreTaskFault.NotFound)
+            {
+                absence ??= fault;
+            }
+        }
+
+        var lineup = found.Count > 0 ? Lineup.Of([.. found.Select(one => one.Database)], canGrow: true) : throw absence!;
+        if (lineup.Fault is { } mismatch) throw absence ?? new StoreTaskException(StoreTaskFault.Invalid, mismatch);
+        return [.. found.Select(one => (one.Position, one.Database.Facts!.Id)).Where(IsMember)];
+
+        bool IsMember((int Position, string? Id) database, int index)
+            => lineup.Roster?.Members.Contains(database.Id!) ?? !lineup.Slots[index].IsEmpty;
+    }
 
     private static int MajorOf(PostgresLink link) => link.Connection.PostgreSqlVersion.Major;
 

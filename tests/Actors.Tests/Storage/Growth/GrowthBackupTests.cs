@@ -1,5 +1,7 @@
 using Actors.Cli.Store;
 using Actors.Storage;
+using Actors.Storage.Backups;
+using Actors.Testing;
 using Actors.Tests.Backups;
 using Actors.Tests.Support;
 
@@ -14,6 +16,18 @@ public sealed class GrowthBackupTests(SharedPostgres postgres) : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
+    [Fact]
+    public async Task A_backup_needs_every_member_and_no_spare()
+    {
+        await using var store = await GrowingStore.CreateAsync(postgres, founders: 2);
+        var away = OpenStore.Through(store.Addresses[2], LoopbackPorts.Next());
+
+        var refusal = Assert.Throws<StoreTaskException>(() => BackUp(store.Addresses[0], away, store.Addresses[2]));
+        var backup = BackUp(store.Addresses[0], store.Addresses[1], away);
+
+        Assert.Equal((StoreTaskFault.Unavailable, 2), (refusal.Fault, backup.Manifest.Databases.Count));
+    }
+
     [Theory]
     [InlineData(MoveStage.Copying)]
     [InlineData(MoveStage.Paused)]
@@ -25,7 +39,7 @@ public sealed class GrowthBackupTests(SharedPostgres postgres) : IDisposable
         await store.PlanAsync(PlanAction.Add, 1);
         await store.StepUntilAsync((view, _) => view.Home.Layout.Move?.Stage == stage && view[store.Ids[1]].Layout.Move is not null);
 
-        var backup = BackupCommand.Run(StoreLocation.Find(null, [.. store.Addresses]), _folder, TestLocation.Silent);
+        var backup = BackUp(store.Addresses);
         string[] targets = [await postgres.CreateDatabaseAsync(Cancel), await postgres.CreateDatabaseAsync(Cancel)];
         var location = StoreLocation.Find(null, [.. targets]);
         await RestoreCommand.RunAsync(Backup.Open(_folder), location, new Recovery(TimeSpan.Zero), TestLocation.Silent);
@@ -43,4 +57,7 @@ public sealed class GrowthBackupTests(SharedPostgres postgres) : IDisposable
             return read.Events.Where(item => item.Event.Key.Key == key).Select(item => item.Event.Type).SequenceEqual(["written", "later"]);
         });
     }
+
+    private Backup BackUp(params string[] addresses)
+        => BackupCommand.Run(StoreLocation.Find(null, [.. addresses]), _folder, TestLocation.Silent);
 }
