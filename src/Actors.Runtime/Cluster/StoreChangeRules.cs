@@ -62,6 +62,7 @@ internal static class StoreChangeRules
                 _ => LockMoves.None,
             },
             PauseMax = change.PauseMaxSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : PlanRequest.DefaultPause,
+            KeepsPause = change.PauseMaxSeconds is null,
             IsDryRun = change.IsDryRun,
         };
 

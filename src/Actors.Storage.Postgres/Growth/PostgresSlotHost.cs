@@ -16,7 +16,12 @@ internal sealed class PostgresSlotHost(PostgresSources sources, GuardedSource re
         select e.txid, e.position, e.id, {MoveIndexBuilder.State},
             (select case when reltuples >= 0 then reltuples::bigint
                 else (select count(*) from (select from actors.record limit {RowsPerMove}) r) end
-                from pg_class where oid = 'actors.record'::regclass)
+                from pg_class where oid = 'actors.record'::regclass),
+            has_schema_privilege('actors', 'create') and not exists (
+                select from pg_class where oid in ('actors.record'::regclass, 'actors.receipt'::regclass)
+                    and not pg_has_role(relowner, 'usage')
+                union all select from pg_proc where oid = to_regprocedure('actors.check_fence(text, bigint)')
+                    and not pg_has_role(proowner, 'usage'))
         from (values (1)) one left join (select * from actors.event order by txid desc, position desc limit 1) e on true
         """;
 
@@ -52,6 +57,7 @@ internal sealed class PostgresSlotHost(PostgresSources sources, GuardedSource re
                 LastEventAt = facts.LastEventAt,
                 Indexes = (MoveIndexes)reader.GetInt32(3),
                 Records = reader.GetInt64(4),
+                MayAlter = reader.GetBoolean(5),
                 Obstacle = facts.Get(MetaKeys.Obstacle),
             };
         }

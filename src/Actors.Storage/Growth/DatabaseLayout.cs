@@ -14,6 +14,9 @@ internal sealed record DatabaseLayout(long Version, UnitSet Held, Roster Roster)
 
     public Move? Move { get; init; }
 
+    /// <summary>The last move that a target has taken over from it, in case the target loses that in a failover.</summary>
+    public Move? LastGiven { get; init; }
+
     /// <summary>Units that it does not hold, and whose rows must still be deleted.</summary>
     public UnitSet Remains { get; init; } = UnitSet.Empty;
 
@@ -66,7 +69,7 @@ internal sealed record Move(long Attempt, bool IsIncoming, string Peer, UnitSet 
     /// <summary>Source: when the stage began, by its clock.</summary>
     public DateTimeOffset Since { get; init; }
 
-    /// <summary>The target's epoch at the last comparison. Null: there was none that counts.</summary>
+    /// <summary>The target's epoch when this stage began. Null: the target has lost its copy.</summary>
     public long? Epoch { get; init; }
 
     /// <summary>Source, when given: no event of the units is after this position.</summary>

@@ -35,6 +35,11 @@ internal static class GrowthRules
             throw Conflict("The store is recovering from a restore. Repeat the request when locks are granted again.");
         }
 
+        if (databases.FirstOrDefault(database => !database.MayAlter) is { } foreign)
+        {
+            throw Conflict($"The silos' role does not own the tables of the database {foreign.Id}. Let them connect as the owner.");
+        }
+
         var (behind, ahead) = (databases.MinBy(database => database.Now)!, databases.MaxBy(database => database.Now)!);
         if (ahead.Now - behind.Now - readIn > ClockDifferenceMax)
         {

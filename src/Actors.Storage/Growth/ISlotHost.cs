@@ -59,6 +59,9 @@ internal sealed record MemberView(string Id, DatabaseLayout Layout, string Pin, 
 
     internal MoveIndexes Indexes { get; init; }
 
+    /// <summary>Whether this process may alter its tables and functions.</summary>
+    internal bool MayAlter { get; init; }
+
     /// <summary>An estimate of the number of its records.</summary>
     internal long Records { get; init; }
 

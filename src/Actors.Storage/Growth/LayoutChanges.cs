@@ -16,7 +16,7 @@ internal static class LayoutChanges
         return new Change(step.Source, layout with { Move = move });
     }
 
-    internal static Change Accept(MemberView source, MemberView target, MoveStage stage, long? epoch = null)
+    internal static Change Accept(MemberView source, MemberView target, MoveStage stage, long? epoch)
     {
         var (units, attempt) = (source.Layout.Move!.Units, source.Layout.Move.Attempt);
         var move = new Move(attempt, IsIncoming: true, source.Id, units, stage) { Epoch = epoch };
@@ -45,9 +45,9 @@ internal static class LayoutChanges
         });
     }
 
-    internal static Change Open(StoreView view, MemberView source, MemberView target)
+    internal static Change Open(StoreView view, MemberView source, Move move, MemberView target)
     {
-        var (move, layout) = (source.Layout.Move!, target.Layout);
+        var layout = target.Layout;
 
         // Every cursor that is still valid has passed the events that were purged.
         var needed = layout.Handovers.Add(new Handover(source.Id, move.Last, target.Last))
@@ -64,7 +64,10 @@ internal static class LayoutChanges
 
     /// <summary>The source's end of a move that the target has taken over.</summary>
     internal static Change Release(MemberView source)
-        => new(source, source.Layout with { Move = null, Remains = source.Layout.Remains.Union(source.Layout.Move!.Units) });
+    {
+        var (layout, move) = (source.Layout, source.Layout.Move!);
+        return new Change(source, layout with { Move = null, LastGiven = move, Remains = layout.Remains.Union(move.Units) });
+    }
 
     /// <summary>The target's end of a move that was abandoned.</summary>
     internal static Change DropCopy(MemberView target)

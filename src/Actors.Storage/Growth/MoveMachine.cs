@@ -16,6 +16,7 @@ internal static class MoveMachine
     /// <summary>Returns null if there is nothing to do now. The view must have all members.</summary>
     internal static MoveStep? Next(StoreView view)
         => FirstOf(view, member => Decided(view, member))
+            ?? FirstOf(view, member => Reopen(view, member))
             ?? FirstOf(view, member => Align(view, member))
             ?? FirstOf(view, member => DropAbandoned(view, member))
             ?? FirstOf(view, member => Index(view, member))
@@ -57,11 +58,22 @@ internal static class MoveMachine
         // In an earlier epoch, the target could repeat numbers that the source has lost.
         if (target is null || target.Epoch.Number < source.Epoch.Number) return null;
         var move = source.Layout.Move!;
-        if (IncomingOf(source, target) is not { Stage: MoveStage.Paused } incoming) return Accept(source, target, MoveStage.Paused);
+        var incoming = IncomingOf(source, target);
+        if (incoming is not { Stage: MoveStage.Paused }) return Accept(source, target, MoveStage.Paused, epoch: null);
 
         // The source has deleted its locks. The recovery has ended their leases.
         var isIntact = incoming.Epoch == target.Epoch.Number && move.Epoch == target.Epoch.Number;
-        return isIntact ? Open(view, source, target) : new Repair(source, move.Units.WithoutLocks, Open(view, source, target));
+        var open = Open(view, source, move, target);
+        return isIntact ? open : new Repair(source, move.Units.WithoutLocks, open);
+    }
+
+    /// <summary>Opens a target again that has failed over to a standby with the whole copy, but without the opening.</summary>
+    private static Change? Reopen(StoreView view, MemberView target)
+    {
+        if (target.Layout.Move is not { IsIncoming: true, Stage: MoveStage.Paused } move || view.Owned.Overlaps(move.Units)) return null;
+        if (view.Find(move.Peer) is not { Layout.LastGiven: { } given } source || given.Attempt != move.Attempt) return null;
+        var wasRecovered = target.Epoch.Number > move.Epoch && target.Epoch.Number >= source.Epoch.Number;
+        return wasRecovered ? Open(view, source, given, target) : null;
     }
 
     private static Change? Align(StoreView view, MemberView member)
@@ -76,9 +88,11 @@ internal static class MoveMachine
             return isWanted || move.Stage == MoveStage.Given ? null : Abandon(member);
         }
 
-        // A view from before the attempt says nothing about it.
         var source = view.Find(move.Peer)?.Layout;
-        var isOver = source is null || (source.Version >= move.Attempt && source.Move?.Attempt != move.Attempt);
+        if (source?.Move?.Attempt == move.Attempt || !view.Owned.Covers(move.Units)) return null;
+
+        // A view from before the attempt says nothing about it, but a source that has failed over can have lost its beginning.
+        var isOver = source is null || source.Version >= move.Attempt || move.Epoch < member.Epoch.Number;
         return isOver ? DropCopy(member) : null;
     }
 
@@ -95,7 +109,8 @@ internal static class MoveMachine
         if (IncomingOf(source, target) is not { } incoming)
         {
             var isFree = target.Layout.Move is null && !target.Layout.HasTaken(source.Id, move.Attempt);
-            return isFree && !target.Layout.Held.Overlaps(move.Units) ? Accept(source, target, MoveStage.Copying) : null;
+            if (!isFree || target.Layout.Held.Overlaps(move.Units)) return null;
+            return Accept(source, target, MoveStage.Copying, target.Epoch.Number);
         }
 
         if (incoming.Stage == MoveStage.Copying)
@@ -112,7 +127,9 @@ internal static class MoveMachine
     {
         var layout = member.Layout;
         var expected = Pending(view).Where(part => part.To == member.Id).Aggregate(UnitSet.Empty, (all, part) => all.Union(part.Units));
-        var unwanted = layout.Remains.Except(expected);
+
+        // After a failover, units can lack an owner. These rows may be all that is left of them.
+        var unwanted = layout.Remains.Except(expected).Intersect(view.Owned);
         if (unwanted.IsEmpty) return null;
         return new Delete(unwanted.Except(layout.Held), new Change(member, layout with { Remains = layout.Remains.Except(unwanted) }));
     }

@@ -49,6 +49,9 @@ internal sealed record PlanRequest(PlanAction Action, string Database)
     public TimeSpan PauseMax { get; init; } = DefaultPause;
 
     internal bool IsDryRun { get; init; }
+
+    /// <summary>Whether the operator has named no pause, so that a running plan keeps its own.</summary>
+    internal bool KeepsPause { get; init; }
 }
 
 /// <summary>What a plan does with its database.</summary>

@@ -109,7 +109,7 @@ internal sealed partial class StoreGrowth
         {
             // The same plan with another pause also tries the slots again that were too large.
             var repeated = running with { Id = view.Roster.Version + 1, Request = Asked(request, request.PauseMax) };
-            var isChange = !request.IsDryRun && repeated.Request != running.Request;
+            var isChange = request is { IsDryRun: false, KeepsPause: false } && repeated.Request != running.Request;
             if (isChange) await ChangeRosterAsync(view, view.Roster with { Plan = repeated }).ConfigureAwait(false);
             return Summarize(all, running, seals: false);
         }
@@ -128,7 +128,8 @@ internal sealed partial class StoreGrowth
         return Summarize(all, plan, seals: view.Roster.Version == 0 && !parts.IsEmpty);
     }
 
-    private static PlanRequest Asked(PlanRequest request, TimeSpan pauseMax) => request with { IsDryRun = false, PauseMax = pauseMax };
+    private static PlanRequest Asked(PlanRequest request, TimeSpan pauseMax)
+        => request with { IsDryRun = false, KeepsPause = false, PauseMax = pauseMax };
 
     private async Task<MemberView> ReadSpareAsync(StoreView view, PlanRequest request, CancellationToken cancellationToken)
     {

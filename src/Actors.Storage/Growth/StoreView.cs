@@ -12,8 +12,10 @@ internal sealed record StoreView(IReadOnlyList<MemberView> Members, Roster? Know
     internal bool IsAligned => Members.All(member => member.Layout.Roster.Version == Roster.Version);
 
     /// <summary>Whether every unit has exactly one owner.</summary>
-    internal bool IsWhole => Members.Sum(member => member.Layout.Held.Count) == UnitSet.Size
-        && Members.Aggregate(UnitSet.Empty, (all, member) => all.Union(member.Layout.Held)).Count == UnitSet.Size;
+    internal bool IsWhole => Members.Sum(member => member.Layout.Held.Count) == UnitSet.Size && Owned.Count == UnitSet.Size;
+
+    /// <summary>The units that have an owner.</summary>
+    internal UnitSet Owned => Members.Aggregate(UnitSet.Empty, (all, member) => all.Union(member.Layout.Held));
 
     /// <summary>Whether nothing moves, and no database has rows of another.</summary>
     internal bool IsAtRest => Roster.Plan is null

@@ -192,6 +192,65 @@ public sealed class MembershipTests(SharedPostgres postgres)
         Assert.Equal(1, (await store.Silo.Store.ReadAsync(Key(key), Cancel)).Record?.Version);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_target_that_has_lost_its_opening_keeps_the_last_copy_and_opens_it_if_it_is_whole(bool isWhole)
+    {
+        await using var store = await GrowingStore.CreateAsync(postgres);
+        var key = GrowingStore.MovedFirst().First();
+        await store.Silo.WriteAsync(key);
+        await store.PlanAsync(PlanAction.Add, 1);
+        var (early, _) = await store.StepUntilAsync((_, step) => isWhole ? step is MoveStep.Complete : step is MoveStep.Copy);
+        await store.StepUntilAsync((_, step) => step is MoveStep.Begin);
+
+        await FailOverAsync(store, 1, early);
+        await store.StepUntilAsync((_, step) => step is null);
+
+        Assert.Equal("1", await store.SqlAsync(1, "select count(*) from actors.record"));
+        Assert.Equal(isWhole, (await store.ViewAsync()).IsAtRest);
+        Assert.Equal(isWhole, (await store.Silo.Port.DescribeAsync(Cancel)).Fault is null);
+    }
+
+    [Fact]
+    public async Task A_source_that_has_lost_the_beginning_of_a_move_begins_again()
+    {
+        await using var store = await GrowingStore.CreateAsync(postgres);
+        await store.PlanAsync(PlanAction.Add, 1);
+        var (early, _) = await store.StepUntilAsync((_, step) => step is MoveStep.Begin);
+        await store.StepUntilAsync((_, step) => step is MoveStep.Copy);
+
+        await FailOverAsync(store, 0, early);
+        await store.FinishAsync();
+
+        Assert.Equal(512, (await store.ViewAsync())[store.Ids[1]].Layout.Held.Count);
+    }
+
+    [Fact]
+    public async Task A_role_that_cannot_alter_one_database_seals_none()
+    {
+        await using var store = await GrowingStore.CreateAsync(postgres);
+        var role = $"guest_{Guid.NewGuid():N}";
+        await store.SqlAsync(1, $"create role {role} login; grant usage on schema actors to {role}");
+        await store.SqlAsync(1, $"grant all on all tables in schema actors to {role}");
+        await using var guest = await GrowingStore.OpenAsync(store.Addresses[0], $"{store.Addresses[1]};Username={role}");
+
+        await RefusedAsync($"does not own the tables of the database {store.Ids[1]}", () => guest.PlanAsync(PlanAction.Add, 1));
+
+        Assert.Null(guest.Silo.Store.Map.Roster);
+    }
+
+    [Fact]
+    public async Task A_repeated_request_without_a_pause_keeps_that_of_the_plan()
+    {
+        await using var store = await GrowingStore.CreateAsync(postgres);
+        await store.PlanAsync(PlanAction.Add, 1);
+
+        await store.Growth.PlanAsync(new PlanRequest(PlanAction.Add, store.Ids[1]) { KeepsPause = true }, Cancel);
+
+        Assert.Equal(PlanRequest.PauseHighest, (await store.ViewAsync()).Roster.Plan!.Request.PauseMax);
+    }
+
     [Fact]
     public async Task Slots_with_two_owners_are_reported_and_not_served()
     {
@@ -203,6 +262,17 @@ public sealed class MembershipTests(SharedPostgres postgres)
         Assert.StartsWith("The slots 512-600 have two databases", (await silo.Port.DescribeAsync(Cancel)).Fault, StringComparison.Ordinal);
         Assert.Equal(SlotMap.None, silo.Store.Map.ReaderOf(Key(GrowingStore.MovedFirst().First())));
         Assert.Equal(1, await silo.WriteAsync(KeyIn(0)));
+    }
+
+    /// <summary>Puts an earlier layout back. The silo takes that for a restore, and recovers the store.</summary>
+    private static async Task FailOverAsync(GrowingStore store, int database, StoreView early)
+    {
+        var layout = early[store.Ids[database]].Layout;
+        await store.SqlAsync(
+            database,
+            $"update actors.meta set value = case key when 'layout' then '{layout.ToText()}' else '{layout.Version}' end "
+            + "where key in ('layout', 'layout_version')");
+        await Eventually.HoldsAsync(async () => (await store.ViewAsync()).Members.All(member => member.Epoch.Number > 0));
     }
 
     private static async Task<IEnumerable<DatabaseRole>> RolesAsync(OpenStore silo)
