@@ -10,6 +10,8 @@ namespace Actors.Benchmarks.Growth;
 internal sealed class GrowthBench(NodeProcess silo, CancellationToken cancellationToken)
 {
     private const string Database = "actors";
+    private const int WarmUpsMin = 4;
+    private const int WarmUpsMax = 8;
 
     private static readonly TimeSpan SamplePeriod = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan StallMax = TimeSpan.FromMinutes(3);
@@ -42,11 +44,12 @@ internal sealed class GrowthBench(NodeProcess silo, CancellationToken cancellati
 
         var bench = new GrowthBench(silo, cancellationToken);
         var writers = new GrowthWriters(silo.Http, cancellationToken);
-        var warmUp = await writers.RunAsync(bench.WaitAsync(length * 6));
+        var warmUp = await bench.WarmUpAsync(writers, length * 2);
         var before = await writers.RunAsync(bench.WaitAsync(length * 3));
         var during = await writers.RunAsync(bench.MoveAsync(id));
         var after = await writers.RunAsync(bench.WaitAsync(length * 2));
-        var failed = warmUp.Failed + before.Failed + during.Failed + after.Failed;
+        GrowthPhase[] phases = [.. warmUp, before, during, after];
+        var failed = phases.Sum(phase => phase.Failed);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"| {entities:N0} | {during.Time.TotalSeconds:0.0} | {before.Rate:N0} | {during.Rate:N0} | {during.Rate / before.Rate:0.00} "
@@ -58,7 +61,7 @@ internal sealed class GrowthBench(NodeProcess silo, CancellationToken cancellati
         if (documents != entities) throw new InvalidOperationException($"The databases have {documents} of {entities} documents.");
 
         var added = await SumAsync(GrowthWriters.Sum);
-        var acknowledged = warmUp.Writes + before.Writes + during.Writes + after.Writes;
+        var acknowledged = phases.Sum(phase => phase.Writes);
         if (added < acknowledged || added > acknowledged + failed)
         {
             throw new InvalidOperationException($"The databases have {added} additions, but {acknowledged} were acknowledged.");
@@ -73,6 +76,18 @@ internal sealed class GrowthBench(NodeProcess silo, CancellationToken cancellati
 
     private static async Task<PostgresServer> StartPostgresAsync(CancellationToken cancellationToken)
         => await PostgresServer.TryStartAsync(cancellationToken) ?? throw new InvalidOperationException(ServerBinaries.PostgresMissing);
+
+    /// <summary>Goes on while the rate rises, because a silo that is still compiling would flatter the move.</summary>
+    private async Task<List<GrowthPhase>> WarmUpAsync(GrowthWriters writers, TimeSpan length)
+    {
+        List<GrowthPhase> phases = [];
+        while (phases.Count < WarmUpsMin || (phases.Count < WarmUpsMax && phases[^1].Rate > phases[^2].Rate * 1.05))
+        {
+            phases.Add(await writers.RunAsync(WaitAsync(length)));
+        }
+
+        return phases;
+    }
 
     private Task<double> WaitAsync(TimeSpan time)
     {
