@@ -14,6 +14,12 @@ internal static class Attachments
     /// </summary>
     internal const string ByThisTransaction = "r.xmin = pg_current_xact_id()::xid and r.updated_at = now()";
 
+    /// <summary>
+    /// True for a receipt <c>x</c> that has not expired. A plain comparison could use the index of expiries. In a plan that was made while
+    /// the table was empty it does, and then reads all receipts.
+    /// </summary>
+    internal const string IsLive = "x.expires_at - now() > interval '0'";
+
     // A subquery instead of a join, so that each row is found by its key whatever size the table had when this was planned.
     private const string Written =
         "(select true from actors.record r where r.kind = i.kind and r.key = i.key and r.version = i.version and " + ByThisTransaction + ")";
@@ -53,7 +59,7 @@ internal static class Attachments
     }
 
     internal static NpgsqlBatchCommand DropExpired((RecordWrite Write, NewReceipt Item)[] receipts)
-        => Sql.Command("delete from actors.receipt where id = any ($1) and expires_at <= now()", Ids(receipts));
+        => Sql.Command($"delete from actors.receipt x where id = any ($1) and not ({IsLive})", Ids(receipts));
 
     private static NpgsqlParameter Ids((RecordWrite Write, NewReceipt Item)[] receipts)
         => Sql.Ids([.. receipts.Select(item => ReceiptId.Of(item.Write.Key, item.Item.RequestId))]);

@@ -103,7 +103,8 @@ internal sealed class Attempt(
             .ToDictionary(owner => owner.Id, owner => owner.Place);
         if (owners.Count == 0) return;
         using var batch = new NpgsqlBatch();
-        batch.BatchCommands.Add(Sql.Command("select id from actors.receipt where id = any ($1) and expires_at > now()", Sql.Ids([.. owners.Keys])));
+        batch.BatchCommands.Add(
+            Sql.Command($"select id from actors.receipt x where id = any ($1) and {Attachments.IsLive}", Sql.Ids([.. owners.Keys])));
         foreach (var id in connection.Run(batch, Ids)) _results[owners[id]] = WriteResult.ReceiptExists;
 
         static List<Guid> Ids(NpgsqlDataReader reader)

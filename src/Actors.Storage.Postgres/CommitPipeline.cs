@@ -249,7 +249,7 @@ internal sealed class CommitPipeline
         Sql.Longs([.. _deletes.Select(i => _writes[i].NewVersion)]));
 
     private const string NoReceipt =
-        "(i.receipts is null or not exists (select from actors.receipt x where x.id = any (i.receipts::uuid[]) and x.expires_at > now()))";
+        $"(i.receipts is null or not exists (select from actors.receipt x where x.id = any (i.receipts::uuid[]) and {Attachments.IsLive}))";
 
     // With a plain equality of the kinds, the planner could scan the primary key and search the writes for each row, which is right
     // while the table is tiny, and keep that plan while it grows. "= any" only allows an index look-up per write, which also keeps the

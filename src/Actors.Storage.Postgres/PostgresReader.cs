@@ -46,9 +46,9 @@ internal static class PostgresReader
             => layout?.Holds(key) is false ? throw new LayoutChangedException() : [Query()];
 
         NpgsqlBatchCommand Query() => Sql.Command(
-            """
+            $"""
             select x.body_hash, x.reply, r.version from (values (1)) as one
-            left join actors.receipt x on x.id = any ($1) and x.expires_at > now()
+            left join actors.receipt x on x.id = any ($1) and {Attachments.IsLive}
             left join actors.record r on r.kind = $2 and r.key = $3
             """,
             Sql.Ids([ReceiptId.Of(key, requestId)]), Sql.Text(key.Kind), Sql.Text(key.Key));
