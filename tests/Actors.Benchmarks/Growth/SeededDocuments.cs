@@ -36,7 +36,8 @@ internal static class SeededDocuments
             await ExecuteAsync(Copy, keys, Array.ConvertAll(keys, Slots.Of));
         }
 
-        await ExecuteAsync("vacuum analyze");
+        // Statistics of the empty tables would be wrong as soon as the writers start.
+        await ExecuteAsync("vacuum analyze actors.record");
         await ExecuteAsync("checkpoint");
 
         async Task ExecuteAsync(string sql, params object[] arguments)
