@@ -42,6 +42,7 @@ internal sealed partial class CanaryExits(GuardedSagaNode node, string[] events)
             if (operations!["get"] is not { } operation) continue;
             var known = operation["parameters"]?.AsArray().Select(parameter => (string)parameter!["name"]!).ToHashSet() ?? [];
             var query = string.Join('&', Most.Where(parameter => known.Contains(parameter.Split('=')[0])));
+            if (template == "/v1/store/location") query = "kind=saga/place-order&key=1";
             foreach (var path in PathsOf(template)) answers.Add($"{path}: {await GetAsync($"{path}?{query}", token)}");
         }
 

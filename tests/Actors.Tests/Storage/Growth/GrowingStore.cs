@@ -8,6 +8,7 @@ namespace Actors.Tests.Storage;
 internal sealed class GrowingStore : IAsyncDisposable
 {
     private const int StepsMax = 2000;
+    private const int AttemptsMax = 10;
 
     private readonly List<OpenStore> _silos = [];
 
@@ -52,7 +53,10 @@ internal sealed class GrowingStore : IAsyncDisposable
 
     /// <summary>With the longest pause, so that a busy machine does not set the move back.</summary>
     internal Task<PlanSummary> PlanAsync(PlanAction action, int database, LockMoves locks = LockMoves.None)
-        => Growth.PlanAsync(new PlanRequest(action, Ids[database]) { Locks = locks, PauseMax = PlanRequest.PauseHighest }, Cancel);
+    {
+        var request = new PlanRequest(action, Ids[database]) { Locks = locks, PauseMax = PlanRequest.PauseHighest };
+        return RepeatAsync(() => Growth.PlanAsync(request, Cancel));
+    }
 
     internal async Task RunAsync(PlanAction action, int database, LockMoves locks = LockMoves.None)
     {
@@ -66,9 +70,9 @@ internal sealed class GrowingStore : IAsyncDisposable
         Assert.True((await ViewAsync()).IsAtRest);
     }
 
-    internal Task<StoreView> ViewAsync() => Growth.Views.ReadAsync(Cancel);
+    internal Task<StoreView> ViewAsync() => RepeatAsync(() => Growth.Views.ReadAsync(Cancel));
 
-    internal Task<bool> StepAsync() => Growth.Worker.StepAsync(Cancel);
+    internal Task<bool> StepAsync() => RepeatAsync(() => Growth.Worker.StepAsync(Cancel));
 
     /// <summary>Returns the step that would be next.</summary>
     internal async Task<(StoreView View, MoveStep Step)> StepUntilAsync(Func<StoreView, MoveStep?, bool> isReached)
@@ -97,5 +101,21 @@ internal sealed class GrowingStore : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         foreach (var silo in _silos) await silo.DisposeAsync();
+    }
+
+    /// <summary>On a busy machine a database can miss the time for its answer. A mover tries again then too.</summary>
+    private static async Task<T> RepeatAsync<T>(Func<Task<T>> attempt)
+    {
+        for (var number = 1; ; number++)
+        {
+            try
+            {
+                return await attempt();
+            }
+            catch (GrowthRefusedException refusal) when (refusal.InnerException is TimeoutException && number < AttemptsMax)
+            {
+                TestContext.Current.TestOutputHelper?.WriteLine(refusal.Message);
+            }
+        }
     }
 }

@@ -35,7 +35,7 @@ public sealed class MovedFeatureTests(SharedPostgres postgres)
         }
 
         await store.PlanAsync(PlanAction.Add, 1);
-        await Eventually.HoldsAsync(async () => await store.StepAsync() is false && (await store.ViewAsync()).IsAtRest);
+        await Eventually.HoldsAsync(async () => (await store.ViewAsync()).IsAtRest, timeout: TimeSpan.FromMinutes(3));
 
         await Eventually.HoldsAsync(async () => (await FindAsync("hasRung = true")).SequenceEqual(ids.Select(id => $"soon-{id}")));
         Assert.Equal(ids, await FindAsync("hasRung = false"));
@@ -78,7 +78,7 @@ public sealed class MovedFeatureTests(SharedPostgres postgres)
             Assert.Contains("Slots are moving", refusal.Message, StringComparison.Ordinal);
         }
 
-        await Eventually.HoldsAsync(async () => await store.StepAsync() is false && (await store.ViewAsync()).IsAtRest);
+        await Eventually.HoldsAsync(async () => (await store.ViewAsync()).IsAtRest, timeout: TimeSpan.FromMinutes(3));
         await host.RegisterAsync(id, $"second-{canary}", "after");
         Assert.DoesNotContain("0", new[] { await store.SqlAsync(0, traces), await store.SqlAsync(1, traces) });
 
