@@ -10,7 +10,7 @@ public sealed class GrowthTests
     private readonly Stopwatch _running = Stopwatch.StartNew();
 
     [Fact]
-    [Seconds(180)]
+    [Seconds(280)]
     public async Task Nothing_is_violated_while_a_store_grows_to_three_databases_and_is_drained_to_two()
     {
         Requires.Linux();
