@@ -33,7 +33,7 @@ public sealed class ActorsClient : IAsyncDisposable, IDisposable
         Sessions = new Sessions.SessionClient(held, time);
         _session = new ClientSessions(
             Sessions, (session, note) => Locks!.ReleaseAsync(note.Subject, note.LeaseId, session), held.SessionTtl, time);
-        Entities = new Entities.EntityClient(calls);
+        Entities = new Entities.EntityClient(calls, time);
         Events = new EventFeed(calls);
         Leaders = new Leaders.LeaderClient(held, time);
         Locks = new Locks.LockClient(held, time, _session);

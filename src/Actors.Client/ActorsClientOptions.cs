@@ -26,6 +26,12 @@ public sealed class ActorsClientOptions
     /// 24 h. Default: 15 s.
     /// </summary>
     public TimeSpan SessionTtl { get; set; } = LeaseRules.TtlDefault;
+
+    /// <summary>
+    /// The memory for the copies of <see cref="Entities.ReadOptions">cached reads</see>, in bytes. A state takes two for each character.
+    /// 4 MB to 64 GB. Default: 16 MB.
+    /// </summary>
+    public long ReadCacheBytesMax { get; set; } = 16 * 1024 * 1024;
 }
 
 internal sealed class ActorsClientOptionsValidator : IValidateOptions<ActorsClientOptions>
@@ -34,5 +40,6 @@ internal sealed class ActorsClientOptionsValidator : IValidateOptions<ActorsClie
         .Range(nameof(options.CallTimeout), options.CallTimeout, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(5))
         .Range(nameof(options.AttemptTimeout), options.AttemptTimeout, TimeSpan.FromMilliseconds(50), TimeSpan.FromMinutes(5))
         .Range(nameof(options.SessionTtl), options.SessionTtl, LeaseRules.TtlMin, LeaseRules.TtlMax)
+        .Range(nameof(options.ReadCacheBytesMax), options.ReadCacheBytesMax, 4L * 1024 * 1024, 64L * 1024 * 1024 * 1024)
         .Result();
 }

@@ -18,10 +18,10 @@ public class ActorsException : Exception
 
     /// <summary>
     /// Whether the same request may succeed later: the service did not respond, is overloaded, waits for a transaction in its
-    /// database, is recovering from a restore, or is building an index.
+    /// database, is recovering from a restore, or is building an index; or a batch has not sent the item.
     /// </summary>
     public bool IsTransient => Code is ActorsErrorCode.Unavailable or ActorsErrorCode.OutcomeUnknown or ActorsErrorCode.Overloaded
-        or ActorsErrorCode.RowHeld or ActorsErrorCode.Recovering or ActorsErrorCode.IndexBuilding;
+        or ActorsErrorCode.RowHeld or ActorsErrorCode.Recovering or ActorsErrorCode.IndexBuilding or ActorsErrorCode.NotAttempted;
 
     /// <summary>
     /// Whether an earlier attempt of the refused call was never answered. It may still arrive and be carried out, so cancel the request

@@ -56,6 +56,8 @@ public static class Problems
         [ActorsErrorCode.AlreadyUndone] = new(409, "The request was undone before it arrived."),
         [ActorsErrorCode.TooManyFences] = new(409, "The entity has too many fences."),
         [ActorsErrorCode.TooManyTimers] = new(409, "The entity has too many timers."),
+        [ActorsErrorCode.VersionAhead] = new(412, "The entity has not reached the required version."),
+        [ActorsErrorCode.NotAttempted] = new(503, "The batch has not sent the item.", Retryable: true),
         [ActorsErrorCode.UnknownSagaDefinition] = new(404, "Unknown saga definition."),
         [ActorsErrorCode.SagaInputDiffers] = new(409, "A saga with this id already exists with different input."),
         [ActorsErrorCode.SagaNotCancellable] = new(409, "The saga can no longer be cancelled."),
@@ -125,7 +127,16 @@ public static class Problems
         }
 
         if (row.Status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden) context.RequestServices.GetRequiredService<CallerRefusals>().Report(context, refusal);
-        var problem = new ProblemBody(
+        var problem = BodyOf(context, refusal, status);
+        if (refusal.Facts.TryGetValue("retryAfterSeconds", out var seconds)) context.Response.Headers.RetryAfter = seconds;
+        context.Response.StatusCode = problem.Status;
+        await context.Response.WriteAsJsonAsync(problem, ActorsJson.Options, ContentType, context.RequestAborted).ConfigureAwait(false);
+    }
+
+    internal static ProblemBody BodyOf(HttpContext context, Refusal refusal, int? status = null)
+    {
+        var row = Table[refusal.Code];
+        return new ProblemBody(
             $"/problems/{WireNames.Of(refusal.Code)}",
             row.Title,
             status ?? row.Status,
@@ -136,9 +147,6 @@ public static class Problems
         {
             Facts = refusal.Facts.ToDictionary(fact => fact.Key, object (fact) => long.TryParse(fact.Value, out var number) ? number : fact.Value),
         };
-        if (refusal.Facts.TryGetValue("retryAfterSeconds", out var seconds)) context.Response.Headers.RetryAfter = seconds;
-        context.Response.StatusCode = status ?? row.Status;
-        await context.Response.WriteAsJsonAsync(problem, ActorsJson.Options, ContentType, context.RequestAborted).ConfigureAwait(false);
     }
 
     private sealed record Row(int Status, string Title, bool Retryable = false);

@@ -14,7 +14,7 @@ internal sealed record BenchOptions
                           or some of its lines: lock-pairs, lock-handoffs, lock-renewals; or
                           lock-security: what tokens and TLS cost; or events; or timers; or webhooks; or sagas, or one of
                           its lines: saga-steps, saga-waits; or pages; or queries; or memory; or backup; or
-                          scale, which needs redis-server too
+                          scale or reads, which need redis-server too
           --records <n>   the size of the large store of pages (default 3000000), or queries or backup (1000000), 60000 to 30000000
           --only growth   adds a second PostgreSQL server under load; takes --records too (default 1000000)
           --no-peers      runs the lines about locks, events or sagas with our side alone, to see where its time goes
@@ -53,6 +53,8 @@ internal sealed record BenchOptions
     internal bool Growth => Only is "growth";
 
     internal bool Queries => Only is "queries";
+
+    internal bool Reads => Only is "reads";
 
     internal bool Memory => Only is "memory";
 
@@ -98,7 +100,7 @@ internal sealed record BenchOptions
             => Parse(rest) is { } options ? options with { Steady = TimeSpan.FromMinutes(minutes) } : null,
         ["--only", "postgres" or "sqlite" or "hot" or "locks" or "lock-pairs" or "lock-handoffs" or "lock-renewals" or "lock-security" or "events"
             or "webhooks" or "sagas" or "saga-steps" or "saga-waits", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
-        ["--only", "pages" or "queries" or "timers" or "memory" or "backup" or "scale", .. var rest]
+        ["--only", "pages" or "queries" or "timers" or "memory" or "backup" or "scale" or "reads", .. var rest]
             => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--records", var text, .. var rest]
             when int.TryParse(text, CultureInfo.InvariantCulture, out var records) && records is >= 60_000 and <= 30_000_000

@@ -39,6 +39,8 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
 
     internal TimeSpan SessionTtl => _options.SessionTtl;
 
+    internal ActorsClientOptions Options => _options;
+
     /// <summary>Returns the grain that owns the record of this kind and key.</summary>
     public TGrain Grain<TGrain>(string kind, string key)
         where TGrain : IAddressable

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Actors.Calls;
 using Actors.Commands;
 using Actors.Entities.Queries;
+using Actors.Entities.Reads;
 using Actors.Records;
 
 namespace Actors.Entities;
@@ -19,7 +20,16 @@ public sealed class EntityClient
 {
     private readonly GrainCalls _calls;
 
-    internal EntityClient(GrainCalls calls) => _calls = calls;
+    internal EntityClient(GrainCalls calls, TimeProvider time)
+    {
+        _calls = calls;
+        Cache = new EntityCache((type, id) => DescribeAsync(type, id, CancellationToken.None), calls.Options.ReadCacheBytesMax, time);
+        Batches = new EntityBatches(calls.Options.CallTimeout, time);
+    }
+
+    internal EntityCache Cache { get; }
+
+    internal EntityBatches Batches { get; }
 
     internal GrainCalls Calls => _calls;
 
@@ -83,6 +93,50 @@ public sealed class EntityClient
         };
     }
 
+    /// <summary>Returns the entity as current as the options require, or null if it does not exist.</summary>
+    /// <param name="type">The entity type, such as "stock".</param>
+    /// <param name="id">The entity's id.</param>
+    /// <param name="options">The version and the age that the caller accepts. Null for a linearizable read.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="EntityRefusedException">The request is invalid, or <see cref="ActorsErrorCode.VersionAhead"/>.</exception>
+    /// <exception cref="ActorsException">No copy fits, and the call failed; see <see cref="ActorsException.Code"/>.</exception>
+    public async Task<EntityDescription?> ReadAsync(
+        string type, string id, ReadOptions? options, CancellationToken cancellationToken = default)
+    {
+        if (options is null) return await DescribeAsync(type, id, cancellationToken).ConfigureAwait(false);
+        if ((Validate(type, id) ?? ReadRequirement.Validate(options)) is { } wrong) throw new EntityRefusedException(type, id, wrong);
+        cancellationToken.ThrowIfCancellationRequested();
+        var requirement = ReadRequirement.Of(options);
+        var reading = requirement.IsLinearizable
+            ? DescribeAsync(type, id, cancellationToken)
+            : Cache.ReadAsync(type, id, requirement, cancellationToken);
+        var entity = await reading.ConfigureAwait(false);
+        return requirement.Check(entity) is { } ahead ? throw new EntityRefusedException(type, id, ahead) : entity;
+    }
+
+    /// <summary>Reads up to 10,000 entities, and returns an outcome for each, in the same order. They are no snapshot.</summary>
+    /// <exception cref="ActorsException">There are too many items. Nothing was read.</exception>
+    public async Task<IReadOnlyList<BatchOutcome<EntityDescription?>>> ReadManyAsync(
+        IEnumerable<BatchRead> reads, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(reads);
+        return await Batches.ReadAsync(Batch.Take(reads), ReadItemAsync, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Executes up to 10,000 commands, and returns an outcome for each, in the same order. They are no transaction. The commands of one
+    /// entity are executed in order.
+    /// </summary>
+    /// <param name="commands">The commands.</param>
+    /// <param name="cancellationToken">Stops the batch. Any of its commands may have been executed.</param>
+    /// <exception cref="ActorsException">There are too many items. Nothing was executed.</exception>
+    public async Task<IReadOnlyList<BatchOutcome<Executed>>> ExecuteManyAsync(
+        IEnumerable<BatchCommand> commands, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(commands);
+        return await Batches.ExecuteAsync(Batch.Take(commands), ExecuteItemAsync, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Cancels a timer of an entity, or retries one that has failed. Handlers set and cancel timers with their results.</summary>
     /// <param name="type">The entity type, such as "stock".</param>
     /// <param name="id">The entity's id.</param>
@@ -144,6 +198,12 @@ public sealed class EntityClient
     /// <summary>Returns the entity types of a silo, with their commands and JSON schemas.</summary>
     public async Task<ImmutableArray<EntityTypeDescription>> ListTypesAsync(CancellationToken cancellationToken = default)
         => (await _calls.ListAsync(attempt => Index().ListTypesAsync(attempt), cancellationToken).ConfigureAwait(false)).Items;
+
+    internal Task<EntityDescription?> ReadItemAsync(BatchRead item, CancellationToken cancellationToken)
+        => ReadAsync(item.Type, item.Id, item.Options, cancellationToken);
+
+    internal Task<Executed> ExecuteItemAsync(BatchCommand item, CancellationToken cancellationToken)
+        => ExecuteAsync(item.Type, item.Id, item.Command, item.Json, item.Options, cancellationToken);
 
     private static Refusal? Validate(string type, string id) => Names.ValidateType("entity type", type) ?? Names.Validate("entity id", id);
 

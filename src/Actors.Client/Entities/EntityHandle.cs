@@ -46,11 +46,14 @@ public sealed class EntityHandle<TEntity> : IEntityHandle<TEntity>
         var json = ActorsJson.WriteRequest(command);
         var name = WireNames.Of(command.GetType());
         var executed = await _entities.ExecuteAsync(TypeName, Id, name, json, options, cancellationToken).ConfigureAwait(false);
-        return new Executed<TReply>(ActorsJson.Read<TReply>(executed.Body), executed.Version, executed.Replayed);
+        return executed.As<TReply>();
     }
 
     Task<EntityDescription?> IEntityHandle<TEntity>.DescribeAsync(CancellationToken cancellationToken)
         => _entities.DescribeAsync(TypeName, Id, cancellationToken);
+
+    Task<EntityDescription?> IEntityHandle<TEntity>.ReadTextAsync(ReadOptions? options, CancellationToken cancellationToken)
+        => _entities.ReadAsync(TypeName, Id, options, cancellationToken);
 }
 
 /// <summary>
@@ -61,6 +64,10 @@ public interface IEntityHandle<out TEntity>
 {
     /// <summary>Returns the entity with its state as JSON text, or null if it does not exist.</summary>
     Task<EntityDescription?> DescribeAsync(CancellationToken cancellationToken);
+
+    // Applications have implemented this interface in their tests. A linearizable read is current enough for all options.
+    internal Task<EntityDescription?> ReadTextAsync(ReadOptions? options, CancellationToken cancellationToken)
+        => DescribeAsync(cancellationToken);
 }
 
 /// <summary>The result of a command.</summary>
@@ -73,4 +80,10 @@ public sealed record Executed<TReply>(TReply Reply, long Version, bool Replayed)
 /// <param name="Body">The reply as JSON text.</param>
 /// <param name="Version">The entity's version after the command.</param>
 /// <param name="Replayed">Whether this is the stored reply of an earlier attempt.</param>
-public sealed record Executed(string Body, long Version, bool Replayed);
+public sealed record Executed(string Body, long Version, bool Replayed)
+{
+    /// <summary>Reads the reply.</summary>
+    /// <typeparam name="TReply">The type of the reply, as in the command's <see cref="ICommand{TTarget, TReply}"/>.</typeparam>
+    /// <exception cref="System.Text.Json.JsonException">The reply does not match <typeparamref name="TReply"/>.</exception>
+    public Executed<TReply> As<TReply>() => new(ActorsJson.Read<TReply>(Body), Version, Replayed);
+}

@@ -24,4 +24,24 @@ public static class EntityHandleExtensions
         ArgumentNullException.ThrowIfNull(entity);
         return (await entity.DescribeAsync(cancellationToken).ConfigureAwait(false))?.As<TState>();
     }
+
+    /// <summary>Returns the entity as current as the options require, or null if it does not exist.</summary>
+    /// <example>
+    /// <code>
+    /// var apple = await client.Entities.Get&lt;Stock&gt;("apple").ReadAsync(new ReadOptions { MaxAge = TimeSpan.FromSeconds(5) });
+    /// </code>
+    /// </example>
+    /// <param name="entity">The entity.</param>
+    /// <param name="options">The version and the age that the caller accepts. Null for a linearizable read.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="EntityRefusedException">The request is invalid, or <see cref="Actors.ActorsErrorCode.VersionAhead"/>.</exception>
+    /// <exception cref="Actors.ActorsException">No copy fits, and the call failed.</exception>
+    /// <exception cref="System.Text.Json.JsonException">The stored state does not match <typeparamref name="TState"/>.</exception>
+    public static async Task<EntityDescription<TState>?> ReadAsync<TState>(
+        this IEntityHandle<Entity<TState>> entity, ReadOptions? options, CancellationToken cancellationToken = default)
+        where TState : class, new()
+    {
+        ArgumentNullException.ThrowIfNull(entity);
+        return (await entity.ReadTextAsync(options, cancellationToken).ConfigureAwait(false))?.As<TState>();
+    }
 }

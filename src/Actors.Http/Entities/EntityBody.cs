@@ -19,7 +19,7 @@ internal sealed record EntityBody(
             entity.Type, entity.Id, entity.Version, entity.State.Length == 0 ? null : Read(entity.State), entity.Tags, entity.UpdatedAt.ToUniversalTime(), entity.ExpiresAt?.ToUniversalTime());
     }
 
-    private static JsonElement Read(string json)
+    internal static JsonElement Read(string json)
     {
         // A document is one level deeper than it was in its request.
         using var state = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = ActorsJson.DepthMax + 1 });

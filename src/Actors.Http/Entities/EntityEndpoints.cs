@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Actors.Entities.Batches;
 using Actors.Entities.Queries;
 using Actors.Requests;
 using Actors.Security;
@@ -24,28 +25,36 @@ internal static class EntityEndpoints
         entities.MapGet("/count", CountAsync).WithName("CountEntities").WithSummary("Counts entities, with the same filters as the list.")
             .ProducesProblems(EntityFilter.Problems);
         entities.MapGet("/{id}", DescribeAsync).WithName("GetEntity").WithSummary("Returns an entity, with its version as ETag.")
-            .Produces(StatusCodes.Status304NotModified).ProducesProblems(ActorsErrorCode.NotFound);
+            .Produces(StatusCodes.Status304NotModified).ProducesProblems(ActorsErrorCode.NotFound, VersionAhead);
         entities.MapPost("/{id}/commands/{command}", ExecuteAsync).WithName("ExecuteCommand")
             .WithSummary("Sends a command to an entity and returns its reply. Send an 'Idempotency-Key' to make it safe to repeat.")
             .Produces<JsonElement>().ProducesProblems(EntityWrite.Problems)
             .ProducesProblems(UnknownCommand, InvalidCommand, StateUnreadable, TooManyTimers);
         entities.MapDocuments();
         entities.MapTimers();
+        v1.MapBatches();
         v1.MapGet("/entity-types", ListTypesAsync).WithName("ListEntityTypes").WithTags("Entities")
             .WithSummary("Lists the entity types with their commands, as JSON schemas.");
     }
 
     /// <summary>Callers who may write entities could otherwise create tokens with more rights than they have, or keys of other services.</summary>
     private static ValueTask<object?> RefuseSecurity(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
-        => SecurityEntities.Contains(context.HttpContext.Request.RouteValues["type"] as string)
-            ? throw new RefusedException(new Refusal(UnknownEntityType, "Tokens and keys are not available as entities. Use /v1/tokens and /v1/services."))
+        => CheckType(context.HttpContext.Request.RouteValues["type"] as string) is { } hidden
+            ? throw new RefusedException(hidden)
             : next(context);
 
+    /// <inheritdoc cref="RefuseSecurity"/>
+    internal static Refusal? CheckType(string? type) => SecurityEntities.Contains(type)
+        ? new Refusal(UnknownEntityType, "Tokens and keys are not available as entities. Use /v1/tokens and /v1/services.")
+        : null;
+
+    internal static Refusal RefuseMissing(string type, string id) => new(ActorsErrorCode.NotFound, $"No {type} '{id}' was found.");
+
     private static async Task<Versioned<EntityBody>> DescribeAsync(
-        ActorsClient actors, string type, string id, IfNoneMatch known, CancellationToken cancellationToken)
-        => await actors.Entities.DescribeAsync(type, id, cancellationToken).ConfigureAwait(false) is { } entity
+        ActorsClient actors, string type, string id, ReadQuery read, IfNoneMatch known, CancellationToken cancellationToken)
+        => await actors.Entities.ReadAsync(type, id, read.Options, cancellationToken).ConfigureAwait(false) is { } entity
             ? new Versioned<EntityBody>(EntityBody.Of(entity), entity.Version, known.Tags)
-            : throw new RefusedException(new Refusal(ActorsErrorCode.NotFound, $"No {type} '{id}' was found."));
+            : throw new RefusedException(RefuseMissing(type, id));
 
     private static async Task<IResult> ExecuteAsync(
         HttpContext http, ActorsClient actors, string type, string id, string command, EntityWrite write, AnyBody body)

@@ -37,7 +37,8 @@ internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, Ca
         var operation = OperationName.Of(context);
         var need = Need.Of(operation, context.Request);
         caller.Enter(context, need);
-        if (operation is not (CallerEndpoints.Describe or CallerEndpoints.SignIn or CallerEndpoints.SignOut) && (need is null || !caller.Can(need)))
+        var isForAll = operation is CallerEndpoints.Describe or CallerEndpoints.SignIn or CallerEndpoints.SignOut;
+        if (!isForAll && !Need.IsCheckedPerItem(operation) && (need is null || !caller.Can(need)))
         {
             await Problems.WriteAsync(context, Refuse(caller, need)).ConfigureAwait(false);
             return;
@@ -74,7 +75,7 @@ internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, Ca
         await handling.ConfigureAwait(false);
     }
 
-    private static Refusal Refuse(Caller caller, Need? need) => new(
+    internal static Refusal Refuse(Caller caller, Need? need) => new(
         ActorsErrorCode.NotAllowed,
         need is null
             ? "Nobody may send this request."

@@ -23,6 +23,9 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
     internal const string Signals = "signals";
     internal const string Subscriptions = "subscriptions";
 
+    internal const string ReadBatch = "ReadBatch";
+    internal const string ExecuteBatch = "ExecuteBatch";
+
     /// <summary>The one table from operation to need. An operation that it lacks is refused to everyone.</summary>
     private static readonly Dictionary<string, Func<HttpRequest, Need>> Table = new(StringComparer.Ordinal)
     {
@@ -146,6 +149,9 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
 
     /// <summary>Returns what a request needs, or null if nobody may send it.</summary>
     internal static Need? Of(string operation, HttpRequest request) => Table.TryGetValue(operation, out var need) ? need(request) : null;
+
+    /// <summary>Whether the names are in the body, so that the endpoint checks the right for each item itself.</summary>
+    internal static bool IsCheckedPerItem(string operation) => operation is ReadBatch or ExecuteBatch;
 
     /// <summary>The need for the whole of what it is a part of: for a signal, that is its saga.</summary>
     internal Need ToWhole()

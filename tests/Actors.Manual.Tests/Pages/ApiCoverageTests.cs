@@ -37,7 +37,10 @@ public sealed class ApiCoverageTests
     private static readonly Dictionary<string, string> PagesOfMethods = new()
     {
         ["ActOnTimerAsync"] = "timers",
+        ["EntityClient.ReadAsync"] = "reads",
+        ["ExecuteManyAsync"] = "reads",
         ["NeverExpiring"] = "timers",
+        ["ReadManyAsync"] = "reads",
         ["Schedule"] = "timers",
         ["Unschedule"] = "timers",
     };
@@ -60,7 +63,8 @@ public sealed class ApiCoverageTests
             page => string.Concat(page.BlocksIn("csharp").Select(block => block.Code)));
         var missing = from method in methods
                       let type = NameOf(method.DeclaringType!)
-                      let page = PagesOfMethods.GetValueOrDefault(method.Name) ?? PageOf(type)
+                      let page = PagesOfMethods.GetValueOrDefault($"{type}.{method.Name}", PagesOfMethods.GetValueOrDefault(method.Name)!)
+                          ?? PageOf(type)
                       let code = page is null ? string.Concat(examples.Values) : examples.GetValueOrDefault(page, "")
                       where !Regex.IsMatch(code, $@"\b{method.Name}[(<]")
                       select $"{page ?? "any page"}: {type}.{method.Name}";
