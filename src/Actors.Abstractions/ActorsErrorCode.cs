@@ -205,7 +205,7 @@ public enum ActorsErrorCode
     /// <summary>A database cannot be added, drained or removed now. The detail names the obstacle.</summary>
     StoreChangeRefused = 110,
 
-    /// <summary>A read requires a version that the entity has not reached: it belongs to another entity, or was lost in a restore.</summary>
+    /// <summary>The entity has not reached the version of a read: it belongs to another entity, or was lost in a restore.</summary>
     VersionAhead = 111,
 
     /// <summary>A batch has not sent this item, because it has reached a limit or an earlier command must be repeated first.</summary>

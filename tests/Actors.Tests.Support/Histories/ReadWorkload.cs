@@ -29,10 +29,10 @@ public sealed class ReadWorkload(int seed, IReadOnlyList<HttpClient> servers, Fu
             var state = History.NextState;
             var exists = random.Next(6) > 0;
             var began = ReadHistory.Now;
-            var item = exists
-                ? (object)new { type = "document", id = _id, command = "put", body = new { value = new { state } }, idempotencyKey = $"{state}" }
-                : new { type = "document", id = _id, command = "delete", body = new { }, idempotencyKey = $"{state}" };
-            var outcome = await Eventually.ReadAsync(() => SendItemAsync(random, "execute", new { items = new[] { item } }), one => one is not null);
+            object body = exists ? new { value = new { state } } : new { };
+            var item = new { type = "document", id = _id, command = exists ? "put" : "delete", body, idempotencyKey = $"{state}" };
+            var batch = new { items = new[] { item } };
+            var outcome = await Eventually.ReadAsync(() => SendItemAsync(random, "execute", batch), answer => answer is not null);
             History.Add(new ReadHistory.Change(began, ReadHistory.Now, exists));
 
             await ReadOnceAsync(random, "own write", LongAge, (long)outcome!["version"]!, session: "writer", ownChange: state);
@@ -43,20 +43,20 @@ public sealed class ReadWorkload(int seed, IReadOnlyList<HttpClient> servers, Fu
     private async Task ReadAsync(string level, int reader, TimeSpan maxAge, bool hasSession)
     {
         var random = new Random(seed + reader);
+        var session = hasSession ? $"reader {reader}" : null;
         var seen = 0L;
         while (!hasEnded())
         {
-            var version = await ReadOnceAsync(random, level, maxAge, hasSession ? seen : null, hasSession ? $"reader {reader}" : null);
-            seen = version ?? seen;
-
-            // Otherwise a long age would keep this reader at its first version.
-            if (hasSession && random.Next(5) == 0) seen = await ReadOnceAsync(random, level, TimeSpan.Zero, seen, $"reader {reader}") ?? seen;
+            // A fresh read now and then gives the session a version that the caches do not have yet.
+            var age = hasSession && random.Next(5) == 0 ? TimeSpan.Zero : maxAge;
+            seen = await ReadOnceAsync(random, level, age, hasSession ? seen : null, session) ?? seen;
             await Task.Delay(random.Next(15));
         }
     }
 
     /// <summary>Returns the version, 0 for absence, or null if the read has failed.</summary>
-    private async Task<long?> ReadOnceAsync(Random random, string level, TimeSpan maxAge, long? minVersion, string? session, int ownChange = 0)
+    private async Task<long?> ReadOnceAsync(
+        Random random, string level, TimeSpan maxAge, long? minVersion, string? session, int ownChange = 0)
     {
         var began = ReadHistory.Now;
         var answer = random.Next(2) == 0 ? await GetAsync(random, maxAge, minVersion) : await SendItemAsync(
@@ -71,7 +71,8 @@ public sealed class ReadWorkload(int seed, IReadOnlyList<HttpClient> servers, Fu
 
     private async Task<JsonNode?> GetAsync(Random random, TimeSpan maxAge, long? minVersion)
     {
-        var query = FormattableString.Invariant($"maxAgeSeconds={maxAge.TotalSeconds}{(minVersion is null ? "" : $"&minVersion={minVersion}")}");
+        var query = FormattableString.Invariant($"maxAgeSeconds={maxAge.TotalSeconds}");
+        if (minVersion is not null) query += $"&minVersion={minVersion}";
         using var request = new HttpRequestMessage(HttpMethod.Get, $"/v1/entities/document/{_id}?{query}");
         var (status, body) = await SendAsync(random, request);
         return Settled(status, new JsonObject { ["entity"] = status == 200 ? body : null });

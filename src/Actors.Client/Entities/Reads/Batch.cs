@@ -92,10 +92,14 @@ internal sealed class Batch<T>(Func<int, CancellationToken, Task<T>> run, Func<T
     }
 
     // The caller of an unreadable state repeats its command too, after the type was fixed.
-    private static bool IsUnsettled(BatchOutcome<T> outcome) => outcome.Error is { IsTransient: true } or { Code: ActorsErrorCode.StateUnreadable };
+    private static bool IsUnsettled(BatchOutcome<T> outcome)
+        => outcome.Error is { IsTransient: true } or { Code: ActorsErrorCode.StateUnreadable };
 
     private static BatchOutcome<T> NotAttempted(string obstacle)
-        => new(new ActorsException(new Refusal(ActorsErrorCode.NotAttempted, $"This request has not sent the item. {obstacle} Repeat it.")));
+    {
+        var refusal = new Refusal(ActorsErrorCode.NotAttempted, $"This request has not sent the item. {obstacle} Repeat it.");
+        return new BatchOutcome<T>(new ActorsException(refusal));
+    }
 }
 
 /// <summary>An item of a batch has failed with an exception that is not ours. That is the inner one.</summary>

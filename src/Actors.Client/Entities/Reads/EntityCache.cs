@@ -8,7 +8,7 @@ namespace Actors.Entities.Reads;
 /// <param name="read">Reads an entity by its type and id, linearizably and within a time limit.</param>
 /// <param name="bytesMax">The memory for copies.</param>
 /// <param name="time">The monotonic clock of ages.</param>
-[SuppressMessage("Design", "CA1001", Justification = "A MemoryCache holds only memory, and requests still read while the client is disposed.")]
+[SuppressMessage("Design", "CA1001", Justification = "It holds only memory, and requests still read while the client is disposed.")]
 internal sealed class EntityCache(Func<string, string, Task<EntityDescription?>> read, long bytesMax, TimeProvider time)
 {
     // The entry, its key and the description, without their texts.
@@ -24,7 +24,8 @@ internal sealed class EntityCache(Func<string, string, Task<EntityDescription?>>
     internal int Count => _copies.Count;
 
     /// <summary>Returns a copy that satisfies the requirement, or else the result of a load that was sent after this call began.</summary>
-    internal async Task<EntityDescription?> ReadAsync(string type, string id, ReadRequirement requirement, CancellationToken cancellationToken)
+    internal async Task<EntityDescription?> ReadAsync(
+        string type, string id, ReadRequirement requirement, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
         var key = new Key(type, id);
@@ -60,7 +61,7 @@ internal sealed class EntityCache(Func<string, string, Task<EntityDescription?>>
             CacheInstruments.Loaded();
             var sentAt = time.GetTimestamp();
             var copy = new Copy(await read(key.Type, key.Id).ConfigureAwait(false), sentAt);
-            var entry = new MemoryCacheEntryOptions { Size = SizeOf(key, copy), AbsoluteExpirationRelativeToNow = ReadRequirement.AgeLimit };
+            var entry = new MemoryCacheEntryOptions().SetSize(SizeOf(key, copy)).SetAbsoluteExpiration(ReadRequirement.AgeLimit);
 
             // If the new copy does not fit, the older one must not stay.
             _copies.Remove(key);
@@ -79,7 +80,7 @@ internal sealed class EntityCache(Func<string, string, Task<EntityDescription?>>
         if (copy.Entity is not { } entity) return bytes;
 
         bytes += BytesOf(entity.Type) + BytesOf(entity.Id) + BytesOf(entity.State) + entity.Tags.Sum(BytesOf);
-        return bytes + entity.Timers.Sum(timer => BytesOf(timer.Name) + BytesOf(timer.Body) + BytesOf(timer.Failure?.Detail ?? timer.Command));
+        return bytes + entity.Timers.Sum(timer => BytesOf(timer.Name) + BytesOf(timer.Body) + BytesOf(timer.Failure?.Detail ?? ""));
     }
 
     private static long BytesOf(string text) => BytesPerPart + ((long)sizeof(char) * text.Length);

@@ -32,12 +32,12 @@ internal readonly record struct ReadRequirement(long? MinVersion, TimeSpan MaxAg
         return MinVersion is null || copy?.Version >= MinVersion;
     }
 
-    /// <summary>Returns what is wrong with the result of a linearizable read, or null. A missing entity may have been deleted since.</summary>
+    /// <summary>Returns what is wrong with a read's result, or null. A missing entity may have been deleted since.</summary>
     internal Refusal? Check(EntityDescription? current)
     {
         if (current is null || MinVersion is not { } required || current.Version >= required) return null;
         var detail = $"The {current.Type} '{current.Id}' has version {current.Version}, but the read requires at least {required}. That "
-            + "version belongs to another entity, or was lost in a restore. Read without a minimum version, and continue with the result's.";
+            + "version belongs to another entity, or was lost in a restore. Read without a minimum version, and use the result's.";
         return new Refusal(ActorsErrorCode.VersionAhead, detail).With("version", current.Version);
     }
 

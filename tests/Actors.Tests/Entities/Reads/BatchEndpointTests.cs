@@ -163,7 +163,8 @@ public sealed class BatchEndpointTests(GuardedSagaNode node) : IClassFixture<Gua
     [Fact]
     public async Task An_empty_batch_has_no_outcomes() => Assert.Empty(Statuses(await ExecuteAsync([])));
 
-    private static string Add(string id, string more = "") => $"{{'type':'counter','id':'{id}','command':'add','body':{{'amount':1}}{more}}}";
+    private static string Add(string id, string more = "")
+        => $"{{'type':'counter','id':'{id}','command':'add','body':{{'amount':1}}{more}}}";
 
     private static IEnumerable<int> Statuses(JsonNode reply) => reply["items"]!.AsArray().Select(item => (int)item!["status"]!);
 

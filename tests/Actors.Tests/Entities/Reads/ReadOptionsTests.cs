@@ -38,7 +38,8 @@ public sealed class ReadOptionsTests(HttpNode node) : IClassFixture<HttpNode>
     {
         var stock = await CacheOneAndAddOneAsync("future");
 
-        var refused = await Assert.ThrowsAsync<EntityRefusedException>(() => stock.ReadAsync(new ReadOptions { MinVersion = 1L << 50 }, Cancel));
+        var future = new ReadOptions { MinVersion = 1L << 50 };
+        var refused = await Assert.ThrowsAsync<EntityRefusedException>(() => stock.ReadAsync(future, Cancel));
         var (status, problem) = await node.SendAsync(HttpMethod.Get, $"/v1/entities/stock/future?minVersion={1L << 50}", null);
 
         Assert.Equal(ActorsErrorCode.VersionAhead, refused.Code);
@@ -97,7 +98,8 @@ public sealed class ReadOptionsTests(HttpNode node) : IClassFixture<HttpNode>
     {
         var options = new ReadOptions { MinVersion = version, MaxAge = TimeSpan.FromSeconds(seconds) };
 
-        var refused = await Assert.ThrowsAsync<EntityRefusedException>(() => node.Host.Client.Entities.ReadAsync("stock", "a", options, Cancel));
+        var entities = node.Host.Client.Entities;
+        var refused = await Assert.ThrowsAsync<EntityRefusedException>(() => entities.ReadAsync("stock", "a", options, Cancel));
 
         Assert.Equal(ActorsErrorCode.InvalidRequest, refused.Code);
     }
