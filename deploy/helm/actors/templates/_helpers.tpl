@@ -1,0 +1,98 @@
+{{/* Templates with a role take (dict "root" $ "role" ROLE). The roles are silo, client (a front end) and backup. */}}
+
+{{- define "actors.name" -}}
+{{ printf "%s-%s" .root.Release.Name .role | quote }}
+{{- end }}
+
+{{/* The first label is also the job's name in Prometheus, which the alerts select. */}}
+{{- define "actors.selector" -}}
+{app.kubernetes.io/name: actors-{{ .role }}, app.kubernetes.io/instance: {{ .root.Release.Name | quote }}}
+{{- end }}
+
+{{- define "actors.roles" -}}
+silo{{ if .Values.front.image }} client{{ end }}
+{{- end }}
+
+{{- define "actors.apiRole" -}}
+{{ ternary "silo" "client" (empty .Values.front.image) }}
+{{- end }}
+
+{{- define "actors.scheme" -}}
+{{ ternary "https" "http" .Values.tls.https }}
+{{- end }}
+
+{{- define "actors.tlsSecret" -}}
+{{- $own := ternary .root.Values.tls.siloSecret .root.Values.tls.frontSecret (eq .role "silo") -}}
+{{ $own | default (printf "%s-%s-tls" .root.Release.Name .role) }}
+{{- end }}
+
+{{/* The settings that a role reads from the Secret, as JSON of setting and key. A role gets no secret that it does not need. */}}
+{{- define "actors.secretSettings" -}}
+{{- $values := .root.Values }}
+{{- $settings := dict }}
+{{- if or (ne .role "client") (eq $values.clustering "Postgres") }}
+  {{- $_ := set $settings "ConnectionStrings__actors-postgres" "postgres" }}
+{{- end }}
+{{- if and (ne .role "backup") (eq $values.clustering "Redis") }}
+  {{- $_ := set $settings "ConnectionStrings__actors-redis" "redis" }}
+{{- end }}
+{{- range $name, $key := $values.silo.secretSettings }}
+  {{- $isDatabase := hasPrefix "actors__storage__databases__" (lower $name) }}
+  {{- if or (eq $.role "silo") (and (eq $.role "backup") $isDatabase) }}
+    {{- $_ := set $settings $name $key }}
+  {{- end }}
+{{- end }}
+{{- toJson $settings }}
+{{- end }}
+
+{{/* The keys of the Secret that a role gets as files, separated by spaces. */}}
+{{- define "actors.secretKeys" -}}
+{{- $keys := concat (include "actors.secretSettings" . | fromJson | values) (.root.Values.secretFiles | default list) }}
+{{- if ne .role "backup" }}
+  {{- $keys = append $keys "owner-token" }}
+{{- end }}
+{{- $keys | uniq | sortAlpha | join " " }}
+{{- end }}
+
+{{- define "actors.secretVariables" -}}
+{{- range $name, $key := include "actors.secretSettings" . | fromJson }}
+- name: {{ printf "%s_FILE" $name | quote }}
+  value: {{ printf "/run/secrets/actors/%s" $key | quote }}
+{{- end }}
+{{- end }}
+
+{{- define "actors.volumes" -}}
+- name: tmp
+  emptyDir: {sizeLimit: 64Mi}
+- name: secrets
+  secret:
+    secretName: {{ .root.Values.secret | quote }}
+    defaultMode: 0440
+    items:
+      {{- range include "actors.secretKeys" . | splitList " " }}
+      - {key: {{ quote . }}, path: {{ quote . }}}
+      {{- end }}
+{{- end }}
+
+{{/* What the specifications of all pods have in common. */}}
+{{- define "actors.pod" -}}
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 1654
+  runAsGroup: 1654
+  fsGroup: 1654
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- range $name := list "imagePullSecrets" "nodeSelector" "tolerations" }}
+{{- with get $.Values $name }}
+{{ $name }}: {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "actors.containerSecurity" -}}
+allowPrivilegeEscalation: false
+readOnlyRootFilesystem: true
+capabilities: {drop: [ALL]}
+{{- end }}

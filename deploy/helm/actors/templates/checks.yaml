@@ -1,0 +1,53 @@
+{{- /* Checks what values.schema.json cannot explain well. Renders nothing. Helm changes nothing in the cluster after a failure here. */}}
+{{- $errors := list }}
+
+{{- if not (regexMatch "^[a-z][-a-z0-9]{0,44}$" .Release.Name) }}
+  {{- $errors = append $errors "The release's name must start with a letter, and have at most 45 letters, digits and hyphens." }}
+{{- end }}
+{{- if not .Values.silo.image }}
+  {{- $errors = append $errors "silo.image is missing. Set it to an image with a tag, such as registry.example.com/actors-silo:0.3.0." }}
+{{- end }}
+{{- if ne (empty .Values.backup.image) (empty .Values.backup.claim) }}
+  {{- $errors = append $errors "Backups need backup.image and backup.claim. Set both or neither." }}
+{{- end }}
+{{- if and .Values.front.image (ne (empty .Values.tls.siloSecret) (empty .Values.tls.frontSecret)) }}
+  {{- $errors = append $errors "Silos and front ends need the same authority. Set both tls.siloSecret and tls.frontSecret, or neither." }}
+{{- end }}
+{{- if and (not .Values.tls.siloSecret) (not (.Capabilities.APIVersions.Has "cert-manager.io/v1")) }}
+  {{- $advice := "Install it, or set tls.siloSecret. For 'helm template', add '--api-versions cert-manager.io/v1'." }}
+  {{- $errors = append $errors (printf "cert-manager is missing. %s" $advice) }}
+{{- end }}
+
+{{- /* .NET ignores the case of a variable's name, and also reads it after these prefixes. */}}
+{{- $start := "(?i)^(dotnet_|aspnetcore_)?" }}
+{{- $authentication := print $start "actors__(http__allowunauthenticated|security__ownertokenfile)" }}
+{{- $cluster := "clusterid|(clustering|storage)__provider|silo__|security__tls__|http__(urls|allowplain)" }}
+{{- $owned := print $start "(connectionstrings__actors-|actors__(" $cluster "))" }}
+{{- $secret := print $start "(connectionstrings__|actors__(storage__(databases|secretkeys)|outbound__signingkeys))" }}
+{{- $settings := .Values.settings | default dict }}
+{{- $secretSettings := .Values.silo.secretSettings | default dict }}
+{{- range keys $settings $secretSettings | uniq | sortAlpha }}
+  {{- if regexMatch $authentication . }}
+    {{- $errors = append $errors (printf "%s cannot be set: callers always need a token. Remove it." .) }}
+  {{- else if regexMatch $owned . }}
+    {{- $errors = append $errors (printf "%s is set by the chart. Remove it, and see the values secret, clustering, clusterId and tls." .) }}
+  {{- else if and (hasKey $settings .) (regexMatch $secret .) }}
+    {{- $errors = append $errors (printf "settings.%s is a secret. Put it into the Secret, and name its key in silo.secretSettings." .) }}
+  {{- else if and (hasKey $secretSettings .) (hasSuffix "_FILE" .) }}
+    {{- $errors = append $errors (printf "silo.secretSettings.%s ends in _FILE, which the chart adds. Remove that ending." .) }}
+  {{- end }}
+{{- end }}
+
+{{- /* The Secret may be created later, and 'helm template' cannot see it. Pods wait for it. */}}
+{{- with lookup "v1" "Secret" .Release.Namespace .Values.secret }}
+  {{- $data := .data | default dict }}
+  {{- range include "actors.secretKeys" (dict "root" $ "role" "silo") | splitList " " }}
+    {{- if not (get $data .) }}
+      {{- $errors = append $errors (printf "The Secret '%s' has no value for the key '%s'. Add it." $.Values.secret .) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- if $errors }}
+  {{- fail (printf "\n- %s" (join "\n- " $errors)) }}
+{{- end }}

@@ -1,0 +1,18 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ printf "%s-settings" .Release.Name | quote }}
+data:
+  Actors__ClusterId: {{ .Values.clusterId | quote }}
+  Actors__Clustering__Provider: {{ .Values.clustering | quote }}
+  Actors__Http__Urls: {{ include "actors.scheme" . }}://0.0.0.0:7400
+  {{- if not .Values.tls.https }}
+  Actors__Http__AllowPlain: "true"
+  {{- end }}
+  Actors__Security__OwnerTokenFile: /run/secrets/actors/owner-token
+  Actors__Security__Tls__CertificateFile: /tls/tls.crt
+  Actors__Security__Tls__KeyFile: /tls/tls.key
+  Actors__Security__Tls__AuthoritiesFile: /tls/ca.crt
+  {{- range $name, $value := .Values.settings }}
+  {{ quote $name }}: {{ quote $value }}
+  {{- end }}

@@ -1,0 +1,8 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name | quote }}
+spec:
+  selector: {{ include "actors.selector" (dict "root" . "role" (include "actors.apiRole" .)) }}
+  ports:
+    - {name: {{ include "actors.scheme" . }}, port: {{ ternary 443 80 .Values.tls.https }}, targetPort: http}

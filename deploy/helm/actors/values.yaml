@@ -1,0 +1,65 @@
+# docs/kubernetes.md shows these values in use. Only silo.image is required.
+
+# The name of your Secret with the keys "postgres" and "owner-token", and "redis" if clustering is Redis. The chart never writes it.
+secret: actors
+# More of its keys that all pods get as files in /run/secrets/actors, such as the authority of PostgreSQL's certificate.
+secretFiles: []
+
+# Where the members are listed: Postgres or Redis.
+clustering: Postgres
+# Clusters that share a Redis need different names.
+clusterId: actors
+
+# Environment variables of silos and front ends. Quote each value. Secrets belong in silo.secretSettings.
+settings: {}
+
+silo:
+  # The image of deploy/images/silo.Dockerfile or your own host, with its tag or digest.
+  image: ""
+  replicas: 3
+  resources:
+    requests: {cpu: "1", memory: 1Gi}
+    limits: {memory: 2Gi}
+  # Settings that are read from the Secret, as "setting: key".
+  secretSettings: {}
+
+front:
+  # The image of deploy/images/client.Dockerfile or your own front end. Without one, the silos serve the API.
+  image: ""
+  replicas: 2
+  resources:
+    requests: {cpu: 500m, memory: 256Mi}
+    limits: {memory: 512Mi}
+
+backup:
+  # The image of deploy/images/cli.Dockerfile, and your PersistentVolumeClaim. Set both to turn backups on.
+  image: ""
+  claim: ""
+  # In UTC.
+  schedule: "0 3 * * *"
+  # How many backups stay in the volume.
+  keep: 7
+  resources:
+    requests: {cpu: 250m, memory: 256Mi}
+    limits: {memory: 1Gi}
+
+tls:
+  # Set it to false only if a service mesh encrypts calls of the API. Callers still need tokens, and silos still use TLS.
+  https: true
+  # Your own Secrets with tls.crt, tls.key and ca.crt. Without them, cert-manager issues the certificates.
+  siloSecret: ""
+  frontSecret: ""
+
+networkPolicy:
+  enabled: true
+  # The TCP ports that pods can call at any address: PostgreSQL, Redis, webhooks and issuers, and a telemetry collector.
+  egressPorts: [5432, 6379, 80, 443, 4317, 4318]
+
+# Needed to accept the tokens of Kubernetes' service accounts.
+automountServiceAccountToken: false
+
+# For all pods, as in a pod's specification.
+imagePullSecrets: []
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}

@@ -1,0 +1,25 @@
+# The command 'actors' with pg_dump and pg_restore, for backups.
+# Build from the root of the repository: docker build -f deploy/images/cli.Dockerfile -t actors-cli:0.3.0 .
+FROM mcr.microsoft.com/dotnet/sdk:10.0-noble AS build
+USER app
+WORKDIR /home/app
+ENV DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+COPY --chown=app:app . source/
+RUN dotnet publish source/src/Actors.Cli/Actors.Cli.csproj -c Release -o publish -nologo
+
+FROM mcr.microsoft.com/dotnet/aspnet:10.0-noble AS runtime
+
+# Use the major version of your server: pg_dump refuses a later one, and an earlier one may refuse what pg_restore sends.
+FROM postgres:17.6-bookworm
+COPY --from=runtime /usr/share/dotnet /usr/share/dotnet
+COPY --from=runtime /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
+COPY --from=build /home/app/publish /app
+USER 1654
+ENV DOTNET_ROOT=/usr/share/dotnet \
+    SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt \
+    HOME=/tmp \
+    PATH=/app:$PATH
+# PostgreSQL's image stops with SIGINT.
+STOPSIGNAL SIGTERM
+ENTRYPOINT ["actors"]
+CMD ["--help"]
