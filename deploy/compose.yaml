@@ -45,13 +45,15 @@ x-member: &member
 x-silo: &silo
   <<: *node
   image: actors-silo:0.3.0
-  build: {context: .., dockerfile: deploy/images/silo.Dockerfile}
+  # Only silo-1 builds the image, because concurrent builds of one tag can fail.
+  pull_policy: never
   healthcheck: {test: [CMD, ./Actors.Silo, ready], interval: 10s, timeout: 5s, retries: 3, start_period: 60s}
 
 x-front: &front
   <<: *node
   image: actors-client:0.3.0
-  build: {context: .., dockerfile: deploy/images/client.Dockerfile}
+  # Only front-1 builds the image, because concurrent builds of one tag can fail.
+  pull_policy: never
   healthcheck: {test: [CMD, ./Actors.Web, ready], interval: 10s, timeout: 5s, retries: 3, start_period: 60s}
   environment: *member
   depends_on:
@@ -85,6 +87,8 @@ services:
   # Silos connect to each other by IP address, so each one has a fixed address.
   silo-1:
     <<: *silo
+    build: {context: .., dockerfile: deploy/images/silo.Dockerfile}
+    pull_policy: build
     environment: &silo-1
       <<: *member
       Actors__Silo__Address: 172.28.74.11
@@ -103,6 +107,8 @@ services:
 
   front-1:
     <<: *front
+    build: {context: .., dockerfile: deploy/images/client.Dockerfile}
+    pull_policy: build
     networks: {inside: {ipv4_address: 172.28.74.21}}
   front-2:
     <<: *front

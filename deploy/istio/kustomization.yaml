@@ -3,6 +3,7 @@ kind: Kustomization
 namespace: actors
 resources:
   - canary.yaml
+  - network.yaml
   - routes.yaml
 images:
   - name: actors-client

@@ -11,8 +11,9 @@ spec:
     connectionPool:
       tcp: {connectTimeout: 1s}
     outlierDetection:
-      # Ejects a front end that cannot be reached for a while. A 503 does not count: it is a valid response that says when to retry.
-      consecutiveGatewayErrors: 3
+      # Ejects a front end that cannot be reached for a while. The two counters of responses are off, because they include 503,
+      # with which a healthy front end says when to retry.
+      consecutiveGatewayErrors: 0
       consecutive5xxErrors: 0
       splitExternalLocalOriginErrors: true
       consecutiveLocalOriginFailures: 2
@@ -39,8 +40,7 @@ spec:
             actors-front: {exact: canary}
       route:
         - destination: {host: actors.actors.svc.cluster.local, subset: canary}
-      # No time-out here: long polls last up to a minute, and event streams never end. The callers and the API have their own time-outs.
-      timeout: 0s
+      # The routes have no timeout: long polls last up to a minute, and event streams never end. Callers and the API have their own.
       # Retries only requests that cannot have arrived. Callers repeat all others with the same Idempotency-Key.
       retries: &retries {attempts: 2, retryOn: "connect-failure,refused-stream"}
     - name: share
@@ -49,5 +49,4 @@ spec:
           weight: 95
         - destination: {host: actors.actors.svc.cluster.local, subset: canary}
           weight: 5
-      timeout: 0s
       retries: *retries

@@ -22,6 +22,8 @@ spec:
     - from:
         - podSelector: {matchLabels: {app.kubernetes.io/name: actors-client}}
         - podSelector: {matchLabels: {app.kubernetes.io/name: actors-silo}}
+        # Applications with the .NET client. They also need a certificate.
+        - namespaceSelector: {matchLabels: {actors.example.com/may-connect: "true"}}
       ports: [{port: 30000}]
     # For /metrics. This port also serves the whole API, as on the front ends.
     - from:
@@ -34,6 +36,8 @@ spec:
     - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
     # Redis, PostgreSQL and a trace collector at any address. If possible, restrict this with a selector or an IP block.
     - ports: [{port: 6379}, {port: 5432}, {port: 4318}]
+    # Webhooks and the steps of HTTP sagas. Silos refuse private addresses unless Actors__Outbound__Allow lists them.
+    - ports: [{port: 80}, {port: 443}]
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -52,15 +52,20 @@ spec:
       enableServiceLinks: false
       # 5 s for preStop, at most two minutes to drain and hand over, and a margin.
       terminationGracePeriodSeconds: 150
+      # Counts only the silos of one version, and only the nodes that can take them.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
+          nodeTaintsPolicy: Honor
+          matchLabelKeys: [pod-template-hash]
           labelSelector:
             matchLabels: {app.kubernetes.io/name: actors-silo}
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
+          nodeTaintsPolicy: Honor
+          matchLabelKeys: [pod-template-hash]
           labelSelector:
             matchLabels: {app.kubernetes.io/name: actors-silo}
       securityContext:

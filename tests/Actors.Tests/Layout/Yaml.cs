@@ -11,6 +11,8 @@ internal sealed class Yaml(object? value, string path)
 {
     internal static string Folder => Boards.Folder;
 
+    internal bool Exists => value is not null;
+
     internal string Text => value as string ?? throw Missing("text");
 
     internal int Number => int.Parse(Text, CultureInfo.InvariantCulture);
