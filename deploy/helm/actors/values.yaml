@@ -10,7 +10,7 @@ clustering: Postgres
 # Clusters that share a Redis need different names.
 clusterId: actors
 
-# Environment variables of silos and front ends. Quote each value. Secrets belong in silo.secretSettings.
+# Environment variables of all pods. Quote each value. Secrets belong in silo.secretSettings.
 settings: {}
 
 silo:

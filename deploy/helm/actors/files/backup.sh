@@ -1,7 +1,7 @@
-#!/bin/sh
+#!/usr/bin/env bash
 # Usage: backup.sh FOLDER KEEP
 # Backs up the store into a new subfolder that is named after the time. Once that is verified, removes all but the newest KEEP.
-set -eu
+set -euo pipefail
 mkdir -p "$1"
 cd "$1"
 keep=$2

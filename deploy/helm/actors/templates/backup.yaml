@@ -25,15 +25,17 @@ spec:
           containers:
             - name: backup
               image: {{ .Values.backup.image | quote }}
+              # Not sh: Debian's drops variables with a hyphen in their name, such as the connection string.
               command:
-                - sh
+                - bash
                 - -c
                 - |
                   {{- .Files.Get "files/backup.sh" | trim | nindent 18 }}
                 - backup.sh
               args: [{{ printf "/backups/%s" .Release.Name | quote }}, {{ int .Values.backup.keep | quote }}]
+              envFrom:
+                - configMapRef: {name: {{ printf "%s-settings" .Release.Name | quote }}}
               env:
-                - {name: Actors__Storage__Provider, value: Postgres}
                 {{- include "actors.secretVariables" $job | trim | nindent 16 }}
               resources: {{ .Values.backup.resources | default dict | toJson }}
               securityContext:

@@ -1,0 +1,130 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Actors.Tests.Support;
+
+namespace Actors.Cluster.Tests.Kubernetes;
+
+/// <summary>What Kubernetes makes of the chart.</summary>
+[Collection(nameof(ControlPlane))]
+public sealed class ChartTests
+{
+    private readonly ControlPlane _cluster;
+
+    public ChartTests(ControlPlane cluster)
+    {
+        Requires.Linux(ControlPlane.Programs);
+        _cluster = cluster;
+    }
+
+    [Fact]
+    public async Task Pod_Security_is_enforced_in_these_tests()
+    {
+        await new Release(_cluster, "enforced").PrepareAsync();
+        string[] run = ["kubectl", "-n", "enforced", "run", "plain", "--image=plain:1", "--dry-run=server"];
+
+        await Eventually.ReadAsync(() => _cluster.Tools.TryAsync(run), result => result.Output.Contains("violates PodSecurity", StringComparison.Ordinal));
+    }
+
+    // With more silos than workers, a constraint that counted the tainted node would leave one without a place.
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    public async Task New_settings_roll_out_to_all_workers_beside_a_tainted_node(int replicas)
+    {
+        var space = $"rollout-{replicas}";
+        var release = new Release(_cluster, space);
+        await using var kubelet = new Kubelet(_cluster, space);
+        await release.PrepareAsync();
+        await release.InstallAsync("--set", $"silo.replicas={replicas}");
+        var before = await kubelet.RollOutAsync("actors-silo", "silo");
+
+        await release.InstallAsync("--reuse-values", "--set-string", "settings.Actors__Locks__WaitersMax=50");
+        var after = await kubelet.RollOutAsync("actors-silo", "silo");
+
+        Assert.Equal(replicas, after.Count);
+        Assert.Equal(ControlPlane.Workers, after.Select(pod => pod.Text("spec/nodeName")).Distinct().Order(StringComparer.Ordinal));
+        Assert.Empty(after.Select(NameOf).Intersect(before.Select(NameOf)));
+        await Eventually.ReadAsync(
+            () => _cluster.Api.GetAsync($"/apis/policy/v1/namespaces/{space}/poddisruptionbudgets/actors-silo"),
+            budget => budget.Text("status/disruptionsAllowed") == "1");
+    }
+
+    [Fact]
+    public async Task An_upgrade_with_a_mistake_leaves_the_last_good_release()
+    {
+        var release = new Release(_cluster, "typo");
+        await release.PrepareAsync();
+        await release.InstallAsync();
+
+        var typo = await release.TryInstallAsync("--set", "silo.replicas=5,front.replcas=4");
+        var missingKey = await release.TryInstallAsync("--set", "silo.replicas=5,clustering=Redis");
+
+        Assert.Contains("'replcas' not allowed", typo.Output, StringComparison.Ordinal);
+        Assert.Contains("The Secret 'actors' has no value for the key 'redis'", missingKey.Output, StringComparison.Ordinal);
+        var history = JsonNode.Parse(await release.HelmAsync("history", "-o", "json"))!;
+        Assert.Equal("deployed", Assert.Single(history.AsArray())!.Text("status"));
+        var silos = await _cluster.Api.GetAsync("/apis/apps/v1/namespaces/typo/deployments/actors-silo");
+        Assert.Equal(("1", "3"), (silos.Text("metadata/generation"), silos.Text("spec/replicas")));
+    }
+
+    [Fact]
+    public async Task Helm_neither_copies_nor_changes_the_secret()
+    {
+        const string path = "/api/v1/namespaces/secrets/secrets/actors";
+        var release = new Release(_cluster, "secrets");
+        await release.PrepareAsync();
+        var before = await _cluster.Api.GetAsync(path);
+
+        await release.InstallAsync();
+        await release.InstallAsync("--set", Release.FrontImage, "--set", Release.Backups);
+        var stored = await release.HelmAsync("get", "all");
+        await release.HelmAsync("uninstall");
+
+        Assert.Equal(before.ToJsonString(), (await _cluster.Api.GetAsync(path)).ToJsonString());
+        string[] secrets = [release.OwnerToken, "never-used", before.Text("data/owner-token"), before.Text("data/postgres")];
+        Assert.All(secrets, secret => Assert.DoesNotContain(secret, stored, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Values_stay_text()
+    {
+        string[] texts = ["no", "007", "1e3", "null", "", " a: b # c", "one\n---\ntwo", "\"it's\" \\n", "{{ .Release.Name }}", "$(HOME)", "größe 日本"];
+        var settings = texts.Select((text, index) => (Name: $"Text{index}", text)).ToDictionary();
+        var values = new { settings, podAnnotations = settings, clusterId = "007", secret = "true", nodeSelector = new { pool = "on" } };
+        var release = new Release(_cluster, "123");
+        await release.PrepareAsync();
+
+        await release.InstallAsync("-f", _cluster.Tools.Write("text.json", JsonSerializer.Serialize(values)));
+
+        var map = await _cluster.Api.GetAsync("/api/v1/namespaces/123/configmaps/actors-settings");
+        var pod = (await _cluster.Api.GetAsync("/apis/apps/v1/namespaces/123/deployments/actors-silo")).At("spec/template")!;
+        Assert.All(settings, setting => Assert.Equal(setting.Value, map.Text($"data/{setting.Key}")));
+        Assert.All(settings, setting => Assert.Equal(setting.Value, pod.Text($"metadata/annotations/{setting.Key}")));
+        Assert.Equal(("007", "on"), (map.Text("data/Actors__ClusterId"), pod.Text("spec/nodeSelector/pool")));
+    }
+
+    [Fact]
+    public async Task Network_policies_allow_webhooks_and_clients_but_keep_callers_from_silos()
+    {
+        var release = new Release(_cluster, "network");
+        await release.PrepareAsync();
+        await release.InstallAsync("--set", Release.FrontImage, "--set", Release.Backups);
+        var policies = (await _cluster.Api.ListAsync("/apis/networking.k8s.io/v1/namespaces/network/networkpolicies"))
+            .ToDictionary(NameOf, policy => policy["spec"]!);
+
+        var anywhere = PortsOf(policies["actors-silo"].Items("egress").Where(rule => rule["to"] is null));
+        Assert.Superset(new HashSet<string> { "53", "80", "443", "5432" }, anywhere.ToHashSet());
+        Assert.Equal(["30000"], PortsFor("actors-silo", "may-connect"));
+        Assert.Empty(PortsFor("actors-silo", "may-call"));
+        Assert.Equal(["7400"], PortsFor("actors-client", "may-call"));
+        Assert.Empty(policies["actors-backup"].Items("ingress"));
+
+        IEnumerable<string> PortsFor(string policy, string label)
+            => PortsOf(policies[policy].Items("ingress").Where(rule => rule.Text("from").Contains(label, StringComparison.Ordinal)));
+
+        static IEnumerable<string> PortsOf(IEnumerable<JsonNode> rules)
+            => rules.SelectMany(rule => rule.Items("ports")).Select(port => port.Text("port"));
+    }
+
+    private static string NameOf(JsonNode item) => item.Text("metadata/name");
+}

@@ -1,0 +1,74 @@
+using Actors.Tests.Support;
+
+namespace Actors.Cluster.Tests.Kubernetes;
+
+/// <summary>Mistakes in the chart's values. These tests need only Helm.</summary>
+public sealed class ChartValueTests
+{
+    [Theory]
+    [InlineData("silos: {replicas: 5}", "'silos' not allowed")]
+    [InlineData("silo: {replica: 5}", "'replica' not allowed")]
+    [InlineData("silo: {replicas: -1}", "/silo/replicas")]
+    [InlineData("silo: {resources: {limit: {memory: 1Gi}}}", "'limit' not allowed")]
+    [InlineData("front: {resources: {limits: {memroy: 1Gi}}}", "'memroy' not allowed")]
+    [InlineData("front: {resources: {limits: {memory: 512m}}}", "/front/resources/limits/memory")]
+    [InlineData("front: {image: 'registry:5000/no-tag'}", "/front/image")]
+    [InlineData("tolerations: [{kye: a}]", "'kye' not allowed")]
+    [InlineData("imagePullSecrets: [registry]", "/imagePullSecrets/0")]
+    [InlineData("clustering: Embedded", "'Postgres', 'Redis'")]
+    [InlineData("tls: {https: 'false'}", "want boolean")]
+    [InlineData("tls: null", "'tls'")]
+    [InlineData("networkPolicy: {egressPorts: [70000]}", "/networkPolicy/egressPorts/0")]
+    [InlineData("backup: {keep: 0}", "/backup/keep")]
+    [InlineData("backup: {schedule: nightly}", "/backup/schedule")]
+    [InlineData("backup: {image: 'actors-cli:0.3.0'}", "Backups need backup.image and backup.claim")]
+    [InlineData("{front: {image: 'web:1'}, tls: {siloSecret: mine}}", "Set both tls.siloSecret and tls.frontSecret")]
+    [InlineData("settings: {DOTNET_GCHeapHardLimit: 0x20000000}", "want string")]
+    [InlineData("settings: {'Actors:Http:AllowUnauthenticated': 'true'}", "Actors:Http:AllowUnauthenticated")]
+    [InlineData("settings: {Actors__Http__AllowUnauthenticated: 'true'}", "callers always need a token")]
+    [InlineData("settings: {ASPNETCORE_ACTORS__HTTP__ALLOWUNAUTHENTICATED: 'true'}", "callers always need a token")]
+    [InlineData("silo: {secretSettings: {Actors__Security__OwnerTokenFile: other}}", "callers always need a token")]
+    [InlineData("settings: {Actors__Silo__AllowPlain: 'true'}", "is set by the chart")]
+    [InlineData("settings: {Actors__Storage__SecretKeys__0: abc}", "is a secret")]
+    [InlineData("silo: {secretSettings: {Actors__Storage__SecretKeys__0_FILE: key}}", "ends in _FILE")]
+    public async Task A_mistake_is_named(string values, string message)
+    {
+        Requires.Posix("helm");
+        using var tools = new Tools();
+        var file = tools.Write("values.yaml", values);
+
+        var (code, output) = await tools.TryAsync(
+            ["helm", "template", "actors", Tools.Chart, "-a", "cert-manager.io/v1", "--set", Release.SiloImage, "-f", file]);
+
+        Assert.NotEqual(0, code);
+        Assert.Contains(message, output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task All_that_is_missing_is_named_at_once()
+    {
+        Requires.Posix("helm");
+        using var tools = new Tools();
+
+        var (_, output) = await tools.TryAsync(["helm", "template", "7.actors", Tools.Chart]);
+
+        Assert.Contains("silo.image is missing", output, StringComparison.Ordinal);
+        Assert.Contains("cert-manager is missing", output, StringComparison.Ordinal);
+        Assert.Contains("must start with a letter", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_values_in_the_manual_are_accepted()
+    {
+        Requires.Posix("helm");
+        using var tools = new Tools();
+        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "kubernetes.md"), TestContext.Current.CancellationToken);
+        var blocks = page.Split("```yaml\n").Skip(1).Select(rest => rest.Split("```")[0]).ToList();
+        Assert.True(blocks.Count >= 3, $"Only {blocks.Count} examples were found.");
+
+        var files = blocks.Select((block, index) => $"--values={tools.Write($"{index}.yaml", block)}");
+        var output = await tools.RunAsync(["helm", "template", "actors", Tools.Chart, "-a", "cert-manager.io/v1", .. files]);
+
+        Assert.Contains("kind: CronJob", output, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,195 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Actors.Tests.Support;
+
+namespace Actors.Cluster.Tests.Kubernetes;
+
+/// <summary>Installs the chart and the manifests, and runs real processes with the settings of the pods that Kubernetes creates.</summary>
+[Collection(nameof(ControlPlane))]
+public sealed class RenderedSettingsTests
+{
+    private const string Stock = "/v1/entities/stock/apple";
+
+    private readonly ControlPlane _cluster;
+
+    public RenderedSettingsTests(ControlPlane cluster)
+    {
+        Requires.Linux(ControlPlane.Programs);
+        _cluster = cluster;
+    }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_chart_requires_tokens_survives_a_killed_silo_and_backs_up()
+    {
+        await using var postgres = await StartPostgresAsync();
+        await using var kubelet = new Kubelet(_cluster, "chart");
+        var release = new Release(_cluster, "chart");
+        await release.PrepareAsync(new() { ["postgres"] = postgres.ConnectionString });
+        await release.InstallAsync("--set", Release.FrontImage, "--set", Release.Backups, "--set", "backup.keep=2");
+        await kubelet.IssueCertificatesAsync();
+
+        var silos = await kubelet.StartAsync(await kubelet.RollOutAsync("actors-silo", "silo"));
+        await kubelet.RollOutAsync("actors-client", "client");
+        var front = (await kubelet.StartAsync([await FindServingPodAsync("chart", "client")])).Single();
+
+        Assert.StartsWith("https:", front.Url, StringComparison.Ordinal);
+        foreach (var process in silos.Append(front)) await AssertRefusesAsync(process);
+        Assert.True(await KubernetesApi.IsOkAsync(front.Http, "/metrics", Cancel));
+        using var owner = KubernetesApi.CreateClient(front.Url, _cluster.Authority.Pem, release.OwnerToken);
+        await RestockAsync(owner, "before");
+
+        Assert.Equal(3, silos.Count);
+        silos[0].Kill();
+        await RestockAsync(owner, "after");
+        Assert.Equal("10", (await owner.GetFromJsonAsync<JsonNode>(Stock, Cancel))!.Text("state/available"));
+
+        var job = await kubelet.PrepareAsync(await release.StartBackupAsync());
+        var folder = Path.Combine(job.Mounts["/backups"], "actors");
+        string[] earlier = ["2020-01-01T030000Z", "2020-01-02T030000Z", "2020-01-03T030000Z.partial", "by-hand"];
+        foreach (var name in earlier) Directory.CreateDirectory(Path.Combine(folder, name)).LastWriteTimeUtc = DateTime.UtcNow.AddDays(-2);
+
+        var (code, output) = await RunBackupAsync(job);
+        Assert.True(code == 0, output);
+        var kept = Names(folder);
+        Assert.Equal(["2020-01-02T030000Z", kept[1], "by-hand"], kept);
+        Assert.True(File.Exists(Path.Combine(folder, kept[1], "manifest.json")));
+
+        postgres.Kill();
+        Assert.Equal(6, (await RunBackupAsync(job)).Code);
+        Assert.Equal(kept, Names(folder));
+    }
+
+    [Fact]
+    public async Task A_host_without_front_ends_runs_with_Redis_and_its_own_certificate_and_secrets()
+    {
+        await using var postgres = await StartPostgresAsync();
+        await using var redis = await StartRedisAsync();
+        await using var kubelet = new Kubelet(_cluster, "host");
+        var release = new Release(_cluster, "host");
+        await release.PrepareAsync(new()
+        {
+            ["postgres"] = postgres.ConnectionString,
+            ["redis"] = redis.ConnectionString,
+            ["other"] = await postgres.CreateDatabaseAsync("other", Cancel),
+            ["key"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)),
+        });
+        await kubelet.IssueAsync("mine", "spiffe://bank/silo");
+        await release.InstallAsync("--set", Release.Backups, "-f", _cluster.Tools.Write("host.yaml", """
+            clustering: Redis
+            clusterId: bank
+            tls: {https: false, siloSecret: mine}
+            silo:
+              replicas: 1
+              secretSettings: {Actors__Storage__Databases__0: other, Actors__Storage__SecretKeys__0: key}
+            """));
+
+        await kubelet.RollOutAsync("actors-silo", "silo");
+        var silo = (await kubelet.StartAsync([await FindServingPodAsync("host", "silo")])).Single();
+
+        await AssertRefusesAsync(silo);
+        using var owner = KubernetesApi.CreateClient(silo.Url, _cluster.Authority.Pem, release.OwnerToken);
+        await RestockAsync(owner, "once");
+
+        // Only the database 'other' has a store.
+        var job = await kubelet.PrepareAsync(await release.StartBackupAsync());
+        var (code, output) = await RunBackupAsync(job);
+        Assert.True(code == 0, output);
+        Assert.Equal(["other", "postgres"], Names(job.Mounts["/run/secrets/actors"]));
+    }
+
+    [Fact]
+    public async Task The_manifests_roll_out_beside_a_tainted_node_and_serve()
+    {
+        var manifests = Path.Combine(Repository.Root, "deploy", "kubernetes");
+        await using var kubelet = new Kubelet(_cluster, "actors");
+        await _cluster.Tools.RunAsync("kubectl", "apply", "--validate=strict", "-k", manifests);
+        var space = await _cluster.Api.GetAsync("/api/v1/namespaces/actors");
+        Assert.Equal("restricted", (string?)space.At("metadata/labels")!["pod-security.kubernetes.io/enforce"]);
+
+        await kubelet.RollOutAsync("actors-silo", "silo");
+        await _cluster.Tools.RunAsync("kubectl", "-n", "actors", "rollout", "restart", "deployment/actors-silo");
+        var pods = await kubelet.RollOutAsync("actors-silo", "silo");
+        Assert.Equal(ControlPlane.Workers, pods.Select(pod => pod.Text("spec/nodeName")).Order(StringComparer.Ordinal));
+
+        await _cluster.Tools.RunAsync("kubectl", "-n", "actors", "scale", "--replicas=4", "deployment/actors-silo");
+        await kubelet.RollOutAsync("actors-silo", "silo");
+
+        await using var postgres = await StartPostgresAsync();
+        await using var redis = await StartRedisAsync();
+        await _cluster.Api.CreateSecretAsync("actors", "actors", new()
+        {
+            ["ConnectionStrings__actors-postgres"] = postgres.ConnectionString,
+            ["ConnectionStrings__actors-redis"] = redis.ConnectionString,
+        });
+        await kubelet.IssueCertificatesAsync();
+        await kubelet.RollOutAsync("actors-client", "client");
+        var processes = await kubelet.StartAsync([pods[0], await FindServingPodAsync("actors", "client")]);
+
+        // The manifests leave authentication to a proxy.
+        await RestockAsync(processes[1].Http, "once");
+    }
+
+    private static async Task<PostgresServer> StartPostgresAsync()
+    {
+        var server = await PostgresServer.TryStartAsync(Cancel);
+        Assert.SkipWhen(server is null, ServerBinaries.PostgresMissing);
+        return server;
+    }
+
+    private static async Task<RedisServer> StartRedisAsync()
+    {
+        var server = await RedisServer.TryStartAsync(Cancel);
+        Assert.SkipWhen(server is null, ServerBinaries.RedisMissing);
+        return server;
+    }
+
+    private static List<string> Names(string folder)
+        => [.. new DirectoryInfo(folder).GetFileSystemInfos().Select(entry => entry.Name).Order(StringComparer.Ordinal)];
+
+    private static async Task AssertRefusesAsync(PodProcess process)
+    {
+        using var response = await process.Http.GetAsync(Stock, Cancel);
+        Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
+    }
+
+    /// <summary>Adds five apples. Repeats the request while its outcome is unknown.</summary>
+    private static async Task RestockAsync(HttpClient http, string key)
+    {
+        var status = await Eventually.ReadAsync(SendAsync, code => code < HttpStatusCode.InternalServerError);
+        Assert.Equal(HttpStatusCode.OK, status);
+
+        async Task<HttpStatusCode> SendAsync()
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, $"{Stock}/commands/restock");
+            request.Content = JsonContent.Create(new { quantity = 5 });
+            request.Headers.Add("Idempotency-Key", key);
+            using var response = await http.SendAsync(request, Cancel);
+            return response.StatusCode;
+        }
+    }
+
+    /// <summary>A pod that the Service selects.</summary>
+    private async Task<JsonNode> FindServingPodAsync(string space, string role)
+    {
+        var service = await _cluster.Api.GetAsync($"/api/v1/namespaces/{space}/services/actors");
+        var selector = service.At("spec/selector")!.AsObject();
+        var pods = await _cluster.Api.PodsAsync(space, role);
+        return pods.First(pod => selector.All(label => JsonNode.DeepEquals(label.Value, pod.At("metadata/labels")![label.Key])));
+    }
+
+    /// <summary>Runs the job's command with <c>actors</c> in PATH, as in its image.</summary>
+    private Task<(int Code, string Output)> RunBackupAsync(Container job)
+    {
+        string?[] path = [Container.Built("Actors.Cli"), ServerBinaries.FindPostgres(), Environment.GetEnvironmentVariable("PATH")];
+        return _cluster.Tools.TryAsync(job.Command, new Dictionary<string, string>(job.Variables)
+        {
+            ["PATH"] = string.Join(Path.PathSeparator, path),
+            ["DOTNET_ROOT"] = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..")),
+        });
+    }
+}
