@@ -22,7 +22,9 @@ public sealed class ChartTests
         await new Release(_cluster, "enforced").PrepareAsync();
         string[] run = ["kubectl", "-n", "enforced", "run", "plain", "--image=plain:1", "--dry-run=server"];
 
-        await Eventually.ReadAsync(() => _cluster.Tools.TryAsync(run), result => result.Output.Contains("violates PodSecurity", StringComparison.Ordinal));
+        await Eventually.ReadAsync(
+            () => _cluster.Tools.TryAsync(run),
+            result => result.Output.Contains("violates PodSecurity", StringComparison.Ordinal));
     }
 
     // With more silos than workers, a constraint that counted the tainted node would leave one without a place.
@@ -52,6 +54,7 @@ public sealed class ChartTests
     [Fact]
     public async Task An_upgrade_with_a_mistake_leaves_the_last_good_release()
     {
+        await _cluster.Tools.RequireHelm4Async();
         var release = new Release(_cluster, "typo");
         await release.PrepareAsync();
         await release.InstallAsync();
@@ -88,7 +91,8 @@ public sealed class ChartTests
     [Fact]
     public async Task Values_stay_text()
     {
-        string[] texts = ["no", "007", "1e3", "null", "", " a: b # c", "one\n---\ntwo", "\"it's\" \\n", "{{ .Release.Name }}", "$(HOME)", "größe 日本"];
+        string[] texts =
+            ["no", "007", "1e3", "null", "", " a: b # c", "one\n---\ntwo", "\"it's\" \\n", "{{ .Release.Name }}", "$(HOME)", "größe 日本"];
         var settings = texts.Select((text, index) => (Name: $"Text{index}", text)).ToDictionary();
         var values = new { settings, podAnnotations = settings, clusterId = "007", secret = "true", nodeSelector = new { pool = "on" } };
         var release = new Release(_cluster, "123");

@@ -35,6 +35,7 @@ public sealed class ChartValueTests
     {
         Requires.Posix("helm");
         using var tools = new Tools();
+        await tools.RequireHelm4Async();
         var file = tools.Write("values.yaml", values);
 
         var (code, output) = await tools.TryAsync(
@@ -62,7 +63,8 @@ public sealed class ChartValueTests
     {
         Requires.Posix("helm");
         using var tools = new Tools();
-        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "kubernetes.md"), TestContext.Current.CancellationToken);
+        var path = Path.Combine(Repository.Root, "docs", "kubernetes.md");
+        var page = await File.ReadAllTextAsync(path, TestContext.Current.CancellationToken);
         var blocks = page.Split("```yaml\n").Skip(1).Select(rest => rest.Split("```")[0]).ToList();
         Assert.True(blocks.Count >= 3, $"Only {blocks.Count} examples were found.");
 

@@ -44,7 +44,8 @@ public sealed class ControlPlane : ICollectionFixture<ControlPlane>, IAsyncLifet
         await StartAsync(new Daemon(["kube-scheduler", .. common]));
 
         // Other controllers would evict the pods of nodes that have no kubelet.
-        await StartAsync(new Daemon(["kube-controller-manager", .. common, "--controllers=deployment,replicaset,job,serviceaccount,disruption"]));
+        const string controllers = "--controllers=deployment,replicaset,job,serviceaccount,disruption";
+        await StartAsync(new Daemon(["kube-controller-manager", .. common, controllers]));
 
         foreach (var worker in Workers) await AddNodeAsync(worker, []);
         await AddNodeAsync("control", [new { key = "node-role.kubernetes.io/control-plane", effect = "NoSchedule" }]);

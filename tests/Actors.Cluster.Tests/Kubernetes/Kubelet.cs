@@ -90,7 +90,8 @@ internal sealed class Kubelet(ControlPlane cluster, string space) : IAsyncDispos
     public Task IssueAsync(string secret, string uri)
     {
         var (certificate, key) = cluster.Authority.Issue(uri);
-        return Api.CreateSecretAsync(space, secret, new() { ["tls.crt"] = certificate, ["tls.key"] = key, ["ca.crt"] = cluster.Authority.Pem });
+        var authority = cluster.Authority.Pem;
+        return Api.CreateSecretAsync(space, secret, new() { ["tls.crt"] = certificate, ["tls.key"] = key, ["ca.crt"] = authority });
     }
 
     public async ValueTask DisposeAsync()
@@ -119,7 +120,8 @@ internal sealed class Kubelet(ControlPlane cluster, string space) : IAsyncDispos
             {
                 // A time in the past saves the wait for minReadySeconds.
                 var ready = """{"type": "Ready", "status": "True", "lastTransitionTime": "2020-01-01T00:00:00Z"}""";
-                await Api.PatchAsync($"{path}/status", JsonNode.Parse($$$"""{"status": {"phase": "Running", "conditions": [{{{ready}}}]}}""")!);
+                var patch = $$$"""{"status": {"phase": "Running", "conditions": [{{{ready}}}]}}""";
+                await Api.PatchAsync($"{path}/status", JsonNode.Parse(patch)!);
             }
         }
     }

@@ -35,6 +35,7 @@ internal sealed class Release(ControlPlane cluster, string space)
     {
         // No controller binds claims here.
         var storage = new { storage = "1Gi" };
+        var annotations = new Dictionary<string, string> { ["pv.kubernetes.io/bind-completed"] = "yes" };
         string[] accessModes = ["ReadWriteOnce"];
         await cluster.Api.CreateAsync("/api/v1/persistentvolumes", new
         {
@@ -43,7 +44,7 @@ internal sealed class Release(ControlPlane cluster, string space)
         });
         await cluster.Api.CreateAsync($"/api/v1/namespaces/{space}/persistentvolumeclaims", new
         {
-            metadata = new { name = "backups", annotations = new Dictionary<string, string> { ["pv.kubernetes.io/bind-completed"] = "yes" } },
+            metadata = new { name = "backups", annotations },
             spec = new { accessModes, volumeName = space, resources = new { requests = storage } },
         });
 

@@ -20,6 +20,13 @@ internal sealed class Tools : IDisposable
         return path;
     }
 
+    /// <summary>Skips a test of the schema's messages with an older Helm, which words them differently.</summary>
+    public async Task RequireHelm4Async()
+    {
+        var version = await RunAsync("helm", "version", "--short");
+        Assert.SkipWhen(version.StartsWith("v3.", StringComparison.Ordinal), "This test needs Helm 4.");
+    }
+
     /// <summary>Runs a command that must succeed, and returns what it printed.</summary>
     public async Task<string> RunAsync(params string[] command)
     {

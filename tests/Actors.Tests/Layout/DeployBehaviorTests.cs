@@ -108,7 +108,8 @@ public sealed class DeployBehaviorTests
         => rules.SelectMany(rule => rule["ports"].Items).Select(port => port["port"].Number);
 
     /// <summary>The objects of a kind that <c>kubectl apply -k</c> finds in a folder.</summary>
-    private static IEnumerable<Yaml> Find(string folder, string kind) => Yaml.Read($"{folder}/kustomization.yaml").Single()["resources"].Items
-        .SelectMany(file => Yaml.Read($"{folder}/{file.Text}"))
-        .Where(one => one["kind"].Text == kind);
+    private static IEnumerable<Yaml> Find(string folder, string kind)
+        => Yaml.Read($"{folder}/kustomization.yaml").Single()["resources"].Items
+            .SelectMany(file => Yaml.Read($"{folder}/{file.Text}"))
+            .Where(one => one["kind"].Text == kind);
 }

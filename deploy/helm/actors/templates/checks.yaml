@@ -30,7 +30,7 @@
   {{- if regexMatch $authentication . }}
     {{- $errors = append $errors (printf "%s cannot be set: callers always need a token. Remove it." .) }}
   {{- else if regexMatch $owned . }}
-    {{- $errors = append $errors (printf "%s is set by the chart. Remove it, and see the values secret, clustering, clusterId and tls." .) }}
+    {{- $errors = append $errors (printf "%s is set by the chart. Use the values secret, clustering, clusterId and tls." .) }}
   {{- else if and (hasKey $settings .) (regexMatch $secret .) }}
     {{- $errors = append $errors (printf "settings.%s is a secret. Put it into the Secret, and name its key in silo.secretSettings." .) }}
   {{- else if and (hasKey $secretSettings .) (hasSuffix "_FILE" .) }}
