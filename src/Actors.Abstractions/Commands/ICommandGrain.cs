@@ -85,6 +85,10 @@ public sealed record CommandCall
     [Id(9)]
     public bool IgnoresBody { get; init; }
 
+    /// <summary>Whether a success without a change leaves a receipt too, because it may be repeated after later commands.</summary>
+    [Id(10)]
+    internal bool KeepsReply { get; init; }
+
     /// <summary>Whether the caller retries the request under the same id after this refusal.</summary>
     public bool Retries(Refusal refusal)
     {

@@ -67,6 +67,7 @@ public sealed class EntityClient
             IfVersion = options.IfVersion,
             IfExists = options.IfExists,
             Fence = options.Fence,
+            KeepsReply = options.KeepsReply,
         };
         var reply = await _calls.InvokeAsync(
             attempt => Grain(type, id).ExecuteAsync(call, attempt), repeatable: call.RequestId is not null, cancellationToken).ConfigureAwait(false);

@@ -28,4 +28,7 @@ public sealed record ExecuteOptions
     /// it has already received a higher token of the same name. Default: null, no check.
     /// </summary>
     public Fence? Fence { get; init; }
+
+    /// <inheritdoc cref="CommandCall.KeepsReply"/>
+    internal bool KeepsReply { get; init; }
 }

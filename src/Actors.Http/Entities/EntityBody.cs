@@ -1,4 +1,4 @@
-using System.Text.Json;
+using Actors.Requests;
 
 namespace Actors.Entities;
 
@@ -11,19 +11,13 @@ namespace Actors.Entities;
 /// <param name="UpdatedAt">When it last changed.</param>
 /// <param name="ExpiresAt">When it is deleted.</param>
 internal sealed record EntityBody(
-    string Type, string Id, long Version, JsonElement? State, IReadOnlyList<string> Tags, DateTimeOffset UpdatedAt, DateTimeOffset? ExpiresAt)
+    string Type, string Id, long Version, JsonText? State, IReadOnlyList<string> Tags, DateTimeOffset UpdatedAt, DateTimeOffset? ExpiresAt)
 {
     internal static EntityBody Of(EntityDescription entity)
     {
+        JsonText? state = entity.State.Length == 0 ? null : new JsonText(entity.State);
         return new EntityBody(
-            entity.Type, entity.Id, entity.Version, entity.State.Length == 0 ? null : Read(entity.State), entity.Tags, entity.UpdatedAt.ToUniversalTime(), entity.ExpiresAt?.ToUniversalTime());
-    }
-
-    internal static JsonElement Read(string json)
-    {
-        // A document is one level deeper than it was in its request.
-        using var state = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = ActorsJson.DepthMax + 1 });
-        return state.RootElement.Clone();
+            entity.Type, entity.Id, entity.Version, state, entity.Tags, entity.UpdatedAt.ToUniversalTime(), entity.ExpiresAt?.ToUniversalTime());
     }
 }
 

@@ -73,7 +73,7 @@ internal static class RequestHeaders
         if (!request.Query.TryGetValue(name, out var text)) return null;
         return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
             ? number
-            : throw Refuse($"'{name}' is '{text}'. It must be a whole number{(max == long.MaxValue ? "" : $" from {min} to {max}")}.");
+            : throw Refuse($"'{name}' is '{text}'. It must be a whole number{(max == long.MaxValue ? $", {min} or more" : $" from {min} to {max}")}.");
     }
 
     /// <summary>

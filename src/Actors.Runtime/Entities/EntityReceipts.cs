@@ -25,12 +25,14 @@ internal static class EntityReceipts
 
     /// <summary>
     /// Whether the reply must be stored although it changes nothing. Another attempt of the request may still be under way, and must never be
-    /// executed. This applies to final refusals, and to every success of a call with a receipt retention.
+    /// executed. This applies to final refusals, and to every success of a call that asks for a receipt.
     /// </summary>
     internal static bool IsFinal(CommandCall call, CommandReply reply)
         => call.RequestId is not null
             && !UnreadableStates.IsRefusal(reply)
-            && (reply is CommandReply.Refused refused ? !call.Retries(refused.Refusal) : call.ReceiptRetention is not null);
+            && (reply is CommandReply.Refused refused ? !call.Retries(refused.Refusal) : AsksForReceipt(call));
+
+    private static bool AsksForReceipt(CommandCall call) => call.KeepsReply || call.ReceiptRetention is not null;
 
     /// <summary>Whether the request of a receipt has changed something. A refused or barred request has not.</summary>
     internal static bool HasChanged(StoredReceipt receipt)

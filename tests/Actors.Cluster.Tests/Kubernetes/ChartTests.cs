@@ -64,10 +64,43 @@ public sealed class ChartTests
 
         Assert.Contains("'replcas' not allowed", typo.Output, StringComparison.Ordinal);
         Assert.Contains("The Secret 'actors' has no value for the key 'redis'", missingKey.Output, StringComparison.Ordinal);
+        Assert.Contains("clustering cannot change from 'Postgres'", missingKey.Output, StringComparison.Ordinal);
         var history = JsonNode.Parse(await release.HelmAsync("history", "-o", "json"))!;
         Assert.Equal("deployed", Assert.Single(history.AsArray())!.Text("status"));
         var silos = await _cluster.Api.GetAsync("/apis/apps/v1/namespaces/typo/deployments/actors-silo");
         Assert.Equal(("1", "3"), (silos.Text("metadata/generation"), silos.Text("spec/replicas")));
+    }
+
+    [Fact]
+    public async Task An_upgrade_leaves_the_number_of_front_ends_to_an_autoscaler()
+    {
+        string[] values = ["--set", Release.FrontImage, "--set", "front.replicas=null"];
+        var release = new Release(_cluster, "scaled");
+        await release.PrepareAsync();
+        await release.InstallAsync(values);
+        await _cluster.Tools.RunAsync("kubectl", "-n", "scaled", "scale", "deployment", "actors-client", "--replicas=4");
+
+        await release.InstallAsync([.. values, "--set-string", "settings.Changed=yes"]);
+
+        var fronts = await _cluster.Api.GetAsync("/apis/apps/v1/namespaces/scaled/deployments/actors-client");
+        Assert.Equal("4", fronts.Text("spec/replicas"));
+    }
+
+    [Fact]
+    public async Task The_manuals_upgrade_restores_the_settings_if_Kubernetes_refuses_a_value()
+    {
+        await _cluster.Tools.RequireHelm4Async();
+        var release = new Release(_cluster, "refused");
+        await using var kubelet = new Kubelet(_cluster, "refused");
+        await release.PrepareAsync();
+        await release.InstallAsync("--set-string", "settings.Text=good");
+        await kubelet.RollOutAsync("actors-silo", "silo");
+
+        var failed = await release.TryInstallAsync(
+            "--rollback-on-failure", "--force-conflicts", "--set-string", "settings.Text=bad,silo.resources.limits.memory=1Mi");
+
+        Assert.Contains("rolled back", failed.Output, StringComparison.Ordinal);
+        Assert.Equal("good", (await _cluster.Api.GetAsync("/api/v1/namespaces/refused/configmaps/actors-settings")).Text("data/Text"));
     }
 
     [Fact]

@@ -34,7 +34,8 @@ internal static class OpenApiTransformers
 
     // The schema of the record LeaseBody is called Lease.
     private static string? NameOf(JsonTypeInfo type)
-        => type.Type == typeof(JsonElement) ? null : OpenApiOptions.CreateDefaultSchemaReferenceId(type)?.Replace("Body", "", StringComparison.Ordinal);
+        => type.Type == typeof(JsonElement) ? null : OpenApiOptions.CreateDefaultSchemaReferenceId(type)
+            ?.Replace("Body", "", StringComparison.Ordinal).Replace("JsonText", "JsonElement", StringComparison.Ordinal);
 
     private static Task CollectType(OpenApiSchema schema, OpenApiSchemaTransformerContext context, CancellationToken cancellationToken)
     {

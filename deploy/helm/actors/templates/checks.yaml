@@ -48,6 +48,16 @@
   {{- end }}
 {{- end }}
 
+{{- /* Pods are replaced one at a time, so the old and the new ones would form two clusters. */}}
+{{- with lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" .Release.Name) }}
+  {{- $installed := dict "clustering" .data.Actors__Clustering__Provider "clusterId" .data.Actors__ClusterId }}
+  {{- range $name, $value := $installed }}
+    {{- if ne $value (get $.Values $name) }}
+      {{- $errors = append $errors (printf "%s cannot change from '%s' in an upgrade. Keep it, or uninstall the release first." $name $value) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
 {{- if $errors }}
   {{- fail (printf "\n- %s" (join "\n- " $errors)) }}
 {{- end }}

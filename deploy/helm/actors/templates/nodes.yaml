@@ -30,7 +30,10 @@ metadata:
   name: {{ include "actors.name" $node }}
   labels: {{ include "actors.selector" $node }}
 spec:
+  {{- /* Left out for an autoscaler. */}}
+  {{- if not (kindIs "invalid" $values.replicas) }}
   replicas: {{ int $values.replicas }}
+  {{- end }}
   # Replaces one pod at a time. The new one is ready before the old one stops.
   minReadySeconds: 10
   strategy:

@@ -86,18 +86,18 @@ internal sealed class Batch<T>(Func<int, CancellationToken, Task<T>> run, Func<T
 
     private string? FindReachedLimit()
     {
-        if (Volatile.Read(ref _resultLength) >= Batch.ResultLengthMax) return "The results have reached 8 MiB. Use smaller batches.";
+        if (Volatile.Read(ref _resultLength) >= Batch.ResultLengthMax) return "The results of the batch have reached 8 MiB.";
         if (time.GetElapsedTime(_began) < timeLimit) return null;
         return FormattableString.Invariant($"The batch has reached its time limit of {timeLimit.TotalSeconds} s.");
     }
 
-    // The caller of an unreadable state repeats its command too, after the type was fixed.
+    // These two refusals have no receipt, and another silo or a later build may accept the command.
     private static bool IsUnsettled(BatchOutcome<T> outcome)
-        => outcome.Error is { IsTransient: true } or { Code: ActorsErrorCode.StateUnreadable };
+        => outcome.Error is { IsTransient: true } or { Code: ActorsErrorCode.StateUnreadable or ActorsErrorCode.UnknownEntityType };
 
     private static BatchOutcome<T> NotAttempted(string obstacle)
     {
-        var refusal = new Refusal(ActorsErrorCode.NotAttempted, $"This request has not sent the item. {obstacle} Repeat it.");
+        var refusal = new Refusal(ActorsErrorCode.NotAttempted, $"{obstacle} Send this item again, without those that are done.");
         return new BatchOutcome<T>(new ActorsException(refusal));
     }
 }

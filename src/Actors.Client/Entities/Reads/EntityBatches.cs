@@ -15,10 +15,20 @@ internal sealed class EntityBatches(TimeSpan callTimeout, TimeProvider time)
     internal Task<BatchOutcome<Executed>[]> ExecuteAsync(
         BatchCommand[] items, Func<BatchCommand, CancellationToken, Task<Executed>> execute, CancellationToken cancellationToken)
     {
-        var batch = new Batch<Executed>((index, cancel) => execute(items[index], cancel), reply => reply.Body.Length, _timeLimit, time);
-        var byEntity = Enumerable.Range(0, items.Length).GroupBy(index => (items[index].Type, items[index].Id));
-        return batch.RunAsync([.. byEntity.Select(indexes => indexes.ToArray())], cancellationToken);
+        var sequences = Enumerable.Range(0, items.Length)
+            .GroupBy(index => (items[index].Type, items[index].Id), (_, indexes) => indexes.ToArray())
+            .ToList();
+        var lastOnes = sequences.Select(sequence => sequence[^1]).ToHashSet();
+        var batch = new Batch<Executed>(SendAsync, reply => reply.Body.Length, _timeLimit, time);
+        return batch.RunAsync(sequences, cancellationToken);
+
+        Task<Executed> SendAsync(int index, CancellationToken cancel)
+            => execute(lastOnes.Contains(index) ? items[index] : KeepReply(items[index]), cancel);
     }
+
+    // Without a receipt, a repeat would be decided again, on the state that the later commands have left.
+    private static BatchCommand KeepReply(BatchCommand command)
+        => command.Options is { RequestId: not null } options ? command with { Options = options with { KeepsReply = true } } : command;
 
     private static int LengthOf(EntityDescription? entity)
         => entity is null ? 0 : entity.State.Length + entity.Tags.Sum(tag => tag.Length) + entity.Timers.Sum(timer => timer.Body.Length);

@@ -23,6 +23,13 @@ internal sealed class EntityCache(Func<string, string, Task<EntityDescription?>>
 
     internal int Count => _copies.Count;
 
+    /// <summary>Whether a read would be answered without a load at the moment.</summary>
+    internal bool Has(string type, string id, ReadRequirement requirement)
+    {
+        if (requirement.IsLinearizable || !_copies.TryGetValue(new Key(type, id), out Copy? copy)) return false;
+        return requirement.Accepts(copy!.Entity, time.GetElapsedTime(copy.SentAt));
+    }
+
     /// <summary>Returns a copy that satisfies the requirement, or else the result of a load that was sent after this call began.</summary>
     internal async Task<EntityDescription?> ReadAsync(
         string type, string id, ReadRequirement requirement, CancellationToken cancellationToken)

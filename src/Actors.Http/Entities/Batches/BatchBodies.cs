@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Actors.Requests;
 
 namespace Actors.Entities.Batches;
 
@@ -24,7 +25,7 @@ internal sealed record CommandBatchBody(IReadOnlyList<CommandItemBody> Items);
 /// <param name="Body">The command.</param>
 /// <param name="IdempotencyKey">Makes this item safe to repeat, also in another batch or alone. Default: from the batch's header.</param>
 /// <param name="IfVersion">The version that the entity must have; 0 if it must not exist.</param>
-/// <param name="IfExists">Whether the entity must exist.</param>
+/// <param name="IfExists">True if the entity must exist. False is no condition: use 'ifVersion' 0 for one that must not exist.</param>
 /// <param name="Fence">A fencing token. Older tokens are refused.</param>
 internal sealed record CommandItemBody(
     string Type,
@@ -63,4 +64,6 @@ internal sealed record CommandOutcomesBody(int Failed, IReadOnlyList<CommandOutc
 /// <param name="Version">The entity's version after the command.</param>
 /// <param name="Replayed">Whether the reply is that of an earlier request.</param>
 /// <param name="Problem">What went wrong, if the status is not 200.</param>
-internal sealed record CommandOutcomeBody(int Status, JsonElement? Reply, long? Version, bool? Replayed, ProblemBody? Problem);
+/// <param name="IdempotencyKey">With a problem: the key to send with the item when you repeat it. Left out if it has none.</param>
+internal sealed record CommandOutcomeBody(
+    int Status, JsonText? Reply, long? Version, bool? Replayed, ProblemBody? Problem, string? IdempotencyKey);

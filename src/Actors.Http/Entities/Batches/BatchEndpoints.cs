@@ -27,13 +27,20 @@ internal static class BatchEndpoints
         var reads = Array.ConvertAll(
             Batch.Take(body.Value.Items), item => new BatchRead(item.Type, item.Id, ReadQuery.OptionsOf(item.MinVersion, maxAge)));
         var guard = new BatchGuard(http, Verb.Read);
-        var outcomes = await actors.Entities.Batches.ReadAsync(
-            reads,
-            (read, cancel) => guard.RunAsync(read.Type, read.Id, () => actors.Entities.ReadItemAsync(read, cancel), cancel),
-            http.RequestAborted).ConfigureAwait(false);
+        var outcomes = await actors.Entities.Batches.ReadAsync(reads, SendAsync, http.RequestAborted).ConfigureAwait(false);
 
         var items = outcomes.Zip(reads, Describe).ToList();
         return TypedResults.Ok(new ReadOutcomesBody(items.Count(item => item.Problem is not null), items));
+
+        Task<EntityDescription?> SendAsync(BatchRead read, CancellationToken cancel)
+        {
+            guard.Authorize(read.Type, read.Id);
+
+            // A copy is in memory already, so it need not wait behind items that do.
+            var isCached = read.Options is { } options && actors.Entities.Cache.Has(read.Type, read.Id, ReadRequirement.Of(options));
+            if (isCached) return actors.Entities.ReadItemAsync(read, cancel);
+            return guard.SendAsync(() => actors.Entities.ReadItemAsync(read, cancel), cancel);
+        }
 
         ReadOutcomeBody Describe(BatchOutcome<EntityDescription?> outcome, BatchRead read)
         {
@@ -46,36 +53,43 @@ internal static class BatchEndpoints
     private static async Task<Ok<CommandOutcomesBody>> ExecuteAsync(
         HttpContext http, ActorsClient actors, IdempotencyKey key, Body<CommandBatchBody> body)
     {
+        var commands = CommandsOf(Batch.Take(body.Value.Items), key.Value);
         var guard = new BatchGuard(http, Verb.Write);
-        var outcomes = await actors.Entities.Batches.ExecuteAsync(
-            CommandsOf(Batch.Take(body.Value.Items), key.Value),
-            (command, cancel) => guard.RunAsync(command.Type, command.Id, () => actors.Entities.ExecuteItemAsync(command, cancel), cancel),
-            http.RequestAborted).ConfigureAwait(false);
+        var outcomes = await actors.Entities.Batches.ExecuteAsync(commands, SendAsync, http.RequestAborted).ConfigureAwait(false);
 
-        var items = Array.ConvertAll(outcomes, Describe);
+        var items = outcomes.Zip(commands, Describe).ToList();
         return TypedResults.Ok(new CommandOutcomesBody(items.Count(item => item.Problem is not null), items));
 
-        CommandOutcomeBody Describe(BatchOutcome<Executed> outcome)
+        Task<Executed> SendAsync(BatchCommand command, CancellationToken cancel)
+        {
+            guard.Authorize(command.Type, command.Id);
+            return guard.SendAsync(() => actors.Entities.ExecuteItemAsync(command, cancel), cancel);
+        }
+
+        CommandOutcomeBody Describe(BatchOutcome<Executed> outcome, BatchCommand command)
         {
             if (outcome.Error is { } error)
             {
                 var problem = guard.Report(error);
-                return new(problem.Status, Reply: null, Version: null, Replayed: null, problem);
+                return new(problem.Status, Reply: null, Version: null, Replayed: null, problem, command.Options?.RequestId);
             }
 
             var executed = outcome.Value;
-            return new(StatusCodes.Status200OK, EntityBody.Read(executed.Body), executed.Version, executed.Replayed, Problem: null);
+            var reply = new JsonText(executed.Body);
+            return new(StatusCodes.Status200OK, reply, executed.Version, executed.Replayed, Problem: null, IdempotencyKey: null);
         }
     }
 
     private static BatchCommand[] CommandsOf(CommandItemBody[] items, string? batchKey)
     {
-        var counts = new Dictionary<(string Type, string Id), int>();
+        var counts = items.CountBy(item => (item.Type, item.Id)).ToDictionary();
+        var positions = new Dictionary<(string Type, string Id), int>();
         return Array.ConvertAll(items, item =>
         {
-            var position = counts.GetValueOrDefault((item.Type, item.Id));
-            counts[(item.Type, item.Id)] = position + 1;
-            var requestId = item.IdempotencyKey ?? (batchKey is null ? null : FormattableString.Invariant($"{batchKey}#{position}"));
+            var entity = (item.Type, item.Id);
+            positions[entity] = positions.GetValueOrDefault(entity) + 1;
+            var derivedKey = batchKey is null ? null : FormattableString.Invariant($"{batchKey}#{positions[entity]}/{counts[entity]}");
+            var requestId = item.IdempotencyKey ?? derivedKey;
             var options = new ExecuteOptions
             {
                 RequestId = requestId,

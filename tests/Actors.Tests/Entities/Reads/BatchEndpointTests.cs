@@ -38,14 +38,52 @@ public sealed class BatchEndpointTests(GuardedSagaNode node) : IClassFixture<Gua
     }
 
     [Fact]
-    public async Task A_repeated_batch_continues_where_the_first_one_ended()
+    public async Task A_repeated_batch_is_replayed()
     {
-        await ExecuteAsync([Add("again-a"), Add("again-b")], key: "again");
+        string[] items = [Add("again-a"), Add("again-b"), Add("again-a")];
+        await ExecuteAsync(items, key: "again");
 
-        var reply = await ExecuteAsync([Add("again-a"), Add("again-b"), Add("again-a")], key: "again");
+        var reply = await ExecuteAsync(items, key: "again");
 
         var outcomes = reply["items"]!.AsArray().Select(item => ((bool)item!["replayed"]!, (int)item["reply"]!["value"]!));
-        Assert.Equal([(true, 1), (true, 1), (false, 2)], outcomes);
+        Assert.Equal([(true, 1), (true, 1), (true, 2)], outcomes);
+    }
+
+    [Fact]
+    public async Task A_command_that_changed_nothing_does_not_undo_a_later_one_when_the_batch_is_repeated()
+    {
+        string[] items =
+        [
+            "{'type':'document','id':'replaced','command':'delete','body':{}}",
+            "{'type':'document','id':'replaced','command':'put','body':{'value':1}}",
+        ];
+        await ExecuteAsync(items, key: "replace");
+
+        await ExecuteAsync(items, key: "replace");
+
+        Assert.Equal(1, (int)(await node.OkAsync("GET entities/document/replaced"))["state"]!);
+    }
+
+    [Fact]
+    public async Task The_rest_of_a_batch_is_not_taken_for_a_repeat_of_its_beginning()
+    {
+        await ExecuteAsync([Add("rest"), Add("rest")], key: "rest");
+
+        var reply = await ExecuteAsync([Add("rest")], key: "rest");
+
+        Assert.Equal(3, (int)reply["items"]![0]!["reply"]!["value"]!);
+    }
+
+    [Fact]
+    public async Task A_failed_item_names_the_key_with_which_it_is_executed_once()
+    {
+        var reader = await node.TokenAsync("rene", "entities:read:counter/*");
+        var failed = await ExecuteAsync([Add("continued"), Add("continued")], reader, key: "continued");
+        await ExecuteAsync([Add("continued"), Add("continued")], key: "continued");
+
+        var reply = await ExecuteAsync([Add("continued", $",'idempotencyKey':'{failed["items"]![1]!["idempotencyKey"]}'")]);
+
+        Assert.Equal((true, 2), ((bool)reply["items"]![0]!["replayed"]!, (int)reply["items"]![0]!["reply"]!["value"]!));
     }
 
     [Fact]

@@ -15,6 +15,7 @@ public sealed class BatchTests
     [InlineData(ActorsErrorCode.OutcomeUnknown)]
     [InlineData(ActorsErrorCode.Overloaded)]
     [InlineData(ActorsErrorCode.StateUnreadable)]
+    [InlineData(ActorsErrorCode.UnknownEntityType)]
     public async Task An_unsettled_command_holds_back_only_the_later_ones_of_its_entity(ActorsErrorCode code)
     {
         var outcomes = await RunAsync([[0, 2, 3], [1, 4]], index => index == 2 ? throw Error(code) : 1);
