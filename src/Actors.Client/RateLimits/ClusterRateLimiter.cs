@@ -1,0 +1,44 @@
+using System.Threading.RateLimiting;
+
+namespace Actors.RateLimits;
+
+/// <summary>One bucket behind .NET's interface. It has no state, so it also works after a partitioned limiter has disposed it.</summary>
+internal sealed class ClusterRateLimiter(RateLimitClient client, RateLimit limit, string key) : RateLimiter
+{
+    private static readonly Lease Acquired = new(isAcquired: true);
+    private static readonly Lease NotAsked = new(isAcquired: false, reason: "A cluster-wide rate limit needs AcquireAsync.");
+
+    /// <summary>Lets a partitioned limiter drop this object at its next sweep, so that many keys do not fill the process.</summary>
+    public override TimeSpan? IdleDuration => TimeSpan.MaxValue;
+
+    public override RateLimiterStatistics? GetStatistics() => null;
+
+    /// <summary>ASP.NET Core's middleware calls this first, and <c>AcquireAsync</c> if it fails. So a request is counted once.</summary>
+    protected override RateLimitLease AttemptAcquireCore(int permitCount) => NotAsked;
+
+    protected override async ValueTask<RateLimitLease> AcquireAsyncCore(int permitCount, CancellationToken cancellationToken)
+    {
+        var decision = await client.AcquireAsync(limit, key, permitCount, cancellationToken).ConfigureAwait(false);
+        if (decision.IsAllowed) return Acquired;
+
+        // Retry-After has whole seconds, and handlers cut off the rest. That would ask callers to come back too early.
+        var retryAfter = TimeSpan.FromSeconds(Math.Ceiling(decision.RetryAfter.TotalSeconds));
+        return new Lease(isAcquired: false, retryAfter, decision.Failure?.Detail);
+    }
+
+    private sealed class Lease(bool isAcquired, TimeSpan? retryAfter = null, string? reason = null) : RateLimitLease
+    {
+        public override bool IsAcquired => isAcquired;
+
+        public override IEnumerable<string> MetadataNames
+            => new[] { MetadataName.RetryAfter.Name, MetadataName.ReasonPhrase.Name }.Where(name => TryGetMetadata(name, out _));
+
+        public override bool TryGetMetadata(string metadataName, out object? metadata)
+        {
+            metadata = null;
+            if (metadataName == MetadataName.RetryAfter.Name) metadata = retryAfter;
+            if (metadataName == MetadataName.ReasonPhrase.Name) metadata = reason;
+            return metadata is not null;
+        }
+    }
+}

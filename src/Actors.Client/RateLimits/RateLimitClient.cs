@@ -1,0 +1,96 @@
+using System.Threading.RateLimiting;
+using Actors.Calls;
+
+namespace Actors.RateLimits;
+
+/// <summary>Rate limits that all processes of the cluster share.</summary>
+public sealed class RateLimitClient
+{
+    private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(1);
+    private static readonly Refusal NoRoom = new(
+        ActorsErrorCode.Overloaded,
+        "The silo has no room for another key of a rate limit. Use fewer keys or shorter periods, or give the silo more memory.");
+
+    private readonly ShardQueue[] _shards;
+
+    internal RateLimitClient(GrainCalls calls, TimeProvider time)
+        : this((shard, requests, cancellationToken) => CallAsync(calls, shard, requests, cancellationToken), calls.AttemptTimeout, time)
+    {
+    }
+
+    internal RateLimitClient(ShardCall call, TimeSpan timeout, TimeProvider time)
+    {
+        _shards = [.. Enumerable.Range(0, RateLimitRules.Shards).Select(shard => new ShardQueue($"{shard}", call, timeout, time))];
+        RateLimitClientInstruments.Begin();
+    }
+
+    /// <summary>
+    /// Takes permits from the bucket of a key: all, or none. It does not wait for permits. If the cluster does not respond, it returns within
+    /// twice <see cref="ActorsClientOptions.AttemptTimeout"/>, with a <see cref="RateLimitDecision.Failure"/>.
+    /// </summary>
+    /// <param name="limit">The limit.</param>
+    /// <param name="key">Whose bucket it is: any text, such as a user's id. Only a hash of it leaves the process.</param>
+    /// <param name="permits">How many to take, at most the limit. 0 only asks whether one is left.</param>
+    /// <param name="cancellationToken">Cancels the wait. The permits may still be taken.</param>
+    /// <exception cref="ArgumentOutOfRangeException">No bucket of the limit can have so many permits.</exception>
+    public async Task<RateLimitDecision> AcquireAsync(
+        RateLimit limit, string key, int permits = 1, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(limit);
+        ArgumentNullException.ThrowIfNull(key);
+        if (limit.FindPermitsFault(permits) is { } fault) throw new ArgumentOutOfRangeException(nameof(permits), fault);
+        cancellationToken.ThrowIfCancellationRequested();
+
+        var (shard, request) = limit.RequestOf(key, permits);
+        var answer = await _shards[shard].AskAsync(request).WaitAsync(cancellationToken).ConfigureAwait(false);
+        var decision = Decide(limit, answer);
+        RateLimitClientInstruments.Decided(decision);
+        return decision;
+    }
+
+    /// <summary>
+    /// Returns the bucket of a key as a <see cref="RateLimiter"/>. Use its <c>AcquireAsync</c>: <c>AttemptAcquire</c> cannot wait for the
+    /// cluster, so it takes nothing and always fails.
+    /// </summary>
+    /// <param name="limit">The limit.</param>
+    /// <param name="key">Whose bucket it is.</param>
+    public RateLimiter CreateLimiter(RateLimit limit, string key)
+    {
+        ArgumentNullException.ThrowIfNull(limit);
+        ArgumentNullException.ThrowIfNull(key);
+        return new ClusterRateLimiter(this, limit, key);
+    }
+
+    /// <summary>Returns the bucket of a key for a policy of ASP.NET Core's middleware, or for a <see cref="PartitionedRateLimiter"/>.</summary>
+    /// <param name="limit">The limit. A policy can choose a different one for each request.</param>
+    /// <param name="key">Whose bucket it is.</param>
+    public RateLimitPartition<string> GetPartition(RateLimit limit, string key)
+    {
+        var limiter = CreateLimiter(limit, key);
+
+        // The middleware keeps the first limiter of a partition, so the partition's key has everything in which limiters differ.
+        return new($"{limit.Name}/{limit.Limit}/{limit.Period.Ticks}/{limit.AllowWhenUnavailable}/{key}", _ => limiter);
+    }
+
+    // The grain never waits, so it gains nothing from the token, which would cost every call a registration.
+    private static Task<PermitReply[]> CallAsync(
+        GrainCalls calls, string shard, PermitRequest[] requests, CancellationToken cancellationToken) => calls.InvokeAsync(
+        _ => calls.Grain<IRateLimitGrain>(RateLimitRules.GrainType, shard).TakeAsync(requests, CancellationToken.None),
+        repeatable: false,
+        cancellationToken);
+
+    private static RateLimitDecision Decide(RateLimit limit, ShardAnswer answer) => answer.Reply.Outcome switch
+    {
+        PermitOutcome.Allowed => new() { IsAllowed = true, Remaining = answer.Reply.Remaining },
+        PermitOutcome.Refused => new() { Remaining = answer.Reply.Remaining, RetryAfter = RoundUp(answer.Reply.Wait) },
+        _ => new()
+        {
+            IsAllowed = limit.AllowWhenUnavailable,
+            RetryAfter = limit.AllowWhenUnavailable ? TimeSpan.Zero : RetryAfterFailure,
+            Failure = answer.Failure ?? NoRoom,
+        },
+    };
+
+    private static TimeSpan RoundUp(long nanoseconds)
+        => TimeSpan.FromTicks((nanoseconds + TimeSpan.NanosecondsPerTick - 1) / TimeSpan.NanosecondsPerTick);
+}

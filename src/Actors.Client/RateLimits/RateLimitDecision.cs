@@ -1,0 +1,19 @@
+namespace Actors.RateLimits;
+
+/// <summary>Whether a request may go on.</summary>
+public sealed record RateLimitDecision
+{
+    /// <summary>Whether the request may go on.</summary>
+    public bool IsAllowed { get; init; }
+
+    /// <summary>The permits that the key has left; 0 if the cluster did not decide.</summary>
+    public int Remaining { get; init; }
+
+    /// <summary>For a refusal, the time until the key has the permits, unless others take them first. Otherwise zero.</summary>
+    public TimeSpan RetryAfter { get; init; }
+
+    /// <summary>
+    /// Why the cluster did not decide, or null if it did. <see cref="IsAllowed"/> is then <see cref="RateLimit.AllowWhenUnavailable"/>.
+    /// </summary>
+    public Refusal? Failure { get; init; }
+}

@@ -1,0 +1,61 @@
+using Actors.RateLimits;
+
+namespace Actors.Tests.RateLimits;
+
+public sealed class BucketTableTests
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Decisions_are_those_of_a_bucket_that_counts_its_tokens_and_is_never_forgotten(int seed)
+    {
+        var random = new Random(seed);
+        for (var run = 0; run < 200; run++)
+        {
+            var (limit, interval) = (random.Next(1, 20), random.Next(1, 50));
+            var table = new BucketTable(new BucketBudget(1));
+            long now = 0;
+            long level = limit * interval;
+            for (var step = 0; step < 200; step++)
+            {
+                var pause = random.Next(10) == 0 ? random.Next(2 * limit * interval) : random.Next(interval + 1);
+                now += pause;
+                level = Math.Min(level + pause, limit * interval);
+                if (random.Next(3) == 0) table.Sweep(now);
+
+                var permits = random.Next(limit + 1);
+                var missing = Math.Max(0, (Math.Max(1, permits) * interval) - level);
+                if (missing == 0) level -= permits * interval;
+                var expected = new PermitReply(missing == 0 ? PermitOutcome.Allowed : PermitOutcome.Refused, (int)level / interval, missing);
+                Assert.Equal(expected, table.Take(new PermitRequest(7, interval, limit, permits), now));
+            }
+        }
+    }
+
+    [Fact]
+    public void At_the_bound_only_new_keys_go_undecided_until_buckets_are_full_again()
+    {
+        var budget = new BucketBudget(2);
+        var (first, second) = (new BucketTable(budget), new BucketTable(budget));
+        Assert.Equal(PermitOutcome.Allowed, Take(first, bucket: 1, now: 0));
+        Assert.Equal(PermitOutcome.Allowed, Take(second, bucket: 2, now: 0));
+
+        Assert.Equal(PermitOutcome.NoRoom, Take(second, bucket: 3, now: 5));
+        Assert.Equal(PermitOutcome.Refused, Take(first, bucket: 1, now: 5));
+
+        first.Sweep(now: 10);
+        Assert.Equal(PermitOutcome.Allowed, Take(second, bucket: 3, now: 10));
+
+        static PermitOutcome Take(BucketTable table, ulong bucket, long now) => table.Take(new PermitRequest(bucket, 10, 1, 1), now).Outcome;
+    }
+
+    [Fact]
+    public void The_hash_of_a_key_is_the_same_in_every_build()
+    {
+        var (shard, request) = new RateLimit("search", 100, TimeSpan.FromMinutes(1)).RequestOf("alice", 1);
+
+        // From: printf search/100/60000/alice | sha256sum
+        Assert.Equal((3, 0xec6c29775538635eUL), (shard, request.Bucket));
+    }
+}

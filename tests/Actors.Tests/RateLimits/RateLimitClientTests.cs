@@ -1,0 +1,123 @@
+using System.Threading.Channels;
+using System.Threading.RateLimiting;
+using Actors.RateLimits;
+using Actors.Tests.Support;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Actors.Tests.RateLimits;
+
+/// <summary>The client, against shards whose calls the test answers.</summary>
+public sealed class RateLimitClientTests
+{
+    private static readonly RateLimit Lenient = new("api", 5, TimeSpan.FromMinutes(1));
+    private static readonly RateLimit Strict = new("api", 5, TimeSpan.FromMinutes(1)) { AllowWhenUnavailable = false };
+
+    private readonly Channel<Call> _calls = Channel.CreateUnbounded<Call>();
+    private readonly FakeTimeProvider _time = new();
+    private readonly RateLimitClient _client;
+
+    public RateLimitClientTests() => _client = new RateLimitClient(CallAsync, TimeSpan.FromSeconds(1), _time);
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Requests_that_arrive_during_a_call_share_the_next_and_get_their_own_replies()
+    {
+        var first = AskAsync(Lenient);
+        var call = await NextCallAsync();
+        var later = Enumerable.Range(1, 5).Select(permits => AskAsync(Lenient, permits)).ToList();
+        call.Allow();
+        await first;
+
+        (await NextCallAsync()).Allow();
+
+        Assert.Equal([1, 2, 3, 4, 5], (await Task.WhenAll(later)).Select(decision => decision.Remaining));
+    }
+
+    [Fact]
+    public async Task A_call_without_a_reply_gives_each_waiting_request_its_own_fallback()
+    {
+        var sent = AskAsync(Lenient);
+        await NextCallAsync();
+        var queued = AskAsync(Strict);
+
+        _time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.True(await sent is { IsAllowed: true, Failure.Code: ActorsErrorCode.Unavailable });
+        Assert.True(await queued is { IsAllowed: false, Failure.Code: ActorsErrorCode.Unavailable, RetryAfter.TotalSeconds: 1 });
+    }
+
+    [Fact]
+    public async Task An_outage_lets_no_request_wait_and_ends_with_an_empty_call()
+    {
+        var lost = AskAsync(Strict);
+        (await NextCallAsync()).Reply.SetException(new IOException());
+        Assert.Contains(nameof(IOException), (await lost).Failure!.Detail, StringComparison.Ordinal);
+        var probe = await NextCallAsync();
+        Assert.Empty(probe.Requests);
+
+        // The clock stands still, and nobody answers.
+        Assert.NotNull((await AskAsync(Strict)).Failure);
+
+        probe.Allow();
+        var asking = Eventually.HoldsAsync(async () => (await AskAsync(Strict)).IsAllowed);
+        (await NextCallAsync()).Allow();
+        await asking;
+    }
+
+    [Fact]
+    public async Task A_limiter_asks_for_whole_seconds_that_are_never_too_few()
+    {
+        using var limiter = _client.CreateLimiter(Strict, "alice");
+        var acquiring = limiter.AcquireAsync(1, Cancel);
+        (await NextCallAsync()).Reply.SetResult([new PermitReply(PermitOutcome.Refused, Wait: 1_000_000_001)]);
+
+        using var lease = await acquiring;
+
+        Assert.Equal([new(MetadataName.RetryAfter.Name, TimeSpan.FromSeconds(2))], lease.GetAllMetadata());
+    }
+
+    [Fact]
+    public async Task A_partitioned_limiter_keeps_no_object_for_a_key()
+    {
+        var created = 0;
+        await using var limiter = PartitionedRateLimiter.Create<string, string>(key => RateLimitPartition.Get(key, _ =>
+        {
+            created++;
+            return _client.CreateLimiter(Strict, key);
+        }));
+
+        await Eventually.HoldsAsync(() => !limiter.AttemptAcquire("alice").IsAcquired && created > 1);
+    }
+
+    [Theory]
+    [InlineData("api", 0, 60, "'limit' is 0. Use 1 to 1,000,000")]
+    [InlineData("api", 1_000_001, 60, "'limit' is 1000001")]
+    [InlineData("api", 5, 0, "'period' is 00:00:00. Use 100 ms to 1 day.")]
+    [InlineData("api", 5, 86_401, "Use 100 ms to 1 day.")]
+    [InlineData("a/b", 5, 60, "Invalid rate limit name")]
+    public void An_invalid_limit_says_what_is_allowed(string name, int limit, int seconds, string message)
+    {
+        var refused = Assert.ThrowsAny<ArgumentException>(() => new RateLimit(name, limit, TimeSpan.FromSeconds(seconds)));
+
+        Assert.Contains(message, refused.Message, StringComparison.Ordinal);
+    }
+
+    private Task<RateLimitDecision> AskAsync(RateLimit limit, int permits = 1)
+        => _client.AcquireAsync(limit, "alice", permits, Cancel).WaitAsync(Eventually.DefaultTimeout, Cancel);
+
+    private Task<Call> NextCallAsync() => _calls.Reader.ReadAsync(Cancel).AsTask().WaitAsync(Eventually.DefaultTimeout, Cancel);
+
+    private Task<PermitReply[]> CallAsync(string shard, PermitRequest[] requests, CancellationToken cancellationToken)
+    {
+        var call = new Call(requests, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        _calls.Writer.TryWrite(call);
+        return call.Reply.Task.WaitAsync(cancellationToken);
+    }
+
+    private sealed record Call(PermitRequest[] Requests, TaskCompletionSource<PermitReply[]> Reply)
+    {
+        /// <summary>Each reply has the permits of its request as the remaining ones.</summary>
+        internal void Allow() => Reply.SetResult([.. Requests.Select(request => new PermitReply(PermitOutcome.Allowed, request.Permits))]);
+    }
+}
