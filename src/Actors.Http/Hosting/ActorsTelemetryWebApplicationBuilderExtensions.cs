@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
+using OpenTelemetry.Logs;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
@@ -15,7 +16,7 @@ public static class ActorsTelemetryWebApplicationBuilderExtensions
 {
     /// <summary>
     /// Collects the metrics of Actors, Orleans, ASP.NET Core and .NET. If the standard variable <c>OTEL_EXPORTER_OTLP_ENDPOINT</c> is set, they are
-    /// exported there, together with traces of HTTP requests, grain calls and commits. The variables for a single signal, such as
+    /// exported there, together with logs, and traces of HTTP requests, grain calls and commits. The variables for a single signal, such as
     /// <c>OTEL_EXPORTER_OTLP_TRACES_ENDPOINT</c>, work too. The service's name is that of the application, or <c>OTEL_SERVICE_NAME</c>.
     /// </summary>
     /// <remarks>
@@ -43,6 +44,11 @@ public static class ActorsTelemetryWebApplicationBuilderExtensions
                 metrics.AddMeter("Actors.*", "Microsoft.Orleans").AddAspNetCoreInstrumentation().AddRuntimeInstrumentation();
                 if (metricSignal.IsExported) metrics.AddOtlpExporter(exportMetrics);
             });
+        var logSignal = OtlpSignal.Logs(configuration);
+        var exportLogs = OtlpExport.Read(logSignal, Warn);
+
+        // Scopes stay out: they hold what the text log does not show, such as the paths of requests.
+        if (logSignal.IsExported) telemetry.WithLogging(logs => logs.AddOtlpExporter(exportLogs), logs => logs.IncludeFormattedMessage = true);
         return !traceSignal.IsExported ? telemetry : telemetry.WithTracing(traces =>
         {
             // The source of the Orleans runtime is omitted: it has many spans, and none of them helps to understand a request.

@@ -17,7 +17,7 @@ internal static class OtlpExport
             warn($"{signal.ExporterVariable} names an exporter that this process does not have. Use otlp or none.");
         }
 
-        var endpoint = Find("ENDPOINT", ReadEndpoint, "Use an address such as http://collector:4318/v1/traces.");
+        var endpoint = Find("ENDPOINT", ReadEndpoint, $"Use an address such as http://collector:4318/v1/{signal.Name.ToLowerInvariant()}.");
         var protocol = Find("PROTOCOL", ReadProtocol, "Use grpc or http/protobuf.");
         var timeout = Find("TIMEOUT", ReadMilliseconds, "Use a number of milliseconds.");
         var headers = Find("HEADERS", ReadHeaders, HeadersAllowed);

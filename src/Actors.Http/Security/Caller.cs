@@ -16,6 +16,9 @@ internal sealed record Caller(string Name, IReadOnlyList<Right> Rights, DateTime
     /// <summary>Everyone, if callers are not identified.</summary>
     internal static Caller Anyone { get; } = new("anyone", Right.Everything);
 
+    /// <summary>Whether the host's own login has identified them.</summary>
+    internal bool IsHostUser { get; init; }
+
     internal bool Can(Need need) => Rights.Any(right => right.Covers(need));
 
     internal static Caller Of(HttpContext context) => context.Items[Item] as Caller ?? Anyone;

@@ -36,6 +36,9 @@ internal static class CallerEndpoints
     {
         var caller = Caller.Of(http);
         if (!callers.AreChecked) return TypedResults.NoContent();
+
+        // A token would keep the user's rights after the host has ended the login.
+        if (caller.IsHostUser) return TypedResults.NoContent();
         var (_, token, _) = await callers.CreateAsync(caller, caller.Name, caller.Rights, SignedIn, http.RequestAborted).ConfigureAwait(false);
         http.Response.Cookies.Append(Cookie, token, Options(SignedIn));
         return TypedResults.NoContent();

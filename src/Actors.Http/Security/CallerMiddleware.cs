@@ -4,7 +4,8 @@ using Microsoft.AspNetCore.Http;
 namespace Actors.Security;
 
 /// <summary>Refuses callers who do not show who they are, or may not do what they ask for. Nothing was read until then, so they do not learn what exists.</summary>
-internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, CallerCertificates certificates, TimeProvider time)
+internal sealed class CallerMiddleware(
+    RequestDelegate next, Callers callers, CallerCertificates certificates, HostUsers users, TimeProvider time)
 {
     private const string Scheme = "Bearer ";
 
@@ -29,6 +30,7 @@ internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, Ca
             var detail = token is null
                 ? "The request has no token. Send it as 'Authorization: Bearer act_...'."
                 : "The token is not valid: it is misspelt, has expired, was revoked, or is not for this server. Its log says which.";
+            if (users.AreAccepted) detail += " Or sign in to this application. Its cookies do not count in requests from other sites.";
             await Problems.WriteAsync(context, new Refusal(ActorsErrorCode.NotAuthenticated, detail)).ConfigureAwait(false);
             return;
         }
@@ -46,11 +48,25 @@ internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, Ca
         await (RequestLoad.Of(context).Waits ? WatchAsync(context, token) : next(context)).ConfigureAwait(false);
     }
 
-    /// <summary>A token counts more than the certificate of the connection, which can be that of a proxy.</summary>
+    /// <summary>
+    /// A token of ours counts most. Then comes the host's user, whose login may have read any other token. The certificate of the connection
+    /// comes last, because it can be that of a proxy.
+    /// </summary>
     private async Task<TokenCheck?> AuthenticateAsync(HttpContext context, string? token, CancellationToken cancellationToken)
     {
+        if (MayBeUser(context.Request, token) && users.Check(context) is { } user) return user;
         if (token is not null) return await callers.AuthenticateAsync(token, cancellationToken).ConfigureAwait(false);
         return certificates.Find(context.Connection.ClientCertificate) is { } caller ? new TokenCheck.Accepted(caller) : null;
+    }
+
+    /// <summary>
+    /// A CORS policy lets pages of other sites get this far, and browsers add the user's cookies to their requests. A page must know a bearer
+    /// token to send it.
+    /// </summary>
+    private bool MayBeUser(HttpRequest request, string? token)
+    {
+        if (!users.AreAccepted) return false;
+        return token is null ? !WebPageMiddleware.IsOtherSite(request) : !callers.IsOurs(token);
     }
 
     /// <summary>Ends a stream or a long poll when its caller's token or certificate has ended.</summary>

@@ -45,6 +45,11 @@ internal sealed class Callers : IDisposable
     /// <summary>Whether callers must show who they are.</summary>
     internal bool AreChecked { get; }
 
+    /// <summary>Whether it is the owner's token, or has the form of those that this class creates.</summary>
+    internal bool IsOurs(string token) => IdOf(token) is not null || IsOwner(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
+
+    private bool IsOwner(byte[] digest) => _owner is not null && CryptographicOperations.FixedTimeEquals(digest, _owner);
+
     /// <summary>Returns whose token it is, or null if it is nobody's.</summary>
     /// <exception cref="ActorsException">It cannot be checked at the moment.</exception>
     internal async Task<Caller?> FindAsync(string token, CancellationToken cancellationToken)
@@ -73,7 +78,7 @@ internal sealed class Callers : IDisposable
     private async Task<TokenCheck> IdentifyAsync(string token, CancellationToken cancellationToken)
     {
         var digest = SHA256.HashData(Encoding.UTF8.GetBytes(token));
-        if (_owner is not null && CryptographicOperations.FixedTimeEquals(digest, _owner))
+        if (IsOwner(digest))
         {
             return new TokenCheck.Accepted(new Caller(Owner, Right.Everything));
         }

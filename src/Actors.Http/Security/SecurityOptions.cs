@@ -24,8 +24,11 @@ public sealed class SecurityOptions
     /// <summary>Certificates with which callers connect. Default: none.</summary>
     public CallerCertificateOptions Certificates { get; set; } = new();
 
+    /// <summary>What <c>AddActorsUsers</c> has set; null if the host's users are no callers.</summary>
+    internal UserMapping? Users { get; set; }
+
     /// <summary>Whether callers must show who they are.</summary>
-    internal bool IsOn => OwnerTokenFile is not null || Issuers.Count > 0 || Certificates.AuthoritiesFile is not null;
+    internal bool IsOn => OwnerTokenFile is not null || Issuers.Count > 0 || Certificates.AuthoritiesFile is not null || Users is not null;
 
     internal string ReadOwnerToken() => File.ReadAllText(OwnerTokenFile!).Trim();
 }

@@ -1,0 +1,29 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using static System.FormattableString;
+
+namespace Actors.Health;
+
+/// <summary>Healthy if a silo and its store respond in time.</summary>
+internal sealed class ActorsHealthCheck(ActorsClient actors, TimeSpan timeout) : IHealthCheck
+{
+    public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(timeout);
+        try
+        {
+            var cluster = await actors.DescribeClusterAsync(deadline.Token).ConfigureAwait(false);
+            var data = new Dictionary<string, object> { ["activeSilos"] = cluster.Silos.Count(silo => silo.Status == "active") };
+            return HealthCheckResult.Healthy("A silo of Actors and its store respond.", data);
+        }
+        catch (ActorsException exception)
+        {
+            return new HealthCheckResult(context.Registration.FailureStatus, "No silo of Actors with a working store responded.", exception);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            var description = Invariant($"No silo of Actors with a working store responded within {timeout.TotalSeconds} s.");
+            return new HealthCheckResult(context.Registration.FailureStatus, description);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+using System.Security.Claims;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Actors.Security;
+
+/// <summary>How the host turns its users into callers.</summary>
+internal sealed record UserMapping(Func<ClaimsPrincipal, IEnumerable<string>> Rights, Func<ClaimsPrincipal, string?>? Name);
+
+/// <summary>Recognizes callers by the host's own login.</summary>
+internal sealed partial class HostUsers(IOptions<SecurityOptions> options, TimeProvider time, ILogger<HostUsers> logger)
+{
+    /// <summary>The names of tokens have no '/', so a user never gets the leases of a token, nor the name of the owner.</summary>
+    private const string Prefix = "user/";
+    private const int WarningsMax = 100;
+
+    private readonly UserMapping? _mapping = options.Value.Users;
+    private readonly HashSet<string> _warned = new(StringComparer.Ordinal);
+
+    internal bool AreAccepted => _mapping is not null;
+
+    /// <summary>Returns the request's user as a caller, or why it is none. Null if nobody is signed in, or users are not accepted.</summary>
+    internal TokenCheck? Check(HttpContext context)
+    {
+        var user = context.User;
+        if (_mapping is null || user.Identities.FirstOrDefault(identity => identity.IsAuthenticated) is not { } signedIn) return null;
+
+        var given = _mapping.Name is null ? IdOf(signedIn) : _mapping.Name(user);
+        var name = given?.Replace("%", "%25", StringComparison.Ordinal).Replace("/", "%2F", StringComparison.Ordinal);
+        if (Names.Validate("user name", name) is { } wrong)
+        {
+            return new TokenCheck.Refused($"{wrong.Detail} Give the user a name identifier, or pass 'name' to AddActorsUsers.");
+        }
+
+        var expiresAt = context.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Properties?.ExpiresUtc;
+
+        // The host has accepted the login, with its own tolerance for clocks. A stream outlives that check, and is asked about again.
+        if (context.Response.HasStarted && expiresAt <= time.GetUtcNow()) return new TokenCheck.Refused("The user's login has expired.");
+
+        var rights = _mapping.Rights(user).Select(Read).OfType<Right>();
+        return new TokenCheck.Accepted(new Caller(Prefix + name, [.. rights], expiresAt) { IsHostUser = true });
+    }
+
+    /// <summary>Display names need not be unique, so they come last.</summary>
+    private static string? IdOf(ClaimsIdentity user) => (user.FindFirst(ClaimTypes.NameIdentifier) ?? user.FindFirst("sub"))?.Value ?? user.Name;
+
+    private Right? Read(string text)
+    {
+        if (Right.TryParse(text, out var fault) is { } right) return right;
+
+        lock (_warned)
+        {
+            if (_warned.Count < WarningsMax && _warned.Add(text)) LogInvalidRight(fault!.ReplaceLineEndings(" "));
+        }
+
+        return null;
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "AddActorsUsers returned a right that is ignored. {Fault}")]
+    private partial void LogInvalidRight(string fault);
+}
