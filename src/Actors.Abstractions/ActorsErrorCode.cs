@@ -204,4 +204,7 @@ public enum ActorsErrorCode
 
     /// <summary>A database cannot be added, drained or removed now. The detail names the obstacle.</summary>
     StoreChangeRefused = 110,
+
+    /// <summary>The key has too few permits of a rate limit. The fact "retryAfterSeconds" says when it has them.</summary>
+    RateLimited = 125,
 }

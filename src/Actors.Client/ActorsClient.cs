@@ -37,6 +37,7 @@ public sealed class ActorsClient : IAsyncDisposable, IDisposable
         Events = new EventFeed(calls);
         Leaders = new Leaders.LeaderClient(held, time);
         Locks = new Locks.LockClient(held, time, _session);
+        RateLimits = new RateLimits.RateLimitClient(calls, time);
         Sagas = new Sagas.SagaClient(calls, time);
         Schedules = new Schedules.ScheduleClient(calls);
         Subscriptions = new Subscriptions.SubscriptionClient(calls, time);
@@ -53,6 +54,9 @@ public sealed class ActorsClient : IAsyncDisposable, IDisposable
 
     /// <summary>Locks, with a fencing token for every grant.</summary>
     public Locks.LockClient Locks { get; }
+
+    /// <summary>Rate limits that all processes of the cluster share.</summary>
+    public RateLimits.RateLimitClient RateLimits { get; }
 
     /// <summary>Sagas: sequences of steps that either all complete or are compensated.</summary>
     public Sagas.SagaClient Sagas { get; }

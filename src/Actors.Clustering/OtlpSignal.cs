@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace Actors.Clustering;
 
-/// <summary>What the standard variables of OpenTelemetry say about the export of traces or metrics.</summary>
+/// <summary>What the standard variables of OpenTelemetry say about the export of traces, metrics or logs.</summary>
 /// <param name="Name">The signal, as in the names of the variables.</param>
 /// <param name="Configuration">The process's settings.</param>
 internal sealed record OtlpSignal(string Name, IConfiguration Configuration)
@@ -10,6 +10,8 @@ internal sealed record OtlpSignal(string Name, IConfiguration Configuration)
     internal static OtlpSignal Traces(IConfiguration configuration) => new("TRACES", configuration);
 
     internal static OtlpSignal Metrics(IConfiguration configuration) => new("METRICS", configuration);
+
+    internal static OtlpSignal Logs(IConfiguration configuration) => new("LOGS", configuration);
 
     internal string ExporterVariable => $"OTEL_{Name}_EXPORTER";
 

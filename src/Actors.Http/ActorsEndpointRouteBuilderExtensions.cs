@@ -8,6 +8,7 @@ using Actors.Leaders;
 using Actors.Leaders.Partitions;
 using Actors.Locks;
 using Actors.Overview;
+using Actors.RateLimits;
 using Actors.Requests;
 using Actors.Sagas;
 using Actors.Schedules;
@@ -102,6 +103,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         essential.MapOverview();
         essential.MapPartitions();
         v1.MapPurges();
+        v1.MapRateLimits();
         v1.MapSagas();
         v1.MapSchedules();
         v1.MapServices();

@@ -44,6 +44,7 @@ public static class Problems
         [ActorsErrorCode.Deadlock] = new(409, "The request was chosen as the victim of a deadlock.", Retryable: true),
         [ActorsErrorCode.UpgradeConflict] = new(409, "Another holder is already waiting for an upgrade.", Retryable: true),
         [ActorsErrorCode.Recovering] = new(503, "The store is recovering from a restore.", Retryable: true),
+        [ActorsErrorCode.RateLimited] = new(429, "The rate limit is exceeded.", Retryable: true),
         [ActorsErrorCode.NotLeader] = new(409, "The candidate is not the leader."),
         [ActorsErrorCode.TooManyCandidates] = new(429, "The role has too many candidates.", Retryable: true),
         [ActorsErrorCode.PartitionsDiffer] = new(409, "The group has a different number of partitions."),

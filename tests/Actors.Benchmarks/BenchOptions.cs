@@ -17,6 +17,7 @@ internal sealed record BenchOptions
                           scale, which needs redis-server too
           --records <n>   the size of the large store of pages (default 3000000), or queries or backup (1000000), 60000 to 30000000
           --only growth   adds a second PostgreSQL server under load; takes --records too (default 1000000)
+          --only rate-limits  the limiter beside RedisRateLimiting, and --records keys (default 1000000); needs redis-server
           --no-peers      runs the lines about locks, events or sagas with our side alone, to see where its time goes
           --lean-peer     gives AdoNet System.Text.Json and a sparse table too, which it does not ship with
           --peer-scripts <folder>  sets AdoNet up as its users do, with the scripts in src/AdoNet of a clone of dotnet/orleans
@@ -55,6 +56,8 @@ internal sealed record BenchOptions
     internal bool Queries => Only is "queries";
 
     internal bool Memory => Only is "memory";
+
+    internal bool RateLimits => Only is "rate-limits";
 
     internal bool Backup => Only is "backup";
 
@@ -104,6 +107,7 @@ internal sealed record BenchOptions
             when int.TryParse(text, CultureInfo.InvariantCulture, out var records) && records is >= 60_000 and <= 30_000_000
             => Parse(rest) is { } options ? options with { Records = records } : null,
         ["--only", "growth", .. var rest] => Parse(rest) is { } options ? options with { Only = "growth" } : null,
+        ["--only", "rate-limits", .. var rest] => Parse(rest) is { } options ? options with { Only = "rate-limits" } : null,
         ["--seconds", var text, .. var rest] when double.TryParse(text, CultureInfo.InvariantCulture, out var seconds) && seconds is >= 1 and <= 600
             => Parse(rest) is { } options ? options with { Length = TimeSpan.FromSeconds(seconds) } : null,
         _ => null,

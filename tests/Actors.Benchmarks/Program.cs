@@ -11,6 +11,7 @@ using Actors.Benchmarks.Memory;
 using Actors.Benchmarks.Nodes;
 using Actors.Benchmarks.Pages;
 using Actors.Benchmarks.Queries;
+using Actors.Benchmarks.RateLimits;
 using Actors.Benchmarks.Reports;
 using Actors.Benchmarks.Sagas;
 using Actors.Benchmarks.Scale;
@@ -37,6 +38,7 @@ else if (options.Scale) await ScaleBench.RunAsync(options.Length, interrupted.To
 else if (options.Node) await RunNodesAsync(interrupted.Token);
 else if (options.Events) await EventLines.RunAsync(options, interrupted.Token);
 else if (options.Memory) return await MemoryBench.RunAsync(interrupted.Token) ? 0 : 1;
+else if (options.RateLimits) return await RateLimitBench.RunAsync(options, interrupted.Token) ? 0 : 1;
 else if (options.Backup) await BackupLines.RunAsync(options, interrupted.Token);
 else if (options.Growth) await GrowthBench.RunAsync(options, interrupted.Token);
 else if (options.Pages) await PageLines.RunAsync(options, interrupted.Token);

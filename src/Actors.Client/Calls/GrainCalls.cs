@@ -37,6 +37,8 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     /// <summary>The factory of the grains. Test hosts have another one after each restart.</summary>
     internal Func<IGrainFactory> Grains { get; init; } = () => grains;
 
+    internal TimeSpan AttemptTimeout => _options.AttemptTimeout;
+
     internal TimeSpan SessionTtl => _options.SessionTtl;
 
     /// <summary>Returns the grain that owns the record of this kind and key.</summary>

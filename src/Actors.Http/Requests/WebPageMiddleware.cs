@@ -41,7 +41,7 @@ internal sealed class WebPageMiddleware(RequestDelegate next, IOptions<ActorsHtt
         + $"or set AllowedHosts to all host names of this API, such as 'localhost;{host}'.");
 
     /// <summary>Checks headers that browsers set and pages cannot change. Other programs do not send them.</summary>
-    private static bool IsOtherSite(HttpRequest request)
+    internal static bool IsOtherSite(HttpRequest request)
     {
         var site = request.Headers["Sec-Fetch-Site"].ToString();
         if (site.Length > 0) return site is not ("same-origin" or "none") && !IsLink(request);

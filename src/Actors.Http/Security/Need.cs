@@ -15,6 +15,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
     internal const string Entities = "entities";
     internal const string Groups = "groups";
     internal const string Locks = "locks";
+    internal const string RateLimits = "rate-limits";
     internal const string Roles = "roles";
     internal const string Sagas = "sagas";
     internal const string Schedules = "schedules";
@@ -49,6 +50,8 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["SetLockPermits"] = One(Locks, Verb.Operate, "name"),
         ["RevokeLock"] = One(Locks, Verb.Operate, "name"),
         ["BreakLock"] = One(Locks, Verb.Operate, "name"),
+
+        ["AcquirePermits"] = One(RateLimits, Verb.Write, "name"),
 
         ["Campaign"] = One(Roles, Verb.Write, "role"),
         ["Resign"] = One(Roles, Verb.Write, "role"),

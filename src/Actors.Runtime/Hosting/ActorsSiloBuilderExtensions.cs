@@ -8,6 +8,7 @@ using Actors.Memory;
 using Actors.Outbound;
 using Actors.Overview;
 using Actors.Placement;
+using Actors.RateLimits;
 using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Sessions;
@@ -60,6 +61,7 @@ public static class ActorsSiloBuilderExtensions
         silo.Services.AddLocks();
         silo.Services.AddMemoryGuard();
         silo.Services.AddOutbound();
+        silo.Services.TryAddSingleton(_ => BucketBudget.OfProcess());
         silo.Services.AddSagas();
         silo.Services.AddSchedules();
         silo.Services.AddSessions();

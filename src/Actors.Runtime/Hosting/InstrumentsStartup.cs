@@ -4,6 +4,7 @@ using Actors.Feed;
 using Actors.Leaders;
 using Actors.Leaders.Partitions;
 using Actors.Locks;
+using Actors.RateLimits;
 using Actors.Schedules;
 using Actors.Sessions;
 using Actors.Storage;
@@ -27,6 +28,7 @@ internal sealed class InstrumentsStartup(EntityRegistry entities) : IHostedServi
         LockInstruments.Begin();
         PartitionInstruments.Begin();
         PurgeInstruments.Begin();
+        RateLimitInstruments.Begin();
         ScheduleInstruments.Begin();
         SessionInstruments.Begin();
         StoreInstruments.Begin();

@@ -22,6 +22,7 @@ internal sealed class OtlpReceiver : IAsyncDisposable
         _application = builder.Build();
         _application.MapPost("/v1/traces", TakeAsync);
         _application.MapPost("/v1/metrics", () => Results.Ok());
+        _application.MapPost("/v1/logs", () => Results.Ok());
     }
 
     internal static async Task<OtlpReceiver> StartAsync()

@@ -16,7 +16,7 @@ public sealed class ApiCoverageTests
     private static readonly string[] OtherAssemblies =
     [
         "Actors.Abstractions", "Actors.Clustering", "Actors.Console", "Actors.Http", "Actors.Runtime", "Actors.Storage.Postgres",
-        "Actors.Storage.Sqlite",
+        "Actors.Storage.Sqlite", "Actors.ServiceTokens.AspNetCore",
     ];
 
     // Many types have a ListAsync or a DescribeAsync, so each must have its examples on its own page.
@@ -27,6 +27,7 @@ public sealed class ApiCoverageTests
         ["entities"] = ["Entity", "HandlerResult", "HandlerRefusal", "EntityClient", "EntityHandle", "IEntityHandle"],
         ["sagas"] = ["SagaBuilder", "SagaStepBuilder", "SagaContext", "SagaHandle"],
         ["sagas-over-http"] = ["HttpCommand", "SagaStep"],
+        ["rate-limits"] = ["RateLimitClient"],
         ["schedules"] = ["ScheduleClient", "ScheduleTarget"],
         ["events"] = ["EventFeed"],
         ["subscriptions"] = ["ISubscriber", "IBatchSubscriber", "EventContext", "SubscriberOptions", "SubscriptionClient"],

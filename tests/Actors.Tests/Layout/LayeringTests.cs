@@ -18,6 +18,7 @@ public sealed partial class LayeringTests
         ["Actors.Clustering"] = ["Actors.Abstractions"],
         ["Actors.Participant"] = [],
         ["Actors.ServiceTokens"] = [],
+        ["Actors.ServiceTokens.AspNetCore"] = ["Actors.ServiceTokens"],
         ["Actors.Storage"] = [],
         ["Actors.Storage.Sqlite"] = ["Actors.Abstractions", "Actors.Storage"],
         ["Actors.Storage.Postgres"] = ["Actors.Abstractions", "Actors.Storage"],
