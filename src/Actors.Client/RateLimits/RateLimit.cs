@@ -61,7 +61,7 @@ public sealed class RateLimit
         ? null
         : Invariant($"The request is for {permits} permits. Use 0 to {Limit}, the limit of '{Name}'.");
 
-    /// <summary>Returns the request, and the shard that decides it. Never change the hash: other builds must find the same bucket.</summary>
+    /// <summary>Returns the request and its shard. Never change the hash: other builds must find the same bucket.</summary>
     internal (int Shard, PermitRequest Request) RequestOf(string key, int permits)
     {
         var length = _identity.Length + Encoding.UTF8.GetByteCount(key);

@@ -25,8 +25,8 @@ public sealed class RateLimitClient
     }
 
     /// <summary>
-    /// Takes permits from the bucket of a key: all, or none. It does not wait for permits. If the cluster does not respond, it returns within
-    /// twice <see cref="ActorsClientOptions.AttemptTimeout"/>, with a <see cref="RateLimitDecision.Failure"/>.
+    /// Takes permits from the bucket of a key: all, or none. It does not wait for permits. If the cluster does not respond, it returns
+    /// within twice <see cref="ActorsClientOptions.AttemptTimeout"/>, with a <see cref="RateLimitDecision.Failure"/>.
     /// </summary>
     /// <param name="limit">The limit.</param>
     /// <param name="key">Whose bucket it is: any text, such as a user's id. Only a hash of it leaves the process.</param>
@@ -61,7 +61,7 @@ public sealed class RateLimitClient
         return new ClusterRateLimiter(this, limit, key);
     }
 
-    /// <summary>Returns the bucket of a key for a policy of ASP.NET Core's middleware, or for a <see cref="PartitionedRateLimiter"/>.</summary>
+    /// <summary>Returns a key's bucket for a policy of ASP.NET Core's middleware, or a <see cref="PartitionedRateLimiter"/>.</summary>
     /// <param name="limit">The limit. A policy can choose a different one for each request.</param>
     /// <param name="key">Whose bucket it is.</param>
     public RateLimitPartition<string> GetPartition(RateLimit limit, string key)

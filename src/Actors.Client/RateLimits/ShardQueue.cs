@@ -7,8 +7,8 @@ internal delegate Task<PermitReply[]> ShardCall(string shard, PermitRequest[] re
 internal readonly record struct ShardAnswer(PermitReply Reply, Refusal? Failure = null);
 
 /// <summary>
-/// Has one call to a shard in flight, and sends the requests that arrive meanwhile together in the next. After a call has failed, it answers
-/// at once with that failure, until the shard responds again.
+/// Has one call to a shard in flight, and sends the requests that arrive meanwhile together in the next. After a call has failed, it
+/// answers at once with that failure, until the shard responds again.
 /// </summary>
 internal sealed class ShardQueue(string shard, ShardCall call, TimeSpan timeout, TimeProvider time)
 {
@@ -115,7 +115,8 @@ internal sealed class ShardQueue(string shard, ShardCall call, TimeSpan timeout,
     private static Refusal Unavailable(string cause)
         => new(ActorsErrorCode.Unavailable, $"The rate limit was not decided. {cause} The permits may have been taken. Try again.");
 
-    private sealed class Waiter(PermitRequest request) : TaskCompletionSource<ShardAnswer>(TaskCreationOptions.RunContinuationsAsynchronously)
+    private sealed class Waiter(PermitRequest request)
+        : TaskCompletionSource<ShardAnswer>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         internal PermitRequest Request => request;
     }

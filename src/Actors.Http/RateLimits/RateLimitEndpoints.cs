@@ -14,7 +14,7 @@ internal static class RateLimitEndpoints
             .WithSummary("Takes permits from the bucket of a key. If it has too few, the response is 429 with Retry-After.")
             .ProducesProblems(ActorsErrorCode.RateLimited);
 
-    private static async Task<Ok<PermitsBody>> AcquireAsync(
+    private static async Task<Ok<RemainingPermitsBody>> AcquireAsync(
         ActorsClient actors, string name, Body<AcquirePermitsBody> body, CancellationToken cancellationToken)
     {
         var request = body.Value;
@@ -22,10 +22,10 @@ internal static class RateLimitEndpoints
         if (limit.FindPermitsFault(request.Permits) is { } fault) throw RequestHeaders.Refuse(fault);
 
         var decision = await actors.RateLimits.AcquireAsync(limit, request.Key, request.Permits, cancellationToken).ConfigureAwait(false);
-        if (decision.IsAllowed) return TypedResults.Ok(new PermitsBody(decision.Remaining));
+        if (decision.IsAllowed) return TypedResults.Ok(new RemainingPermitsBody(decision.Remaining));
 
         var seconds = (long)Math.Ceiling(decision.RetryAfter.TotalSeconds);
-        var refusal = decision.Failure ?? new Refusal(ActorsErrorCode.RateLimited, $"The key has too few permits. Try again in {seconds} s.")
+        var refusal = decision.Failure ?? new Refusal(ActorsErrorCode.RateLimited, $"Too few permits are left. Retry in {seconds} s.")
             .With("remaining", decision.Remaining)
             .With("retryAfterMilliseconds", (long)Math.Ceiling(decision.RetryAfter.TotalMilliseconds));
         throw new RefusedException(refusal.With("retryAfterSeconds", seconds));
@@ -51,5 +51,5 @@ internal static class RateLimitEndpoints
 
     /// <summary>The permits were taken.</summary>
     /// <param name="Remaining">The permits that the key has left.</param>
-    internal sealed record PermitsBody(int Remaining);
+    internal sealed record RemainingPermitsBody(int Remaining);
 }

@@ -63,7 +63,10 @@ internal static class RateLimitBench
         {
             ConnectionMultiplexerFactory = () => redis, TokenLimit = Limit, TokensPerPeriod = Limit, ReplenishmentPeriod = Period,
         };
-        var window = new RedisFixedWindowRateLimiterOptions { ConnectionMultiplexerFactory = () => redis, PermitLimit = Limit, Window = Period };
+        var window = new RedisFixedWindowRateLimiterOptions
+        {
+            ConnectionMultiplexerFactory = () => redis, PermitLimit = Limit, Window = Period,
+        };
         (string Name, Func<string, RateLimiter> Create)[] sides =
         [
             ("ours", key => limits.CreateLimiter(limit, key)),
@@ -89,7 +92,8 @@ internal static class RateLimitBench
         {
             var rates = side.Select(result => result.Rate).Order().ToList();
             var allowed = side.Average(result => result.Allowed);
-            Console.WriteLine(Invariant($"| {sides[side.Key].Name} | {rates[Rounds / 2]:N0} | {rates[0]:N0} | {rates[^1]:N0} | {allowed:P0} |"));
+            Console.WriteLine(
+                Invariant($"| {sides[side.Key].Name} | {rates[Rounds / 2]:N0} | {rates[0]:N0} | {rates[^1]:N0} | {allowed:P0} |"));
         }
     }
 

@@ -51,7 +51,9 @@ public sealed class RateLimitTests
 
         _allowed.Clear();
         var joining = victim.StartAsync(Cancel);
-        await Eventually.StepAsync(() => joining.IsCompleted, AskAllAsync);
+
+        // The start has a deadline of its own.
+        while (!joining.IsCompleted) await AskAllAsync();
         await joining;
         await DrainAsync();
         Assert.All(_allowed.Values, count => Assert.InRange(count, 1, Limit));
@@ -80,6 +82,8 @@ public sealed class RateLimitTests
 
         Task AskAllAsync() => Task.WhenAll(Keys.Select(async key =>
         {
+            // The pause leaves the processors to a silo that starts.
+            await Task.Delay(Random.Shared.Next(500), Cancel);
             var statuses = await Task.WhenAll(GetAsync(first, "/strict", key), GetAsync(second, "/strict", key), PostAsync(survivor, key));
             Assert.All(statuses, status => Assert.Contains((int)status, (int[])[200, 429, 503]));
             foreach (var _ in statuses.Where(status => status == HttpStatusCode.OK)) _allowed.AddOrUpdate(key, 1, (_, count) => count + 1);
@@ -93,7 +97,10 @@ public sealed class RateLimitTests
     }
 
     private static async Task<HttpStatusCode> PostAsync(NodeProcess silo, string key)
-        => (await silo.Http.SendAsync(HttpMethod.Post, "/v1/rate-limits/api/permits", new { key, limit = Limit, periodSeconds = 86_400 })).Status;
+    {
+        var body = new { key, limit = Limit, periodSeconds = 86_400 };
+        return (await silo.Http.SendAsync(HttpMethod.Post, "/v1/rate-limits/api/permits", body)).Status;
+    }
 
     private static async Task<int> CountSilosAsync(NodeProcess silo)
         => (await silo.Http.TryGetAsync("/v1/cluster", TimeSpan.FromSeconds(5)))?.GetProperty("silos").GetArrayLength() ?? 0;
@@ -122,5 +129,5 @@ public sealed class RateLimitTests
     }
 
     private void Report(string after) => TestContext.Current.TestOutputHelper?.WriteLine(
-        $"{after}: {_allowed.Count} of {Keys.Length} keys got {_allowed.Values.Sum()} permits, at most {_allowed.Values.DefaultIfEmpty().Max()}");
+        $"{after}: {_allowed.Count} of {Keys.Length} keys got {_allowed.Values.Sum()} permits");
 }

@@ -27,7 +27,8 @@ internal sealed class ThreeSilos(RedisServer redis, PostgresServer postgres, Dic
             ["Actors:Storage:Provider"] = "Postgres",
             ["ConnectionStrings:actors-postgres"] = await postgres.CreateDatabaseAsync("actors", Cancel),
         };
-        var started = new ThreeSilos(redis, postgres, cluster) { Silos = [.. Enumerable.Range(0, 3).Select(_ => NodeProcess.Silo(settings))] };
+        var started = new ThreeSilos(redis, postgres, cluster);
+        started.Silos = [.. Enumerable.Range(0, 3).Select(_ => NodeProcess.Silo(settings))];
         try
         {
             await Task.WhenAll(started.Silos.Select(silo => silo.StartAsync(Cancel)));

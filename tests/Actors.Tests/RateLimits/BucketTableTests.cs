@@ -27,7 +27,8 @@ public sealed class BucketTableTests
                 var permits = random.Next(limit + 1);
                 var missing = Math.Max(0, (Math.Max(1, permits) * interval) - level);
                 if (missing == 0) level -= permits * interval;
-                var expected = new PermitReply(missing == 0 ? PermitOutcome.Allowed : PermitOutcome.Refused, (int)level / interval, missing);
+                var outcome = missing == 0 ? PermitOutcome.Allowed : PermitOutcome.Refused;
+                var expected = new PermitReply(outcome, (int)level / interval, missing);
                 Assert.Equal(expected, table.Take(new PermitRequest(7, interval, limit, permits), now));
             }
         }
@@ -47,7 +48,8 @@ public sealed class BucketTableTests
         first.Sweep(now: 10);
         Assert.Equal(PermitOutcome.Allowed, Take(second, bucket: 3, now: 10));
 
-        static PermitOutcome Take(BucketTable table, ulong bucket, long now) => table.Take(new PermitRequest(bucket, 10, 1, 1), now).Outcome;
+        static PermitOutcome Take(BucketTable table, ulong bucket, long now)
+            => table.Take(new PermitRequest(bucket, 10, 1, 1), now).Outcome;
     }
 
     [Fact]
