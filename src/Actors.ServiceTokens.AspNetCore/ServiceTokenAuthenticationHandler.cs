@@ -29,10 +29,11 @@ internal sealed class ServiceTokenAuthenticationHandler(
             return AuthenticateResult.Fail(exception);
         }
 
-        if (service is null) return AuthenticateResult.Fail("The token is not valid, has expired, is for another service, or was used before.");
+        if (service is null) return AuthenticateResult.Fail("The token is invalid, expired, for another service, or already used.");
 
         Claim[] claims = [ClaimOf(ClaimTypes.NameIdentifier), ClaimOf(ClaimTypes.Name)];
-        return AuthenticateResult.Success(new AuthenticationTicket(new ClaimsPrincipal(new ClaimsIdentity(claims, Scheme.Name)), Scheme.Name));
+        var user = new ClaimsPrincipal(new ClaimsIdentity(claims, Scheme.Name));
+        return AuthenticateResult.Success(new AuthenticationTicket(user, Scheme.Name));
 
         Claim ClaimOf(string type) => new(type, service, ClaimValueTypes.String, ClaimsIssuer);
     }

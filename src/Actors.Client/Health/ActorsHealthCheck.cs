@@ -18,11 +18,11 @@ internal sealed class ActorsHealthCheck(ActorsClient actors, TimeSpan timeout) :
         }
         catch (ActorsException exception)
         {
-            return new HealthCheckResult(context.Registration.FailureStatus, "No silo of Actors with a working store responded.", exception);
+            return new HealthCheckResult(context.Registration.FailureStatus, "No silo with a working store responded.", exception);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            var description = Invariant($"No silo of Actors with a working store responded within {timeout.TotalSeconds} s.");
+            var description = Invariant($"No silo with a working store responded within {timeout.TotalSeconds} s.");
             return new HealthCheckResult(context.Registration.FailureStatus, description);
         }
     }

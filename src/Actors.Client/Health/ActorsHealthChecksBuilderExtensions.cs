@@ -12,8 +12,8 @@ public static class ActorsHealthChecksBuilderExtensions
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// Adds a check that is healthy if a silo and its store respond. A silo checks itself. Use it for readiness, not for liveness: restarting
-    /// this process does not bring the cluster back.
+    /// Adds a check that is healthy if a silo and its store respond. A silo checks itself. Use it for readiness, not for liveness:
+    /// restarting this process does not bring the cluster back.
     /// </summary>
     /// <param name="builder">The health checks of a host with <c>AddActorsClient</c> or <c>AddActorsServer</c>.</param>
     /// <param name="name">The name of the check.</param>

@@ -48,7 +48,11 @@ public static class ActorsTelemetryWebApplicationBuilderExtensions
         var exportLogs = OtlpExport.Read(logSignal, Warn);
 
         // Scopes stay out: they hold what the text log does not show, such as the paths of requests.
-        if (logSignal.IsExported) telemetry.WithLogging(logs => logs.AddOtlpExporter(exportLogs), logs => logs.IncludeFormattedMessage = true);
+        if (logSignal.IsExported)
+        {
+            telemetry.WithLogging(logs => logs.AddOtlpExporter(exportLogs), logs => logs.IncludeFormattedMessage = true);
+        }
+
         return !traceSignal.IsExported ? telemetry : telemetry.WithTracing(traces =>
         {
             // The source of the Orleans runtime is omitted: it has many spans, and none of them helps to understand a request.

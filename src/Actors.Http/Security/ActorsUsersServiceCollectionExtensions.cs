@@ -7,11 +7,11 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class ActorsUsersServiceCollectionExtensions
 {
     /// <summary>
-    /// Makes <c>HttpContext.User</c> a caller of the API and the console, with the name <c>user/ID</c> in events and leases. Every caller must
-    /// then be signed in or have a token, and may do only what a right allows.
+    /// Makes <c>HttpContext.User</c> a caller of the API and the console, with the name <c>user/ID</c> in events and leases. Every caller
+    /// must then be signed in or have a token, and may do only what a right allows.
     /// </summary>
     /// <param name="services">The services of a web application with <c>AddActorsServer</c> or <c>AddActorsHttp</c>.</param>
-    /// <param name="rights">Returns the rights of a user who is signed in, such as "locks:write:orders.*". It runs for each request.</param>
+    /// <param name="rights">Returns the rights of a signed-in user, such as "locks:write:orders.*". It runs for each request.</param>
     /// <param name="name">
     /// Returns the id of a user. Users with the same id can use the leases of each other. Default: the name identifier, the claim
     /// <c>sub</c>, or the name.

@@ -49,8 +49,8 @@ internal sealed class CallerMiddleware(
     }
 
     /// <summary>
-    /// A token of ours counts most. Then comes the host's user, whose login may have read any other token. The certificate of the connection
-    /// comes last, because it can be that of a proxy.
+    /// A token of ours counts most. Then comes the host's user, whose login may have read any other token. The certificate of the
+    /// connection comes last, because it can be that of a proxy.
     /// </summary>
     private async Task<TokenCheck?> AuthenticateAsync(HttpContext context, string? token, CancellationToken cancellationToken)
     {
@@ -60,8 +60,8 @@ internal sealed class CallerMiddleware(
     }
 
     /// <summary>
-    /// A CORS policy lets pages of other sites get this far, and browsers add the user's cookies to their requests. A page must know a bearer
-    /// token to send it.
+    /// A CORS policy lets pages of other sites get this far, and browsers add the user's cookies to their requests. A page must know a
+    /// bearer token to send it.
     /// </summary>
     private bool MayBeUser(HttpRequest request, string? token)
     {

@@ -21,7 +21,7 @@ internal sealed partial class HostUsers(IOptions<SecurityOptions> options, TimeP
 
     internal bool AreAccepted => _mapping is not null;
 
-    /// <summary>Returns the request's user as a caller, or why it is none. Null if nobody is signed in, or users are not accepted.</summary>
+    /// <summary>Returns the request's user as a caller, or why it is none. Null without a user, or if users are not accepted.</summary>
     internal TokenCheck? Check(HttpContext context)
     {
         var user = context.User;
@@ -44,7 +44,8 @@ internal sealed partial class HostUsers(IOptions<SecurityOptions> options, TimeP
     }
 
     /// <summary>Display names need not be unique, so they come last.</summary>
-    private static string? IdOf(ClaimsIdentity user) => (user.FindFirst(ClaimTypes.NameIdentifier) ?? user.FindFirst("sub"))?.Value ?? user.Name;
+    private static string? IdOf(ClaimsIdentity user)
+        => (user.FindFirst(ClaimTypes.NameIdentifier) ?? user.FindFirst("sub"))?.Value ?? user.Name;
 
     private Right? Read(string text)
     {

@@ -12,7 +12,7 @@ using static Actors.Faults.Api;
 
 namespace Actors.Faults.WebApis;
 
-/// <summary>A web API with the health check, whose users are the services that call it with their tokens. The silos export their logs.</summary>
+/// <summary>A web API with the health check, whose users are services with their tokens. The silos export their logs.</summary>
 public sealed class HookTests
 {
     private const string Card = "4000000000000002";
@@ -42,7 +42,8 @@ public sealed class HookTests
 
         await Eventually.HoldsAsync(async () => await HealthAsync() == "Healthy");
         var order = new { input = new { orderId = "o-1", sku = "apple", quantity = 1, total = 5, card = Card } };
-        await Eventually.HoldsAsync(async () => (int)(await signed.SendAsync(HttpMethod.Put, "/v1/sagas/place-order/o-1", order)).Status < 300);
+        await Eventually.HoldsAsync(
+            async () => (int)(await signed.SendAsync(HttpMethod.Put, "/v1/sagas/place-order/o-1", order)).Status < 300);
         await Eventually.HoldsAsync(async () => (await signed.SendAsync(HttpMethod.Get, "/v1/locks")).Status == HttpStatusCode.Forbidden);
         Assert.Equal(HttpStatusCode.Unauthorized, (await anonymous.SendAsync(HttpMethod.Get, "/v1/sagas/place-order/o-1")).Status);
         Assert.Contains("\"by\":\"user/billing\"", await ReadFirstEventAsync(cluster.Silos[0]), StringComparison.Ordinal);

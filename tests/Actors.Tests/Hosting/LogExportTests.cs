@@ -38,7 +38,8 @@ public sealed partial class LogExportTests
         builder.AddActorsTelemetry();
         await using (var sender = builder.Build())
         {
-            using (sender.Logger.BeginScope(new Dictionary<string, object> { ["RequestPath"] = "/hidden-path" })) LogLate(sender.Logger, "o-7");
+            using var scope = sender.Logger.BeginScope(new Dictionary<string, object> { ["RequestPath"] = "/hidden-path" });
+            LogLate(sender.Logger, "o-7");
             sender.Services.GetService<LoggerProvider>()?.ForceFlush(30_000);
         }
 
