@@ -61,11 +61,16 @@ internal static class RateLimitBench
         var limit = new RateLimit("bench", Limit, Period) { AllowWhenUnavailable = false };
         var bucket = new RedisTokenBucketRateLimiterOptions
         {
-            ConnectionMultiplexerFactory = () => redis, TokenLimit = Limit, TokensPerPeriod = Limit, ReplenishmentPeriod = Period,
+            ConnectionMultiplexerFactory = () => redis,
+            TokenLimit = Limit,
+            TokensPerPeriod = Limit,
+            ReplenishmentPeriod = Period,
         };
         var window = new RedisFixedWindowRateLimiterOptions
         {
-            ConnectionMultiplexerFactory = () => redis, PermitLimit = Limit, Window = Period,
+            ConnectionMultiplexerFactory = () => redis,
+            PermitLimit = Limit,
+            Window = Period,
         };
         (string Name, Func<string, RateLimiter> Create)[] sides =
         [
