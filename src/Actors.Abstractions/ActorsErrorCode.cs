@@ -210,4 +210,7 @@ public enum ActorsErrorCode
 
     /// <summary>A batch has not sent this item, because it has reached a limit or an earlier command must be repeated first.</summary>
     NotAttempted = 112,
+
+    /// <summary>The key has too few permits of a rate limit. The fact "retryAfterSeconds" says when it has them.</summary>
+    RateLimited = 125,
 }
