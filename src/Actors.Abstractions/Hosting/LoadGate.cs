@@ -46,6 +46,3 @@ internal sealed class RecordLoadGate(MemoryGuard memory, IHeap heap) : LoadGate(
 
 /// <summary>A page of 4 MB takes over 20 MB on its way from rows to a reply.</summary>
 internal sealed class PageLoadGate(MemoryGuard memory, IHeap heap) : LoadGate(memory, heap, heapPerLoad: 128 * 1024 * 1024);
-
-/// <summary>The largest result takes 3 MB while it arrives, so the items of all batches take less than a fifth of the heap.</summary>
-internal sealed class BatchLoadGate(MemoryGuard memory, IHeap heap) : LoadGate(memory, heap, heapPerLoad: 16 * 1024 * 1024);

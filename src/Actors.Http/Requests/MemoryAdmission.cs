@@ -23,7 +23,7 @@ internal static class MemoryAdmission
     {
         MemoryGuard.AddTo(services);
         services.TryAddSingleton<PageLoadGate>();
-        services.TryAddSingleton<BatchLoadGate>();
+        services.TryAddSingleton<BatchMemory>();
 
         // Kestrel reads up to 1 MB ahead on each connection, also of requests that will be refused. First, so that the host's setting wins.
         var readBuffer = Math.Clamp(ManagedHeap.LimitOfProcess / ReadBuffersInHeap, ReadBufferMin, ReadBufferMax);

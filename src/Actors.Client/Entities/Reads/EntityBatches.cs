@@ -30,6 +30,6 @@ internal sealed class EntityBatches(TimeSpan callTimeout, TimeProvider time)
     private static BatchCommand KeepReply(BatchCommand command)
         => command.Options is { RequestId: not null } options ? command with { Options = options with { KeepsReply = true } } : command;
 
-    private static int LengthOf(EntityDescription? entity)
+    internal static int LengthOf(EntityDescription? entity)
         => entity is null ? 0 : entity.State.Length + entity.Tags.Sum(tag => tag.Length) + entity.Timers.Sum(timer => timer.Body.Length);
 }

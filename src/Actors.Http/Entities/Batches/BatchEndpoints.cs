@@ -27,6 +27,7 @@ internal static class BatchEndpoints
         var reads = Array.ConvertAll(
             Batch.Take(body.Value.Items), item => new BatchRead(item.Type, item.Id, ReadQuery.OptionsOf(item.MinVersion, maxAge)));
         var guard = new BatchGuard(http, Verb.Read);
+        var admission = BatchAdmission.Begin(http);
         var outcomes = await actors.Entities.Batches.ReadAsync(reads, SendAsync, http.RequestAborted).ConfigureAwait(false);
 
         var items = outcomes.Zip(reads, Describe).ToList();
@@ -39,7 +40,7 @@ internal static class BatchEndpoints
             // A copy is in memory already, so it need not wait behind items that do.
             var isCached = read.Options is { } options && actors.Entities.Cache.Has(read.Type, read.Id, ReadRequirement.Of(options));
             if (isCached) return actors.Entities.ReadItemAsync(read, cancel);
-            return guard.SendAsync(() => actors.Entities.ReadItemAsync(read, cancel), cancel);
+            return admission.SendAsync(() => actors.Entities.ReadItemAsync(read, cancel), EntityBatches.LengthOf, cancel);
         }
 
         ReadOutcomeBody Describe(BatchOutcome<EntityDescription?> outcome, BatchRead read)
@@ -55,6 +56,7 @@ internal static class BatchEndpoints
     {
         var commands = CommandsOf(Batch.Take(body.Value.Items), key.Value);
         var guard = new BatchGuard(http, Verb.Write);
+        var admission = BatchAdmission.Begin(http);
         var outcomes = await actors.Entities.Batches.ExecuteAsync(commands, SendAsync, http.RequestAborted).ConfigureAwait(false);
 
         var items = outcomes.Zip(commands, Describe).ToList();
@@ -63,7 +65,7 @@ internal static class BatchEndpoints
         Task<Executed> SendAsync(BatchCommand command, CancellationToken cancel)
         {
             guard.Authorize(command.Type, command.Id);
-            return guard.SendAsync(() => actors.Entities.ExecuteItemAsync(command, cancel), cancel);
+            return admission.SendAsync(() => actors.Entities.ExecuteItemAsync(command, cancel), reply => reply.Body.Length, cancel);
         }
 
         CommandOutcomeBody Describe(BatchOutcome<Executed> outcome, BatchCommand command)

@@ -1,6 +1,4 @@
 using Actors.Entities.Reads;
-using Actors.Hosting;
-using Actors.Requests;
 using Actors.Security;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -8,14 +6,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.Entities.Batches;
 
-/// <summary>Does for each item of a batch what the middleware does for a single request: rights, memory, and reporting.</summary>
+/// <summary>Does for each item of a batch what the middleware does for a single request: checks rights, and reports faults.</summary>
 internal sealed partial class BatchGuard(HttpContext http, Verb verb)
 {
-    // The places are shared by all batches, and a database that does not answer keeps them busy.
-    private static readonly TimeSpan PlaceWaitMax = TimeSpan.FromSeconds(5);
-
     private readonly Caller _caller = Caller.Of(http);
-    private readonly BatchLoadGate _gate = http.RequestServices.GetRequiredService<BatchLoadGate>();
     private bool _hasReportedCaller;
     private bool _hasLoggedFault;
 
@@ -25,27 +19,6 @@ internal sealed partial class BatchGuard(HttpContext http, Verb verb)
         var need = new Need(Need.Entities, verb, $"{type}/{id}", IsPrefix: false);
         if (!_caller.Can(need)) throw new ActorsException(CallerMiddleware.Refuse(_caller, need));
         if (EntityEndpoints.CheckType(type) is { } hidden) throw new ActorsException(hidden);
-    }
-
-    /// <summary>Sends an item when there is memory for its result. Items call this concurrently.</summary>
-    /// <exception cref="ActorsException">The item was refused, or has failed.</exception>
-    internal async Task<T> SendAsync<T>(Func<Task<T>> send, CancellationToken cancellationToken)
-    {
-        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        waiting.CancelAfter(PlaceWaitMax);
-        Task<T>? sending = null;
-        try
-        {
-            var hasRoom = await _gate.TryLoadAsync(_ => sending = send(), waiting.Token).ConfigureAwait(false);
-            if (!hasRoom) throw new ActorsException(MemoryAdmission.Refuse());
-        }
-        catch (OperationCanceledException) when (sending is null && !cancellationToken.IsCancellationRequested)
-        {
-            var busy = new Refusal(ActorsErrorCode.Overloaded, "Too many items of batches are in progress. Send this item again later.");
-            throw new ActorsException(busy);
-        }
-
-        return await sending!.ConfigureAwait(false);
     }
 
     /// <summary>Returns the problem of an item. A batch logs the first of each kind, so that it cannot flood the log.</summary>

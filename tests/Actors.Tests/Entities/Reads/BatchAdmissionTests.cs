@@ -1,4 +1,6 @@
+using System.Text.Json.Nodes;
 using Actors.Hosting;
+using Actors.Requests;
 using Actors.Tests.Requests;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
@@ -7,24 +9,47 @@ namespace Actors.Tests.Entities.Reads;
 
 public sealed class BatchAdmissionTests(HttpNode node) : IClassFixture<HttpNode>
 {
+    private BatchMemory Memory => node.Host.Services.GetRequiredService<BatchMemory>();
+
+    private long ResultBytesMax => node.Host.Services.GetRequiredService<IHeap>().Limit / 10;
+
     [Fact]
     public async Task While_other_items_take_all_places_a_copy_is_returned_and_a_load_is_refused()
     {
-        var cancel = TestContext.Current.CancellationToken;
         await node.SendAsync(HttpMethod.Put, "/v1/entities/document/cached", "1");
         await node.SendAsync(HttpMethod.Get, "/v1/entities/document/cached?maxAgeSeconds=300", null);
+        var taken = 0;
+        while (Memory.Places.Wait(0, TestContext.Current.CancellationToken)) taken++;
 
-        // Each stuck load keeps a place for a second. These fill the most places that a heap can have for longer than the wait.
-        var gate = node.Host.Services.GetRequiredService<BatchLoadGate>();
-        var stuck = new TaskCompletionSource();
-        var others = Task.WhenAll(Enumerable.Range(0, 4096 * 12).Select(_ => gate.TryLoadAsync(_ => stuck.Task, cancel)));
-        var (_, reply) = await node.SendAsync(HttpMethod.Post, "/v1/batch/read", """
-            {"maxAgeSeconds":300,"items":[{"type":"document","id":"cached"},{"type":"document","id":"other"}]}
-            """);
-        stuck.SetResult();
-        await others.WaitAsync(Eventually.DefaultTimeout, cancel);
+        var items = await ReadAsync("""{"maxAgeSeconds":300,"items":[{"type":"document","id":"cached"},{"type":"document","id":"x"}]}""");
+        Memory.Places.Release(taken);
 
-        Assert.Equal(200, (int)reply!["items"]![0]!["status"]!);
-        Assert.Equal("overloaded", (string)reply["items"]![1]!["problem"]!["code"]!);
+        Assert.Equal(200, (int)items[0]!["status"]!);
+        Assert.Equal("overloaded", (string)items[1]!["problem"]!["code"]!);
     }
+
+    [Fact]
+    public async Task Results_count_until_their_batch_is_answered()
+    {
+        var command = """{"type":"counter","id":"kept","command":"add","body":{"amount":1}}""";
+        await Eventually.HoldsAsync(() => HasRoomFor(ResultBytesMax - 1));
+        Memory.Keep(ResultBytesMax - 1);
+
+        var (_, reply) = await node.SendAsync(HttpMethod.Post, "/v1/batch/execute", $$"""{"items":[{{command}},{{command}}]}""");
+        await Eventually.HoldsAsync(() => !Memory.IsFull);
+        Memory.Release(ResultBytesMax - 1);
+
+        Assert.Equal([200, 503], reply!["items"]!.AsArray().Select(item => (int)item!["status"]!));
+    }
+
+    private bool HasRoomFor(long bytes)
+    {
+        Memory.Keep(bytes);
+        var hasRoom = !Memory.IsFull;
+        Memory.Release(bytes);
+        return hasRoom;
+    }
+
+    private async Task<JsonNode> ReadAsync(string batch)
+        => (await node.SendAsync(HttpMethod.Post, "/v1/batch/read", batch)).Body!["items"]!;
 }
