@@ -1,0 +1,90 @@
+using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using Actors.Locks;
+using Microsoft.Extensions.Logging;
+using ZiggyCreatures.Caching.Fusion.Locking.Distributed;
+
+namespace Actors.Caching;
+
+/// <summary>
+/// The locks of one cache. FusionCache counts on locks that expire: it does not release one if it fails to write the value to the
+/// distributed cache, or skips that. Ours live as long as their process, so each gets a time limit here.
+/// </summary>
+internal sealed class ActorsDistributedLocker(LockClient locks, TimeSpan maxHold, TimeProvider time) : IFusionCacheDistributedLocker
+{
+    // The value may still be on its way to the distributed cache, if FusionCache writes it in the background.
+    private static readonly TimeSpan WriteTime = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<string, CacheLock> _held = new(StringComparer.Ordinal);
+
+    public async ValueTask<object?> AcquireLockAsync(
+        string cacheName, string cacheInstanceId, string operationId, string key, string lockName, TimeSpan timeout, ILogger? logger,
+        CancellationToken token)
+    {
+        var wait = timeout.TotalMilliseconds > int.MaxValue ? Timeout.InfiniteTimeSpan : timeout;
+        var handle = await locks.TryAcquireAsync(NameOf(cacheName, lockName), wait: wait, cancellationToken: token).ConfigureAwait(false);
+        if (handle is null) return null;
+
+        var held = new CacheLock();
+        _held[key] = held;
+        held.Released = HoldAsync(key, held, handle);
+        return held;
+    }
+
+    // Not cancellable: the lock of a caller that has given up must be released too.
+    public async ValueTask ReleaseLockAsync(
+        string cacheName, string cacheInstanceId, string operationId, string key, string lockName, object? lockObj, ILogger? logger,
+        CancellationToken token)
+    {
+        if (lockObj is not CacheLock held) return;
+        held.Done.TrySetResult();
+        await held.Released.ConfigureAwait(false);
+    }
+
+    // Blocking cannot deadlock, because the client never resumes on its caller's context.
+    public object? AcquireLock(
+        string cacheName, string cacheInstanceId, string operationId, string key, string lockName, TimeSpan timeout, ILogger? logger,
+        CancellationToken token)
+        => AcquireLockAsync(cacheName, cacheInstanceId, operationId, key, lockName, timeout, logger, token)
+            .AsTask().GetAwaiter().GetResult();
+
+    public void ReleaseLock(
+        string cacheName, string cacheInstanceId, string operationId, string key, string lockName, object? lockObj, ILogger? logger,
+        CancellationToken token)
+        => ReleaseLockAsync(cacheName, cacheInstanceId, operationId, key, lockName, lockObj, logger, token)
+            .AsTask().GetAwaiter().GetResult();
+
+    /// <summary>The key has a value now. If FusionCache still has its lock, it may never release it.</summary>
+    internal void ReleaseSoon(string key)
+    {
+        if (_held.TryGetValue(key, out var held)) _ = FinishAsync(held);
+
+        async Task FinishAsync(CacheLock forgotten)
+        {
+            await Task.Delay(WriteTime, time).ConfigureAwait(false);
+            forgotten.Done.TrySetResult();
+        }
+    }
+
+    // A key is any text, often with users' data in it. A lock's name has rules, and is shown to operators.
+    private static string NameOf(string cacheName, string lockName)
+    {
+        var text = $"{cacheName.Length}:{cacheName}{lockName}";
+        return $"fusion-cache:{Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(text.AsSpan())))}";
+    }
+
+    private async Task HoldAsync(string key, CacheLock held, LockHandle handle)
+    {
+        await held.Done.Task.WaitAsync(maxHold, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _held.TryRemove(KeyValuePair.Create(key, held));
+        await handle.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private sealed class CacheLock
+    {
+        internal TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        internal Task Released { get; set; } = Task.CompletedTask;
+    }
+}
