@@ -1,0 +1,24 @@
+using Actors.Testing;
+using Actors.Tests.Support;
+
+namespace Actors.Integration.Tests.Samples;
+
+/// <summary>These tests start several processes each, so they take turns.</summary>
+[CollectionDefinition(DisableParallelization = true)]
+public sealed class WithProcesses : ICollectionFixture<SingleNode>;
+
+/// <summary>A node as a process, with a port for Orleans clients.</summary>
+public sealed class SingleNode : IAsyncLifetime
+{
+    public SingleNode() => Process = NodeProcess.Silo(new Dictionary<string, string> { ["Actors:Silo:GatewayPort"] = $"{Port}" });
+
+    public int Port { get; } = LoopbackPorts.Next();
+
+    public NodeProcess Process { get; }
+
+    public Dictionary<string, string> ClientSettings => new() { ["NodePort"] = $"{Port}" };
+
+    public async ValueTask InitializeAsync() => await Process.StartAsync(TestContext.Current.CancellationToken);
+
+    public ValueTask DisposeAsync() => Process.DisposeAsync();
+}
