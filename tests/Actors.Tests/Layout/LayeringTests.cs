@@ -24,6 +24,7 @@ public sealed partial class LayeringTests
         ["Actors.Runtime"] = ["Actors.Abstractions", "Actors.Client", "Actors.Storage"],
         ["Actors.Client"] = ["Actors.Clustering"],
         ["DistributedLock.Actors"] = ["Actors.Client"],
+        ["Actors.FusionCache"] = ["Actors.Client"],
         ["Actors.Http"] = ["Actors.Client", "Actors.Console"],
         ["Actors.Testing"] = ["Actors.Http", "Actors.Runtime", "Actors.Storage"],
         ["Actors.Streams"] = ["Actors.Client", "Actors.Storage"],
