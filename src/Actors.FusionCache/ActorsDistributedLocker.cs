@@ -9,7 +9,7 @@ namespace Actors.Caching;
 
 /// <summary>
 /// The locks of one cache. FusionCache counts on locks that expire: it does not release one if it fails to write the value to the
-/// distributed cache, or skips that. Ours live as long as their process, so each gets a time limit here.
+/// distributed cache, skips that, or is cancelled meanwhile. Ours live as long as their process, so each of these ends the hold here.
 /// </summary>
 internal sealed class ActorsDistributedLocker(LockClient locks, TimeSpan maxHold, TimeProvider time) : IFusionCacheDistributedLocker
 {
@@ -28,7 +28,7 @@ internal sealed class ActorsDistributedLocker(LockClient locks, TimeSpan maxHold
 
         var held = new CacheLock();
         _held[key] = held;
-        held.Released = HoldAsync(key, held, handle);
+        held.Released = HoldAsync(key, held, handle, token);
         return held;
     }
 
@@ -74,9 +74,9 @@ internal sealed class ActorsDistributedLocker(LockClient locks, TimeSpan maxHold
         return $"fusion-cache:{Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(text.AsSpan())))}";
     }
 
-    private async Task HoldAsync(string key, CacheLock held, LockHandle handle)
+    private async Task HoldAsync(string key, CacheLock held, LockHandle handle, CancellationToken caller)
     {
-        await held.Done.Task.WaitAsync(maxHold, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await held.Done.Task.WaitAsync(maxHold, time, caller).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _held.TryRemove(KeyValuePair.Create(key, held));
         await handle.DisposeAsync().ConfigureAwait(false);
     }

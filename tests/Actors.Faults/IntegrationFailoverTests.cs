@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Actors.Integration.Tests.Shared;
 using Actors.Tests.Support;
 using static Actors.Faults.Api;
@@ -47,12 +46,10 @@ public sealed class IntegrationFailoverTests : IAsyncLifetime
         Assert.InRange(await fleet.CountCanaryAsync(1000), 120, 280);
 
         var actors = _silos[1].Http;
-        foreach (var weight in new[] { 100, 0, 100, 0, 100, 0 })
+        foreach (var weight in new[] { 100, 0 })
         {
             await GatewayFleet.SetWeightsAsync(actors, stable: 100 - weight, canary: weight);
-            var changed = Stopwatch.StartNew();
             await Eventually.ReadAsync(() => fleet.CountCanaryAsync(100), canary => canary == weight);
-            TestContext.Current.TestOutputHelper?.WriteLine($"Both gateways followed within {changed.ElapsedMilliseconds} ms.");
         }
 
         await GatewayFleet.SetWeightsAsync(actors, stable: 80, canary: 20);

@@ -12,7 +12,7 @@ namespace Actors.Integration.Tests.Caching;
 /// <summary>Two caches, each with its own memory, stand for two processes.</summary>
 public sealed class LockerTests : IAsyncLifetime
 {
-    private readonly MemoryDistributedCache _shared = new(Options.Create(new MemoryDistributedCacheOptions()));
+    private readonly SharedCache _shared = new();
     private readonly TaskCompletionSource<string> _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<ServiceProvider> _processes = [];
     private ActorsTestHost _host = null!;
@@ -80,13 +80,28 @@ public sealed class LockerTests : IAsyncLifetime
         await HeldAsync(0);
     }
 
-    [Fact]
-    public async Task The_lock_is_released_although_the_value_is_not_written_to_the_distributed_cache()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_lock_is_released_although_the_write_to_the_distributed_cache_is_skipped_or_fails(bool isSkipped)
     {
+        _shared.BeforeWrite = () => throw new IOException();
         var cache = NewCache();
-        cache.DefaultEntryOptions.SkipDistributedCacheWrite = true;
+        cache.DefaultEntryOptions.SkipDistributedCacheWrite = isSkipped;
         await ComputeAsync(cache);
         _result.SetResult("first");
+        await HeldAsync(0);
+    }
+
+    [Fact]
+    public async Task A_caller_that_cancels_before_the_write_releases_the_lock()
+    {
+        using var cancel = new CancellationTokenSource();
+        _shared.BeforeWrite = cancel.Cancel;
+        var cache = NewCache();
+        cache.DefaultEntryOptions.ReThrowDistributedCacheExceptions = true;
+        await Assert.ThrowsAnyAsync<Exception>(() => cache.GetOrSetAsync("key", _ => Task.FromResult("first"), token: cancel.Token).AsTask());
+        Assert.True(cancel.IsCancellationRequested);
         await HeldAsync(0);
     }
 
@@ -128,5 +143,17 @@ public sealed class LockerTests : IAsyncLifetime
             .WithActorsDistributedLocker(maxHold ?? TimeSpan.FromHours(1));
         _processes.Add(services.BuildServiceProvider());
         return _processes[^1].GetRequiredService<IFusionCache>();
+    }
+
+    private sealed class SharedCache() : MemoryDistributedCache(Options.Create(new MemoryDistributedCacheOptions())), IDistributedCache
+    {
+        internal Action? BeforeWrite { get; set; }
+
+        Task IDistributedCache.SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token)
+        {
+            BeforeWrite?.Invoke();
+            token.ThrowIfCancellationRequested();
+            return SetAsync(key, value, options, token);
+        }
     }
 }

@@ -1,8 +1,10 @@
 using System.Net.Http.Json;
 using Actors.Integration.Tests.Samples;
 using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using ZiggyCreatures.Caching.Fusion;
 using static Actors.Integration.Tests.Configuration.SettingsApplication;
 
 namespace Actors.Integration.Tests.Configuration;
@@ -10,13 +12,18 @@ namespace Actors.Integration.Tests.Configuration;
 public sealed class OutageTests(SingleNode node) : IClassFixture<SingleNode>
 {
     [Fact]
-    public async Task The_last_good_settings_stay_while_the_cluster_is_away_and_follow_again_afterwards()
+    public async Task While_the_cluster_is_away_the_last_good_settings_stay_and_a_cache_computes_without_its_lock()
     {
         await PutAsync("Hello");
-        await using var app = NewClient(node.Port, "--Actors:Client:CallTimeout=2s").AddActorsConfiguration("outage").Build();
+        var builder = NewClient(node.Port, "--Actors:Client:CallTimeout=2s").AddActorsConfiguration("outage", optional: true);
+        builder.Services.AddFusionCache().WithActorsDistributedLocker();
+        await using var app = builder.Build();
         await app.StartAsync();
+        await Eventually.HoldsAsync(() => app.Configuration["greeting"] == "Hello");
 
         node.Process.Kill();
+        var computing = app.Services.GetRequiredService<IFusionCache>().GetOrSetAsync("key", _ => Task.FromResult(7)).AsTask();
+        Assert.Equal(7, await computing.WaitAsync(Eventually.DefaultTimeout));
         await Eventually.HoldsAsync(() => Stale("outage") == 1);
         Assert.Equal("Hello", app.Configuration["greeting"]);
         Assert.Contains("cannot be read", app.Logged(LogLevel.Warning)[^1], StringComparison.Ordinal);
