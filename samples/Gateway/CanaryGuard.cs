@@ -67,7 +67,8 @@ internal sealed partial class CanaryGuard(ActorsClient actors, ILogger<CanaryGua
         var failures = await CountAsync(CanaryCounters.Failures(release));
         return new Tally(version, failures + await CountAsync(CanaryCounters.Successes(release)), failures);
 
-        async Task<long> CountAsync(string counter) => (await actors.Entities.Get<Counter>(counter).DescribeAsync(stopping))?.State.Value ?? 0;
+        async Task<long> CountAsync(string counter)
+            => (await actors.Entities.Get<Counter>(counter).DescribeAsync(stopping))?.State.Value ?? 0;
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Rolled back the release '{Release}': {Failures} of {Responses} responses failed.")]

@@ -11,7 +11,8 @@ internal sealed class WeightedPolicy : ILoadBalancingPolicy, IClusterValidator
 {
     public string Name => "Weighted";
 
-    public DestinationState? PickDestination(HttpContext context, ClusterState cluster, IReadOnlyList<DestinationState> availableDestinations)
+    public DestinationState? PickDestination(
+        HttpContext context, ClusterState cluster, IReadOnlyList<DestinationState> availableDestinations)
     {
         var point = Random.Shared.Next(availableDestinations.Sum(destination => WeightOf(destination.Model.Config) ?? 0));
         foreach (var destination in availableDestinations)

@@ -33,7 +33,8 @@ public sealed class IntegrationFailoverTests : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var server in new List<ServerProcess?>([.. _silos, _postgres, _redis]).OfType<ServerProcess>()) await server.DisposeAsync();
+        ServerProcess?[] servers = [.. _silos, _postgres, _redis];
+        foreach (var server in servers.OfType<ServerProcess>()) await server.DisposeAsync();
     }
 
     [Fact]

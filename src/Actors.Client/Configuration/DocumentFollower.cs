@@ -14,7 +14,6 @@ internal sealed partial class DocumentFollower(
     : BackgroundService
 {
     private const int StartAttempts = 3;
-    private const string Missing = "It does not exist. Create it with PUT /v1/entities/document/{id}.";
 
     // Not on the host's TimeProvider: settings must also arrive in a test whose clock stands still.
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(250);
@@ -106,7 +105,8 @@ internal sealed partial class DocumentFollower(
         if (document is null)
         {
             var isExpected = provider.IsOptional && _applied is null;
-            if (!isExpected) Refuse(Missing);
+            var route = $"/v1/entities/document/{Uri.EscapeDataString(provider.Document)}";
+            if (!isExpected) Refuse($"It does not exist. Create it with PUT {route}.");
             return;
         }
 
@@ -162,6 +162,6 @@ internal sealed partial class DocumentFollower(
 
     [LoggerMessage(
         Level = LogLevel.Error,
-        Message = "A listener threw {ExceptionType} when the document '{Document}' changed. Check that its values fit your options.\n{Stack}")]
+        Message = "A listener threw {ExceptionType} when the document '{Document}' changed. Check the types of its values.\n{Stack}")]
     private partial void LogListenerFailed(string document, string? exceptionType, string? stack);
 }

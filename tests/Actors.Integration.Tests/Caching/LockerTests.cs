@@ -100,7 +100,8 @@ public sealed class LockerTests : IAsyncLifetime
         _shared.BeforeWrite = cancel.Cancel;
         var cache = NewCache();
         cache.DefaultEntryOptions.ReThrowDistributedCacheExceptions = true;
-        await Assert.ThrowsAnyAsync<Exception>(() => cache.GetOrSetAsync("key", _ => Task.FromResult("first"), token: cancel.Token).AsTask());
+        var computing = cache.GetOrSetAsync("key", _ => Task.FromResult("first"), token: cancel.Token).AsTask();
+        await Assert.ThrowsAnyAsync<Exception>(() => computing);
         Assert.True(cancel.IsCancellationRequested);
         await HeldAsync(0);
     }
@@ -115,7 +116,8 @@ public sealed class LockerTests : IAsyncLifetime
 
     [Fact]
     public void A_longest_hold_of_zero_is_refused()
-        => Assert.Throws<ArgumentOutOfRangeException>(() => new ServiceCollection().AddFusionCache().WithActorsDistributedLocker(TimeSpan.Zero));
+        => Assert.Throws<ArgumentOutOfRangeException>(
+            () => new ServiceCollection().AddFusionCache().WithActorsDistributedLocker(TimeSpan.Zero));
 
     private async Task<Task<string>> ComputeAsync(IFusionCache cache)
     {

@@ -21,7 +21,8 @@ public sealed class GatewayTests(SingleNode node)
         await Eventually.ReadAsync(() => fleet.CountCanaryAsync(50), canary => canary == 50);
 
         await GatewayFleet.SetWeightsAsync(actors, stable: "eighty", canary: 20);
-        await Eventually.HoldsAsync(() => fleet.Gateways.All(gateway => gateway.Output.Contains("a Weight from 0", StringComparison.Ordinal)));
+        await Eventually.HoldsAsync(
+            () => fleet.Gateways.All(gateway => gateway.Output.Contains("a Weight from 0", StringComparison.Ordinal)));
         Assert.Equal(50, await fleet.CountCanaryAsync(50));
         Assert.DoesNotContain(fleet.Gateways, GatewayFleet.HasRolledBack);
 

@@ -30,7 +30,8 @@ internal sealed class CacheWorkers(RedisServer redis, IReadOnlyDictionary<string
         await meanwhile();
         await FinishAsync(report, _workers);
 
-        Assert.All(await Task.WhenAll(calls.Select(call => call.Value)), value => Assert.Equal($"{report} by {computing.ProcessId}", value));
+        var values = await Task.WhenAll(calls.Select(call => call.Value));
+        Assert.All(values, value => Assert.Equal($"{report} by {computing.ProcessId}", value));
         Assert.Equal(1, (await CountAsync(report, _workers)).Sum());
     }
 
@@ -40,7 +41,8 @@ internal sealed class CacheWorkers(RedisServer redis, IReadOnlyDictionary<string
         var (calls, computing) = await CallAsync(report);
         computing.Kill();
         var survivors = _workers.Where(worker => worker != computing).ToList();
-        foreach (var lost in calls.Where(call => call.Worker == computing)) await Assert.ThrowsAsync<HttpRequestException>(() => lost.Value);
+        var lost = calls.Where(call => call.Worker == computing).Select(call => call.Value);
+        await Assert.AllAsync(lost, call => Assert.ThrowsAsync<HttpRequestException>(() => call));
         var repeated = calls.Select(call => call.Worker == computing ? GetAsync(survivors[0], report) : call.Value).ToList();
         await FinishAsync(report, survivors);
 

@@ -78,7 +78,8 @@ internal sealed class GatewayFleet : IAsyncDisposable
         Assert.Contains("""{"Weight":0,"Release":"v2"}""", await actors.GetStringAsync(Document, Cancel), StringComparison.Ordinal);
     }
 
-    internal static bool HasRolledBack(WebProcess gateway) => gateway.Output.Contains("Rolled back the release 'v2'", StringComparison.Ordinal);
+    internal static bool HasRolledBack(WebProcess gateway)
+        => gateway.Output.Contains("Rolled back the release 'v2'", StringComparison.Ordinal);
 
     public async ValueTask DisposeAsync()
     {
