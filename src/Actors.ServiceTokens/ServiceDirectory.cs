@@ -19,6 +19,7 @@ internal sealed class ServiceDirectory(IOptions<ServiceTokensOptions> options, T
 
     private readonly ConcurrentDictionary<string, (long ReadAt, IList<JsonWebKey> Keys)> _known = new(StringComparer.Ordinal);
     private readonly SemaphoreSlim _reading = new(1);
+    private (long At, HttpRequestException Cause)? _lastTimeout;
 
     /// <summary>Publishes a public key, and returns its id.</summary>
     internal async Task<string> PublishAsync(string service, string publicKey, TimeSpan lifetime, CancellationToken cancellationToken)
@@ -51,7 +52,16 @@ internal sealed class ServiceDirectory(IOptions<ServiceTokensOptions> options, T
         await _reading.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (!_known.TryGetValue(service, out var last) || last.ReadAt < asked) await ReadKeysAsync(service, cancellationToken).ConfigureAwait(false);
+            if (_known.TryGetValue(service, out var last) && last.ReadAt >= asked) return Known();
+
+            // All share a timeout. Otherwise each would wait for the timeouts of those before it.
+            if (_lastTimeout is { } failure && failure.At > asked) throw new HttpRequestException(failure.Cause.Message, failure.Cause);
+            await ReadKeysAsync(service, cancellationToken).ConfigureAwait(false);
+        }
+        catch (HttpRequestException exception) when (exception.InnerException is OperationCanceledException)
+        {
+            _lastTimeout = (time.GetTimestamp(), exception);
+            throw;
         }
         finally
         {
@@ -82,6 +92,10 @@ internal sealed class ServiceDirectory(IOptions<ServiceTokensOptions> options, T
         {
             using var response = await SendAsync(HttpMethod.Get, $"{Uri.EscapeDataString(service)}/jwks.json", null, cancellationToken).ConfigureAwait(false);
             keys = new JsonWebKeySet(await response.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false)).Keys;
+        }
+        catch (Exception exception) when (exception is ArgumentException or InvalidOperationException)
+        {
+            throw NotActors(exception);
         }
         catch (HttpRequestException exception) when (exception.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.NotFound or HttpStatusCode.RequestUriTooLong)
         {
@@ -114,11 +128,30 @@ internal sealed class ServiceDirectory(IOptions<ServiceTokensOptions> options, T
         if (response.IsSuccessStatusCode) return response;
         using (response)
         {
-            var problem = response.Content.Headers.ContentType?.MediaType == "application/problem+json" ? await ReadAsync(response, "detail", cancellationToken).ConfigureAwait(false) : "";
+            var problem = response.Content.Headers.ContentType?.MediaType == "application/problem+json"
+                ? await FindTextAsync(response, "detail", cancellationToken).ConfigureAwait(false)
+                : null;
             throw new HttpRequestException($"{options.Value.Url} answered {(int)response.StatusCode} to {request.RequestUri}. {problem}", null, response.StatusCode);
         }
     }
 
-    private static async Task<string> ReadAsync(HttpResponseMessage response, string member, CancellationToken cancellationToken)
-        => (await response.Content.ReadFromJsonAsync<JsonElement>(cancellationToken).ConfigureAwait(false)).GetProperty(member).GetString()!;
+    private async Task<string> ReadAsync(HttpResponseMessage response, string member, CancellationToken cancellationToken)
+        => await FindTextAsync(response, member, cancellationToken).ConfigureAwait(false) ?? throw NotActors();
+
+    /// <summary>Returns null if the body is no JSON object with this text, such as the maintenance page of a proxy.</summary>
+    private static async Task<string?> FindTextAsync(HttpResponseMessage response, string member, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var body = await response.Content.ReadFromJsonAsync<JsonElement>(cancellationToken).ConfigureAwait(false);
+            return body.TryGetProperty(member, out var value) ? value.GetString() : null;
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    private HttpRequestException NotActors(Exception? cause = null)
+        => new($"The answer of {options.Value.Url} is not one of Actors. Check Actors:ServiceTokens:Url and any proxy.", cause);
 }

@@ -52,10 +52,16 @@ public sealed class ServiceTokens
     public async Task<string?> VerifyAsync(string token, bool once = false, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(token);
+
+        // Other tokens must cause no call: if this process also serves the API, its own call would be checked here again, without end.
+        if (!IsForThisService(token)) return null;
         return once
             ? await _directory.AcceptAsync(_name, token, cancellationToken).ConfigureAwait(false)
             : (await TokenRules.ReadServiceTokenAsync(token, _name, (service, id) => _directory.FindKeyAsync(service, id, cancellationToken)).ConfigureAwait(false))?.Issuer;
     }
+
+    private bool IsForThisService(string text)
+        => TokenRules.Read(text) is { } token && token.Audiences.Any(audience => audience.TrimEnd('/') == _name.TrimEnd('/'));
 
     /// <summary>Publishes a new key, and signs with it from then on. Tokens of the old one stay valid.</summary>
     internal async Task RotateAsync(TimeSpan lifetime, CancellationToken cancellationToken)

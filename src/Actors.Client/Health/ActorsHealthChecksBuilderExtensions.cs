@@ -1,4 +1,4 @@
-using Actors;
+using Actors.Calls;
 using Actors.Health;
 using Actors.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -40,10 +40,10 @@ public static class ActorsHealthChecksBuilderExtensions
 
         IHealthCheck Create(IServiceProvider services)
         {
-            var actors = services.GetService<ActorsClient>() ?? throw new ActorsSetupException(
+            var calls = services.GetService<GrainCalls>() ?? throw new ActorsSetupException(
                 "The health check of Actors needs ActorsClient. Call builder.AddActorsClient() or builder.AddActorsServer(). "
                 + "If you configure Orleans yourself, call builder.Services.AddActorsClient().");
-            return new ActorsHealthCheck(actors, limit);
+            return new ActorsHealthCheck(calls, limit);
         }
     }
 }

@@ -83,6 +83,9 @@ public sealed class RateLimitClient
     {
         PermitOutcome.Allowed => new() { IsAllowed = true, Remaining = answer.Reply.Remaining },
         PermitOutcome.Refused => new() { Remaining = answer.Reply.Remaining, RetryAfter = RoundUp(answer.Reply.Wait) },
+
+        // The cluster is not known to be away, and a flood must not open the limit.
+        _ when answer.Failure == ShardQueue.TooMany => new() { RetryAfter = RetryAfterFailure, Failure = answer.Failure },
         _ => new()
         {
             IsAllowed = limit.AllowWhenUnavailable,

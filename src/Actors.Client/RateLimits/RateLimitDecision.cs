@@ -13,7 +13,8 @@ public sealed record RateLimitDecision
     public TimeSpan RetryAfter { get; init; }
 
     /// <summary>
-    /// Why the cluster did not decide, or null if it did. <see cref="IsAllowed"/> is then <see cref="RateLimit.AllowWhenUnavailable"/>.
+    /// Why the cluster did not decide, or null if it did. <see cref="IsAllowed"/> is then <see cref="RateLimit.AllowWhenUnavailable"/>,
+    /// or false if too many requests of this process are waiting.
     /// </summary>
     public Refusal? Failure { get; init; }
 }

@@ -16,7 +16,8 @@ internal sealed class ShardQueue(string shard, ShardCall call, TimeSpan timeout,
 
     private static readonly TimeSpan ProbeDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ProbingWithoutRequests = TimeSpan.FromSeconds(30);
-    private static readonly Refusal TooMany = new(
+
+    internal static readonly Refusal TooMany = new(
         ActorsErrorCode.Overloaded, "Too many requests of this process are waiting for rate limits. Try again later.");
 
     private readonly Lock _gate = new();

@@ -34,6 +34,6 @@ internal sealed record Caller(string Name, IReadOnlyList<Right> Rights, DateTime
     internal void Enter(HttpContext context, Need? need)
     {
         context.Items[Item] = this;
-        new CalledBy(Name, need is not null && Can(need with { Verb = Verb.Operate })).Enter();
+        new CalledBy(Name, need is { IsForAnyName: false } && Can(need with { Verb = Verb.Operate })).Enter();
     }
 }

@@ -22,6 +22,15 @@ internal sealed class CallerMiddleware(
         context.Response.Headers.XContentTypeOptions = "nosniff";
         var token = TokenOf(context.Request);
         var check = await AuthenticateAsync(context, token, context.RequestAborted).ConfigureAwait(false);
+
+        // The console's cookie can outlast its token, and the user has no way to remove it.
+        var isOutdatedCookie = check is TokenCheck.Refused && token is not null && context.Request.Headers.Authorization.Count == 0;
+        if (isOutdatedCookie && users.Check(context) is TokenCheck.Accepted user)
+        {
+            check = user;
+            token = null;
+        }
+
         if (check is not TokenCheck.Accepted { Caller: var caller })
         {
             // For the line in the log, which CallerRefusals writes.
@@ -31,6 +40,7 @@ internal sealed class CallerMiddleware(
                 ? "The request has no token. Send it as 'Authorization: Bearer act_...'."
                 : "The token is not valid: it is misspelt, has expired, was revoked, or is not for this server. Its log says which.";
             if (users.AreAccepted) detail += " Or sign in to this application. Its cookies do not count in requests from other sites.";
+            if (check is TokenCheck.Refused { IsOfUser: true }) detail = "Your login cannot be used here. The server's log says why.";
             await Problems.WriteAsync(context, new Refusal(ActorsErrorCode.NotAuthenticated, detail)).ConfigureAwait(false);
             return;
         }
@@ -40,7 +50,7 @@ internal sealed class CallerMiddleware(
         var need = Need.Of(operation, context.Request);
         caller.Enter(context, need);
         var isForAll = operation is CallerEndpoints.Describe or CallerEndpoints.SignIn or CallerEndpoints.SignOut;
-        if (!isForAll && !Need.IsCheckedPerItem(operation) && (need is null || !caller.Can(need)))
+        if (!isForAll && (need is null || !caller.Can(need)))
         {
             await Problems.WriteAsync(context, Refuse(caller, need)).ConfigureAwait(false);
             return;
@@ -62,12 +72,14 @@ internal sealed class CallerMiddleware(
 
     /// <summary>
     /// A CORS policy lets pages of other sites get this far, and browsers add the user's cookies to their requests. A page must know a
-    /// bearer token to send it.
+    /// bearer token to send it, but any text would do beside a cookie.
     /// </summary>
     private bool MayBeUser(HttpRequest request, string? token)
     {
         if (!users.AreAccepted) return false;
-        return token is null ? !WebPageMiddleware.IsOtherSite(request) : !callers.IsOurs(token);
+        if (token is not null && callers.IsOurs(token)) return false;
+        if (!WebPageMiddleware.IsOtherSite(request)) return true;
+        return token is not null && request.Headers.Cookie.Count == 0;
     }
 
     /// <summary>Ends a stream or a long poll when its caller's token or certificate has ended.</summary>

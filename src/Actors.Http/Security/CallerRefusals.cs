@@ -23,7 +23,12 @@ internal sealed partial class CallerRefusals(ILogger<CallerRefusals> logger) : I
         RequestInstruments.Refused(reason);
         using var line = _lines.AttemptAcquire(reason);
         if (!line.IsAcquired) return;
-        var detail = context.Features.Get<TokenCheck.Refused>() is { } token ? $"The token is not valid. {token.Rule}" : refusal.Detail;
+        var detail = context.Features.Get<TokenCheck.Refused>() switch
+        {
+            { IsOfUser: true } user => user.Rule,
+            { } token => $"The token is not valid. {token.Rule}",
+            null => refusal.Detail,
+        };
         var (path, caller) = (Line(context.Request.Path.Value ?? ""), Line(Caller.Of(context).Name));
         LogRefused(context.Request.Method, path, caller, $"{context.Connection.RemoteIpAddress}", Line(detail));
     }

@@ -16,6 +16,9 @@ internal sealed partial class HostUsers(IOptions<SecurityOptions> options, TimeP
     private const string Prefix = "user/";
     private const int WarningsMax = 100;
 
+    // Without it, the user's streams and tokens would keep their rights permanently.
+    private static readonly TimeSpan LoginWithoutEnd = TimeSpan.FromHours(1);
+
     private readonly UserMapping? _mapping = options.Value.Users;
     private readonly HashSet<string> _warned = new(StringComparer.Ordinal);
 
@@ -31,16 +34,25 @@ internal sealed partial class HostUsers(IOptions<SecurityOptions> options, TimeP
         var name = given?.Replace("%", "%25", StringComparison.Ordinal).Replace("/", "%2F", StringComparison.Ordinal);
         if (Names.Validate("user name", name) is { } wrong)
         {
-            return new TokenCheck.Refused($"{wrong.Detail} Give the user a name identifier, or pass 'name' to AddActorsUsers.");
+            return Refuse($"{wrong.Detail} Give the user a name identifier, or pass 'name' to AddActorsUsers.");
         }
 
-        var expiresAt = context.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Properties?.ExpiresUtc;
+        var expiresAt = EndOfLogin(context);
 
         // The host has accepted the login, with its own tolerance for clocks. A stream outlives that check, and is asked about again.
-        if (context.Response.HasStarted && expiresAt <= time.GetUtcNow()) return new TokenCheck.Refused("The user's login has expired.");
+        if (context.Response.HasStarted && expiresAt <= time.GetUtcNow()) return Refuse("The user's login has expired.");
 
-        var rights = _mapping.Rights(user).Select(Read).OfType<Right>();
+        var rights = (_mapping.Rights(user) ?? []).Select(text => Read(text ?? "")).OfType<Right>();
         return new TokenCheck.Accepted(new Caller(Prefix + name, [.. rights], expiresAt) { IsHostUser = true });
+    }
+
+    private static TokenCheck.Refused Refuse(string rule) => new(rule) { IsOfUser = true };
+
+    private DateTimeOffset EndOfLogin(HttpContext context)
+    {
+        if (Caller.Of(context) is { IsHostUser: true, ExpiresAt: { } first }) return first;
+        var login = context.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult;
+        return login?.Properties?.ExpiresUtc ?? time.GetUtcNow() + LoginWithoutEnd;
     }
 
     /// <summary>Display names need not be unique, so they come last.</summary>

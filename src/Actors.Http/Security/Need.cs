@@ -24,8 +24,8 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
     internal const string Signals = "signals";
     internal const string Subscriptions = "subscriptions";
 
-    internal const string ReadBatch = "ReadBatch";
-    internal const string ExecuteBatch = "ExecuteBatch";
+    /// <summary>Whether a right for any name is enough.</summary>
+    internal bool IsForAnyName { get; init; }
 
     /// <summary>The one table from operation to need. An operation that it lacks is refused to everyone.</summary>
     private static readonly Dictionary<string, Func<HttpRequest, Need>> Table = new(StringComparer.Ordinal)
@@ -87,6 +87,10 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["DeleteDocument"] = One(Entities, Verb.Write, "type", "id"),
         ["ExecuteCommand"] = One(Entities, Verb.Write, "type", "id"),
         ["GetEntity"] = One(Entities, Verb.Read, "type", "id"),
+
+        // The names are in the body, so the endpoints check each item too.
+        ["ReadBatch"] = _ => new Need(Entities, Verb.Read, "", IsPrefix: true) { IsForAnyName = true },
+        ["ExecuteBatch"] = _ => new Need(Entities, Verb.Write, "", IsPrefix: true) { IsForAnyName = true },
         ["ListEntities"] = Many(Entities, Verb.Read, "type"),
 
         // The count of a query reveals states, and names the entities that cannot be read.
@@ -152,9 +156,6 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
 
     /// <summary>Returns what a request needs, or null if nobody may send it.</summary>
     internal static Need? Of(string operation, HttpRequest request) => Table.TryGetValue(operation, out var need) ? need(request) : null;
-
-    /// <summary>Whether the names are in the body, so that the endpoint checks the right for each item itself.</summary>
-    internal static bool IsCheckedPerItem(string operation) => operation is ReadBatch or ExecuteBatch;
 
     /// <summary>The need for the whole of what it is a part of: for a signal, that is its saga.</summary>
     internal Need ToWhole()

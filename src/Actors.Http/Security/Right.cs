@@ -64,6 +64,7 @@ internal sealed record Right(string Area, Verb Verb, string Pattern)
         if (Area != need.Area) need = need.ToWhole();
         if (Area != All && Area != need.Area) return false;
         if (!Includes(Verb, need.Verb)) return false;
+        if (need.IsForAnyName) return true;
         if (Pattern[^1] == '*') return need.Names.StartsWith(Pattern[..^1], StringComparison.Ordinal);
         return !need.IsPrefix && need.Names == Pattern;
     }

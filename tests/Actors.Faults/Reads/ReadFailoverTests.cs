@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Actors.Faults.WebApis;
 using Actors.Tests.Support;
 using Actors.Tests.Support.Histories;
 using static Actors.Faults.Api;
@@ -16,29 +17,17 @@ public sealed class ReadFailoverTests
     {
         var seed = Random.Shared.Next(1_000_000);
         TestContext.Current.TestOutputHelper?.WriteLine($"seed {seed}");
-        await using var redis = await RedisServer.TryStartAsync(Cancel);
-        await using var postgres = await PostgresServer.TryStartAsync(Cancel);
-        if (redis is null) Assert.Skip(ServerBinaries.RedisMissing);
-        if (postgres is null) Assert.Skip(ServerBinaries.PostgresMissing);
-        var settings = new Dictionary<string, string>
-        {
-            ["Actors:Clustering:Provider"] = "Redis",
-            ["Actors:Storage:Provider"] = "Postgres",
-            ["ConnectionStrings:actors-redis"] = redis.ConnectionString,
-            ["ConnectionStrings:actors-postgres"] = await postgres.CreateDatabaseAsync("actors", Cancel),
-        };
-        await using var first = await NodeProcess.StartSiloAsync(settings, Cancel);
-        await using var second = await NodeProcess.StartSiloAsync(settings, Cancel);
-        await using var third = await NodeProcess.StartSiloAsync(settings, Cancel);
-        HttpClient[] servers = [first.Http, second.Http, third.Http];
+        await using var cluster = await ThreeSilos.StartAsync(new Dictionary<string, string>());
+        HttpClient[] servers = [.. cluster.Silos.Select(silo => silo.Http)];
 
         using var end = new CancellationTokenSource();
-        var workloads = Enumerable.Range(0, Documents)
-            .Select(document => new ReadWorkload(seed + (10 * document), servers, () => end.IsCancellationRequested)).ToList();
+        var workloads = Enumerable.Range(0, Documents).Select(document =>
+            new ReadWorkload(seed + (10 * document), servers, () => end.IsCancellationRequested) { HasSessions = document % 2 == 0 })
+            .ToList();
         var batches = 0;
         var running = Task.WhenAll([.. workloads.Select(workload => workload.RunAsync()), Task.Run(SendBatchesAsync, Cancel)]);
         await ProgressAsync();
-        second.Kill();
+        cluster.Silos[1].Kill();
         await ProgressAsync();
         await end.CancelAsync();
         await running.WaitAsync(Eventually.DefaultTimeout, Cancel);

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 using static Actors.Faults.Api;
 
@@ -64,6 +65,25 @@ public sealed class HookTests
         {
             using var response = await anonymous.GetAsync("/health", Cancel);
             return await response.Content.ReadAsStringAsync(Cancel);
+        }
+    }
+
+    [Fact]
+    [Seconds(40)]
+    public async Task A_web_api_stays_healthy_whichever_silo_is_frozen()
+    {
+        await using var cluster = await ThreeSilos.StartAsync(new Dictionary<string, string>());
+        await using var app = await StartWebApiAsync(cluster);
+        var health = app.Services.GetRequiredService<HealthCheckService>();
+        await Eventually.HoldsAsync(async () => (await health.CheckHealthAsync(Cancel)).Status == HealthStatus.Healthy);
+
+        foreach (var silo in cluster.Silos)
+        {
+            await silo.FreezeAsync(Cancel);
+            var report = await health.CheckHealthAsync(Cancel);
+            await silo.ThawAsync(Cancel);
+
+            Assert.Equal(HealthStatus.Healthy, report.Status);
         }
     }
 

@@ -19,7 +19,7 @@ public sealed class RateLimitExamples
             options.AddPolicy("exports", context =>
             {
                 var actors = context.RequestServices.GetRequiredService<ActorsClient>();
-                return actors.RateLimits.GetPartition(exports, context.User.Identity?.Name ?? $"{context.Connection.RemoteIpAddress}");
+                return actors.RateLimits.GetPartition(exports, context.User.Identity?.Name ?? "");
             });
             options.RejectionStatusCode = StatusCodes.Status429TooManyRequests;
             options.OnRejected = (rejected, _) =>

@@ -13,13 +13,16 @@ public sealed class ReadWorkload(int seed, IReadOnlyList<HttpClient> servers, Fu
 
     public ReadHistory History { get; } = new();
 
+    /// <summary>Whether readers name versions, or only an age. Versions refresh the caches, which hides too old copies.</summary>
+    public required bool HasSessions { get; init; }
+
+    public string Level => HasSessions ? "version" : "age";
+
     public Task RunAsync() => Task.WhenAll(
         Task.Run(WriteAsync),
         Task.Run(() => ReadAsync("linearizable", 1, TimeSpan.Zero, hasSession: false)),
-        Task.Run(() => ReadAsync("age", 2, ShortAge, hasSession: false)),
-        Task.Run(() => ReadAsync("age", 3, ShortAge, hasSession: false)),
-        Task.Run(() => ReadAsync("version", 4, LongAge, hasSession: true)),
-        Task.Run(() => ReadAsync("version", 5, LongAge, hasSession: true)));
+        Task.Run(() => ReadAsync(Level, 2, HasSessions ? LongAge : ShortAge, HasSessions)),
+        Task.Run(() => ReadAsync(Level, 3, HasSessions ? LongAge : ShortAge, HasSessions)));
 
     private async Task WriteAsync()
     {
@@ -35,7 +38,9 @@ public sealed class ReadWorkload(int seed, IReadOnlyList<HttpClient> servers, Fu
             var outcome = await Eventually.ReadAsync(() => SendItemAsync(random, "execute", batch), answer => answer is not null);
             History.Add(new ReadHistory.Change(began, ReadHistory.Now, exists));
 
-            await ReadOnceAsync(random, "own write", LongAge, (long)outcome!["version"]!, session: "writer", ownChange: state);
+            // Not always, so that the other readers find copies that are behind.
+            var readsBack = HasSessions && random.Next(2) == 0;
+            if (readsBack) await ReadOnceAsync(random, "own write", LongAge, (long)outcome!["version"]!, "writer", ownChange: state);
             await Task.Delay(random.Next(30));
         }
     }

@@ -16,6 +16,8 @@ public sealed partial class ScrapedSilo : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
+        // On a busy machine, a call that is sent again would report the saga as existing.
+        _silo.Set("Actors:Client:AttemptTimeout", "00:00:09");
         await _silo.StartAsync(Cancellation);
         await SendAsync("POST", "/v1/locks/report/leases", """{"owner":"a","ttlSeconds":300}""", 201);
         await SendAsync("POST", "/v1/locks/report/leases", """{"owner":"b"}""", 409);

@@ -48,6 +48,21 @@ public sealed class RateLimitClientTests
     }
 
     [Fact]
+    public async Task A_flood_that_overflows_the_queue_is_refused_even_by_a_lenient_limit()
+    {
+        var sent = AskAsync(Lenient);
+        var call = await NextCallAsync();
+        var queued = Enumerable.Range(0, 10_000).Select(_ => AskAsync(Lenient)).ToList();
+
+        var overflow = await AskAsync(Lenient);
+        call.Allow();
+        (await NextCallAsync()).Allow();
+        await Task.WhenAll([sent, .. queued]);
+
+        Assert.True(overflow is { IsAllowed: false, Failure.Code: ActorsErrorCode.Overloaded });
+    }
+
+    [Fact]
     public async Task An_outage_lets_no_request_wait_and_ends_with_an_empty_call()
     {
         var lost = AskAsync(Strict);

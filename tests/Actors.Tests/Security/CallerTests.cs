@@ -47,8 +47,8 @@ public sealed class GuardedNode : IAsyncLifetime
 
 public sealed class CallerTests(GuardedNode node) : IClassFixture<GuardedNode>
 {
-    /// <summary>Operations that everyone with a token may use. Batches check each item: see BatchEndpointTests.</summary>
-    private static readonly string[] Free = ["DescribeCaller", "SignIn", "SignOut", "ReadBatch", "ExecuteBatch"];
+    /// <summary>Operations that everyone with a token may use.</summary>
+    private static readonly string[] Free = ["DescribeCaller", "SignIn", "SignOut"];
 
     [Fact]
     [SagaScenario(82)]

@@ -36,6 +36,12 @@ public sealed class HostWithLogin : IAsyncLifetime
         builder.Services.AddCors(cors => cors.AddDefaultPolicy(policy => policy.WithOrigins(Partner)));
         builder.Services.AddActorsUsers(user => user.FindAll("can").Select(claim => claim.Value));
         _app = builder.Build();
+        _app.Use((context, next) =>
+        {
+            // As applications do to add a claim. ASP.NET Core then forgets when the login ends.
+            if (context.Request.Headers.ContainsKey("Tenant")) context.User = new ClaimsPrincipal(context.User.Identities);
+            return next(context);
+        });
         _app.MapActorsApi();
         _app.MapGet("/login", (HttpContext context, string id, string[] can) =>
         {
@@ -107,6 +113,7 @@ public sealed class HostUserTests(HostWithLogin host) : IClassFixture<HostWithLo
     [InlineData(403, "Origin: https://other.example")]
     [InlineData(401, "Sec-Fetch-Site: cross-site", $"Origin: {HostWithLogin.Partner}")]
     [InlineData(401, $"Origin: {HostWithLogin.Partner}")]
+    [InlineData(401, $"Origin: {HostWithLogin.Partner}", "Authorization: Bearer anything")]
     public async Task A_cookie_does_not_count_for_a_page_of_another_site(int status, params string[] headers)
     {
         var user = await SignInAsync("alice", "*:write:*");
@@ -133,6 +140,35 @@ public sealed class HostUserTests(HostWithLogin host) : IClassFixture<HostWithLo
         using var response = await host.Http.SendAsync(request, Cancel);
 
         Assert.Equal((204, false), ((int)response.StatusCode, response.Headers.Contains("Set-Cookie")));
+    }
+
+    [Fact]
+    public async Task A_token_of_a_login_without_a_known_end_lasts_an_hour()
+    {
+        var user = await SignInAsync("alice", "cluster:operate:*");
+        string[] can = ["cluster:see:*"];
+
+        var (_, token) = await SendAsync(HttpMethod.Post, "/v1/tokens", new { name = "long", can, days = 3650 }, user, "Tenant: a");
+
+        Assert.InRange((DateTimeOffset)token!["expiresAt"]!, DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddHours(1));
+    }
+
+    [Fact]
+    public async Task An_outdated_cookie_of_the_console_does_not_lock_a_user_out()
+    {
+        var cookies = $"{await SignInAsync("alice")}; __Host-actors=act_0123456789abcdef_{new string('0', 64)}";
+
+        var (_, body) = await SendAsync(HttpMethod.Get, "/v1/caller", null, cookies, "Sec-Fetch-Site: same-origin");
+
+        Assert.Equal("user/alice", (string?)body!["name"]);
+    }
+
+    [Fact]
+    public async Task A_user_with_an_unusable_id_is_not_told_to_sign_in()
+    {
+        var (_, problem) = await SendAsync(HttpMethod.Get, "/v1/caller", null, await SignInAsync(" "));
+
+        Assert.StartsWith("Your login cannot be used", (string)problem!["detail"]!, StringComparison.Ordinal);
     }
 
     private static HttpRequestMessage Request(HttpMethod method, string path, string[] headers)

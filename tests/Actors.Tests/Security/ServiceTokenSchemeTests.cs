@@ -34,6 +34,10 @@ public sealed class ServiceTokenSchemeTests
 
         Assert.Equal("503 ", await AskAsync($"Bearer {tokens.CreateFor("billing")}"));
 
+        // No call is made for these. A host of the API would otherwise ask itself about its own token, without end.
+        Assert.Equal("401 ", await AskAsync("Bearer act_0123456789abcdef"));
+        Assert.Equal("401 ", await AskAsync($"Bearer {tokens.CreateFor("actors")}"));
+
         async Task<string> AskAsync(string authorization)
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, "/") { Headers = { { "Authorization", authorization } } };

@@ -15,9 +15,9 @@ internal static class BatchEndpoints
     internal static void MapBatches(this IEndpointRouteBuilder v1)
     {
         var batch = v1.MapGroup("/batch").WithTags("Entities");
-        batch.MapPost("/read", ReadAsync).WithName(Need.ReadBatch)
+        batch.MapPost("/read", ReadAsync).WithName("ReadBatch")
             .WithSummary("Reads up to 10,000 entities, and returns an outcome for each. They are no snapshot.");
-        batch.MapPost("/execute", ExecuteAsync).WithName(Need.ExecuteBatch)
+        batch.MapPost("/execute", ExecuteAsync).WithName("ExecuteBatch")
             .WithSummary("Sends up to 10,000 commands, and returns an outcome for each. They are no transaction.");
     }
 

@@ -77,8 +77,8 @@ public sealed class BatchEndpointTests(GuardedSagaNode node) : IClassFixture<Gua
     [Fact]
     public async Task A_failed_item_names_the_key_with_which_it_is_executed_once()
     {
-        var reader = await node.TokenAsync("rene", "entities:read:counter/*");
-        var failed = await ExecuteAsync([Add("continued"), Add("continued")], reader, key: "continued");
+        var stranger = await node.TokenAsync("rene", "entities:write:counter/other");
+        var failed = await ExecuteAsync([Add("continued"), Add("continued")], stranger, key: "continued");
         await ExecuteAsync([Add("continued"), Add("continued")], key: "continued");
 
         var reply = await ExecuteAsync([Add("continued", $",'idempotencyKey':'{failed["items"]![1]!["idempotencyKey"]}'")]);

@@ -7,11 +7,13 @@ namespace Actors.Tests.Entities.Reads;
 
 public sealed class ReadHistoryTests(EntityHost host) : IClassFixture<EntityHost>
 {
-    [Fact]
-    public async Task A_recorded_history_keeps_the_promise_of_each_level()
+    [Theory]
+    [InlineData(7, false)]
+    [InlineData(8, true)]
+    public async Task A_recorded_history_keeps_the_promise_of_each_level(int seed, bool hasSessions)
     {
         var hasEnded = false;
-        var workload = new ReadWorkload(seed: 7, [host.Http], () => Volatile.Read(ref hasEnded));
+        var workload = new ReadWorkload(seed, [host.Http], () => Volatile.Read(ref hasEnded)) { HasSessions = hasSessions };
         var running = workload.RunAsync();
         await Eventually.HoldsAsync(() => running.IsCompleted || workload.History.NextState > 100);
         Volatile.Write(ref hasEnded, true);
