@@ -83,7 +83,7 @@ public sealed class HookTests
             var report = await health.CheckHealthAsync(Cancel);
             await silo.ThawAsync(Cancel);
 
-            Assert.Equal(HealthStatus.Healthy, report.Status);
+            Assert.True(report.Status == HealthStatus.Healthy, $"{silo.Url}: {report.Entries["actors"].Description}");
         }
     }
 
