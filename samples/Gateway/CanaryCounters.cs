@@ -1,12 +1,16 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Actors;
 using Actors.Entities.Counters;
+using Yarp.ReverseProxy.Forwarder;
 
 namespace Gateway;
 
 /// <summary>Counts the responses of a release, and adds them every second to two counters that all gateways share.</summary>
 internal sealed partial class CanaryCounters(ActorsClient actors, ILogger<CanaryCounters> logger) : BackgroundService
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+
     private readonly ConcurrentDictionary<string, long> _unsent = new();
 
     internal static string Successes(string release) => $"canary-{Uri.EscapeDataString(release)}-successes";
@@ -15,12 +19,11 @@ internal sealed partial class CanaryCounters(ActorsClient actors, ILogger<Canary
 
     internal async Task CountAsync(HttpContext context, RequestDelegate next)
     {
+        var started = Stopwatch.GetTimestamp();
         await next(context);
         var release = context.GetReverseProxyFeature().ProxiedDestination?.Model.Config.Metadata?.GetValueOrDefault("Release");
-
-        // A caller that hangs up says nothing about the release.
-        if (release is null || context.RequestAborted.IsCancellationRequested) return;
-        var failed = context.Response.StatusCode >= 500;
+        if (release is null) return;
+        if (HasFailed(context, Stopwatch.GetElapsedTime(started)) is not { } failed) return;
         _unsent.AddOrUpdate(failed ? Failures(release) : Successes(release), 1, (_, count) => count + 1);
     }
 
@@ -33,6 +36,18 @@ internal sealed partial class CanaryCounters(ActorsClient actors, ILogger<Canary
             foreach (var counter in _unsent.Keys.OrderDescending(StringComparer.Ordinal)) await SendAsync(counter, stoppingToken);
         }
     }
+
+    /// <summary>Returns null if the request says nothing about the release, as when its caller hangs up at once.</summary>
+    private static bool? HasFailed(HttpContext context, TimeSpan waited) => context.GetForwarderErrorFeature()?.Error switch
+    {
+        null => context.Response.StatusCode >= 500,
+        ForwarderError.Request or ForwarderError.RequestTimedOut or ForwarderError.RequestBodyDestination => true,
+        ForwarderError.ResponseHeaders or ForwarderError.ResponseBodyDestination => true,
+
+        // The callers of a frozen release give up before YARP does.
+        ForwarderError.RequestCanceled when waited >= Patience => true,
+        _ => null,
+    };
 
     private async Task SendAsync(string counter, CancellationToken cancellationToken)
     {

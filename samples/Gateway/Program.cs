@@ -15,7 +15,7 @@ else
 }
 
 builder.AddActorsConfiguration("routes", section: "Proxy");
-builder.Services.AddReverseProxy().LoadFromConfig(builder.Configuration.GetSection("Proxy"));
+builder.Services.AddReverseProxy().LoadFromConfig(builder.Configuration.GetSection("Proxy")).AddConfigFilter<RoutesFilter>();
 builder.Services.AddSingleton<ILoadBalancingPolicy, WeightedPolicy>();
 builder.Services.AddSingleton<IClusterValidator, WeightedPolicy>();
 builder.Services.AddLeaderService<CanaryGuard>("canary-guard");

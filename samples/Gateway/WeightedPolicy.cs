@@ -39,6 +39,6 @@ internal sealed class WeightedPolicy : ILoadBalancingPolicy, IClusterValidator
         return ValueTask.CompletedTask;
     }
 
-    private static int? WeightOf(DestinationConfig destination)
+    internal static int? WeightOf(DestinationConfig destination)
         => ushort.TryParse(destination.Metadata?.GetValueOrDefault("Weight"), CultureInfo.InvariantCulture, out var weight) ? weight : null;
 }

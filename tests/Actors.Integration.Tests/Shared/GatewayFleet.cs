@@ -27,22 +27,25 @@ internal sealed class GatewayFleet : IAsyncDisposable
         _services.MapGet("/", (HttpContext context) => context.Connection.LocalPort == _stable
             ? Results.Text("stable")
             : Results.Text("canary", statusCode: _isCanaryBroken ? 500 : 200));
+        _services.MapGet("/{fault}", FailAsCanaryAsync);
     }
 
     internal IReadOnlyList<WebProcess> Gateways { get; }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    /// <summary>Stores the sample's own routes, with the ports of this test, and starts the gateways.</summary>
+    /// <summary>Stores the sample's own routes, and starts the gateways.</summary>
     internal async Task StartAsync(HttpClient actors)
     {
-        var routes = (await File.ReadAllTextAsync(Path.Combine(Repository.Root, "samples", "Gateway", "routes.json"), Cancel))
-            .Replace(":7501", $":{_stable}", StringComparison.Ordinal)
-            .Replace(":7502", $":{_canary}", StringComparison.Ordinal);
-        (await actors.PutAsJsonAsync(Document, JsonNode.Parse(routes), Cancel)).EnsureSuccessStatusCode();
+        (await actors.PutAsJsonAsync(Document, SampleRoutes(), Cancel)).EnsureSuccessStatusCode();
         await _services.StartAsync(Cancel);
         await Task.WhenAll(Gateways.Select(gateway => gateway.StartAsync(Cancel)));
     }
+
+    /// <summary>The sample's own routes, with the ports of this fleet.</summary>
+    internal JsonNode SampleRoutes() => JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "samples", "Gateway", "routes.json"))
+        .Replace(":7501", $":{_stable}", StringComparison.Ordinal)
+        .Replace(":7502", $":{_canary}", StringComparison.Ordinal))!;
 
     internal static async Task SetWeightsAsync(HttpClient actors, object stable, object canary)
     {
@@ -73,6 +76,7 @@ internal sealed class GatewayFleet : IAsyncDisposable
         _isCanaryBroken = true;
         await Eventually.StepAsync(() => Gateways.Any(HasRolledBack), () => CountCanaryAsync(50));
         await Eventually.ReadAsync(() => CountCanaryAsync(200), canary => canary == 0);
+        _isCanaryBroken = false;
 
         Assert.Single(Gateways, HasRolledBack);
         Assert.Contains("""{"Weight":0,"Release":"v2"}""", await actors.GetStringAsync(Document, Cancel), StringComparison.Ordinal);
@@ -85,5 +89,23 @@ internal sealed class GatewayFleet : IAsyncDisposable
     {
         foreach (var gateway in Gateways) await gateway.DisposeAsync();
         await _services.DisposeAsync();
+    }
+
+    private async Task FailAsCanaryAsync(HttpContext context, string fault)
+    {
+        if (context.Connection.LocalPort == _stable) return;
+        switch (fault)
+        {
+            case "freeze":
+                await Task.Delay(Timeout.Infinite, context.RequestAborted);
+                break;
+            case "cut":
+                context.Response.ContentLength = 100;
+                await context.Response.WriteAsync("less than that", context.RequestAborted);
+                break;
+            default:
+                context.Response.StatusCode = 500;
+                break;
+        }
     }
 }
