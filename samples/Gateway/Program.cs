@@ -18,6 +18,7 @@ builder.AddActorsConfiguration("routes", section: "Proxy");
 builder.Services.AddReverseProxy().LoadFromConfig(builder.Configuration.GetSection("Proxy")).AddConfigFilter<RoutesFilter>();
 builder.Services.AddSingleton<ILoadBalancingPolicy, WeightedPolicy>();
 builder.Services.AddSingleton<IClusterValidator, WeightedPolicy>();
+builder.Services.AddHostedService<RequiredRoutes>();
 builder.Services.AddLeaderService<CanaryGuard>("canary-guard");
 builder.Services.AddSingleton<CanaryCounters>().AddHostedService(services => services.GetRequiredService<CanaryCounters>());
 

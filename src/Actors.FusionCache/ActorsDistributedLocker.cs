@@ -16,6 +16,9 @@ internal sealed class ActorsDistributedLocker(LockClient locks, TimeSpan maxHold
     // The value may still be on its way to the distributed cache, if FusionCache writes it in the background.
     private static readonly TimeSpan WriteTime = TimeSpan.FromSeconds(1);
 
+    // What a call may take beyond the wait. Without this limit, a cluster that is away would add the client's whole CallTimeout.
+    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(1);
+
     private readonly ConcurrentDictionary<string, CacheLock> _held = new(StringComparer.Ordinal);
 
     public async ValueTask<object?> AcquireLockAsync(
@@ -23,23 +26,21 @@ internal sealed class ActorsDistributedLocker(LockClient locks, TimeSpan maxHold
         CancellationToken token)
     {
         var wait = timeout.TotalMilliseconds > int.MaxValue ? Timeout.InfiniteTimeSpan : timeout;
-        var handle = await locks.TryAcquireAsync(NameOf(cacheName, lockName), wait: wait, cancellationToken: token).ConfigureAwait(false);
+        var handle = await TryAcquireAsync(NameOf(cacheName, lockName), wait, token).ConfigureAwait(false);
         if (handle is null) return null;
 
         var held = new CacheLock();
         _held[key] = held;
-        held.Released = HoldAsync(key, held, handle, token);
+        _ = HoldAsync(key, held, handle, token);
         return held;
     }
 
-    // Not cancellable: the lock of a caller that has given up must be released too.
-    public async ValueTask ReleaseLockAsync(
+    public ValueTask ReleaseLockAsync(
         string cacheName, string cacheInstanceId, string operationId, string key, string lockName, object? lockObj, ILogger? logger,
         CancellationToken token)
     {
-        if (lockObj is not CacheLock held) return;
-        held.Done.TrySetResult();
-        await held.Released.ConfigureAwait(false);
+        ReleaseLock(cacheName, cacheInstanceId, operationId, key, lockName, lockObj, logger, token);
+        return ValueTask.CompletedTask;
     }
 
     // Blocking cannot deadlock, because the client never resumes on its caller's context.
@@ -49,11 +50,11 @@ internal sealed class ActorsDistributedLocker(LockClient locks, TimeSpan maxHold
         => AcquireLockAsync(cacheName, cacheInstanceId, operationId, key, lockName, timeout, logger, token)
             .AsTask().GetAwaiter().GetResult();
 
+    // The release runs in the background: the caller has its value, and must not wait for a cluster that is away.
     public void ReleaseLock(
         string cacheName, string cacheInstanceId, string operationId, string key, string lockName, object? lockObj, ILogger? logger,
         CancellationToken token)
-        => ReleaseLockAsync(cacheName, cacheInstanceId, operationId, key, lockName, lockObj, logger, token)
-            .AsTask().GetAwaiter().GetResult();
+        => (lockObj as CacheLock)?.Done.TrySetResult();
 
     /// <summary>The key has a value now. If FusionCache still has its lock, it may never release it.</summary>
     internal void ReleaseSoon(string key)
@@ -74,6 +75,28 @@ internal sealed class ActorsDistributedLocker(LockClient locks, TimeSpan maxHold
         return $"fusion-cache:{Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(text.AsSpan())))}";
     }
 
+    private static async Task AbandonAsync(Task<LockHandle?> acquiring)
+    {
+        await ((Task)acquiring).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!acquiring.IsCompletedSuccessfully) return;
+        if (await acquiring.ConfigureAwait(false) is { } late) await late.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private async Task<LockHandle?> TryAcquireAsync(string name, TimeSpan wait, CancellationToken caller)
+    {
+        var acquiring = locks.TryAcquireAsync(name, wait: wait, cancellationToken: caller);
+        var limit = wait == Timeout.InfiniteTimeSpan ? wait : wait + AnswerTime;
+        try
+        {
+            return await acquiring.WaitAsync(limit, time, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            _ = AbandonAsync(acquiring);
+            return null;
+        }
+    }
+
     private async Task HoldAsync(string key, CacheLock held, LockHandle handle, CancellationToken caller)
     {
         await held.Done.Task.WaitAsync(maxHold, time, caller).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -84,7 +107,5 @@ internal sealed class ActorsDistributedLocker(LockClient locks, TimeSpan maxHold
     private sealed class CacheLock
     {
         internal TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        internal Task Released { get; set; } = Task.CompletedTask;
     }
 }

@@ -16,7 +16,10 @@ public static class ActorsConfigurationExtensions
     /// <remarks>Call it after <c>AddActorsClient</c> or <c>AddActorsServer</c>.</remarks>
     /// <param name="builder">A web application, or another host.</param>
     /// <param name="document">The id of an entity of the type <c>document</c>. Its value is a JSON object.</param>
-    /// <param name="optional">Whether the application starts even if the document is missing, invalid or cannot be read.</param>
+    /// <param name="optional">
+    /// Whether the application starts even if the document is missing, invalid or cannot be read. An Orleans client still waits until it
+    /// has connected to its cluster.
+    /// </param>
     /// <param name="section">The section under which the settings appear. The document then cannot set anything else.</param>
     /// <example>
     /// <code>

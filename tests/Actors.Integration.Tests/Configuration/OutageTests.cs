@@ -21,9 +21,24 @@ public sealed class OutageTests(SingleNode node) : IClassFixture<SingleNode>
         await app.StartAsync();
         await Eventually.HoldsAsync(() => app.Configuration["greeting"] == "Hello");
 
-        node.Process.Kill();
+        // This client's calls outlast the test's deadlines, so its cache must not wait for them.
+        var patientBuilder = NewClient(node.Port, "--Actors:Client:CallTimeout=2m");
+        patientBuilder.Services.AddFusionCache().WithActorsDistributedLocker();
+        await using var patient = patientBuilder.Build();
+        await patient.StartAsync();
+        var cache = patient.Services.GetRequiredService<IFusionCache>();
+
+        var holder = cache.GetOrSetAsync("held", _ =>
+        {
+            node.Process.Kill();
+            return Task.FromResult(5);
+        });
+        Assert.Equal(5, await holder.AsTask().WaitAsync(Eventually.DefaultTimeout));
+        var impatient = new FusionCacheEntryOptions().SetDistributedLockTimeout(TimeSpan.FromMilliseconds(50));
+        var missing = cache.GetOrSetAsync("missing", _ => Task.FromResult(6), impatient).AsTask();
         var computing = app.Services.GetRequiredService<IFusionCache>().GetOrSetAsync("key", _ => Task.FromResult(7)).AsTask();
         Assert.Equal(7, await computing.WaitAsync(Eventually.DefaultTimeout));
+        Assert.Equal(6, await missing.WaitAsync(Eventually.DefaultTimeout));
         await Eventually.HoldsAsync(() => Stale("outage") == 1);
         Assert.Equal("Hello", app.Configuration["greeting"]);
         Assert.Contains("cannot be read", app.Logged(LogLevel.Warning)[^1], StringComparison.Ordinal);
@@ -31,7 +46,7 @@ public sealed class OutageTests(SingleNode node) : IClassFixture<SingleNode>
         await node.Process.StartAsync(TestContext.Current.CancellationToken);
         await PutAsync("Welcome");
         await Eventually.HoldsAsync(() => app.Configuration["greeting"] == "Welcome" && Stale("outage") == 0);
-        await app.StopAsync();
+        await Task.WhenAll(app.StopAsync(), patient.StopAsync());
     }
 
     private async Task PutAsync(string greeting)

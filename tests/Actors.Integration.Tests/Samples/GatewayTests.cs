@@ -90,6 +90,16 @@ public sealed class GatewayTests(SingleNode node, RunningGateways running) : ICl
         Assert.Equal(20, await _fleet.CountCanaryAsync(20));
     }
 
+    [Fact]
+    public async Task A_gateway_does_not_start_with_routes_that_YARP_refuses()
+    {
+        await PutCanaryAsync(stable: -1);
+        await using var gateway = new WebProcess("Gateway", node.ClientSettings);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => gateway.StartAsync(TestContext.Current.CancellationToken));
+        await Eventually.HoldsAsync(() => gateway.Output.Contains("YARP has refused them", StringComparison.Ordinal));
+        Assert.DoesNotContain("Now listening", gateway.Output, StringComparison.Ordinal);
+    }
+
     private Task<string> PutCanaryAsync(int stable)
     {
         Destinations["stable"]!["Metadata"]!["Weight"] = stable;
