@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Actors.Locks;
 using Microsoft.Extensions.Logging;
+using ZiggyCreatures.Caching.Fusion;
 using ZiggyCreatures.Caching.Fusion.Locking.Distributed;
 
 namespace Actors.Caching;
@@ -11,7 +12,9 @@ namespace Actors.Caching;
 /// The locks of one cache. FusionCache counts on locks that expire: it does not release one if it fails to write the value to the
 /// distributed cache, skips that, or is cancelled meanwhile. Ours live as long as their process, so each of these ends the hold here.
 /// </summary>
-internal sealed class ActorsDistributedLocker(LockClient locks, TimeSpan maxHold, TimeProvider time) : IFusionCacheDistributedLocker
+internal sealed partial class ActorsDistributedLocker(
+    IFusionCache cache, LockClient locks, TimeSpan maxHold, TimeProvider time, ILogger<ActorsDistributedLocker> log)
+    : IFusionCacheDistributedLocker
 {
     // The value may still be on its way to the distributed cache, if FusionCache writes it in the background.
     private static readonly TimeSpan WriteTime = TimeSpan.FromSeconds(1);
@@ -20,11 +23,15 @@ internal sealed class ActorsDistributedLocker(LockClient locks, TimeSpan maxHold
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, CacheLock> _held = new(StringComparer.Ordinal);
+    private int _hasWarned;
 
     public async ValueTask<object?> AcquireLockAsync(
         string cacheName, string cacheInstanceId, string operationId, string key, string lockName, TimeSpan timeout, ILogger? logger,
         CancellationToken token)
     {
+        // Not at the setup, because a distributed cache can be added later.
+        if (!cache.HasDistributedCache && Interlocked.Exchange(ref _hasWarned, 1) == 0) LogNoDistributedCache(cacheName);
+
         var wait = timeout.TotalMilliseconds > int.MaxValue ? Timeout.InfiniteTimeSpan : timeout;
         var handle = await TryAcquireAsync(NameOf(cacheName, lockName), wait, token).ConfigureAwait(false);
         if (handle is null) return null;
@@ -99,10 +106,22 @@ internal sealed class ActorsDistributedLocker(LockClient locks, TimeSpan maxHold
 
     private async Task HoldAsync(string key, CacheLock held, LockHandle handle, CancellationToken caller)
     {
-        await held.Done.Task.WaitAsync(maxHold, time, caller).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var holding = held.Done.Task.WaitAsync(maxHold, time, caller);
+        await holding.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (holding.IsFaulted) LogHeldTooLong(cache.CacheName, maxHold);
         _held.TryRemove(KeyValuePair.Create(key, held));
         await handle.DisposeAsync().ConfigureAwait(false);
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "A lock of the cache '{Cache}' was released after {MaxHold}, so another process may compute too. Raise maxHold.")]
+    private partial void LogHeldTooLong(string cache, TimeSpan maxHold);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The cache '{Cache}' has no distributed cache, so its processes take turns and each computes. Add one.")]
+    private partial void LogNoDistributedCache(string cache);
 
     private sealed class CacheLock
     {

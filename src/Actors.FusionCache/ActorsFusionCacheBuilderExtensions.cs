@@ -1,6 +1,7 @@
 using Actors;
 using Actors.Caching;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace ZiggyCreatures.Caching.Fusion;
 
@@ -33,11 +34,12 @@ public static class ActorsFusionCacheBuilderExtensions
             throw new ArgumentOutOfRangeException(nameof(maxHold), maxHold, "Use 1 s to 24 h: more than your slowest factory takes.");
         }
 
-        builder.Services.AddActorsClient();
+        builder.Services.AddLogging().AddActorsClient();
         builder.PostSetupAction += (services, cache) =>
         {
             var locks = services.GetRequiredService<ActorsClient>().Locks;
-            var locker = new ActorsDistributedLocker(locks, limit, services.GetRequiredService<TimeProvider>());
+            var logger = services.GetRequiredService<ILogger<ActorsDistributedLocker>>();
+            var locker = new ActorsDistributedLocker(cache, locks, limit, services.GetRequiredService<TimeProvider>(), logger);
             cache.SetupDistributedLocker(locker);
             cache.Events.Set += (_, entry) => locker.ReleaseSoon(entry.Key);
         };

@@ -4,6 +4,7 @@ using Actors.Tests.Support;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using ZiggyCreatures.Caching.Fusion;
 
@@ -112,12 +113,26 @@ public sealed class LockerTests : IAsyncLifetime
         await ComputeAsync(NewCache(maxHold: TimeSpan.FromSeconds(3)));
         var second = NewCache().GetOrSetAsync("key", _ => Task.FromResult("second")).AsTask();
         Assert.Equal("second", await second.WaitAsync(Eventually.DefaultTimeout));
+        Assert.Contains("Raise maxHold", Assert.Single(Warnings(_processes[0])), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_cache_without_a_distributed_cache_gets_one_warning()
+    {
+        var cache = NewCache().RemoveDistributedCache();
+        foreach (var key in new[] { "a", "b" }) await cache.GetOrSetAsync(key, _ => Task.FromResult(key));
+        Assert.Contains("no distributed cache", Assert.Single(Warnings(_processes[0])), StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_longest_hold_of_zero_is_refused()
         => Assert.Throws<ArgumentOutOfRangeException>(
             () => new ServiceCollection().AddFusionCache().WithActorsDistributedLocker(TimeSpan.Zero));
+
+    private static IEnumerable<string> Warnings(ServiceProvider process)
+        => from record in process.GetFakeLogCollector().GetSnapshot()
+           where record.Level == LogLevel.Warning && record.Category!.StartsWith("Actors.Caching", StringComparison.Ordinal)
+           select record.Message;
 
     private async Task<Task<string>> ComputeAsync(IFusionCache cache)
     {
@@ -137,7 +152,7 @@ public sealed class LockerTests : IAsyncLifetime
 
     private IFusionCache NewCache(TimeSpan? maxHold = null)
     {
-        var services = new ServiceCollection().AddSingleton(_host.Client);
+        var services = new ServiceCollection().AddSingleton(_host.Client).AddFakeLogging();
         services.AddFusionCache()
             .WithDefaultEntryOptions(options => options.ReThrowDistributedLockerExceptions = true)
             .WithSystemTextJsonSerializer()

@@ -14,7 +14,7 @@ public sealed class GatewayTests(SingleNode node, RunningGateways running) : ICl
     // Each test has its own counters.
     private readonly string _release = $"{Guid.NewGuid():N}";
 
-    private JsonObject Destinations => _routes["Clusters"]!["app"]!["Destinations"]!.AsObject();
+    private JsonObject AppDestinations => _routes["Clusters"]!["app"]!["Destinations"]!.AsObject();
 
     [Fact]
     public async Task Gateways_route_by_header_and_weight_follow_changes_and_roll_a_failing_canary_back()
@@ -52,7 +52,7 @@ public sealed class GatewayTests(SingleNode node, RunningGateways running) : ICl
     [Fact]
     public async Task A_rollback_leaves_the_other_destinations_as_they_are()
     {
-        Destinations["blue"] = Destinations["stable"]!.DeepClone();
+        AppDestinations["blue"] = AppDestinations["stable"]!.DeepClone();
         await PutCanaryAsync(stable: 40);
         await SendUntilLoggedAsync("error", $"Rolled back the release '{_release}'");
 
@@ -73,7 +73,7 @@ public sealed class GatewayTests(SingleNode node, RunningGateways running) : ICl
     [Fact]
     public async Task Routes_without_a_release_are_a_warning()
     {
-        Destinations["canary"]!["Metadata"]!.AsObject().Remove("Release");
+        AppDestinations["canary"]!["Metadata"]!.AsObject().Remove("Release");
         var version = await PutRoutesAsync();
         await Eventually.HoldsAsync(() => HasLogged($"No canary is guarded: version {version} "));
     }
@@ -102,8 +102,8 @@ public sealed class GatewayTests(SingleNode node, RunningGateways running) : ICl
 
     private Task<string> PutCanaryAsync(int stable)
     {
-        Destinations["stable"]!["Metadata"]!["Weight"] = stable;
-        Destinations["canary"]!["Metadata"] = new JsonObject { ["Weight"] = 100, ["Release"] = _release };
+        AppDestinations["stable"]!["Metadata"]!["Weight"] = stable;
+        AppDestinations["canary"]!["Metadata"] = new JsonObject { ["Weight"] = 100, ["Release"] = _release };
         return PutRoutesAsync();
     }
 
