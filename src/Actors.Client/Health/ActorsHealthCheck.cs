@@ -9,10 +9,12 @@ namespace Actors.Health;
 /// <summary>Healthy if a silo and its store respond in time.</summary>
 internal sealed class ActorsHealthCheck(GrainCalls calls, TimeSpan timeout) : IHealthCheck
 {
-    // A client sends all calls for one grain through one silo, which may be frozen. So each attempt asks another grain.
+    // A call for a grain depends on one silo as its gateway, and on another for its directory entry. Either may be frozen, so a retry
+    // asks several other grains.
     private const int Grains = 64;
+    private const int GrainsPerRetry = 16;
 
-    private static uint _attempts;
+    private static uint _lastGrain;
 
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
@@ -20,7 +22,9 @@ internal sealed class ActorsHealthCheck(GrainCalls calls, TimeSpan timeout) : IH
         deadline.CancelAfter(timeout);
         try
         {
-            var cluster = await calls.ReadAsync(DescribeAsync, deadline.Token).ConfigureAwait(false);
+            var attempts = 0;
+            var asking = calls.ReadAsync(attempt => attempts++ == 0 ? AskAsync(0, attempt) : AskSeveralAsync(attempt), deadline.Token);
+            var cluster = await asking.ConfigureAwait(false);
             var data = new Dictionary<string, object> { ["activeSilos"] = cluster.Silos.Count(silo => silo.Status == "active") };
             return HealthCheckResult.Healthy("A silo of Actors and its store respond.", data);
         }
@@ -35,9 +39,20 @@ internal sealed class ActorsHealthCheck(GrainCalls calls, TimeSpan timeout) : IH
         }
     }
 
-    private Task<ClusterDescription> DescribeAsync(CancellationToken cancellationToken)
+    private Task<ClusterDescription> AskAsync(uint grain, CancellationToken cancellationToken)
+        => calls.Grain<IClusterGrain>(GrainTypes.Cluster, Invariant($"{grain}")).DescribeAsync(cancellationToken);
+
+    /// <summary>Returns the first answer, or throws what one of the calls has thrown if all fail.</summary>
+    private async Task<ClusterDescription> AskSeveralAsync(CancellationToken cancellationToken)
     {
-        var key = Invariant($"{Interlocked.Increment(ref _attempts) % Grains}");
-        return calls.Grain<IClusterGrain>(GrainTypes.Cluster, key).DescribeAsync(cancellationToken);
+        var asked = Enumerable.Range(0, GrainsPerRetry)
+            .Select(_ => AskAsync(Interlocked.Increment(ref _lastGrain) % Grains, cancellationToken))
+            .ToList();
+        await foreach (var call in Task.WhenEach(asked).ConfigureAwait(false))
+        {
+            if (call.IsCompletedSuccessfully) return await call.ConfigureAwait(false);
+        }
+
+        return (await Task.WhenAll(asked).ConfigureAwait(false))[0];
     }
 }

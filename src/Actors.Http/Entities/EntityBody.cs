@@ -16,8 +16,8 @@ internal sealed record EntityBody(
     internal static EntityBody Of(EntityDescription entity)
     {
         JsonText? state = entity.State.Length == 0 ? null : new JsonText(entity.State);
-        return new EntityBody(
-            entity.Type, entity.Id, entity.Version, state, entity.Tags, entity.UpdatedAt.ToUniversalTime(), entity.ExpiresAt?.ToUniversalTime());
+        var expiresAt = entity.ExpiresAt?.ToUniversalTime();
+        return new EntityBody(entity.Type, entity.Id, entity.Version, state, entity.Tags, entity.UpdatedAt.ToUniversalTime(), expiresAt);
     }
 }
 

@@ -12,7 +12,7 @@ public sealed class ReadFailoverTests
     private const int Counters = 50;
 
     [Fact]
-    [Seconds(40)]
+    [Seconds(25)]
     public async Task Read_levels_and_batches_keep_their_promises_when_one_of_three_silos_is_killed()
     {
         var seed = Random.Shared.Next(1_000_000);

@@ -69,11 +69,16 @@ public sealed class HookTests
     }
 
     [Fact]
-    [Seconds(40)]
+    [Seconds(25)]
     public async Task A_web_api_stays_healthy_whichever_silo_is_frozen()
     {
         await using var cluster = await ThreeSilos.StartAsync(new Dictionary<string, string>());
-        await using var app = await StartWebApiAsync(cluster);
+        var builder = cluster.CreateWebApi();
+
+        // Room for a busy machine, and less than the cluster takes to remove a silo.
+        builder.Services.AddHealthChecks().AddActors(timeout: TimeSpan.FromSeconds(5));
+        await using var app = builder.Build();
+        await app.StartAsync(Cancel);
         var health = app.Services.GetRequiredService<HealthCheckService>();
         await Eventually.HoldsAsync(async () => (await health.CheckHealthAsync(Cancel)).Status == HealthStatus.Healthy);
 
