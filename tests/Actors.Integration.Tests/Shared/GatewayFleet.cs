@@ -43,7 +43,7 @@ internal sealed class GatewayFleet : IAsyncDisposable
     }
 
     /// <summary>The sample's own routes, with the ports of this fleet.</summary>
-    internal JsonNode SampleRoutes() => JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "samples", "Gateway", "routes.json"))
+    internal JsonNode SampleRoutes() => JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "docs/samples/Gateway/routes.json"))
         .Replace(":7501", $":{_stable}", StringComparison.Ordinal)
         .Replace(":7502", $":{_canary}", StringComparison.Ordinal))!;
 
