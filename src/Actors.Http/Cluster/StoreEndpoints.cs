@@ -45,7 +45,7 @@ internal static class StoreEndpoints
         return TypedResults.Ok(StoreBody.From(store));
     }
 
-    private static async Task<Ok<LocationBody>> LocateAsync(GrainCalls calls, RecordName record, CancellationToken cancellationToken)
+    internal static async Task<Ok<LocationBody>> LocateAsync(GrainCalls calls, RecordName record, CancellationToken cancellationToken)
     {
         var reply = await calls.ReadAsync(
             attempt => StoreOf(calls).LocateAsync(record.Kind, record.Key, attempt), cancellationToken, DatabaseWait).ConfigureAwait(false);
@@ -90,7 +90,7 @@ internal static class StoreEndpoints
     private static T ValueOf<T>(StoreReply<T> reply) => reply.Refusal is { } refusal ? throw new ActorsException(refusal) : reply.Value!;
 
     /// <summary>The kind and the key of a record, in the query.</summary>
-    private sealed record RecordName(string Kind, string Key) : IRequestParameter<RecordName>
+    internal sealed record RecordName(string Kind, string Key) : IRequestParameter<RecordName>
     {
         public static RecordName Read(HttpRequest request, string name) => (request.Query["kind"], request.Query["key"]) switch
         {

@@ -81,7 +81,7 @@ internal static class DocumentEndpoints
     };
 
     /// <summary>When the document expires.</summary>
-    private sealed record TtlHeader(double? Seconds) : IRequestParameter<TtlHeader>
+    internal sealed record TtlHeader(double? Seconds) : IRequestParameter<TtlHeader>
     {
         private const string Name = "Actors-Ttl-Seconds";
 

@@ -11,27 +11,28 @@ public static class ClusterInstruments
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Actors.Cluster";
 
-    private static readonly Meter Meter = new(MeterName);
-
-    internal static void Observe(Func<IEnumerable<Measurement<int>>> silos)
-        => Meter.CreateObservableGauge("actors.cluster.silos", silos, "{silo}", "Silos of the cluster by status, as this one sees them, without dead ones.");
-
     internal static Measurement<int> Silos(SiloStatus status, int count)
         => new(count, new KeyValuePair<string, object?>("status", WireNames.Of(status)));
 }
 
 /// <summary>Connects the gauges of the cluster to the membership that this silo sees.</summary>
-internal sealed class ClusterGauges(IClusterMembershipService membership) : IHostedService
+internal sealed class ClusterGauges(IClusterMembershipService membership) : IHostedService, IDisposable
 {
     private static readonly SiloStatus[] Statuses = [SiloStatus.Joining, SiloStatus.Active, SiloStatus.ShuttingDown, SiloStatus.Stopping];
 
+    // Not static: a gauge lives as long as its meter, and would keep the whole silo in memory after it has stopped.
+    private readonly Meter _meter = new(ClusterInstruments.MeterName);
+
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        ClusterInstruments.Observe(Count);
+        _meter.CreateObservableGauge(
+            "actors.cluster.silos", Count, "{silo}", "Silos of the cluster by status, as this one sees them, without dead ones.");
         return Task.CompletedTask;
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public void Dispose() => _meter.Dispose();
 
     private IEnumerable<Measurement<int>> Count()
     {
