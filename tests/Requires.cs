@@ -2,12 +2,13 @@ using Actors.Tests.Support;
 
 namespace Actors;
 
-/// <summary>Skips a test, with the reason, on a machine that cannot run it. <c>.ci/run</c> counts a skipped test as failed.</summary>
+/// <summary>Skips a test of the second tier, with the reason, on a machine that cannot run it. <c>.ci/run</c> allows no skip.</summary>
 internal static class Requires
 {
     /// <summary>The test needs Linux, and these programs.</summary>
     internal static void Linux(params string[] programs)
     {
+        Tier.RequireSecond("Linux");
         Assert.SkipUnless(OperatingSystem.IsLinux(), "This test needs Linux.");
         Programs(programs);
     }
@@ -15,6 +16,7 @@ internal static class Requires
     /// <summary>The test needs a POSIX shell or signals, and these programs.</summary>
     internal static void Posix(params string[] programs)
     {
+        Tier.RequireSecond("a POSIX shell or signals");
         Assert.SkipWhen(OperatingSystem.IsWindows(), "This test needs a POSIX shell or signals.");
         Programs(programs);
     }

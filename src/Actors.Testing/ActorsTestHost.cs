@@ -26,6 +26,8 @@ namespace Actors.Testing;
 /// </example>
 public sealed class ActorsTestHost : IAsyncDisposable
 {
+    private const int DirectoryCacheSize = 10_000;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
     private readonly Action<ActorsBuilder>? _actors;
@@ -189,6 +191,9 @@ public sealed class ActorsTestHost : IAsyncDisposable
         silo.UseLocalhostClustering(LoopbackPorts.Next(), LoopbackPorts.Next());
         silo.Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
         silo.AddActors(_actors);
+
+        // Orleans allocates its default, a million entries, at the start.
+        silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = DirectoryCacheSize);
 
         // Orleans otherwise forgets reminders until ten minutes before they are due, and skips those that a move of the clock has passed.
         silo.Configure<ReminderOptions>(reminders => reminders.ReminderLoadingWindow = TimeSpan.FromDays(36500));

@@ -8,7 +8,7 @@ public sealed class NodeJs(string folder)
     private readonly string _folder = Path.Combine(Repository.Root, "tests", folder);
 
     /// <summary>Why tests have to be skipped, or null.</summary>
-    public string? Missing => Directory.Exists(Path.Combine(_folder, "node_modules")) && ServerBinaries.IsOnPath("node")
+    public string? Missing => ServerBinaries.IsOnPath("node") && Directory.Exists(Path.Combine(_folder, "node_modules"))
         ? null
         : $"Needs Node.js 20 and 'npm ci' in {Repository.Relative(_folder)}.";
 

@@ -22,6 +22,7 @@ public static class ServerBinaries
     /// <summary>The folder with <c>initdb</c> and <c>postgres</c>, the newest version first; null when missing.</summary>
     public static string? FindPostgres()
     {
+        Tier.RequireSecond("PostgreSQL");
         const string versioned = "/usr/lib/postgresql";
         var folders = Directory.Exists(versioned)
             ? Directory.GetDirectories(versioned).OrderByDescending(folder => int.TryParse(System.IO.Path.GetFileName(folder), out var version) ? version : 0)
@@ -48,16 +49,22 @@ public static class ServerBinaries
     /// <summary>The path of the library that gives a process another clock, for <c>LD_PRELOAD</c>; null when missing.</summary>
     public static string? FindFaketime()
     {
+        Tier.RequireSecond("faketime");
         const string libraries = "/usr/lib";
         var folders = Directory.Exists(libraries) ? Directory.GetDirectories(libraries).Select(folder => System.IO.Path.Combine(folder, "faketime")) : [];
         return folders.Select(folder => System.IO.Path.Combine(folder, "libfaketimeMT.so.1")).FirstOrDefault(File.Exists);
     }
 
     /// <summary>Whether a program can be started by its name.</summary>
-    public static bool IsOnPath(string program) => Path.Any(folder => Has(folder, program) || Has(folder, $"{program}.exe"));
+    public static bool IsOnPath(string program)
+    {
+        Tier.RequireSecond(program);
+        return Path.Any(folder => Has(folder, program) || Has(folder, $"{program}.exe"));
+    }
 
     private static string? Find(string program)
     {
+        Tier.RequireSecond(program);
         var found = Path.Append("/usr/sbin").FirstOrDefault(folder => Has(folder, program));
         return found is null ? null : System.IO.Path.Combine(found, program);
     }

@@ -33,6 +33,9 @@ public abstract class ServerProcess : IAsyncDisposable
     /// <summary>Whether it was started and has ended by itself.</summary>
     public bool HasEnded => !_ending && _process?.HasExited == true;
 
+    /// <summary>Lets it start in the first tier, which runs the real <c>silo</c> program once.</summary>
+    public bool IsOfFirstTier { get; set; }
+
     protected string Folder { get; }
 
     /// <summary>Starts the server, or starts it again after <see cref="Kill"/>, with the same port and the same files.</summary>
@@ -158,6 +161,7 @@ public abstract class ServerProcess : IAsyncDisposable
 
     private Process Run(IReadOnlyList<string> command)
     {
+        if (!IsOfFirstTier) Tier.RequireSecond("a process");
         command = [.. Place.Entering, .. command];
         var start = new ProcessStartInfo(command[0]) { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = Folder };
         foreach (var argument in command.Skip(1)) start.ArgumentList.Add(argument);

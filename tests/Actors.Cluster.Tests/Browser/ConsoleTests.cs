@@ -9,6 +9,7 @@ using Shop;
 namespace Actors.Cluster.Tests.Browser;
 
 /// <summary>tests/console opens the console of a front end in a browser, and uses it.</summary>
+[SecondTier]
 public sealed class ConsoleTests
 {
     private static readonly NodeJs Node = new("console");

@@ -44,6 +44,7 @@ internal sealed class ActorsProcess : IDisposable
     /// <summary>Starts another program that knows the server too.</summary>
     internal static ActorsProcess Start(string program, string[] arguments, Uri server)
     {
+        Tier.RequireSecond("the command as a process");
         if (InheritsIgnoredSignals())
         {
             arguments = ["--default-signal=HUP,INT,QUIT", program, .. arguments];

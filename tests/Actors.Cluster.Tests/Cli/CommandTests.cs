@@ -10,6 +10,7 @@ namespace Actors.Cluster.Tests.Cli;
 
 /// <summary>What people and scripts do with the <c>actors</c> command, against a real node.</summary>
 [Collection(nameof(CliServer))]
+[SecondTier]
 public sealed class CommandTests(CliServer server) : IDisposable
 {
     // A name that means something to shells, to markup and to terminals.

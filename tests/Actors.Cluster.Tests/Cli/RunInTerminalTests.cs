@@ -2,6 +2,7 @@ namespace Actors.Cluster.Tests.Cli;
 
 /// <summary><c>run</c> in an interactive shell on a terminal: its keys and its job control.</summary>
 [Collection(nameof(CliServer))]
+[SecondTier]
 public sealed class RunInTerminalTests(CliServer server) : RunTestBase("bash", "script")
 {
     private const string Interrupt = "\u0003";

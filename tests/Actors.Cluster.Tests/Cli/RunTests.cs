@@ -4,6 +4,7 @@ namespace Actors.Cluster.Tests.Cli;
 
 /// <summary><c>actors lock run</c> and <c>actors role run</c> to scripts: streams, signals and exit codes.</summary>
 [Collection(nameof(CliServer))]
+[SecondTier]
 public sealed class RunTests(CliServer server) : RunTestBase("bash")
 {
     [Fact]

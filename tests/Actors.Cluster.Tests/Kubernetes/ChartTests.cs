@@ -6,6 +6,7 @@ namespace Actors.Cluster.Tests.Kubernetes;
 
 /// <summary>What Kubernetes makes of the chart.</summary>
 [Collection(nameof(ControlPlane))]
+[SecondTier]
 public sealed class ChartTests
 {
     private readonly ControlPlane _cluster;

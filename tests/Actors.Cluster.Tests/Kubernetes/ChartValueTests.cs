@@ -3,6 +3,7 @@ using Actors.Tests.Support;
 namespace Actors.Cluster.Tests.Kubernetes;
 
 /// <summary>Mistakes in the chart's values. These tests need only Helm.</summary>
+[SecondTier]
 public sealed class ChartValueTests
 {
     [Theory]

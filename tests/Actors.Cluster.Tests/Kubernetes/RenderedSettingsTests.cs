@@ -9,6 +9,7 @@ namespace Actors.Cluster.Tests.Kubernetes;
 
 /// <summary>Installs the chart and the manifests, and runs real processes with the settings of the pods that Kubernetes creates.</summary>
 [Collection(nameof(ControlPlane))]
+[SecondTier]
 public sealed class RenderedSettingsTests
 {
     private const string Stock = "/v1/entities/stock/apple";

@@ -9,6 +9,7 @@ public sealed partial class GettingStartedTests(InstalledClone clone) : IClassFi
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task The_page_leads_to_a_cluster_of_your_own()
     {
         Requires.Linux("curl", "openssl");
@@ -38,6 +39,7 @@ public sealed partial class GettingStartedTests(InstalledClone clone) : IClassFi
 
     // The stranger has the very version that the solution wants, in the source of all other packages.
     [Fact]
+    [SecondTier]
     public async Task A_strangers_package_of_the_same_id_is_not_installed()
     {
         var machine = await clone.InstallAsync();
@@ -58,6 +60,7 @@ public sealed partial class GettingStartedTests(InstalledClone clone) : IClassFi
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_colleague_builds_the_solution_from_its_repository_alone()
     {
         var machine = await clone.InstallAsync();
@@ -78,6 +81,7 @@ public sealed partial class GettingStartedTests(InstalledClone clone) : IClassFi
 
     // Nothing is asked of these sources, because the machine already has all packages.
     [Fact]
+    [SecondTier]
     public async Task The_clone_restores_on_a_machine_with_two_sources()
     {
         var machine = await clone.InstallAsync();

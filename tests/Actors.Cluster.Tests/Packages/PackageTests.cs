@@ -5,6 +5,7 @@ using Actors.Tests.Support;
 namespace Actors.Cluster.Tests.Packages;
 
 /// <summary>What a user of a feed has: the packages, and nothing else of the repository.</summary>
+[SecondTier]
 public sealed class PackageTests(PackageFeed feed) : IClassFixture<PackageFeed>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

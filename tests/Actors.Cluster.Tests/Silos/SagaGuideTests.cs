@@ -6,6 +6,7 @@ using Actors.Tests.Support;
 namespace Actors.Cluster.Tests.Silos;
 
 /// <summary>Runs the commands of docs/sagas-over-http.md against real processes.</summary>
+[SecondTier]
 public sealed partial class SagaGuideTests
 {
     private static readonly string Docs = Path.Combine(Repository.Root, "docs");

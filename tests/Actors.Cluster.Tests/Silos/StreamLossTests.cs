@@ -8,6 +8,7 @@ using Orleans.TestingHost;
 namespace Actors.Cluster.Tests.Silos;
 
 /// <summary>Grains read the events of entities as streams while a silo is killed.</summary>
+[SecondTier]
 public sealed class StreamLossTests
 {
     private const int Scans = 60;

@@ -9,6 +9,7 @@ using Orleans.TestingHost;
 namespace Actors.Cluster.Tests.Silos;
 
 /// <summary>Three silos share a subscription that sends commands, and one of them is killed.</summary>
+[SecondTier]
 public sealed class SubscriptionLossTests
 {
     private const int Scans = 40;

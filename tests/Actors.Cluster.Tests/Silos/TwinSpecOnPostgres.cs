@@ -4,6 +4,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Cluster.Tests.Silos;
 
+[SecondTier]
 public sealed class TwinSpecOnPostgres : TwinSpec, IClassFixture<TwinSpecOnPostgres.Fixture>
 {
     public TwinSpecOnPostgres(Fixture twins) : base(twins)

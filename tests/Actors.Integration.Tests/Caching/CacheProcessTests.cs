@@ -5,6 +5,7 @@ using Actors.Tests.Support;
 namespace Actors.Integration.Tests.Caching;
 
 [Collection(typeof(WithProcesses))]
+[SecondTier]
 public sealed class CacheProcessTests(SingleNode node)
 {
     [Fact]

@@ -9,6 +9,7 @@ using static Actors.Integration.Tests.Configuration.SettingsApplication;
 
 namespace Actors.Integration.Tests.Configuration;
 
+[SecondTier]
 public sealed class OutageTests(SingleNode node) : IClassFixture<SingleNode>
 {
     [Fact]

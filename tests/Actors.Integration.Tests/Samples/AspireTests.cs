@@ -5,6 +5,7 @@ using Aspire.Hosting.Testing;
 namespace Actors.Integration.Tests.Samples;
 
 [Collection(typeof(WithProcesses))]
+[SecondTier]
 public sealed class AspireTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-aspire-");

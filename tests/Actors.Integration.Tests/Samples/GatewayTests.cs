@@ -6,6 +6,7 @@ using Actors.Tests.Support;
 namespace Actors.Integration.Tests.Samples;
 
 [Collection(typeof(WithProcesses))]
+[SecondTier]
 public sealed class GatewayTests(SingleNode node, RunningGateways running) : IClassFixture<RunningGateways>
 {
     private readonly GatewayFleet _fleet = running.Fleet;

@@ -29,6 +29,7 @@ public sealed class FromOrleansTests
     public Task A_silo_of_your_own_keeps_locks_in_memory() => AssertLocksAsync(UseNoDatabase);
 
     [Fact]
+    [SecondTier]
     public async Task A_client_finds_the_cluster_in_Redis()
     {
         await using var redisServer = await RedisServer.TryStartAsync(Cancel);
@@ -45,6 +46,7 @@ public sealed class FromOrleansTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_client_finds_the_cluster_in_PostgreSQL()
     {
         await using var postgresServer = await PostgresServer.TryStartAsync(Cancel);

@@ -15,6 +15,7 @@ public sealed class HostingExamples : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    [SecondTier]
     public async Task A_cluster_is_configured_in_code()
     {
         await using var database = await StartPostgresAsync();
@@ -50,6 +51,7 @@ public sealed class HostingExamples : IDisposable
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_callback_gives_the_password()
     {
         await using var database = await StartPostgresAsync();
@@ -68,6 +70,7 @@ public sealed class HostingExamples : IDisposable
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_front_end_serves_the_api_of_a_silo()
     {
         await using var database = await StartPostgresAsync();

@@ -45,6 +45,7 @@ public sealed partial class CodeBlockTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task Every_shell_example_is_well_formed()
     {
         Requires.Posix("bash");

@@ -4,6 +4,7 @@ using Actors.Tests.Support;
 namespace Actors.Manual.Tests.Pages;
 
 /// <summary>Runs the "sh" blocks of each page in order, against a new node.</summary>
+[SecondTier]
 public sealed partial class ShellExampleTests
 {
     // These start their own servers: GettingStartedTests, SagaGuideTests and DrillTests run them.

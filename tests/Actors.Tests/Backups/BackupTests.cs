@@ -14,11 +14,9 @@ namespace Actors.Tests.Backups;
 /// <summary>The number of databases is that of PostgreSQL. 0 means SQLite.</summary>
 public sealed class BackupTests(SharedPostgres server)
 {
-    public static TheoryData<string> ReleasedStores => [.. Recording.Stores];
-
     [Theory]
     [InlineData(0)]
-    [InlineData(2)]
+    [SecondTierData(2)]
     public async Task A_store_in_use_is_restored_whole_and_recovered(int databases)
     {
         using var source = await TestLocation.FilledAsync(databases, server);
@@ -40,7 +38,7 @@ public sealed class BackupTests(SharedPostgres server)
     }
 
     [Theory]
-    [MemberData(nameof(ReleasedStores))]
+    [MemberData(nameof(Recording.StoresByTier), MemberType = typeof(Recording))]
     public async Task A_store_of_a_release_is_not_migrated_by_a_backup_and_can_be_restored(string store)
     {
         const string meta = "select key || value from meta where key <> 'backup_at' order by key";
@@ -70,7 +68,7 @@ public sealed class BackupTests(SharedPostgres server)
 
     [Theory]
     [InlineData(0)]
-    [InlineData(1)]
+    [SecondTierData(1)]
     public async Task A_wrong_place_does_not_become_a_store(int databases)
     {
         using var empty = await TestLocation.EmptyAsync(databases, server);
@@ -86,6 +84,7 @@ public sealed class BackupTests(SharedPostgres server)
     }
 
     [Theory]
+    [SecondTier]
     [InlineData(new[] { 0 }, "was created with slots 0-511")]
     [InlineData(new[] { 1, 0 }, "was created with slots 512-1023")]
     [InlineData(new[] { 0, 0 }, "is configured twice")]
@@ -142,6 +141,7 @@ public sealed class BackupTests(SharedPostgres server)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_failed_pg_dump_leaves_no_files_and_no_time_of_a_backup()
     {
         using var source = await TestLocation.FilledAsync(1, server);
@@ -161,6 +161,7 @@ public sealed class BackupTests(SharedPostgres server)
     }
 
     [Theory]
+    [SecondTier]
     [InlineData("", "pg_dump was not found. Install version 15 or later")]
     [InlineData("14.9 broken", "has version 14, which is too old")]
     [InlineData("14.9 broken 18beta1 16.2 17.0", "16")]
@@ -189,6 +190,7 @@ public sealed class BackupTests(SharedPostgres server)
     }
 
     [Fact]
+    [SecondTier]
     public async Task The_settings_of_TLS_and_the_password_reach_pg_dump_in_its_environment()
     {
         using var link = PostgresLink.Open(await server.CreateDatabaseAsync(TestContext.Current.CancellationToken));
@@ -204,6 +206,7 @@ public sealed class BackupTests(SharedPostgres server)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_full_disk_is_named_and_freed_and_the_command_can_be_repeated()
     {
         Requires.Linux("unshare");
@@ -230,6 +233,7 @@ public sealed class BackupTests(SharedPostgres server)
     }
 
     [Fact]
+    [SecondTier]
     public async Task The_command_finds_the_store_as_a_silo_does_and_has_exit_codes()
     {
         using var source = await TestLocation.FilledAsync(0, server);

@@ -9,6 +9,7 @@ using Npgsql;
 namespace Actors.Tests.Backups;
 
 /// <summary>See src/Actors.Storage.Postgres/Backups/README.md.</summary>
+[SecondTier]
 public sealed class CutTests(SharedPostgres server)
 {
     private static readonly RecordKey Cause = KeyIn(0);

@@ -48,7 +48,7 @@ public sealed class DamagedBackupTests(SharedPostgres server)
 
     [Theory]
     [InlineData(0, "is damaged|malformed")]
-    [InlineData(1, "pg_restore' failed")]
+    [SecondTierData(1, "pg_restore' failed")]
     public async Task A_damaged_backup_is_refused_by_its_cause_before_anything_is_restored(int databases, string unreadable)
     {
         using var source = await TestLocation.FilledAsync(databases, server);

@@ -7,6 +7,7 @@ namespace Actors.Tests.Backups;
 
 /// <summary>Runs alone, because its silos would slow down the other tests.</summary>
 [CollectionDefinition(nameof(DrillTests), DisableParallelization = true), Collection(nameof(DrillTests))]
+[SecondTier]
 public sealed partial class DrillTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

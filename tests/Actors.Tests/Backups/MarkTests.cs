@@ -11,8 +11,8 @@ public sealed class MarkTests(SharedPostgres server)
     [Theory]
     [InlineData(0, "Verifying")]
     [InlineData(0, "Raising")]
-    [InlineData(1, "Verifying")]
-    [InlineData(2, "Restoring database 1")]
+    [SecondTierData(1, "Verifying")]
+    [SecondTierData(2, "Restoring database 1")]
     public async Task Silos_refuse_the_target_of_a_restore_until_it_is_finished(int databases, string step)
     {
         using var source = await TestLocation.FilledAsync(databases, server);
@@ -35,7 +35,7 @@ public sealed class MarkTests(SharedPostgres server)
 
     [Theory]
     [InlineData(0)]
-    [InlineData(2)]
+    [SecondTierData(2)]
     public async Task A_damaged_backup_leaves_no_mark(int databases)
     {
         using var source = await TestLocation.FilledAsync(databases, server);
@@ -48,6 +48,7 @@ public sealed class MarkTests(SharedPostgres server)
     }
 
     [Theory]
+    [SecondTier]
     [InlineData("Checking the file")]
     [InlineData("Committing")]
     public async Task Silos_refuse_the_target_of_an_interrupted_import(string step)
@@ -61,6 +62,7 @@ public sealed class MarkTests(SharedPostgres server)
     }
 
     [Theory]
+    [SecondTier]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_retired_file_whose_target_is_lost_comes_back_through_a_backup(bool wasComplete)

@@ -6,6 +6,7 @@ using Actors.Tests.Storage;
 namespace Actors.Tests.Backups;
 
 /// <summary>Users' own objects in the schema of the store.</summary>
+[SecondTier]
 public sealed class OtherObjectsTests(SharedPostgres server)
 {
     private const string Objects =

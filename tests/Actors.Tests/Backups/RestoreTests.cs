@@ -15,7 +15,7 @@ public sealed class RestoreTests(SharedPostgres server)
 
     [Theory]
     [InlineData(0)]
-    [InlineData(2)]
+    [SecondTierData(2)]
     public async Task A_restore_overwrites_neither_its_source_nor_its_own_result(int databases)
     {
         using var source = await TestLocation.FilledAsync(databases, server);
@@ -45,6 +45,7 @@ public sealed class RestoreTests(SharedPostgres server)
     }
 
     [Theory]
+    [SecondTier]
     [InlineData(0, 1, "actors store import")]
     [InlineData(1, 0, "the target is SQLite")]
     [InlineData(2, 1, "The backup has 2 database(s), but the target has 1")]
@@ -58,6 +59,7 @@ public sealed class RestoreTests(SharedPostgres server)
     }
 
     [Fact]
+    [SecondTier]
     public async Task One_database_is_not_the_target_of_two()
     {
         using var source = await TestLocation.FilledAsync(2, server);
@@ -71,6 +73,7 @@ public sealed class RestoreTests(SharedPostgres server)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_restore_that_ended_after_one_of_two_databases_is_refused_by_silos_and_can_be_repeated()
     {
         using var source = await TestLocation.FilledAsync(2, server);
@@ -90,8 +93,8 @@ public sealed class RestoreTests(SharedPostgres server)
 
     [Theory]
     [InlineData(0, false)]
-    [InlineData(2, false)]
-    [InlineData(2, true)]
+    [SecondTierData(2, false)]
+    [SecondTierData(2, true)]
     public async Task A_restore_that_ended_before_its_recovery_is_completed_by_a_repeat_or_a_silo(int databases, bool bySilo)
     {
         using var source = await TestLocation.FilledAsync(databases, server);
@@ -111,7 +114,7 @@ public sealed class RestoreTests(SharedPostgres server)
 
     [Theory]
     [InlineData(0)]
-    [InlineData(2)]
+    [SecondTierData(2)]
     public async Task A_store_that_was_restored_by_other_tools_is_recovered_above_the_given_number(int databases)
     {
         const long above = 1L << 51;
@@ -123,6 +126,7 @@ public sealed class RestoreTests(SharedPostgres server)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_role_with_a_password_that_owns_only_its_schema_restores_and_backs_up()
     {
         const string password = "it's a p@ss:word";

@@ -10,6 +10,7 @@ namespace Actors.Tests.Backups;
 public sealed class StoreCommandTests(SharedPostgres server)
 {
     [Fact]
+    [SecondTier]
     public async Task Missing_rights_are_not_reported_as_missing_files()
     {
         if (Environment.IsPrivilegedProcess) Requires.Linux("setpriv");
@@ -28,6 +29,7 @@ public sealed class StoreCommandTests(SharedPostgres server)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_link_passes_no_guard()
     {
         using var running = await TestLocation.FilledAsync(0, server);
@@ -47,6 +49,7 @@ public sealed class StoreCommandTests(SharedPostgres server)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_wrong_argument_is_explained_without_its_password()
     {
         var output = await RunAsync("""
@@ -62,6 +65,7 @@ public sealed class StoreCommandTests(SharedPostgres server)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_disk_that_is_read_only_or_too_small_for_the_recovery_is_a_failure()
     {
         Requires.Linux("unshare");

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Tests.Cli;
 
 /// <summary>What the <c>actors</c> command sends as credentials, and what it prints. The server is a mock.</summary>
+[SecondTier]
 public sealed class CommandCallerTests : IAsyncLifetime
 {
     private const string OddId = "-it's $(touch pwned) <img x>\u202e";

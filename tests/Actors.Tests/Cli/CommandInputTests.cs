@@ -3,6 +3,7 @@ using Actors.Tests.Requests;
 namespace Actors.Tests.Cli;
 
 /// <summary>What scripts give to the <c>actors</c> command arrives unchanged, or is refused.</summary>
+[SecondTier]
 public sealed class CommandInputTests(HttpNode node) : IClassFixture<HttpNode>, IDisposable
 {
     private const string Warning =

@@ -12,6 +12,7 @@ using Orleans.Runtime.MembershipService;
 namespace Actors.Tests.Clustering;
 
 /// <summary>What Orleans' membership protocol asks of its table, of the one that our schema and queries make in PostgreSQL.</summary>
+[SecondTier]
 public sealed class PostgresMembershipTests(SharedPostgres postgres) : IAsyncLifetime
 {
     private static readonly DateTime Noon = new(2026, 1, 1, 12, 0, 0, DateTimeKind.Utc);

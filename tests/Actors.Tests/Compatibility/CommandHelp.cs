@@ -1,5 +1,6 @@
-using System.Diagnostics;
+using System.CommandLine;
 using System.Text.RegularExpressions;
+using Actors.Cli;
 
 namespace Actors.Tests.Compatibility;
 
@@ -46,15 +47,10 @@ public sealed partial class CommandHelp : IAsyncLifetime
 
     private static async Task<string[]> RunAsync(string[] arguments)
     {
-        var output = new DirectoryInfo(AppContext.BaseDirectory);
-        var program = Path.Combine(output.Parent!.Parent!.FullName, "Actors.Cli", output.Name, "actors.dll");
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [program, .. arguments]) { RedirectStandardOutput = true })!;
-        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        await using var kill = deadline.Token.Register(process.Kill);
-        var text = await process.StandardOutput.ReadToEndAsync(deadline.Token);
-        await process.WaitForExitAsync(deadline.Token);
-        Assert.True(process.ExitCode == 0, $"'{program} {string.Join(' ', arguments)}' ended with {process.ExitCode}: {text}");
-        return text.ReplaceLineEndings("\n").Split('\n');
+        using var help = new StringWriter();
+        var code = await Root.Parse(Root.Create(), arguments).InvokeAsync(new InvocationConfiguration { Output = help });
+        Assert.True(code == 0, $"'actors {string.Join(' ', arguments)}' ended with {code}: {help}");
+        return help.ToString().ReplaceLineEndings("\n").Split('\n');
     }
 
     [GeneratedRegex(@"(?<=^|, )--?\w[\w-]*")]

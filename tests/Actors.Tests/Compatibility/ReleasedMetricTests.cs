@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Actors.Tests.Compatibility;
 
+[SecondTier]
 public sealed class ReleasedMetricTests(ScrapedSilo silo) : IClassFixture<ScrapedSilo>
 {
     private const string InstrumentsFile = "metrics.txt";

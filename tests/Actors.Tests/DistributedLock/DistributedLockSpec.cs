@@ -194,6 +194,7 @@ public abstract class DistributedLockSpec : IClassFixture<DistributedLockNode>
 
     /// <summary>DistributedLock#230, #275: how, and when, is the lock of a crashed process released?</summary>
     [Fact]
+    [SecondTier]
     public async Task What_a_killed_process_held_is_obtained_by_who_waits()
     {
         var name = DistributedLockNode.Name();

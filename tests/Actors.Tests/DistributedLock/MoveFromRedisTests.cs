@@ -7,6 +7,7 @@ using StackExchange.Redis;
 namespace Actors.Tests.DistributedLock;
 
 /// <summary>Examples of "From Redis locks" in docs/migration.md.</summary>
+[SecondTier]
 public sealed class MoveFromRedisTests(DistributedLockNode node) : IClassFixture<DistributedLockNode>
 {
     private int _working;

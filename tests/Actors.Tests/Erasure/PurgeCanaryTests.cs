@@ -47,6 +47,7 @@ public sealed class PurgeCanaryTests(SharedPostgres postgres) : IDisposable
     }
 
     [Theory]
+    [SecondTier]
     [InlineData(1, true)]
     [InlineData(2, false)]
     public async Task Dumps_of_PostgreSQL_have_no_trace_of_a_purged_customer(int count, bool encrypts)
@@ -64,7 +65,7 @@ public sealed class PurgeCanaryTests(SharedPostgres postgres) : IDisposable
 
     [Theory]
     [InlineData("sqlite")]
-    [InlineData("postgres")]
+    [SecondTierData("postgres")]
     public async Task A_scan_finds_every_row_of_tables_with_several_chunks(string driver)
     {
         const int PerWrite = 1000;

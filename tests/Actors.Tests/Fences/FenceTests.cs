@@ -12,6 +12,7 @@ using Npgsql;
 namespace Actors.Tests.Fences;
 
 /// <summary>The proof that fences hold: a node on a real PostgreSQL, and users' own transactions in the same database.</summary>
+[SecondTier]
 public sealed class FenceTests(SharedPostgres postgres) : IAsyncLifetime
 {
     private const string Lock = "report";

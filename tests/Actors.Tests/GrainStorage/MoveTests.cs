@@ -16,6 +16,7 @@ public sealed class MoveTests(SharedPostgres postgres)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task Grains_go_on_with_what_the_previous_provider_kept_until_they_write_or_clear_it()
     {
         var connectionString = await postgres.CreateDatabaseAsync(Cancel);

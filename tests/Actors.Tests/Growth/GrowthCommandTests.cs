@@ -13,6 +13,7 @@ using Orleans.TestingHost;
 namespace Actors.Tests.Growth;
 
 /// <summary>An operator grows and shrinks a store on PostgreSQL.</summary>
+[SecondTier]
 public sealed class GrowthCommandTests(SharedPostgres postgres)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -84,6 +84,7 @@ public sealed class NestedSettingsTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_file_for_a_whole_list_ends_the_process_with_code_2()
     {
         var file = Path.Combine(Repository.Root, "global.json");

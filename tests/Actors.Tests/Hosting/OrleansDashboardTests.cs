@@ -4,6 +4,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Hosting;
 
 /// <summary>The dashboard of Orleans in the shipped silo.</summary>
+[SecondTier]
 public sealed class OrleansDashboardTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -4,6 +4,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Hosting;
 
 /// <summary>Settings from files that environment variables name.</summary>
+[SecondTier]
 public sealed class SettingsFilesTests : IDisposable
 {
     private const string Secret = "canary-in-file";

@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Tests.Hosting;
 
 /// <summary>A web API without a silo calls a cluster. It is an example of docs/getting-started.md.</summary>
+[SecondTier]
 public sealed class WebApiTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

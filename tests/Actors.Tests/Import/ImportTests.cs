@@ -12,6 +12,7 @@ using Npgsql;
 namespace Actors.Tests.Import;
 
 /// <summary><c>actors store import</c>. ReleasedStoreTests continues leases, sagas and subscriptions after it.</summary>
+[SecondTier]
 public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
 {
     private static readonly RecordKey Kept = RecordKey.Create("saga/order", "käse {😀} \"'\\");
@@ -260,7 +261,7 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
     public async Task A_silo_that_creates_a_store_beside_the_file_warns_and_the_command_imports_it()
     {
         using var other = await StoreCopy.EmptyAsync("postgres", postgres);
-        await using var silo = _file.CreateSilo(new Recording(null, default, [], []));
+        await using var silo = RecordedSilo.Create([_file], new Recording(null, default, [], []));
         silo.Set("Actors:Storage:Provider", "Postgres");
         silo.Set("ConnectionStrings:actors-postgres", other.Postgres!);
         await silo.StartAsync(Cancel);

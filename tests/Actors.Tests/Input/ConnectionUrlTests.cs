@@ -7,6 +7,7 @@ using Npgsql;
 namespace Actors.Tests.Input;
 
 /// <summary>The addresses of hosting providers, with real servers.</summary>
+[SecondTier]
 public sealed class ConnectionUrlTests(SharedPostgres postgres)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

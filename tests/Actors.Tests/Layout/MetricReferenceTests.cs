@@ -4,6 +4,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Tests.Layout;
 
+[SecondTier]
 public sealed class MetricReferenceTests(ScrapedSilo silo) : IClassFixture<ScrapedSilo>
 {
     private static List<ReferencePage.Row> Rows => ReferencePage.ReadRows("monitoring.md", "metric");

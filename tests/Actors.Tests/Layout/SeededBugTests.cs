@@ -16,6 +16,7 @@ public sealed class SeededBugTests
     private static IEnumerable<string> Bugs => Patches.Select(path => Path.GetFileNameWithoutExtension(path)).Where(name => name[0] != '_');
 
     [Fact]
+    [SecondTier]
     public async Task All_of_them_apply_together()
     {
         Requires.Programs("git");

@@ -13,6 +13,7 @@ using static Actors.Tests.ManagedServers.Connections;
 namespace Actors.Tests.ManagedServers;
 
 /// <summary>What providers of PostgreSQL do: they move a name, rotate passwords, and give roles few rights.</summary>
+[SecondTier]
 public sealed class ManagedPostgresTests(ManagedPostgresTests.Servers servers) : IClassFixture<ManagedPostgresTests.Servers>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -9,6 +9,7 @@ using static Actors.Tests.ManagedServers.Connections;
 namespace Actors.Tests.ManagedServers;
 
 /// <summary>The record store and membership behind PgBouncer.</summary>
+[SecondTier]
 public sealed class PgBouncerTests(SharedPostgres postgres)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

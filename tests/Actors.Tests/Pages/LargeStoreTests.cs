@@ -14,7 +14,7 @@ public sealed class LargeStoreTests(SharedPostgres postgres)
 
     [Theory]
     [InlineData("sqlite")]
-    [InlineData("postgres")]
+    [SecondTierData("postgres")]
     public async Task Pages_and_the_overview_do_not_read_the_whole_store(string store)
     {
         await using var node = await ListedNode.StartAsync(store, postgres);

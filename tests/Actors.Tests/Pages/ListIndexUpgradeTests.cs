@@ -8,6 +8,7 @@ using Npgsql;
 namespace Actors.Tests.Pages;
 
 /// <summary>The indexes for lists are added to a PostgreSQL database of 0.2.0 while it is in use.</summary>
+[SecondTier]
 public sealed class ListIndexUpgradeTests(SharedPostgres postgres)
 {
     private const string Released = "0.2.0/postgres.sql.gz";

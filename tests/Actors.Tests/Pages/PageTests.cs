@@ -14,12 +14,13 @@ public sealed class PageTests(SharedPostgres postgres)
     private const int LargeCharacters = 200_000;
     private const int ReadMax = (4 * 1024 * 1024) + LargeCharacters + 1000;
 
-    public static TheoryData<string> Stores => ["memory", "sqlite", "postgres", "sqlite,postgres,memory"];
-
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory]
-    [MemberData(nameof(Stores))]
+    [InlineData("memory")]
+    [InlineData("sqlite")]
+    [SecondTierData("postgres")]
+    [SecondTierData("sqlite,postgres,memory")]
     public async Task Sagas_of_this_build_and_of_earlier_ones_are_listed_by_their_start(string stores)
     {
         await using var node = await ListedNode.StartAsync(stores, postgres);
@@ -58,7 +59,10 @@ public sealed class PageTests(SharedPostgres postgres)
     }
 
     [Theory]
-    [MemberData(nameof(Stores))]
+    [InlineData("memory")]
+    [InlineData("sqlite")]
+    [SecondTierData("postgres")]
+    [SecondTierData("sqlite,postgres,memory")]
     public async Task Large_states_end_a_page_while_it_is_read_and_none_is_skipped(string stores)
     {
         await using var node = await ListedNode.StartAsync(stores, postgres);
@@ -84,6 +88,7 @@ public sealed class PageTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task Any_text_as_a_cursor_gives_a_page_or_a_clear_refusal()
     {
         await using var node = await ListedNode.StartAsync("sqlite,postgres", postgres);
@@ -124,7 +129,7 @@ public sealed class PageTests(SharedPostgres postgres)
 
     [Theory]
     [InlineData("sqlite")]
-    [InlineData("postgres")]
+    [SecondTierData("postgres")]
     public async Task A_saga_that_is_started_has_its_start_in_the_row(string store)
     {
         await using var node = await ListedNode.StartAsync(store, postgres);

@@ -20,7 +20,7 @@ public sealed class LegacyGrainStateTests(SharedPostgres postgres)
 
     [Theory]
     [InlineData("0.1.0/sqlite.db.gz", OfWeb)]
-    [InlineData("0.1.0/postgres.sql.gz", OfWeb)]
+    [SecondTierData("0.1.0/postgres.sql.gz", OfWeb)]
     [InlineData(Opened, OfWeb)]
     [InlineData(Opened, OfOrleans)]
     public Task A_state_keeps_its_members(string store, string text)

@@ -33,14 +33,10 @@ public sealed class MigrationTests(SharedPostgres postgres)
         union select prosrc from pg_proc where pronamespace = 'actors'::regnamespace order by 1
         """;
 
-    public static TheoryData<string> Stores => [.. Recording.Stores];
-
-    public static TheoryData<string> OldStores => [OldSqlite, OldPostgres];
-
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory]
-    [MemberData(nameof(Stores))]
+    [MemberData(nameof(Recording.StoresByTier), MemberType = typeof(Recording))]
     public async Task A_migrated_store_has_the_tables_of_a_new_one(string store)
     {
         using var copy = await StoreCopy.OfAsync(store, postgres);
@@ -54,9 +50,9 @@ public sealed class MigrationTests(SharedPostgres postgres)
 
     [Theory]
     [InlineData(OldSqlite, "3")]
-    [InlineData(OldPostgres, "5")]
+    [SecondTierData(OldPostgres, "5")]
     [InlineData("0.2.0/sqlite.db.gz", "2")]
-    [InlineData("0.2.0/postgres.sql.gz", "4")]
+    [SecondTierData("0.2.0/postgres.sql.gz", "4")]
     public async Task The_previous_release_is_shut_out_only_of_stores_that_it_would_misread(string store, string version)
     {
         using var copy = await StoreCopy.OfAsync(store, postgres);
@@ -67,7 +63,8 @@ public sealed class MigrationTests(SharedPostgres postgres)
     }
 
     [Theory]
-    [MemberData(nameof(OldStores))]
+    [InlineData(OldSqlite)]
+    [SecondTierData(OldPostgres)]
     public async Task A_migration_that_fails_halfway_can_be_repeated(string store)
     {
         using var copy = await StoreCopy.OfAsync(store, postgres);
@@ -85,7 +82,7 @@ public sealed class MigrationTests(SharedPostgres postgres)
 
     [Theory]
     [InlineData(OldSqlite, "0")]
-    [InlineData(OldPostgres, "'2020-01-01'")]
+    [SecondTierData(OldPostgres, "'2020-01-01'")]
     public async Task A_receipt_that_expired_during_the_stop_is_kept_for_its_saga(string store, string past)
     {
         using var copy = await StoreCopy.OfAsync(store, postgres);
@@ -99,7 +96,8 @@ public sealed class MigrationTests(SharedPostgres postgres)
     }
 
     [Theory]
-    [MemberData(nameof(OldStores))]
+    [InlineData(OldSqlite)]
+    [SecondTierData(OldPostgres)]
     public async Task Grain_states_that_are_not_JSON_stay_as_they_are(string store)
     {
         using var copy = await StoreCopy.OfAsync(store, postgres);
@@ -115,13 +113,14 @@ public sealed class MigrationTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_migration_that_is_killed_can_be_repeated()
     {
         using var copy = await StoreCopy.OfAsync(OldPostgres, postgres);
         var events = await copy.QueryAsync(Events);
         await using (await BlockHalfwayAsync(copy))
         {
-            await using var silo = copy.CreateSilo(Recording.Of(OldPostgres));
+            await using var silo = RecordedSilo.Create([copy], Recording.Of(OldPostgres));
             silo.Launch();
             await Eventually.ReadAsync(() => copy.QueryAsync($"select pid {Waiting}"), waiting => waiting.Count == 1);
             silo.Kill();
@@ -139,6 +138,7 @@ public sealed class MigrationTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task No_timeout_ends_a_long_migration_or_the_wait_for_it()
     {
         using var copy = await StoreCopy.OfAsync(OldPostgres, postgres);
@@ -162,6 +162,7 @@ public sealed class MigrationTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_store_is_not_migrated_beneath_running_silos()
     {
         using var copy = await StoreCopy.OfAsync(OldPostgres, postgres);
@@ -177,8 +178,8 @@ public sealed class MigrationTests(SharedPostgres postgres)
     [Theory]
     [InlineData(OldSqlite, "4")]
     [InlineData(OldSqlite, "-1")]
-    [InlineData(OldPostgres, "6")]
-    [InlineData(OldPostgres, "4b")]
+    [SecondTierData(OldPostgres, "6")]
+    [SecondTierData(OldPostgres, "4b")]
     public async Task An_unknown_version_is_refused_before_any_database_is_written(string store, string version)
     {
         using var known = await StoreCopy.OfAsync(store, postgres);
@@ -199,7 +200,7 @@ public sealed class MigrationTests(SharedPostgres postgres)
 
     [Theory]
     [InlineData(OldSqlite, "0.36", "36")]
-    [InlineData(OldPostgres, "845.36", "845.36")]
+    [SecondTierData(OldPostgres, "845.36", "845.36")]
     public async Task An_old_cursor_at_the_last_purged_event_gets_the_next_one(string store, string position, string floor)
     {
         using var copy = await StoreCopy.OfAsync(store, postgres);

@@ -17,11 +17,14 @@ internal sealed record Recording(string? Release, DateOnly MadeOn, Dictionary<st
 
     internal static string Folder { get; } = Path.Combine(Repository.Root, "tests", "releases");
 
-    /// <summary>The recorded stores of all releases, such as "0.1.0/sqlite.db.gz".</summary>
+    /// <summary>The recorded stores of all releases that have one database, such as "0.1.0/sqlite.db.gz".</summary>
     internal static IEnumerable<string> Stores => Directory.EnumerateFiles(Folder, "*.gz", SearchOption.AllDirectories)
-        .Where(path => path.EndsWith(".db.gz", StringComparison.Ordinal) || path.EndsWith(".sql.gz", StringComparison.Ordinal))
+        .Where(path => ProviderOf(path) is "sqlite" or "postgres")
         .Select(path => Path.GetRelativePath(Folder, path).Replace('\\', '/'))
         .Order(StringComparer.Ordinal);
+
+    /// <summary><see cref="Stores"/> as the rows of a theory. Those of PostgreSQL belong to the second tier.</summary>
+    public static IEnumerable<TheoryDataRow<string>> StoresByTier => Stores.Select(RowOf);
 
     public string? OwnerToken { get; init; }
 
@@ -35,10 +38,27 @@ internal sealed record Recording(string? Release, DateOnly MadeOn, Dictionary<st
         => JsonSerializer.Deserialize<Recording>(File.ReadAllText(Path.Combine(Folder, file)), Json)!;
 
     internal void Write(string path) => File.WriteAllText(path, JsonSerializer.Serialize(this, Json) + "\n");
+
+    /// <summary>Keeps only some of the stories.</summary>
+    internal Recording Where(Func<Story, bool> isKept)
+        => this with { Stories = Stories.Where(story => isKept(story.Value)).ToDictionary() };
+
+    private static TheoryDataRow<string> RowOf(string store)
+    {
+        var row = new TheoryDataRow<string>(store);
+        return ProviderOf(store) == "postgres" ? row.WithTrait(Tier.TraitName, Tier.Second) : row;
+    }
 }
 
 /// <summary>Requests that continue one part of a store. <see cref="Fill"/> has those that create it.</summary>
-internal sealed record Story(StoryStep[] Steps, DateOnly? Until = null, StoryStep[]? Fill = null, int? KeptDays = null);
+internal sealed record Story(StoryStep[] Steps, DateOnly? Until = null, StoryStep[]? Fill = null, int? KeptDays = null)
+{
+    /// <summary>It continues a lease, which a restore ends.</summary>
+    public bool HasLease { get; init; }
+
+    /// <summary>It is filled just before the silo is killed, so that what it sets falls due while no silo runs.</summary>
+    public bool FillsLast { get; init; }
+}
 
 /// <summary>A request and its expected response.</summary>
 internal sealed record StoryStep(string Send, int Status)

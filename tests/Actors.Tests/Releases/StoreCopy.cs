@@ -4,7 +4,6 @@ using Actors.Storage;
 using Actors.Storage.Postgres;
 using Actors.Storage.Sqlite;
 using Actors.Tests.Storage;
-using Actors.Tests.Support;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
@@ -70,31 +69,6 @@ internal sealed class StoreCopy(string? postgres) : IDisposable
     {
         await using var database = CreateDatabase();
         await database.MigrateAsync(SlotRange.All, Cancel);
-    }
-
-    /// <summary>The program in silo/ on this store. It is not started yet.</summary>
-    internal NodeProcess CreateSilo(Recording recording)
-    {
-        var silo = NodeProcess.Silo(recording.Settings);
-        silo.Set("Actors:Data", _folder);
-
-        // On a busy machine, the silo would send a call again, and answer it as a repeat: 200 in place of 201.
-        silo.Set("Actors:Client:AttemptTimeout", "00:01:00");
-        silo.Set("Actors:Client:CallTimeout", "00:01:00");
-        if (postgres is not null)
-        {
-            silo.Set("Actors:Storage:Provider", "Postgres");
-            silo.Set("ConnectionStrings:actors-postgres", postgres);
-        }
-
-        if (recording.OwnerToken is { } token)
-        {
-            var file = Path.Combine(_folder, "owner.token");
-            File.WriteAllText(file, token);
-            silo.Set("Actors:Security:OwnerTokenFile", file);
-        }
-
-        return silo;
     }
 
     internal async Task<DbConnection> ConnectAsync()

@@ -3,6 +3,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Requests;
 
 /// <summary>A TypeScript client, made from the OpenAPI document, takes the README's tour.</summary>
+[SecondTier]
 public sealed class TypeScriptTests
 {
     private static readonly NodeJs Node = new("typescript");

@@ -210,6 +210,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task The_command_of_lock_run_is_stopped_and_the_next_one_waits_for_the_hold()
     {
         await using var node = await RestoredNode.StartAsync();

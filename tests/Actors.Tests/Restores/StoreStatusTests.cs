@@ -8,6 +8,7 @@ using Microsoft.Extensions.Hosting;
 namespace Actors.Tests.Restores;
 
 /// <summary>What operators see of databases, backups and recoveries.</summary>
+[SecondTier]
 public sealed class StoreStatusTests
 {
     private static readonly TimeSpan BackupAge = TimeSpan.FromHours(30);

@@ -230,6 +230,7 @@ public sealed class SagaStepOnSqliteTests : SagaStepTests
     protected override DbConnection Connect() => new SqliteConnection($"Data Source={_file}");
 }
 
+[SecondTier]
 public sealed class SagaStepOnPostgresTests(SharedPostgres postgres) : SagaStepTests
 {
     private NpgsqlDataSource? _database;

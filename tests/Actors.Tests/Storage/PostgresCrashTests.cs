@@ -5,6 +5,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Storage;
 
 /// <summary>Kills a PostgreSQL of its own, all its processes, while writers commit on two lanes.</summary>
+[SecondTier]
 public sealed class PostgresCrashTests
 {
     private static readonly int Kills = Effort.Times(2);

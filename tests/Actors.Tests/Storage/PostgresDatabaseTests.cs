@@ -7,6 +7,7 @@ using Npgsql;
 
 namespace Actors.Tests.Storage;
 
+[SecondTier]
 public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : RecordDatabaseSpec
 {
     private string _connectionString = "";

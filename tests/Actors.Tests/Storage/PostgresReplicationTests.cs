@@ -6,6 +6,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Storage;
 
 /// <summary>Primaries, standbys, and what is true when one of them does not answer. The servers are this test's own.</summary>
+[SecondTier]
 public sealed class PostgresReplicationTests : IAsyncLifetime
 {
     private PostgresServer _server = null!;

@@ -5,6 +5,7 @@ using static Actors.Tests.Storage.OpenStore;
 namespace Actors.Tests.Storage;
 
 /// <summary>A plan that was made while a table was empty is kept while it grows, as in a database that was just added.</summary>
+[SecondTier]
 public sealed class ReceiptPlanTests(SharedPostgres postgres)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -3,6 +3,7 @@ using System.Text;
 
 namespace Actors.Tests.Support;
 
+[SecondTier]
 public sealed class RedisServerTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

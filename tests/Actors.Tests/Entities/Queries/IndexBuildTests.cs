@@ -20,7 +20,7 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
     [Theory]
     [InlineData("memory")]
     [InlineData("sqlite")]
-    [InlineData("postgres")]
+    [SecondTierData("postgres")]
     public async Task A_build_refuses_queries_until_it_ends_and_keeps_versions(string provider)
     {
         await using var store = await CreateAsync(provider, postgres);
@@ -45,7 +45,7 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
     [Theory]
     [InlineData("memory")]
     [InlineData("sqlite")]
-    [InlineData("postgres")]
+    [SecondTierData("postgres")]
     public async Task What_a_silo_without_the_index_writes_is_found_at_once(string provider)
     {
         await using var store = await CreateAsync(provider, postgres);
@@ -82,7 +82,7 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
 
     [Theory]
     [InlineData("sqlite")]
-    [InlineData("postgres")]
+    [SecondTierData("postgres")]
     public async Task A_row_that_changes_under_the_build_is_marked(string provider)
     {
         await using var store = await CreateAsync(provider, postgres);
@@ -97,6 +97,7 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_write_in_progress_delays_the_registration_and_is_not_missed()
     {
         await using var store = await CreateAsync("postgres", postgres);
@@ -118,7 +119,7 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
 
     [Theory]
     [InlineData("sqlite")]
-    [InlineData("postgres")]
+    [SecondTierData("postgres")]
     public async Task Three_builds_write_during_a_build_and_every_answer_is_whole(string provider)
     {
         await using var store = await CreateAsync(provider, postgres);
@@ -155,7 +156,7 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
     [Theory]
     [InlineData("memory")]
     [InlineData("sqlite")]
-    [InlineData("postgres")]
+    [SecondTierData("postgres")]
     public async Task An_index_that_no_silo_declares_is_removed_and_can_come_back(string provider)
     {
         await using var store = await CreateAsync(provider, postgres);
@@ -182,7 +183,7 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
 
     [Theory]
     [InlineData("sqlite")]
-    [InlineData("postgres")]
+    [SecondTierData("postgres")]
     public async Task An_unreadable_entity_is_reported_until_it_can_be_read(string provider)
     {
         await using var store = await CreateAsync(provider, postgres);

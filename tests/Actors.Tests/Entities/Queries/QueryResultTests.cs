@@ -31,8 +31,8 @@ public sealed class QueryResultTests(SharedPostgres postgres)
     [Theory]
     [InlineData("memory")]
     [InlineData("sqlite")]
-    [InlineData("postgres")]
-    [InlineData("postgres,sqlite,memory")]
+    [SecondTierData("postgres")]
+    [SecondTierData("postgres,sqlite,memory")]
     public async Task Filters_orders_pages_and_counts_match_a_model(string providers)
     {
         await using var store = await ShowStore.CreateAsync(providers, postgres);
@@ -80,7 +80,7 @@ public sealed class QueryResultTests(SharedPostgres postgres)
 
     [Theory]
     [InlineData("sqlite")]
-    [InlineData("postgres")]
+    [SecondTierData("postgres")]
     public async Task Entries_change_with_their_values_only_and_end_with_their_entity(string provider)
     {
         await using var store = await ShowStore.CreateAsync(provider, postgres);
@@ -119,7 +119,7 @@ public sealed class QueryResultTests(SharedPostgres postgres)
 
     [Theory]
     [InlineData("sqlite")]
-    [InlineData("postgres")]
+    [SecondTierData("postgres")]
     public async Task Large_states_end_a_page_early_and_are_all_returned(string provider)
     {
         await using var store = await ShowStore.CreateAsync(provider, postgres);

@@ -8,6 +8,7 @@ using Shop;
 
 namespace Actors.Tests.Samples.Tables;
 
+[SecondTier]
 public sealed class SalesTableTests(SharedPostgres postgres)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

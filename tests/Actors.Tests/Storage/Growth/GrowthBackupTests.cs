@@ -8,6 +8,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Storage;
 
 /// <summary>A backup from any step of a move restores a whole store, whose plan continues.</summary>
+[SecondTier]
 public sealed class GrowthBackupTests(SharedPostgres postgres) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("actors-growth-").FullName;

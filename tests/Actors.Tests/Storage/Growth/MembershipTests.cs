@@ -8,6 +8,7 @@ using static Actors.Tests.Storage.OpenStore;
 namespace Actors.Tests.Storage;
 
 /// <summary>Databases join and leave a store only when nothing is lost by that.</summary>
+[SecondTier]
 public sealed class MembershipTests(SharedPostgres postgres)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

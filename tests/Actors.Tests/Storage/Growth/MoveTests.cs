@@ -7,6 +7,7 @@ using static Actors.Tests.Storage.OpenStore;
 namespace Actors.Tests.Storage;
 
 /// <summary>Everything moves with its slot, and readers notice nothing.</summary>
+[SecondTier]
 public sealed class MoveTests(SharedPostgres postgres)
 {
     private static readonly RecordQuery Things = new() { Kind = "entity/thing", Limit = 1000 };

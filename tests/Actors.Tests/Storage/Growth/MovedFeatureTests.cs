@@ -11,6 +11,7 @@ using Shop;
 namespace Actors.Tests.Storage;
 
 /// <summary>What is built on records continues on a running node while their slots move.</summary>
+[SecondTier]
 public sealed class MovedFeatureTests(SharedPostgres postgres)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

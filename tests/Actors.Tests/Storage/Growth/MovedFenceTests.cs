@@ -5,6 +5,7 @@ using Npgsql;
 namespace Actors.Tests.Storage;
 
 /// <summary><c>check_fence</c> in a store with several databases.</summary>
+[SecondTier]
 public sealed class MovedFenceTests(SharedPostgres postgres)
 {
     private static readonly string[] Names = [.. Enumerable.Range(0, 20).Select(n => $"report{n}")];

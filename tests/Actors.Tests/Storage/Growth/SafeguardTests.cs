@@ -6,6 +6,7 @@ using static Actors.Tests.Storage.OpenStore;
 namespace Actors.Tests.Storage;
 
 /// <summary>Each of the three safeguards of a move, in the race that needs it.</summary>
+[SecondTier]
 public sealed class SafeguardTests(SharedPostgres postgres)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -16,6 +16,7 @@ public sealed class EpochTests(SharedPostgres postgres)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task One_dump_restored_twice_beneath_a_running_silo_repeats_no_version_and_no_position()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
@@ -39,6 +40,7 @@ public sealed class EpochTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_write_that_was_decided_before_a_recovery_conflicts_also_in_a_silo_that_has_not_heard_of_it()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
@@ -53,6 +55,7 @@ public sealed class EpochTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_commit_that_waits_at_the_gate_sees_the_epoch_that_was_raised_behind_it()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
@@ -70,6 +73,7 @@ public sealed class EpochTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task Gate_and_guard_in_one_statement_notice_a_recovery_that_their_snapshot_does_not_show()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
@@ -93,6 +97,7 @@ public sealed class EpochTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task Plain_updates_are_committed_after_a_recovery_that_was_rolled_back()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
@@ -103,6 +108,7 @@ public sealed class EpochTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_recovery_waits_for_a_commit_that_has_passed_the_gate()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
@@ -119,6 +125,7 @@ public sealed class EpochTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_reader_gets_every_event_in_order_while_recoveries_race_the_writers()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
@@ -151,6 +158,7 @@ public sealed class EpochTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task The_hold_counts_from_when_all_databases_have_the_epoch_and_ends_for_later_starts()
     {
         string[] addresses = [await postgres.CreateDatabaseAsync(Cancel), await postgres.CreateDatabaseAsync(Cancel)];
@@ -177,6 +185,7 @@ public sealed class EpochTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task One_database_from_before_a_finished_recovery_starts_a_new_epoch_in_all()
     {
         string[] addresses = [await postgres.CreateDatabaseAsync(Cancel), await postgres.CreateDatabaseAsync(Cancel)];
@@ -190,6 +199,7 @@ public sealed class EpochTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task Silos_that_meet_a_restore_at_once_agree_on_one_epoch()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
@@ -204,6 +214,7 @@ public sealed class EpochTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_clock_behind_the_epoch_recovers_only_above_a_number_of_the_operator()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
@@ -226,6 +237,7 @@ public sealed class EpochTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task After_a_recovery_the_fence_refuses_earlier_leases_and_earlier_builds_cannot_write()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
@@ -245,6 +257,7 @@ public sealed class EpochTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_user_who_may_only_change_rows_and_not_ask_for_the_timeline_still_recovers()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);

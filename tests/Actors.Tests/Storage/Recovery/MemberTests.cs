@@ -17,6 +17,7 @@ public sealed class MemberTests(SharedPostgres postgres)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory]
+    [SecondTier]
     [InlineData(0, true)]
     [InlineData(1, true)]
     [InlineData(0, false)]
@@ -32,6 +33,7 @@ public sealed class MemberTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_database_of_another_store_with_the_same_slots_is_refused()
     {
         var (ours, theirs) = (await UsedStoreAsync(), await UsedStoreAsync());
@@ -40,6 +42,7 @@ public sealed class MemberTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_database_that_is_listed_twice_is_refused_also_while_it_is_empty()
     {
         var empty = await postgres.CreateDatabaseAsync(Cancel);
@@ -52,6 +55,7 @@ public sealed class MemberTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task Another_order_or_number_of_databases_is_refused_before_any_is_written()
     {
         var used = await UsedStoreAsync();
@@ -63,6 +67,7 @@ public sealed class MemberTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_first_start_that_was_killed_after_one_database_is_completed()
     {
         string[] addresses = [await postgres.CreateDatabaseAsync(Cancel), await postgres.CreateDatabaseAsync(Cancel)];
@@ -76,6 +81,7 @@ public sealed class MemberTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task Silos_that_create_a_store_at_once_and_write_at_once_all_start()
     {
         string[] addresses = [await postgres.CreateDatabaseAsync(Cancel), await postgres.CreateDatabaseAsync(Cancel)];
@@ -88,6 +94,7 @@ public sealed class MemberTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task With_one_database_down_a_silo_serves_the_other_and_later_both()
     {
         var addresses = await UsedStoreAsync();
@@ -112,6 +119,7 @@ public sealed class MemberTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_database_that_was_down_and_returns_empty_is_not_used()
     {
         var addresses = await UsedStoreAsync();
@@ -127,6 +135,7 @@ public sealed class MemberTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_running_silo_serves_nothing_from_a_database_that_was_emptied_or_got_another_store()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
@@ -145,6 +154,7 @@ public sealed class MemberTests(SharedPostgres postgres)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_role_that_owns_only_its_empty_schema_starts_and_recovers()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
