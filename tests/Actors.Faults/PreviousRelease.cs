@@ -4,21 +4,23 @@ using static Actors.Faults.Api;
 
 namespace Actors.Faults;
 
-/// <summary>The programs of the last release, built from git history and kept under <c>artifacts</c>.</summary>
-internal static class PreviousRelease
+/// <summary>The programs of a release, built from git history and kept under <c>artifacts</c>.</summary>
+/// <param name="Commit">Its commit.</param>
+/// <param name="ReportedVersion">The version that its silos report.</param>
+internal sealed record PreviousRelease(string Commit, string ReportedVersion)
 {
-    /// <summary>The version that its silos report.</summary>
-    internal const string ReportedVersion = "0.1.0";
-
-    private const string Commit = "d474ea3c344224bd43d2e6a4705cb2087e95579e";
-
     private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
 
-    internal static string SiloFolder { get; } = Path.Combine(Repository.Root, "artifacts", "other-builds", Commit);
+    internal static PreviousRelease Last { get; } = new("3e8ee3abe1ccf97e393eb582874cbbc3ef0096de", "0.3.0");
 
-    internal static string WebFolder { get; } = Path.Combine(SiloFolder, "web");
+    /// <summary>It knows no timers, moved slots or ids of stores, so it must be kept from them.</summary>
+    internal static PreviousRelease Release020 { get; } = new("d474ea3c344224bd43d2e6a4705cb2087e95579e", "0.1.0");
 
-    internal static async Task BuildAsync()
+    internal string SiloFolder => Path.Combine(Repository.Root, "artifacts", "other-builds", Commit);
+
+    internal string WebFolder => Path.Combine(SiloFolder, "web");
+
+    internal async Task BuildAsync()
     {
         Requires.Linux("bash", "git");
         if (Directory.Exists(SiloFolder)) return;
@@ -28,7 +30,7 @@ internal static class PreviousRelease
 
         // An interrupted build must not pass for a finished one.
         var staging = $"{SiloFolder}.partial";
-        var build = await RunAsync("bash", "tests/Actors.Faults/other-build", Commit, staging);
+        var build = await RunAsync("bash", "tests/Actors.Faults/other-build", Commit, staging, "--own-version");
         Assert.True(build.ExitCode == 0, $"Commit {Commit} did not build:\n{build.Output}");
         Directory.Move(staging, SiloFolder);
     }

@@ -27,11 +27,11 @@ public sealed class RollingRestartTests
     [Fact]
     [AlwaysRun]
     [Seconds(180)]
-    public async Task No_request_fails_during_a_rolling_upgrade_from_the_previous_release()
-    {
-        await PreviousRelease.BuildAsync();
-        await RunAsync((silos, fronts, _) => UpgradeAsync(silos, fronts), PreparePreviousRelease, UpgradeLoadPause);
-    }
+    public Task No_request_fails_during_a_rolling_upgrade_from_the_previous_release() => UpgradeFromAsync(PreviousRelease.Last);
+
+    [Fact]
+    [Seconds(180)]
+    public Task No_request_fails_during_a_rolling_upgrade_from_0_2_0() => UpgradeFromAsync(PreviousRelease.Release020);
 
     [Fact]
     [Seconds(130)]
@@ -51,17 +51,22 @@ public sealed class RollingRestartTests
         }
     });
 
-    private static void PreparePreviousRelease(IReadOnlyList<NodeProcess> silos, IReadOnlyList<NodeProcess> fronts)
+    private static async Task UpgradeFromAsync(PreviousRelease release)
     {
-        foreach (var silo in silos) silo.OtherBuild = PreviousRelease.SiloFolder;
-        foreach (var front in fronts) front.OtherBuild = PreviousRelease.WebFolder;
+        await release.BuildAsync();
+        await RunAsync(
+            (silos, fronts, _) => UpgradeAsync(release, silos, fronts),
+            (silos, fronts) => Prepare(release, silos, fronts),
+            UpgradeLoadPause);
+    }
+
+    private static void Prepare(PreviousRelease release, IReadOnlyList<NodeProcess> silos, IReadOnlyList<NodeProcess> fronts)
+    {
+        foreach (var silo in silos) silo.OtherBuild = release.SiloFolder;
+        foreach (var front in fronts) front.OtherBuild = release.WebFolder;
 
         // The upgrade tests compatibility, so a slow machine must not fail it. The restarts test the default timeouts.
-        foreach (var node in silos.Concat(fronts))
-        {
-            node.Set("Actors:Client:CallTimeout", "00:00:30");
-            node.Set("DOTNET_TieredPGO", "0");
-        }
+        foreach (var node in silos.Concat(fronts)) node.Set("Actors:Client:CallTimeout", "00:00:30");
 
         const string SlowProbes = "Actors.Faults.SlowProbes";
         var output = new DirectoryInfo(AppContext.BaseDirectory);
@@ -73,18 +78,18 @@ public sealed class RollingRestartTests
     }
 
     /// <summary>Upgrades in the documented order, silos first, while a lock that the previous release granted stays held.</summary>
-    private static async Task UpgradeAsync(IReadOnlyList<NodeProcess> silos, IReadOnlyList<NodeProcess> fronts)
+    private static async Task UpgradeAsync(PreviousRelease release, IReadOnlyList<NodeProcess> silos, IReadOnlyList<NodeProcess> fronts)
     {
         const string Leases = "/v1/locks/held-throughout/leases";
         var http = fronts[0].Http;
         var lease = await http.OkAsync(HttpMethod.Post, Leases, new { owner = "holder", ttlSeconds = 600 });
-        await AssertBuildsAsync(http, silos);
+        await AssertBuildsAsync(release, http, silos);
 
         foreach (var node in silos.Concat(fronts))
         {
             node.OtherBuild = null;
             await RestartAsync(node, fronts);
-            await AssertBuildsAsync(http, silos);
+            await AssertBuildsAsync(release, http, silos);
 
             var rival = await http.SendAsync(HttpMethod.Post, Leases, new { owner = "rival" });
             Assert.Equal(HttpStatusCode.Conflict, rival.Status);
@@ -94,7 +99,7 @@ public sealed class RollingRestartTests
     }
 
     /// <summary>The silos' own reports show that the cluster really mixes two builds.</summary>
-    private static async Task AssertBuildsAsync(HttpClient http, IReadOnlyList<NodeProcess> silos)
+    private static async Task AssertBuildsAsync(PreviousRelease release, HttpClient http, IReadOnlyList<NodeProcess> silos)
     {
         var expected = silos.Count(silo => silo.OtherBuild is not null);
         await Eventually.ReadAsync(
@@ -102,11 +107,11 @@ public sealed class RollingRestartTests
             cluster => cluster.GetProperty("silos").EnumerateArray().Count(RunsPreviousRelease) == expected,
             $"{expected} silos run the previous release");
 
-        static bool RunsPreviousRelease(JsonElement silo)
+        bool RunsPreviousRelease(JsonElement silo)
         {
             if (silo.Text("status") != "active") return false;
 
-            return silo.TryGetProperty("version", out var version) && version.GetString() == PreviousRelease.ReportedVersion;
+            return silo.TryGetProperty("version", out var version) && version.GetString() == release.ReportedVersion;
         }
     }
 

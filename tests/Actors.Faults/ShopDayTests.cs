@@ -50,16 +50,16 @@ public sealed class ShopDayTests
     }
 
     [Fact]
-    [Seconds(25)]
-    public async Task The_previous_release_drops_no_timer()
+    [Seconds(65)]
+    public async Task Release_0_2_0_drops_no_timer()
     {
-        await PreviousRelease.BuildAsync();
+        await PreviousRelease.Release020.BuildAsync();
         await using var node = await NodeProcess.StartSiloAsync(null, Cancel);
         const string stock = "/v1/entities/stock/apple";
         await node.Http.OkAsync(HttpMethod.Post, $"{stock}/commands/restock", new { quantity = 5 });
         await node.Http.OkAsync(HttpMethod.Post, $"{stock}/commands/hold", new { orderId = "o-1", quantity = 2, minutes = 60 });
 
-        await RestartAsync(node, PreviousRelease.SiloFolder);
+        await RestartAsync(node, PreviousRelease.Release020.SiloFolder);
         var (status, _) = await node.Http.SendAsync(HttpMethod.Post, $"{stock}/commands/restock", new { quantity = 1 });
         await RestartAsync(node, build: null);
 

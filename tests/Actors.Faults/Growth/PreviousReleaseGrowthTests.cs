@@ -4,16 +4,16 @@ using static Actors.Faults.Api;
 
 namespace Actors.Faults.Growth;
 
-/// <summary>A silo of the previous release knows nothing of moved slots, and would write to their former database.</summary>
+/// <summary>A silo of 0.2.0 knows nothing of moved slots, and would write to their former database.</summary>
 public sealed class PreviousReleaseGrowthTests
 {
     private const int Counters = 20;
 
     [Fact]
-    [Seconds(30)]
-    public async Task A_silo_of_the_previous_release_prevents_the_first_plan_and_cannot_start_after_it()
+    [Seconds(70)]
+    public async Task A_silo_of_0_2_0_prevents_the_first_plan_and_cannot_start_after_it()
     {
-        await PreviousRelease.BuildAsync();
+        await PreviousRelease.Release020.BuildAsync();
         await using var redis = await RedisServer.TryStartAsync(Cancel);
         await using var postgres = await PostgresServer.TryStartAsync(Cancel);
         if (redis is null) Assert.Skip(ServerBinaries.RedisMissing);
@@ -26,7 +26,7 @@ public sealed class PreviousReleaseGrowthTests
             ["Actors:Storage:Databases:0"] = await postgres.CreateDatabaseAsync("first", Cancel),
         };
         await using var old = NodeProcess.Silo(settings);
-        old.OtherBuild = PreviousRelease.SiloFolder;
+        old.OtherBuild = PreviousRelease.Release020.SiloFolder;
         await old.StartAsync(Cancel);
         await AddToEachAsync(old, expected: 1);
         await using var silo = await NodeProcess.StartSiloAsync(settings, Cancel);

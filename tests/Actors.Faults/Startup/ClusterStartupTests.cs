@@ -46,8 +46,16 @@ public sealed class ClusterStartupTests(StartupServers servers) : IClassFixture<
     [AlwaysRun]
     public async Task A_silo_with_an_empty_database_does_not_join_silos_of_the_previous_release()
     {
-        await PreviousRelease.BuildAsync();
-        await JoinWithEmptyDatabaseAsync(PreviousRelease.SiloFolder);
+        await PreviousRelease.Last.BuildAsync();
+        await JoinWithEmptyDatabaseAsync(PreviousRelease.Last.SiloFolder);
+    }
+
+    [Fact]
+    [Seconds(50)]
+    public async Task A_silo_with_an_empty_database_does_not_join_silos_of_0_2_0()
+    {
+        await PreviousRelease.Release020.BuildAsync();
+        await JoinWithEmptyDatabaseAsync(PreviousRelease.Release020.SiloFolder);
     }
 
     private async Task JoinWithEmptyDatabaseAsync(string? runningBuild)

@@ -5,7 +5,7 @@
   {{- $errors = append $errors "The release's name must start with a letter, and have at most 45 letters, digits and hyphens." }}
 {{- end }}
 {{- if not .Values.silo.image }}
-  {{- $errors = append $errors "silo.image is missing. Set it to an image with a tag, such as registry.example.com/actors-silo:0.3.0." }}
+  {{- $errors = append $errors "silo.image is missing. Set it to an image with a tag, such as registry.example.com/actors-silo:0.4.0." }}
 {{- end }}
 {{- if ne (empty .Values.backup.image) (empty .Values.backup.claim) }}
   {{- $errors = append $errors "Backups need backup.image and backup.claim. Set both or neither." }}
