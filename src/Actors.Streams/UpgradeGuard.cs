@@ -24,7 +24,7 @@ internal sealed partial class UpgradeGuard(IStreamSilos silos, TimeProvider time
         // A silo that has just joined looks like one of 0.2.0 until its metadata arrives.
         for (var look = 0; look < LooksMax; look++)
         {
-            if (!silos.IncludeLegacy) return;
+            if (silos.SupportEnvelopes) return;
             await Task.Delay(Pause, time).ConfigureAwait(false);
         }
 
@@ -36,7 +36,7 @@ internal sealed partial class UpgradeGuard(IStreamSilos silos, TimeProvider time
     /// <summary>A request context is no reason to refuse: 0.2.0 accepted such events, and delivered them without it.</summary>
     internal void WarnOfContext()
     {
-        if (_hasWarned || !silos.IncludeLegacy) return;
+        if (_hasWarned || silos.SupportEnvelopes) return;
         _hasWarned = true;
         LogContextMayBeDropped();
     }

@@ -10,7 +10,7 @@ namespace Actors.Cluster;
 /// </summary>
 internal sealed class PlanCheck(
     IRecordStore store,
-    LegacySilos legacy,
+    ClusterRelease release,
     SiloCalls<IStoreIdService> calls,
     IClusterMembershipService membership,
     ISiloMetadataCache metadata)
@@ -22,7 +22,7 @@ internal sealed class PlanCheck(
     {
         // The store has the better reason.
         if (store.Growth is not { CanGrow: true }) return null;
-        if (legacy.ArePresent)
+        if (!release.Supports(ClusterFeature.Growth))
         {
             return Refuse("A silo of release 0.2.0 is running, or one is just starting.", "Repeat the request when all are upgraded.");
         }

@@ -33,7 +33,7 @@ internal sealed class SameStoreCheck(IServiceProvider services, RecordStore stor
         var others = await ReadOthersAsync(cancellationToken);
 
         // Silos of 0.2.0 cannot read the request. But one that is older than this store cannot be using it.
-        var answering = others.Where(silo => silo.Value.Metadata.ContainsKey(LegacySilos.ReleaseItem)).Select(silo => silo.Key).ToList();
+        var answering = others.Where(silo => ClusterFeature.StoreIds.IsSupportedBy(silo.Value.Metadata)).Select(silo => silo.Key).ToList();
         if (others.Any(silo => !answering.Contains(silo.Key) && SiloMetadataItems.StartOf(silo.Value) < store.CreatedAt))
         {
             throw Refuse("its store was created after the running silos had started");

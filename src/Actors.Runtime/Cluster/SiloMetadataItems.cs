@@ -19,7 +19,7 @@ internal static class SiloMetadataItems
         var items = new Dictionary<string, string>
         {
             [Host] = Environment.MachineName,
-            [LegacySilos.ReleaseItem] = $"{typeof(SiloMetadataItems).Assembly.GetName().Version}",
+            [ClusterFeature.ReleaseItem] = $"{typeof(SiloMetadataItems).Assembly.GetName().Version}",
             [StartedAt] = TimeProvider.System.GetUtcNow().ToString("O", CultureInfo.InvariantCulture),
         };
         if (version is not null) items[Version] = version;

@@ -8,7 +8,7 @@ using Actors.Upgrades;
 namespace Actors.Erasure;
 
 /// <summary>Decides whether a purge can begin. Once it has, it cannot be refused.</summary>
-internal sealed class PurgeCheck(IRecordStore store, EntityRegistry entities, LegacySilos legacy, IGrainFactory grains)
+internal sealed class PurgeCheck(IRecordStore store, EntityRegistry entities, ClusterRelease release, IGrainFactory grains)
 {
     internal async Task<Refusal?> ValidateAsync(PurgeRequest request, CancellationToken cancellationToken)
     {
@@ -19,7 +19,7 @@ internal sealed class PurgeCheck(IRecordStore store, EntityRegistry entities, Le
                 ActorsErrorCode.NotSupported, "This database driver cannot purge. Nothing was changed. Use SQLite or PostgreSQL.");
         }
 
-        if (legacy.ArePresent)
+        if (!release.Supports(ClusterFeature.Purges))
         {
             return new Refusal(
                 ActorsErrorCode.Unavailable,

@@ -53,7 +53,7 @@ public static class ActorsSiloBuilderExtensions
         silo.Services.AddHostedService<StoreGauges>();
         silo.Services.AddSingleton<PlanCheck>().AddSingleton<StoreChanges>().AddHostedService<SlotMoverService>();
         silo.Services.AddSingleton(typeof(SiloCalls<>)).AddSingleton<OverviewReader>();
-        silo.Services.AddSingleton<ISiloStoppingHandler, LegacyStoppingHandlers>().AddSingleton<LegacySilos>();
+        silo.Services.AddSingleton<ISiloStoppingHandler, LegacyStoppingHandlers>().AddSingleton<ClusterRelease>();
         silo.Services.AddSingleton<SiloEnding>().AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<SiloEnding>());
         ProcessTimeProvider.AddTo(silo.Services);
         silo.Services.AddEntities();

@@ -13,8 +13,8 @@ internal static class StreamServices
         services.AddSingleton<IStreamSilos, StreamSilos>();
     }
 
-    private sealed class StreamSilos(LegacySilos legacy) : IStreamSilos
+    private sealed class StreamSilos(ClusterRelease release) : IStreamSilos
     {
-        public bool IncludeLegacy => legacy.ArePresent;
+        public bool SupportEnvelopes => release.Supports(ClusterFeature.StreamEnvelopes);
     }
 }

@@ -7,12 +7,12 @@ namespace Actors.Subscriptions;
 
 /// <summary>Finds out when a subscription is created what would otherwise fail with every event.</summary>
 internal sealed class DestinationCheck(
-    OutboundCaller caller, SigningKeys keys, ICommandTargets targets, SagaCatalog sagas, LegacySilos legacy)
+    OutboundCaller caller, SigningKeys keys, ICommandTargets targets, SagaCatalog sagas, ClusterRelease release)
 {
     /// <summary>Returns why nothing could be delivered, or null. The destination has passed <see cref="SubscriptionRules"/>.</summary>
     internal async Task<Refusal?> CheckAsync(Destination to, CancellationToken cancellationToken) => to switch
     {
-        { Headers.Count: > 0 } or { ConcurrencyMax: not null } when legacy.ArePresent => new Refusal(
+        { Headers.Count: > 0 } or { ConcurrencyMax: not null } when !release.Supports(ClusterFeature.WebhookOptions) => new Refusal(
             ActorsErrorCode.Unavailable,
             "'headers' and 'concurrencyMax' need release 0.3.0 on every silo. Try again when all silos are upgraded and have started."),
         { Command: { } command } => targets.Check(command.Type, command.Name, command.Body),
@@ -22,7 +22,7 @@ internal sealed class DestinationCheck(
     };
 
     /// <summary>None beside silos of 0.2.0, which would sign without it.</summary>
-    internal string? NewKeySalt() => legacy.ArePresent ? null : Guid.NewGuid().ToString("N");
+    internal string? NewKeySalt() => release.Supports(ClusterFeature.WebhookOptions) ? Guid.NewGuid().ToString("N") : null;
 
     /// <summary>The key with which the webhook of a subscription verifies requests.</summary>
     internal string KeyOf(SubscriptionDescription subscription)

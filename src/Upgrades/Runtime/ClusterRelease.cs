@@ -1,0 +1,39 @@
+using Orleans.Runtime.MembershipService.SiloMetadata;
+
+namespace Actors.Upgrades;
+
+/// <summary>Answers whether every silo supports a feature. During a rolling upgrade, some run an earlier release.</summary>
+internal sealed class ClusterRelease(IClusterMembershipService membership, ISiloMetadataCache metadata, ILocalSiloDetails local)
+{
+    /// <summary>Also false for the moment in which the metadata of a new silo has not arrived.</summary>
+    internal bool Supports(ClusterFeature feature) => membership.CurrentSnapshot.Members.Values
+        .Where(silo => silo.Status is not (SiloStatus.Dead or SiloStatus.Joining))
+        .Where(silo => !silo.SiloAddress.Equals(local.SiloAddress))
+        .All(silo => feature.IsSupportedBy(metadata.GetSiloMetadata(silo.SiloAddress).Metadata));
+}
+
+/// <summary>Something that a silo of an earlier release would lose or misread.</summary>
+/// <param name="Since">The first release that has it.</param>
+internal sealed record ClusterFeature(Version Since)
+{
+    /// <summary>The item of a silo's metadata that has the version of its Actors packages. 0.2.0 has none.</summary>
+    internal const string ReleaseItem = "actors.release";
+
+    /// <summary>Slots move between databases.</summary>
+    internal static ClusterFeature Growth { get; } = new(new Version(0, 3));
+
+    /// <summary>Receipts have the marks by which a purge finds them.</summary>
+    internal static ClusterFeature Purges { get; } = new(new Version(0, 3));
+
+    /// <summary>A silo tells the others which store it uses.</summary>
+    internal static ClusterFeature StoreIds { get; } = new(new Version(0, 3));
+
+    /// <summary>A published event keeps its type and its request context.</summary>
+    internal static ClusterFeature StreamEnvelopes { get; } = new(new Version(0, 3));
+
+    /// <summary>A webhook has headers, a limit of concurrent requests, and a salt in its signing key.</summary>
+    internal static ClusterFeature WebhookOptions { get; } = new(new Version(0, 3));
+
+    internal bool IsSupportedBy(IReadOnlyDictionary<string, string> siloMetadata)
+        => Version.TryParse(siloMetadata.GetValueOrDefault(ReleaseItem), out var release) && release >= Since;
+}
