@@ -49,6 +49,13 @@ public sealed record StartSaga
     [Id(1)]
     public ImmutableArray<string> Tags { get; init; } = [];
 
+    /// <summary>
+    /// Random bits that are the same in all attempts of one call. The saga keeps them, so a later attempt learns that its call has
+    /// started the saga.
+    /// </summary>
+    [Id(2)]
+    internal long? Nonce { get; init; }
+
     [Obsolete("Use SagaRules.TagsMax."), EditorBrowsable(EditorBrowsableState.Never)]
     public const int TagsMax = SagaRules.TagsMax;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Security.Cryptography;
 using Actors.Calls;
 using Actors.Records;
 
@@ -67,8 +68,9 @@ public sealed class SagaClient
         string definition, string id, string input, IEnumerable<string>? tags = null, CancellationToken cancellationToken = default)
     {
         var handle = Get(definition, id);
-        var done = await handle.InvokeAsync(
-            (grain, attempt) => grain.StartAsync(new StartSaga { Input = input, Tags = [.. tags ?? []] }, attempt), cancellationToken).ConfigureAwait(false);
+        var nonce = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
+        var start = new StartSaga { Input = input, Tags = [.. tags ?? []], Nonce = nonce };
+        var done = await handle.InvokeAsync((grain, attempt) => grain.StartAsync(start, attempt), cancellationToken).ConfigureAwait(false);
         return new SagaStart(handle, done.Saga, done.Created);
     }
 

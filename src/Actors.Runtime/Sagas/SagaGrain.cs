@@ -86,7 +86,8 @@ internal sealed class SagaGrain(
         // A new saga needs a valid input. For an existing one, only the hash of the input is compared with that of the first start.
         var (input, refusal) = newest.ReadInput(Key.Key, request.Input);
         var hash = LegacySagas.MatchInput(Cell.Image.State, registry, Key.Key, request.Input) ?? SagaState.HashOf(request.Input);
-        var origin = new SagaOrigin(SagaNonces.New(), SagaTrace.Current, CalledBy.Current.Name);
+        var nonce = request.Nonce is { } bits ? SagaNonces.From(bits) : SagaNonces.New();
+        var origin = new SagaOrigin(nonce, SagaTrace.Current, CalledBy.Current.Name);
         var outcome = await Cell.ExecuteAsync((image, now) => refusal is null || image.Exists
             ? SagaMachine.Start(image, newest.Plan, request with { Input = input }, hash, _options, Process, now, origin)
             : SagaDecisions.Refuse(image, refusal));
@@ -100,7 +101,8 @@ internal sealed class SagaGrain(
             await Cell.ConfirmAsync();
         }
 
-        return ReplyOf(outcome);
+        // An earlier attempt of the same call may have started it.
+        return ReplyOf(outcome with { Created = outcome.Image.State?.Start == nonce });
     }
 
     public async Task<SagaReply> DescribeAsync(CancellationToken cancellationToken)

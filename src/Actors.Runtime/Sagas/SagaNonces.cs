@@ -8,7 +8,9 @@ internal static class SagaNonces
     // Above every version of a record, which earlier releases used instead.
     private const long Min = 1L << 62;
 
-    internal static long New() => Min | (BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) & long.MaxValue);
+    internal static long New() => From(BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))));
+
+    internal static long From(long randomBits) => Min | (randomBits & long.MaxValue);
 
     internal static bool IsRedirect(string code) => code.StartsWith("http-3", StringComparison.Ordinal);
 
