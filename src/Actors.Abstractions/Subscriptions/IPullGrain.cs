@@ -35,6 +35,10 @@ public sealed record OfferEvent([property: Id(0)] FeedEvent Event, [property: Id
     /// <summary>The same in all calls that wait for one outcome. Empty from a silo of release 0.2.0.</summary>
     [Id(3)]
     internal Guid Delivery { get; init; }
+
+    /// <summary>The epoch of the subscription in which the event was read. A silo before release 0.4.0 names none.</summary>
+    [Id(4)]
+    internal long? Epoch { get; init; }
 }
 
 /// <summary>What became of an offered event.</summary>

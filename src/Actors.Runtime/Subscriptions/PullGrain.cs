@@ -47,7 +47,7 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
 
             // The events would be lost with the reply until their time is over.
             cancellationToken.ThrowIfCancellationRequested();
-            var events = state.Status == SubscriptionStatus.Active ? Take(state.Configuration, command.Max) : [];
+            var events = state.Status == SubscriptionStatus.Active ? Take(state, command.Max) : [];
             var left = Left(command.Wait, started);
             if (!events.IsEmpty || left <= TimeSpan.Zero || ending.Begun.IsCancellationRequested) return new PulledEvents(events);
             await WaitAsync(_offered.Task, left < WaitMax ? left : WaitMax, cancellationToken);
@@ -86,7 +86,7 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
         return new OfferReply(OfferStatus.Failed, $"The event was pulled, but not acknowledged within {timeout.TotalSeconds} s.");
     }
 
-    private ImmutableArray<FeedEvent> Take(SubscriptionConfiguration current, int max)
+    private ImmutableArray<FeedEvent> Take(SubscriptionState current, int max)
     {
         foreach (var (id, _) in _offers.Where(one => Left(Kept, one.Value.SeenAt) < TimeSpan.Zero).ToList()) _offers.Remove(id);
         var open = _offers.Values.Where(offer => offer.IsOpenFor(current)).Take(max).ToList();
@@ -136,8 +136,14 @@ internal sealed class PullGrain(IRecordStore store, TimeProvider time, SiloEndin
 
         internal TaskCompletionSource<OfferReply> Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        internal bool IsOpenFor(SubscriptionConfiguration current)
-            => TakenAt is null && !Ended.Task.IsCompleted && Command.Configuration?.Serves(current) is not false;
+        internal bool IsOpenFor(SubscriptionState current)
+        {
+            if (TakenAt is not null || Ended.Task.IsCompleted) return false;
+
+            // A purge or a seek begins a new epoch. The lane has not noticed it yet, and may offer contents that were erased.
+            if (Command.Epoch < current.Epoch) return false;
+            return Command.Configuration?.Serves(current.Configuration) is not false;
+        }
 
         internal bool CanContinue(OfferEvent next)
         {

@@ -51,6 +51,16 @@ public sealed class PullOfferTests(DeliveryNode node) : IClassFixture<DeliveryNo
     }
 
     [Fact]
+    public async Task An_event_that_was_offered_before_its_purge_is_not_pulled_after_it()
+    {
+        await OfferAsync("purged");
+
+        await node.Host.Client.Entities.Get<Note>("purged").PurgeAsync(cancellationToken: Cancel);
+
+        Assert.Empty(await Subscriptions.PullAsync("purged", cancellationToken: Cancel));
+    }
+
+    [Fact]
     public async Task A_paused_subscription_has_no_events_until_it_is_resumed()
     {
         await OfferAsync("paused");
@@ -63,6 +73,7 @@ public sealed class PullOfferTests(DeliveryNode node) : IClassFixture<DeliveryNo
     }
 
     [Fact]
+    [SecondTier]
     public async Task An_event_that_is_not_acknowledged_fails_at_its_timeout()
     {
         await node.PutAsync("short", new { events = Notes("none"), to = Pull });
@@ -78,6 +89,7 @@ public sealed class PullOfferTests(DeliveryNode node) : IClassFixture<DeliveryNo
     }
 
     [Fact]
+    [SecondTier]
     public async Task An_acknowledgement_that_no_lane_has_waited_for_does_not_count_for_a_later_delivery()
     {
         await node.PutAsync("sought", new { events = Notes("none"), to = Pull });

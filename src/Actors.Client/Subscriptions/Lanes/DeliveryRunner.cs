@@ -18,7 +18,8 @@ internal sealed partial class DeliveryRunner(
         using var held = permit;
         if (delivery.Events.Any(IsPurged))
         {
-            delivery = new LaneAction.Deliver([.. delivery.Pending.Where(pending => !IsPurged(pending.Event))], delivery.Kind);
+            var left = delivery.Pending.Where(pending => !IsPurged(pending.Event));
+            delivery = new LaneAction.Deliver([.. left], delivery.Kind) { Epoch = delivery.Epoch };
             if (delivery.Events.Count == 0) return new DeliveryOutcome.Handled();
         }
 

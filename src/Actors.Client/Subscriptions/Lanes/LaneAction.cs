@@ -20,6 +20,9 @@ internal abstract record LaneAction
     {
         internal IReadOnlyList<FeedEvent> Events { get; } = [.. Pending.Select(pending => pending.Event)];
 
+        /// <summary>The epoch of the subscription in which the events were read.</summary>
+        internal long? Epoch { get; init; }
+
         internal bool IsRetry => Kind is DeliveryKind.Retry or DeliveryKind.OverdueRetry or DeliveryKind.OperatorRetry;
     }
 

@@ -46,6 +46,8 @@ internal sealed class LaneMachine
     /// <inheritdoc cref="LaneWindow.LengthMax"/>
     internal int LengthMax { get => _window.LengthMax; set => _window.LengthMax = value; }
 
+    internal long? Epoch => _reports.Stored?.Epoch;
+
     private bool IsActive => _reports.Stored is { IsActive: true };
 
     /// <summary>A lane without work learns of changes whenever its read returns.</summary>

@@ -80,7 +80,8 @@ internal sealed partial class SubscriptionLane(
                     Track(ReadAsync(read, share, ended), page => _machine.Received(read, page, Now));
                     break;
                 case LaneAction.Deliver delivery:
-                    Track(_deliveries.RunAsync(delivery, TakePermit(), abandoned), outcome => Complete(delivery, outcome));
+                    var delivering = _deliveries.RunAsync(delivery with { Epoch = _machine.Epoch }, TakePermit(), abandoned);
+                    Track(delivering, outcome => Complete(delivery, outcome));
                     break;
                 case LaneAction.Wait { NeedsPermit: true } when _permit is null:
                     _permit = target.EnterAsync(ended);

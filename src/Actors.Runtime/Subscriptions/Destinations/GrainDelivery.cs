@@ -18,7 +18,7 @@ internal sealed class GrainDelivery(string subscription, SubscriptionConfigurati
     internal async Task<DeliveryOutcome> DeliverAsync(LaneAction.Deliver delivery, CancellationToken cancellationToken)
     {
         var received = delivery.Events[0];
-        if (_to.IsPulled) return await OfferAsync(received, cancellationToken).ConfigureAwait(false);
+        if (_to.IsPulled) return await OfferAsync(received, delivery.Epoch, cancellationToken).ConfigureAwait(false);
 
         var hops = delivery.Kind == DeliveryKind.OperatorRetry ? 0 : received.Hops;
         if (hops >= HopsMax)
@@ -101,9 +101,9 @@ internal sealed class GrainDelivery(string subscription, SubscriptionConfigurati
         return new DeliveryOutcome.Handled();
     }
 
-    private async Task<DeliveryOutcome> OfferAsync(FeedEvent received, CancellationToken cancellationToken)
+    private async Task<DeliveryOutcome> OfferAsync(FeedEvent received, long? epoch, CancellationToken cancellationToken)
     {
-        var offer = new OfferEvent(received, _to.Timeout) { Configuration = configuration, Delivery = Guid.NewGuid() };
+        var offer = new OfferEvent(received, _to.Timeout) { Configuration = configuration, Delivery = Guid.NewGuid(), Epoch = epoch };
         OfferReply reply;
         do
         {
