@@ -11,6 +11,9 @@ namespace Actors.Storage.Postgres;
 /// <param name="logger">Logs waiting, and risks that are accepted.</param>
 internal sealed partial class PostgresStart(NpgsqlDataSource source, PostgresStartRules rules, TimeProvider time, ILogger logger)
 {
+    private const string IdleInTransactionTimeout = "25P03";
+    private const int StallsMax = 3;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     private bool _wasChecked;
@@ -28,6 +31,7 @@ internal sealed partial class PostgresStart(NpgsqlDataSource source, PostgresSta
     internal async Task RunAsync(Func<NpgsqlConnection, CancellationToken, Task> migrate, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
+        var stalls = 0;
         for (var attempt = 0; ; attempt++)
         {
             try
@@ -39,6 +43,11 @@ internal sealed partial class PostgresStart(NpgsqlDataSource source, PostgresSta
                     await migrate(connection, cancellationToken).ConfigureAwait(false);
                     return;
                 }
+            }
+            catch (PostgresException exception) when (exception.SqlState == IdleInTransactionTimeout && ++stalls <= StallsMax)
+            {
+                // The server is there, so the timeout of the start does not apply. The stall may have been longer than that.
+                LogStalled(logger, Place);
             }
             catch (NpgsqlException exception)
             {
@@ -76,6 +85,11 @@ internal sealed partial class PostgresStart(NpgsqlDataSource source, PostgresSta
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Place} cannot be reached yet: {Fault} Waiting for up to {Timeout}.")]
     private static partial void LogWaiting(ILogger logger, string place, TimeSpan timeout, string fault);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Place} has rolled back a transaction of the start, because this process was stalled for seconds. Trying again.")]
+    private static partial void LogStalled(ILogger logger, string place);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Place} {Risk}. It is used anyway because {Section}:AllowUnsafe is set.")]
     private static partial void LogUnsafe(ILogger logger, string place, string risk, string section);

@@ -30,6 +30,25 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
     }
 
     [Fact]
+    public async Task A_start_is_repeated_if_the_server_ends_its_idle_transaction()
+    {
+        var empty = await postgres.CreateDatabaseAsync(Cancel);
+        await OpenStore.SqlAsync(empty, """
+            create sequence public.attempts;
+            create function public.end_first() returns event_trigger language plpgsql as $$
+            begin
+                if nextval('public.attempts') = 1 then raise exception 'idle-in-transaction timeout' using errcode = '25P03'; end if;
+            end $$;
+            create event trigger end_first on ddl_command_start execute function public.end_first();
+            """);
+        await using var database = On(empty);
+
+        await database.MigrateAsync(SlotRange.All, Cancel);
+
+        Assert.Equal([WriteResult.Committed], await database.CommitAsync([Insert(Key("k"))]));
+    }
+
+    [Fact]
     public async Task A_database_of_a_newer_program_or_of_other_slots_or_none_is_refused()
     {
         await using var other = On(_connectionString);
@@ -216,7 +235,7 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
         };
         await using var one = new PostgresDatabase(options);
         await using var two = new PostgresDatabase(options);
-        await Task.WhenAll(ChurnAsync(one, "one"), ChurnAsync(two, "two")).WaitAsync(TimeSpan.FromSeconds(15), Cancel);
+        await Task.WhenAll(ChurnAsync(one, "one"), ChurnAsync(two, "two")).WaitAsync(Eventually.DefaultTimeout, Cancel);
 
         static async Task ChurnAsync(PostgresDatabase database, string name)
         {
@@ -245,7 +264,7 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
 
         await Eventually.HoldsAsync(
             async () => (await database.CommitAsync([Update(Key("a"), 1)]))[0] == WriteResult.Committed,
-            timeout: TimeSpan.FromSeconds(10));
+            timeout: Eventually.DefaultTimeout);
         Assert.Equal([WriteResult.Committed], await database.CommitAsync([Insert(Key("b"))]));
         await Assert.ThrowsAnyAsync<Exception>(async () => await half.DisposeAsync());
     }
