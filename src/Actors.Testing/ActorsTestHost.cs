@@ -11,6 +11,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
+using Orleans.Statistics;
 
 namespace Actors.Testing;
 
@@ -57,6 +58,9 @@ public sealed class ActorsTestHost : IAsyncDisposable
     /// <summary>The node's services.</summary>
     public IServiceProvider Services => _node?.Services ?? throw new ObjectDisposedException(nameof(ActorsTestHost));
 
+    /// <summary>Settings for all hosts of a process, which the suites of Actors itself set before their first test.</summary>
+    internal static Dictionary<string, string?> SuiteSettings { get; } = [];
+
     /// <summary>Starts a node.</summary>
     /// <param name="actors">Adds your entity types and saga definitions, and can choose a store. Default: the built-in types, in memory.</param>
     /// <param name="silo">
@@ -73,7 +77,8 @@ public sealed class ActorsTestHost : IAsyncDisposable
         }
         catch
         {
-            await host.DisposeAsync().ConfigureAwait(false);
+            // A silo that has not started refuses to stop, which must not hide why it has not started.
+            await host.DisposeAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
@@ -160,6 +165,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
             ["Actors:Sweeping:Period"] = "00:00:00.1",
             ["Actors:Sweeping:Sweepers"] = "1",
         });
+        builder.Configuration.AddInMemoryCollection(SuiteSettings);
         builder.Logging.ClearProviders();
         builder.Services.AddSingleton<TimeProvider>(_clock);
         builder.Services.AddSingleton(CreateClient);
@@ -198,6 +204,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
         // Orleans otherwise forgets reminders until ten minutes before they are due, and skips those that a move of the clock has passed.
         silo.Configure<ReminderOptions>(reminders => reminders.ReminderLoadingWindow = TimeSpan.FromDays(36500));
         KeepOrleansOnTime(silo.Services);
+        silo.Services.AddSingleton<IEnvironmentStatisticsProvider, NoEnvironmentStatistics>();
         _silo?.Invoke(silo);
         _store.AddTo(silo.Services, _lost.Next);
     }
@@ -227,8 +234,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
         Http.Dispose();
         if (_node is not { } node) return;
         _node = null;
-        await node.StopAsync(cancellationToken).ConfigureAwait(false);
-        await node.DisposeAsync().ConfigureAwait(false);
+        await using (node.ConfigureAwait(false)) await node.StopAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<string?> FindDueAsync(DateTimeOffset now)

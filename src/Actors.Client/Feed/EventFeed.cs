@@ -13,8 +13,11 @@ public sealed class EventFeed(GrainCalls calls)
     public Task<FeedBatch> ReadAsync(ReadFeed request, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(request);
+
+        // The grain ends its wait within 5 s anyway. Orleans would give a cancellation to any of the feed's workers, and one that does not
+        // have the call looks for it for 3 s, in which its silo cannot stop.
         return calls.ReadAsync(
-            attempt => calls.Grain<IFeedGrain>(GrainTypes.Feed, "0").ReadAsync(request, attempt), cancellationToken, request.Wait);
+            _ => calls.Grain<IFeedGrain>(GrainTypes.Feed, "0").ReadAsync(request, CancellationToken.None), cancellationToken, request.Wait);
     }
 
     /// <summary>Returns the events as they are committed, until cancelled.</summary>

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
 using Microsoft.Extensions.Options;
@@ -9,7 +10,7 @@ namespace Actors.Cluster;
 
 [StatelessWorker, GrainType(GrainTypes.Cluster)]
 internal sealed class ClusterGrain(IClusterMembershipService membership, IRecordStore store, IOptions<ClusterOptions> options, ISiloMetadataCache metadata)
-    : Grain, IClusterGrain
+    : WorkerGrain, IClusterGrain
 {
     public async Task<ClusterDescription> DescribeAsync(CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
 using Orleans.Concurrency;
@@ -6,7 +7,7 @@ namespace Actors.Cluster;
 
 /// <summary>Callers that arrive together share one description, because a database that is down delays it for seconds.</summary>
 [Reentrant, StatelessWorker(1), GrainType(GrainTypes.Store)]
-internal sealed class StoreGrain(IRecordStore store, StoreChanges changes, TimeProvider time) : Grain, IStoreGrain
+internal sealed class StoreGrain(IRecordStore store, StoreChanges changes, TimeProvider time) : WorkerGrain, IStoreGrain
 {
     private SharedReading<StoreStatus>? _status;
 

@@ -1,4 +1,5 @@
 using Actors.Entities.Queries;
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Upgrades;
@@ -8,7 +9,7 @@ namespace Actors.Entities;
 
 /// <summary>Lists and counts entities. Runs on the silo that receives the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.EntityIndex)]
-internal sealed class EntityIndexGrain(IRecordStore store, EntityRegistry registry, IndexCatalog indexes) : Grain, IEntityIndexGrain
+internal sealed class EntityIndexGrain(IRecordStore store, EntityRegistry registry, IndexCatalog indexes) : WorkerGrain, IEntityIndexGrain
 {
     public async Task<Page<EntityDescription>> ListAsync(ListEntities request, CancellationToken cancellationToken)
     {

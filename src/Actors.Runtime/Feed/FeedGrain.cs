@@ -7,7 +7,7 @@ namespace Actors.Feed;
 
 /// <summary>Reads events on the silo that received the call.</summary>
 [StatelessWorker(maxLocalWorkers: 64), Reentrant, GrainType(GrainTypes.Feed)]
-internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEnding ending, MemoryGuard memory) : Grain, IFeedGrain
+internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEnding ending, MemoryGuard memory) : WorkerGrain, IFeedGrain
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Actors.Cluster;
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
 using Orleans.Concurrency;
@@ -9,7 +10,7 @@ namespace Actors.Locks;
 
 /// <summary>Lists locks from the store. The queues are not stored, so every silo is asked for those of its locks.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.LockIndex)]
-internal sealed class LockIndexGrain(IRecordStore store, SiloCalls<ILockQueueService> silos) : Grain, ILockIndexGrain
+internal sealed class LockIndexGrain(IRecordStore store, SiloCalls<ILockQueueService> silos) : WorkerGrain, ILockIndexGrain
 {
     // The cursor of a page by wait is that of a listing whose kinds end with the time.
     private const string ByWait = $"{GrainTypes.Lock}/";

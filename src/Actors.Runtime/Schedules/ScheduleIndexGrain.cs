@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Upgrades;
@@ -7,7 +8,7 @@ namespace Actors.Schedules;
 
 /// <summary>Lists schedules from committed state, on the silo that received the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.ScheduleIndex)]
-internal sealed class ScheduleIndexGrain(IRecordStore store) : Grain, IScheduleIndexGrain
+internal sealed class ScheduleIndexGrain(IRecordStore store) : WorkerGrain, IScheduleIndexGrain
 {
     public Task<Page<ScheduleDescription>> ListAsync(ListSchedules request, CancellationToken cancellationToken)
     {

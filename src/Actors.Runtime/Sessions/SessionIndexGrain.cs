@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Upgrades;
@@ -7,7 +8,7 @@ namespace Actors.Sessions;
 
 /// <summary>Lists open sessions from committed state, on the silo that received the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.SessionIndex)]
-internal sealed class SessionIndexGrain(IRecordStore store) : Grain, ISessionIndexGrain
+internal sealed class SessionIndexGrain(IRecordStore store) : WorkerGrain, ISessionIndexGrain
 {
     public async Task<Page<SessionDescription>> ListAsync(ListSessions request, CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
 using Orleans.Concurrency;
@@ -7,7 +8,7 @@ namespace Actors.Entities.Queries;
 /// <summary>Answers queries from the indexes. Runs on the silo that receives the call.</summary>
 [StatelessWorker, Reentrant, GrainType(IEntityQueryGrain.TypeName)]
 internal sealed class EntityQueryGrain(IRecordStore store, EntityRegistry registry, IndexCatalog catalog, TimeProvider time)
-    : Grain, IEntityQueryGrain
+    : WorkerGrain, IEntityQueryGrain
 {
     public Task<QueryReply> QueryAsync(QueryEntities request, CancellationToken cancellationToken)
         => AnswerAsync(request, request.Limit, async (type, plan) =>

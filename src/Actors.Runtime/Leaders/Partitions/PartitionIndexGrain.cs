@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Upgrades;
@@ -7,7 +8,7 @@ namespace Actors.Leaders.Partitions;
 
 /// <summary>Lists partition groups from committed state, on the silo that received the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.PartitionGroupIndex)]
-internal sealed class PartitionIndexGrain(IRecordStore store) : Grain, IPartitionIndexGrain
+internal sealed class PartitionIndexGrain(IRecordStore store) : WorkerGrain, IPartitionIndexGrain
 {
     public async Task<Page<GroupDescription>> ListAsync(ListGroups request, CancellationToken cancellationToken)
     {
