@@ -5,7 +5,7 @@ using Xunit.v3;
 
 namespace Actors;
 
-/// <summary>The test needs more than the SDK, or starts processes. Plain <c>dotnet test</c> leaves it out.</summary>
+/// <summary>The test needs more than the SDK, processes, or many seconds of a processor. Plain <c>dotnet test</c> leaves it out.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 internal sealed class SecondTierAttribute : Attribute, ITraitAttribute
 {

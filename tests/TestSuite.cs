@@ -7,10 +7,23 @@ namespace Actors;
 /// <summary>The entry point of the projects that <c>dotnet test</c> runs.</summary>
 internal static class TestSuite
 {
-    internal static Task<int> RunAsync(string[] arguments)
+    private const string Threads = "--max-threads";
+
+    /// <param name="arguments">The command line.</param>
+    /// <param name="firstTierThreads">
+    /// How many tests of the first tier run at once. They mostly wait. testconfig.json has the number for the others, each of which can keep
+    /// several cores busy.
+    /// </param>
+    internal static Task<int> RunAsync(string[] arguments, string firstTierThreads = "1x")
     {
+        ShortLivedProcesses.OptimizeOnlyHotCode();
+        HeapBallast.Add();
+        SuiteHosts.Configure();
         if (arguments.Any(argument => argument is "-automated" or "@@")) return ConsoleRunner.Run(arguments);
 
-        return TestPlatformTestFramework.RunAsync(Tier.Select(arguments), SelfRegisteredExtensions.AddSelfRegisteredExtensions);
+        arguments = Tier.Select(arguments);
+        var namesThreads = arguments.Any(argument => argument.StartsWith(Threads, StringComparison.Ordinal));
+        if (Tier.IsFirst && !namesThreads) arguments = [.. arguments, Threads, firstTierThreads];
+        return TestPlatformTestFramework.RunAsync(arguments, SelfRegisteredExtensions.AddSelfRegisteredExtensions);
     }
 }

@@ -22,7 +22,7 @@ internal sealed record BenchOptions
           --lean-peer     gives AdoNet System.Text.Json and a sparse table too, which it does not ship with
           --peer-scripts <folder>  sets AdoNet up as its users do, with the scripts in src/AdoNet of a clone of dotnet/orleans
                           (default: leaner ones of ours)
-          --node          starts the built silo instead, five times
+          --node          starts the built silo instead, five times, and then test hosts beside Orleans' test cluster
           --cluster       one silo against three instead, over Redis and PostgreSQL; needs redis-server too
           --steady <n>    three silos under full load for n minutes, 1 to 600, instead; needs redis-server too
         """;

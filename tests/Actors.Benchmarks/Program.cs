@@ -73,6 +73,7 @@ static async Task RunNodesAsync(CancellationToken cancellationToken)
 
     Console.WriteLine();
     Console.WriteLine(Tables.Of(results));
+    await HostStarts.RunAsync(cancellationToken);
 }
 
 static async Task RunLinesAsync(BenchOptions options, CancellationToken cancellationToken)

@@ -1,7 +1,10 @@
 using Actors.Faults;
 using Actors.Faults.Histories;
 using Actors.Faults.Robustness;
+using Actors.Tests.Support;
 using Xunit.MicrosoftTestingPlatform;
+
+ShortLivedProcesses.OptimizeOnlyHotCode();
 
 // The suite's own program, so that a test can start it once more as a client to kill or to freeze.
 return args switch

@@ -5,6 +5,9 @@ namespace Actors.Tests.Support;
 /// <summary>A PostgreSQL of our own on a free loopback port, durable as in production. Its superuser "postgres" needs no password.</summary>
 public sealed class PostgresServer : ServerProcess
 {
+    /// <summary>Ends the address of a connection of a test's own. Npgsql's limits of 15 s and 30 s are too short for a busy machine.</summary>
+    public const string Patient = ";Pooling=false;Timeout=120;Command Timeout=120";
+
     private readonly string _programs;
 
     private PostgresServer(string programs, ServerPlace place) : base("postgres", place) => _programs = programs;
@@ -44,7 +47,7 @@ public sealed class PostgresServer : ServerProcess
     /// <summary>Executes a statement as the superuser.</summary>
     public async Task ExecuteAsync(string sql, CancellationToken cancellationToken)
     {
-        await using var connection = new NpgsqlConnection(ConnectionString + ";Pooling=false");
+        await using var connection = new NpgsqlConnection(ConnectionString + Patient);
         await connection.OpenAsync(cancellationToken);
         await using var command = new NpgsqlCommand(sql, connection);
         await command.ExecuteNonQueryAsync(cancellationToken);
@@ -53,7 +56,7 @@ public sealed class PostgresServer : ServerProcess
     /// <summary>The first column of the first row in a database, as text.</summary>
     public async Task<string> ScalarAsync(string database, string sql, CancellationToken cancellationToken)
     {
-        await using var connection = new NpgsqlConnection(For(database) + ";Pooling=false");
+        await using var connection = new NpgsqlConnection(For(database) + Patient);
         await connection.OpenAsync(cancellationToken);
         await using var command = new NpgsqlCommand(sql, connection);
         return $"{await command.ExecuteScalarAsync(cancellationToken)}";

@@ -7,14 +7,20 @@ public static class Repository
 
     public static string Root { get; } = Find();
 
-    public static IEnumerable<string> Files(string pattern) => Directory.EnumerateFiles(Root, pattern, SearchOption.AllDirectories)
-        .Where(path => !NotOurs.Any(folder => InFolder(path, folder)));
+    public static IEnumerable<string> Files(string pattern) => FilesIn(Root, pattern);
 
     public static bool Under(string path, string folder) => Relative(path).StartsWith(folder + "/", StringComparison.Ordinal);
 
     public static bool InFolder(string path, string folder) => Relative(path).Split('/').SkipLast(1).Contains(folder);
 
     public static string Relative(string path) => Path.GetRelativePath(Root, path).Replace('\\', '/');
+
+    // What is left out has many times the files of the rest, so it is not entered.
+    private static IEnumerable<string> FilesIn(string folder, string pattern)
+    {
+        var ours = Directory.EnumerateDirectories(folder).Where(child => !NotOurs.Contains(Path.GetFileName(child)));
+        return Directory.EnumerateFiles(folder, pattern).Concat(ours.SelectMany(child => FilesIn(child, pattern)));
+    }
 
     private static string Find()
     {

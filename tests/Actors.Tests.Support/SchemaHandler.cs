@@ -7,7 +7,7 @@ using Json.Schema;
 namespace Actors.Tests.Support;
 
 /// <summary>Fails a request whose response is not as the node's own OpenAPI document says.</summary>
-public sealed class SchemaHandler : DelegatingHandler
+public sealed partial class SchemaHandler : DelegatingHandler
 {
     private readonly ConcurrentDictionary<(JsonNode Operation, int Status), JsonSchema?> _schemas = new();
     private readonly SemaphoreSlim _reading = new(1);
@@ -56,17 +56,37 @@ public sealed class SchemaHandler : DelegatingHandler
 
     /// <summary>The operation whose path fits with the fewest parameters.</summary>
     private static JsonNode? Find(JsonNode document, HttpRequestMessage request) => document["paths"]!.AsObject()
-        .Where(path => Regex.IsMatch(request.RequestUri!.AbsolutePath, $"^{Regex.Replace(path.Key, "{[a-zA-Z]+}", "[^/]+")}$"))
+        .Where(path => Fits(path.Key.Split('/'), request.RequestUri!.AbsolutePath.Split('/')))
         .OrderBy(path => path.Key.Count(character => character == '{'))
         .Select(path => path.Value![request.Method.Method.ToLowerInvariant()])
         .FirstOrDefault(operation => operation is not null);
+
+    private static bool Fits(string[] template, string[] segments)
+        => template.Length == segments.Length && template.Zip(segments).All(pair => Fits(pair.First, pair.Second));
+
+    private static bool Fits(string template, string segment) => template.StartsWith('{') ? segment.Length > 0 : template == segment;
 
     private static JsonSchema? Schema(JsonNode document, JsonNode operation, int status)
     {
         var response = operation["responses"]![$"{status}"]
             ?? throw new InvalidOperationException($"The OpenAPI document has no status {status} for {operation["operationId"]}.");
         if (response["content"]?.AsObject().First().Value!["schema"] is not { } schema) return null;
-        var whole = new JsonObject { ["allOf"] = new JsonArray(schema.DeepClone()), ["$defs"] = document["components"]!["schemas"]!.DeepClone() };
+        var definitions = new JsonObject();
+        AddReferenced(schema);
+        var whole = new JsonObject { ["allOf"] = new JsonArray(schema.DeepClone()), ["$defs"] = definitions };
         return JsonSchema.FromText(whole.ToJsonString().Replace("#/components/schemas/", "#/$defs/", StringComparison.Ordinal));
+
+        // All schemas of the document would take longer to compile than most tests to run.
+        void AddReferenced(JsonNode part)
+        {
+            foreach (var name in Reference().Matches(part.ToJsonString()).Select(reference => reference.Groups[1].Value))
+            {
+                var definition = document["components"]!["schemas"]![name]!;
+                if (definitions.TryAdd(name, definition.DeepClone())) AddReferenced(definition);
+            }
+        }
     }
+
+    [GeneratedRegex("#/components/schemas/([^/\"]+)")]
+    private static partial Regex Reference();
 }

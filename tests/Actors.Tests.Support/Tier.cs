@@ -11,7 +11,8 @@ public static class Tier
 
     private const string Excluding = "--filter-not-trait";
 
-    private static bool IsFirst { get; set; }
+    /// <summary>Whether this process runs only the first tier.</summary>
+    public static bool IsFirst { get; private set; }
 
     /// <summary>Adds the filter of the first tier to the arguments of a suite, unless they select tests themselves.</summary>
     public static string[] Select(string[] arguments)

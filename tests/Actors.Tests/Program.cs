@@ -4,4 +4,4 @@ using Actors.Tests.Storage;
 // The suite's own program, so that a test can start it once more as a process to kill.
 if (args is [CrashWriter.Argument, var path]) return await CrashWriter.RunAsync(path);
 if (args is [LockTaker.Argument, ..]) return await LockTaker.RunAsync(args[1..]);
-return await Actors.TestSuite.RunAsync(args);
+return await Actors.TestSuite.RunAsync(args, firstTierThreads: "4x");

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { chromium } from 'playwright-core';
 
 export const [url, executablePath = '/usr/bin/chromium', output = 'out', guardedUrl, ownerToken] = process.argv.slice(2);
-export const browser = await chromium.launch({ executablePath });
+export const browser = await chromium.launch({ executablePath, args: ['--disable-gpu'] });
 const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'Europe/Zurich', permissions: ['clipboard-read', 'clipboard-write'] });
-context.setDefaultTimeout(20_000);
+context.setDefaultTimeout(60_000);
 
 /** Calls the API. */
 export async function call(method, path, body = undefined, headers = {}) {

@@ -80,7 +80,7 @@ test('A silo is killed while somebody looks', async t => {
   const silos = page.getByRole('table').first().locator('tbody tr');
   await silos.nth(2).waitFor();
   await fetch(`${url}/test/kill-silo`, { method: 'POST' });
-  await silos.nth(2).waitFor({ state: 'detached', timeout: 30_000 });
+  await silos.nth(2).waitFor({ state: 'detached' });
   assert.equal(await silos.count(), 2);
   for (const [address, text] of [['/', 'need attention'], ['/locks', 'deploy:checkout'], ['/sagas?status=stuck', 'book-carrier']]) {
     await go(page, address);

@@ -8,9 +8,8 @@ using Shop;
 
 namespace Actors.Cluster.Tests.Cli;
 
-/// <summary>One node with the shop for all tests of the <c>actors</c> command.</summary>
-[CollectionDefinition(nameof(CliServer))]
-public sealed class CliServer : ICollectionFixture<CliServer>, IAsyncLifetime
+/// <summary>One node with the shop for a class of tests of the <c>actors</c> command.</summary>
+public sealed class CliServer : IAsyncLifetime
 {
     private ActorsTestHost? _host;
 
@@ -24,7 +23,8 @@ public sealed class CliServer : ICollectionFixture<CliServer>, IAsyncLifetime
     /// <summary>Waits for a lock as another owner, and returns when it was acquired.</summary>
     internal async Task<DateTimeOffset> AcquireAsync(string name)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"/v1/locks/{name}/leases") { Content = JsonContent.Create(new { owner = "next" }) };
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"/v1/locks/{name}/leases");
+        request.Content = JsonContent.Create(new { owner = "next", ttlSeconds = 3600 });
         request.Headers.Add("Prefer", "wait=60");
         using var response = await Http.SendAsync(request, TestContext.Current.CancellationToken);
         response.EnsureSuccessStatusCode();

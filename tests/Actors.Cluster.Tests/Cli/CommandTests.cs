@@ -9,9 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Cluster.Tests.Cli;
 
 /// <summary>What people and scripts do with the <c>actors</c> command, against a real node.</summary>
-[Collection(nameof(CliServer))]
 [SecondTier]
-public sealed class CommandTests(CliServer server) : IDisposable
+public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<CliServer>
 {
     // A name that means something to shells, to markup and to terminals.
     private const string Odd = "it's $(touch pwned) `id` \"[red]\" ; é😀漢\u202e";

@@ -1,9 +1,8 @@
 namespace Actors.Cluster.Tests.Cli;
 
 /// <summary><c>run</c> in an interactive shell on a terminal: its keys and its job control.</summary>
-[Collection(nameof(CliServer))]
 [SecondTier]
-public sealed class RunInTerminalTests(CliServer server) : RunTestBase("bash", "script")
+public sealed class RunInTerminalTests(CliServer server) : RunTestBase("bash", "script"), IClassFixture<CliServer>
 {
     private const string Interrupt = "\u0003";
     private const string Suspend = "\u001a";

@@ -4,9 +4,8 @@ using Actors.Tests.Support;
 namespace Actors.Cluster.Tests.Cli;
 
 /// <summary>The promise of <c>run</c>: nothing that the command has started is working when somebody else holds the lock.</summary>
-[Collection(nameof(CliServer))]
 [SecondTier]
-public sealed class RunSafetyTests(CliServer server) : RunTestBase("bash", "setsid"), IDisposable
+public sealed class RunSafetyTests(CliServer server) : RunTestBase("bash", "setsid", "nice"), IDisposable, IClassFixture<CliServer>
 {
     // Five processes that write down when they worked: a shell that ignores SIGTERM, its child, one in a session of its own, one that has lost
     // its parent besides, and one that starts another every moment.
@@ -107,7 +106,10 @@ public sealed class RunSafetyTests(CliServer server) : RunTestBase("bash", "sets
 
     private async Task<ActorsProcess> StartAsync(string name, Uri url)
     {
-        var run = ActorsProcess.Start("env", [$"WORK={_work}", "dotnet", ActorsProcess.Program, "lock", "run", "--ttl", "6s", "--grace", "1s", name, "--", "bash", "-c", Crew], url);
+        // The guards can only keep a deadline if they get a processor. From 10 s on, a TTL gives them their whole margin.
+        string[] priority = Environment.IsPrivilegedProcess ? ["nice", "-n", "-15"] : [];
+        string[] command = ["dotnet", ActorsProcess.Program, "lock", "run", "--ttl", "10s", "--grace", "1s", name, "--", "bash", "-c", Crew];
+        var run = ActorsProcess.Start("env", [$"WORK={_work}", .. priority, .. command], url);
         foreach (var worker in new[] { "child", "session", "orphan", "hop", "shell" })
         {
             await Eventually.HoldsAsync(async () => (await File.ReadAllTextAsync(_work)).Contains(worker, StringComparison.Ordinal));

@@ -3,9 +3,8 @@ using Actors.Tests.Support;
 namespace Actors.Cluster.Tests.Cli;
 
 /// <summary><c>actors lock run</c> and <c>actors role run</c> to scripts: streams, signals and exit codes.</summary>
-[Collection(nameof(CliServer))]
 [SecondTier]
-public sealed class RunTests(CliServer server) : RunTestBase("bash")
+public sealed class RunTests(CliServer server) : RunTestBase("bash"), IClassFixture<CliServer>
 {
     [Fact]
     public async Task The_command_has_its_own_streams_variables_and_exit_code()
@@ -34,15 +33,15 @@ public sealed class RunTests(CliServer server) : RunTestBase("bash")
     }
 
     [Theory]
-    [InlineData("0")]
-    [InlineData("1s")]
-    public async Task A_lock_that_is_not_free_in_time_is_told_with_its_holder(string wait)
+    [InlineData("0", "next holds the lock 'busy-0'")]
+    [InlineData("1s", "The lock 'busy-1s' was not acquired within 1 s")]
+    public async Task A_lock_that_is_not_free_in_time_is_told(string wait, string told)
     {
         var name = $"busy-{wait}";
         await server.AcquireAsync(name);
         var result = await ActorsProcess.RunAsync(server.Url, "lock", "run", "--wait", wait, name, "--", "echo", "never");
         Assert.Equal((124, ""), (result.Code, result.Output));
-        Assert.Contains($"next holds the lock '{name}'", result.Errors, StringComparison.Ordinal);
+        Assert.Contains(told, result.Errors, StringComparison.Ordinal);
         Assert.Equal(0, (await server.GetAsync($"/v1/locks/{name}"))["waiting"]!.GetValue<int>());
     }
 
@@ -80,6 +79,7 @@ public sealed class RunTests(CliServer server) : RunTestBase("bash")
         await server.AcquireAsync("interrupted");
         using var run = ActorsProcess.Start(server.Url, "lock", "run", "interrupted", "--", "echo", "never");
         await Eventually.HoldsAsync(async () => (await server.GetAsync("/v1/locks/interrupted"))["waiting"]!.GetValue<int>() == 1);
+        await Eventually.HoldsAsync(() => run.Errors.Contains("next holds the lock 'interrupted'", StringComparison.Ordinal));
         run.Signal("TERM");
         Assert.Equal((143, ""), (await run.EndAsync(), run.Output));
         Assert.Equal(0, (await server.GetAsync("/v1/locks/interrupted"))["waiting"]!.GetValue<int>());

@@ -5,6 +5,7 @@ using Actors.Tests.Support;
 namespace Actors.Cluster.Tests.Silos;
 
 /// <summary>The queues of locks are in the memory of different silos.</summary>
+[SecondTier]
 public sealed class ContendedLockTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

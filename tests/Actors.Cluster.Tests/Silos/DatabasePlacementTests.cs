@@ -12,6 +12,7 @@ using Shop;
 namespace Actors.Cluster.Tests.Silos;
 
 /// <summary>With <c>PlaceByDatabase</c>, each silo gets an equal share of the records, from few databases.</summary>
+[SecondTier]
 public sealed class DatabasePlacementTests
 {
     private const string Counter = "entity/counter";

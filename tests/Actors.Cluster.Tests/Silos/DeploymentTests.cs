@@ -12,6 +12,7 @@ namespace Actors.Cluster.Tests.Silos;
 /// A rolling deployment between two builds whose commands and states differ by a member: for a while silos of both are one cluster, and
 /// the newer ones send commands that the older ones do not know yet.
 /// </summary>
+[SecondTier]
 public sealed class DeploymentTests
 {
     private const int Count = 10;
@@ -52,7 +53,7 @@ public sealed class DeploymentTests
         await cluster.StopAsync(old);
         for (var i = 0; i < Count; i++)
         {
-            var ended = await cluster.Client.Sagas.Get("filling", $"f-{i}").WaitAsync(TimeSpan.FromSeconds(30), Cancel);
+            var ended = await cluster.Client.Sagas.Get("filling", $"f-{i}").WaitAsync(Eventually.DefaultTimeout, Cancel);
             Assert.True(ended.Status == SagaStatus.Completed, $"{ended}");
             Assert.Equal(3, (int)JsonNode.Parse((await cluster.Client.Entities.DescribeAsync("jar", $"j-{i}", Cancel))!.State)!["amount"]!);
         }

@@ -1,5 +1,6 @@
 using Actors.Entities;
 using Actors.Records;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
 using Shop;
@@ -7,6 +8,7 @@ using Shop;
 namespace Actors.Cluster.Tests.Silos;
 
 /// <summary>The grains of every pillar spread over the silos, and are where they are called.</summary>
+[SecondTier]
 public sealed class PlacementTests
 {
     private const int PerPillar = 300;
@@ -56,7 +58,7 @@ public sealed class PlacementTests
         await EachAsync(1000, (i, token) => DescribeAsync(cluster.GrainsOf(early[i % 2]), $"early-{i}", token));
         var late = await cluster.AddAsync();
         using var soon = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        soon.CancelAfter(TimeSpan.FromSeconds(30));
+        soon.CancelAfter(Eventually.DefaultTimeout);
         for (var noticed = 0; noticed < 2;)
         {
             await Task.Delay(500, soon.Token);

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors.Cluster.Tests.Silos;
 
 /// <summary>Orleans divides the reminders of users' own grains among the silos, which read them from the record store.</summary>
+[SecondTier]
 public sealed class ReminderTests
 {
     [Fact]

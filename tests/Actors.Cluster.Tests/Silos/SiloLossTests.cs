@@ -11,6 +11,7 @@ public sealed class SiloLossTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task Nobody_has_to_repeat_anything_when_a_silo_is_stopped()
     {
         await using var cluster = await SiloCluster.StartAsync(3);

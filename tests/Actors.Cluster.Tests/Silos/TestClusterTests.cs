@@ -10,6 +10,7 @@ public sealed class TestClusterTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task Clusters_that_run_at_the_same_time_have_their_own_types_and_state_and_lose_nothing_with_a_silo()
     {
         await using var shop = await StartAsync(actors => actors.AddEntity<Stock>());

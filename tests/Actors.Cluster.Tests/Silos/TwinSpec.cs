@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Actors.Entities;
 using Actors.Leaders;
 using Actors.Locks;
+using Actors.Tests.Support;
 using Shop;
 
 namespace Actors.Cluster.Tests.Silos;
@@ -128,7 +129,7 @@ public abstract class TwinSpec(Twins twins)
         Assert.Equal(ActorsErrorCode.NotFound, (await Assert.ThrowsAsync<ActorsException>(() => saga.DescribeAsync(Cancel))).Code);
         var input = ActorsJson.Write(new PlaceOrderInput("known", "plum", 1, 10, "4000-0001"));
         await one.Sagas.StartAsync("place-order", "known", input, cancellationToken: Cancel);
-        await one.Sagas.Get("place-order", "known").WaitAsync(TimeSpan.FromSeconds(30), Cancel);
+        await one.Sagas.Get("place-order", "known").WaitAsync(Eventually.DefaultTimeout, Cancel);
         Assert.Equal(ActorsErrorCode.SagaNotCancellable, (await Assert.ThrowsAsync<ActorsException>(() => saga.CancelAsync("late", Cancel))).Code);
     }
 

@@ -3,6 +3,7 @@ using Actors.Storage.Memory;
 
 namespace Actors.Cluster.Tests.Silos;
 
+[SecondTier]
 public sealed class TwinSpecInMemory(TwinSpecInMemory.Fixture twins) : TwinSpec(twins), IClassFixture<TwinSpecInMemory.Fixture>
 {
     public sealed class Fixture : Twins

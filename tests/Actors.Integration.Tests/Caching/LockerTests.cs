@@ -108,6 +108,7 @@ public sealed class LockerTests : IAsyncLifetime
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_factory_that_hangs_blocks_the_others_only_for_the_longest_hold()
     {
         await ComputeAsync(NewCache(maxHold: TimeSpan.FromSeconds(3)));

@@ -10,6 +10,7 @@ using Microsoft.FeatureManagement;
 
 namespace Actors.Integration.Tests.Configuration;
 
+[SecondTier]
 public sealed class LiveSettingsExamples(SettingsNode node) : IClassFixture<SettingsNode>
 {
     [Fact]

@@ -52,6 +52,7 @@ public sealed class LiveSettingsTests(SettingsNode node) : IClassFixture<Setting
     }
 
     [Fact]
+    [SecondTier]
     public async Task Each_invalid_document_is_logged_once_without_its_values_and_the_last_good_settings_stay()
     {
         (string? Json, string Reason)[] faults =

@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.Builder;
 namespace Actors.Manual.Tests.Entities;
 
 /// <summary>The examples of docs/entities.md.</summary>
+[SecondTier]
 public sealed class EntityTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Shop;
 namespace Actors.Manual.Tests.Entities;
 
 /// <summary>The examples of docs/erasure.md.</summary>
+[SecondTier]
 public sealed class ErasureTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Actors.Testing;
 namespace Actors.Manual.Tests.Entities;
 
 /// <summary>The examples of docs/queries.md.</summary>
+[SecondTier]
 public sealed class QueryTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Actors.Testing;
 namespace Actors.Manual.Tests.Entities;
 
 /// <summary>The examples of docs/reads.md.</summary>
+[SecondTier]
 public sealed class ReadTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Actors.Tests.Support;
 namespace Actors.Manual.Tests.Events;
 
 /// <summary>The examples of docs/events.md.</summary>
+[SecondTier]
 public sealed class FeedTests
 {
     [Fact]

@@ -11,6 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors.Manual.Tests.Events;
 
 /// <summary>The examples of docs/subscriptions.md.</summary>
+[SecondTier]
 public sealed class SubscriptionTests
 {
     [Fact]

@@ -12,6 +12,7 @@ public sealed class VisitCounter : ISubscriber
         => context.SendWithoutReplyAsync(context.Event.Key, new Counter.Add(1), cancellationToken);
 }
 
+[SecondTier]
 public sealed class VisitCounterTests
 {
     [Fact]

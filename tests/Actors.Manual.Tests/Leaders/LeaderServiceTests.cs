@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors.Manual.Tests.Leaders;
 
 /// <summary>The leader service of docs/leaders.md, and the ways in which its term ends.</summary>
+[SecondTier]
 public sealed class LeaderServiceTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Actors.Tests.Support;
 namespace Actors.Manual.Tests.Leaders;
 
 /// <summary>The examples of docs/leaders.md that call <see cref="LeaderClient"/>.</summary>
+[SecondTier]
 public sealed class LeaderTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Actors.Tests.Support;
 namespace Actors.Manual.Tests.Leaders;
 
 /// <summary>The examples of "Partitions" in docs/leaders.md.</summary>
+[SecondTier]
 public sealed class PartitionTests
 {
     private readonly ConcurrentDictionary<int, long> _working = [];
@@ -49,7 +50,7 @@ public sealed class PartitionTests
     }
 
     private static Task<ActorsTestHost> StartAsync()
-        => ActorsTestHost.StartAsync(silo: silo => silo.Configuration["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00");
+        => ActorsTestHost.StartAsync();
 
     private async Task ProcessAsync(int partition, long term, CancellationToken stopping)
     {

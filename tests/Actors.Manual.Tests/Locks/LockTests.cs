@@ -8,6 +8,7 @@ using Actors.Tests.Support;
 namespace Actors.Manual.Tests.Locks;
 
 /// <summary>The examples of docs/locks.md that use handles.</summary>
+[SecondTier]
 public sealed class LockTests
 {
     private readonly List<long> _reports = [];

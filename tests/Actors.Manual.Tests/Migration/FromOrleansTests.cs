@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 namespace Actors.Manual.Tests.Migration;
 
 /// <summary>The examples of "From Orleans" in docs/migration.md. Those that move state are in Actors.Tests/GrainStorage.</summary>
+[SecondTier]
 public sealed class FromOrleansTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -29,7 +30,6 @@ public sealed class FromOrleansTests
     public Task A_silo_of_your_own_keeps_locks_in_memory() => AssertLocksAsync(UseNoDatabase);
 
     [Fact]
-    [SecondTier]
     public async Task A_client_finds_the_cluster_in_Redis()
     {
         await using var redisServer = await RedisServer.TryStartAsync(Cancel);
@@ -46,7 +46,6 @@ public sealed class FromOrleansTests
     }
 
     [Fact]
-    [SecondTier]
     public async Task A_client_finds_the_cluster_in_PostgreSQL()
     {
         await using var postgresServer = await PostgresServer.TryStartAsync(Cancel);

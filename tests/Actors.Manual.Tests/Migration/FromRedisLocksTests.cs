@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors.Manual.Tests.Migration;
 
 /// <summary>The examples of "From Redis locks" in docs/migration.md. Those that need Redis are in Actors.Tests/DistributedLock.</summary>
+[SecondTier]
 public sealed class FromRedisLocksTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Operations;
 
+[SecondTier]
 public sealed class AspNetCoreExamples
 {
     [Fact]

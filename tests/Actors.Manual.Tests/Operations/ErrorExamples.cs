@@ -4,6 +4,7 @@ using Shop;
 
 namespace Actors.Manual.Tests.Operations;
 
+[SecondTier]
 public sealed class ErrorExamples
 {
     [Theory]

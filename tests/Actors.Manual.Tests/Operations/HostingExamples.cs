@@ -6,6 +6,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Actors.Manual.Tests.Operations;
 
+[SecondTier]
 public sealed class HostingExamples : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
@@ -15,7 +16,6 @@ public sealed class HostingExamples : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    [SecondTier]
     public async Task A_cluster_is_configured_in_code()
     {
         await using var database = await StartPostgresAsync();
@@ -51,7 +51,6 @@ public sealed class HostingExamples : IDisposable
     }
 
     [Fact]
-    [SecondTier]
     public async Task A_callback_gives_the_password()
     {
         await using var database = await StartPostgresAsync();
@@ -70,7 +69,6 @@ public sealed class HostingExamples : IDisposable
     }
 
     [Fact]
-    [SecondTier]
     public async Task A_front_end_serves_the_api_of_a_silo()
     {
         await using var database = await StartPostgresAsync();

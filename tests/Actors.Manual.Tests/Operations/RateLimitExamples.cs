@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Operations;
 
+[SecondTier]
 public sealed class RateLimitExamples
 {
     [Fact]

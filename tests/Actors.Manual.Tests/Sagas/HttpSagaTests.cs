@@ -5,6 +5,7 @@ using Actors.Tests.Support;
 namespace Actors.Manual.Tests.Sagas;
 
 /// <summary>The C# examples of docs/sagas-over-http.md. SagaGuideTests runs its commands.</summary>
+[SecondTier]
 public sealed class HttpSagaTests
 {
     [Fact]

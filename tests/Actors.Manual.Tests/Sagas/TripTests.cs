@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors.Manual.Tests.Sagas;
 
 /// <summary>The saga of docs/sagas.md that has every kind of step, and the actions of operators.</summary>
+[SecondTier]
 public sealed class TripTests
 {
     private readonly Agency _agency = new();

@@ -17,6 +17,7 @@ public sealed class TestingExamples
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_test_host_runs_subscribers()
     {
         await using var host = await ActorsTestHost.StartAsync(

@@ -6,6 +6,7 @@ using Actors.Testing;
 namespace Actors.Manual.Tests.Timers;
 
 /// <summary>Examples of docs/schedules.md.</summary>
+[SecondTier]
 public sealed class ScheduleExamples
 {
     [Fact]

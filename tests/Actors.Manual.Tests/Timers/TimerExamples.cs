@@ -4,6 +4,7 @@ using Actors.Testing;
 namespace Actors.Manual.Tests.Timers;
 
 /// <summary>Examples of docs/timers.md.</summary>
+[SecondTier]
 public sealed class TimerExamples
 {
     [Fact]

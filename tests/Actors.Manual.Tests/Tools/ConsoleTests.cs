@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors.Manual.Tests.Tools;
 
 /// <summary>The C# examples of docs/tools.md.</summary>
+[SecondTier]
 public sealed class ConsoleTests
 {
     [Fact]

@@ -26,6 +26,7 @@ public sealed class CommandFuzzTests(HttpNode node) : IClassFixture<HttpNode>
     private readonly RootCommand _root = Root.Create();
 
     [Fact]
+    [SecondTier]
     public Task Any_command_line_is_carried_out_or_refused()
     {
         var verbs = VerbsOf(_root, []).ToList();

@@ -17,6 +17,7 @@ namespace Actors.Tests.Compatibility;
 
 #pragma warning disable CS0618 // These tests are written against 0.1.0.
 
+[SecondTier]
 public sealed class LegacyHostTests
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(1);

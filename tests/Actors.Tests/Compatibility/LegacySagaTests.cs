@@ -3,6 +3,7 @@ using Actors.Commands;
 using Actors.Entities;
 using Actors.Sagas;
 using Actors.Testing;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Compatibility;
 
@@ -22,7 +23,7 @@ public sealed class LegacySagaTests
         await using var host = await ActorsTestHost.StartAsync(
             options => options.Configure = actors => actors.AddEntity<Tally>().AddSaga<Count>());
         var saga = await host.Client.Sagas.StartAsync<Count>("c-1", new Raise(amount), null, Cancellation);
-        await saga.WaitAsync(TimeSpan.FromSeconds(50), Cancellation);
+        await saga.WaitAsync(Eventually.DefaultTimeout, Cancellation);
 
         SagaPage page = await host.Client.Sagas.ListAsync(new ListSagas { Status = status }, Cancellation);
         Assert.Single(page.Items);

@@ -92,6 +92,7 @@ public sealed class RenameTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task Subscriptions_skip_nothing_and_invent_nothing()
     {
         await using var database = new MemoryDatabase(TimeProvider.System);
@@ -158,7 +159,6 @@ public sealed class RenameTests
         silo =>
         {
             silo.Configuration["Actors:Sagas:WaitPeriod"] = "00:00:01";
-            silo.Configuration["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
         });
 
     private sealed class Greeter(ConcurrentQueue<object> seen) : ISubscriber

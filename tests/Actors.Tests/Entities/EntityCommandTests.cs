@@ -216,7 +216,8 @@ public sealed class EntityCommandTests(EntityHost host) : IClassFixture<EntityHo
         var now = await host.Client.Events.ReadAsync(new ReadFeed { Kind = "entity/document" }, Cancel);
         await host.SendAsync("document", "ttl-1", "put", """{"value":{"a":1},"ttlSeconds":1,"tags":["short"]}""");
         var list = new ListEntities { Type = "document", Tag = "short" };
-        Assert.Equal(1, await host.Client.Entities.CountAsync(list, Cancel));
+        await host.SendAsync("document", "lasting", "put", """{"value":{"a":1},"ttlSeconds":3600,"tags":["long"]}""");
+        Assert.Equal(1, await host.Client.Entities.CountAsync(list with { Tag = "long" }, Cancel));
         var feed = now.Next;
         var types = new List<string>();
         await Eventually.StepAsync(() => types.Contains("expired"), async () =>

@@ -15,6 +15,7 @@ public sealed class EntityTimeoutTests
 
     /// <summary>A request lives for as long as its call: one that lived on would be carried out after its caller was told to read the state first.</summary>
     [Fact]
+    [SecondTier]
     public async Task A_command_lives_for_no_longer_than_the_silos_other_calls()
     {
         await using var memory = new MemoryDatabase(TimeProvider.System);

@@ -3,6 +3,7 @@ using Actors.Entities;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Testing.Storage;
+using Actors.Tests.Support;
 using Shop;
 
 namespace Actors.Tests.Entities;
@@ -163,7 +164,7 @@ public sealed class EntityUndoTests(EntityHost host) : IClassFixture<EntityHost>
             return found.Task;
         };
         var undo = host.SendAsync("payment", "u-9", "refund", Refund, "undo", "do");
-        await looking.Task.WaitAsync(TimeSpan.FromSeconds(30), Cancel);
+        await looking.Task.WaitAsync(Eventually.DefaultTimeout, Cancel);
         var late = host.SendAsync("payment", "u-9", "charge", Charge, "do");
 
         // Once the grain has answered this call it has, as a rule, met the late do; if it has not, the test proves less, not wrong.

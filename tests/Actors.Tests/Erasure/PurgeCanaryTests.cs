@@ -13,6 +13,7 @@ using Shop;
 
 namespace Actors.Tests.Erasure;
 
+[SecondTier]
 public sealed class PurgeCanaryTests(SharedPostgres postgres) : IDisposable
 {
     private const string Canary = "canary-7f3a";
@@ -47,7 +48,6 @@ public sealed class PurgeCanaryTests(SharedPostgres postgres) : IDisposable
     }
 
     [Theory]
-    [SecondTier]
     [InlineData(1, true)]
     [InlineData(2, false)]
     public async Task Dumps_of_PostgreSQL_have_no_trace_of_a_purged_customer(int count, bool encrypts)
@@ -65,7 +65,7 @@ public sealed class PurgeCanaryTests(SharedPostgres postgres) : IDisposable
 
     [Theory]
     [InlineData("sqlite")]
-    [SecondTierData("postgres")]
+    [InlineData("postgres")]
     public async Task A_scan_finds_every_row_of_tables_with_several_chunks(string driver)
     {
         const int PerWrite = 1000;

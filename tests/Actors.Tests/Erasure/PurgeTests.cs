@@ -223,6 +223,7 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_purge_that_a_crash_has_interrupted_is_not_reported_and_ends_by_itself()
     {
         await using var memory = new MemoryDatabase(TimeProvider.System);

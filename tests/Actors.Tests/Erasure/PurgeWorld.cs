@@ -30,7 +30,6 @@ internal static class PurgeWorld
         },
         silo =>
         {
-            silo.Configuration["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
             if (encrypts) silo.Configuration["Actors:Storage:SecretKeys:0"] = Convert.ToBase64String(new byte[32]);
         });
 

@@ -191,7 +191,7 @@ public sealed class FenceTests(SharedPostgres postgres) : IAsyncLifetime
     private async Task<JsonNode> BlockedAsync()
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        limit.CancelAfter(TimeSpan.FromSeconds(20));
+        limit.CancelAfter(Eventually.DefaultTimeout);
         while (true)
         {
             if (await LockAsync() is { } body && body["blockedSince"] is not null) return body;

@@ -14,6 +14,7 @@ public sealed class UsersGrainTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task Their_states_and_reminders_are_there_after_a_restart()
     {
         var data = Directory.CreateTempSubdirectory("actors-grains-").FullName;

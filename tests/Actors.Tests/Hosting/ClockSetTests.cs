@@ -30,23 +30,24 @@ public sealed class ClockSetTests
         await host.StopAsync(Cancel);
     }
 
-    [Theory]
-    [InlineData(TimeProviderNames.ActivationManagement)]
-    [InlineData(TimeProviderNames.GrainDirectory)]
-    [InlineData(TimeProviderNames.Grains)]
-    [InlineData(TimeProviderNames.Membership)]
-    [InlineData(TimeProviderNames.Messaging)]
-    [InlineData(TimeProviderNames.SystemTimers)]
-    public async Task Orleans_own_timers_do_not_see_the_clock_jump(string area)
+    [Fact]
+    public async Task Orleans_own_timers_do_not_see_the_clock_jump()
     {
+        string[] areas =
+        [
+            TimeProviderNames.ActivationManagement, TimeProviderNames.GrainDirectory, TimeProviderNames.Grains,
+            TimeProviderNames.Membership, TimeProviderNames.Messaging, TimeProviderNames.SystemTimers,
+        ];
         var clock = new SetClock();
         using var host = await StartAsync(clock);
-        var own = host.Services.GetRequiredKeyedService<TimeProvider>(area);
-        var before = own.GetUtcNow();
 
-        clock.Offset = TimeSpan.FromHours(-1);
-
-        Assert.InRange(own.GetUtcNow() - before, TimeSpan.Zero, TimeSpan.FromMinutes(1));
+        Assert.All(areas, area =>
+        {
+            var own = host.Services.GetRequiredKeyedService<TimeProvider>(area);
+            var before = own.GetUtcNow();
+            clock.Offset -= TimeSpan.FromHours(1);
+            Assert.InRange(own.GetUtcNow() - before, TimeSpan.Zero, TimeSpan.FromMinutes(1));
+        });
         await host.StopAsync(Cancel);
     }
 

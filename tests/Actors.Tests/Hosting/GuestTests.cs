@@ -14,39 +14,12 @@ using Microsoft.Extensions.Options;
 namespace Actors.Tests.Hosting;
 
 /// <summary>Actors in an application that has endpoints, JSON options, addresses and an OpenAPI document of its own.</summary>
-public sealed class GuestTests : IAsyncLifetime
+public sealed class GuestTests(GuestTests.Guest guest) : IClassFixture<GuestTests.Guest>
 {
-    private WebApplication _application = null!;
-    private HttpClient _http = null!;
+    private readonly WebApplication _application = guest.Application;
+    private readonly HttpClient _http = guest.Http;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
-    public async ValueTask InitializeAsync()
-    {
-        var builder = WebApplication.CreateBuilder(["--urls=http://127.0.0.1:0"]);
-        builder.Logging.ClearProviders();
-        builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseUpper);
-        builder.Services.AddOpenApi();
-        builder.AddActorsServer(actors => actors.UseMemory().AddEntity<Gauge>());
-        var app = _application = builder.Build();
-        app.UseActorsProblems();
-        app.MapOpenApi();
-        app.MapGet("/v1/accounts/{id}", (string id) => new { AccountId = id });
-        app.MapPost("/reports", async (ActorsClient actors) => await actors.Locks.AcquireLeaseAsync("report", Acquire, TimeSpan.Zero, Cancel));
-        app.MapPost("/uploads", async (HttpRequest request) => (await new StreamReader(request.Body).ReadToEndAsync(Cancel)).Length);
-        app.MapPost("/bug", void () => throw new FormatException("Not ours."));
-        app.MapGet("/locks", () => "mine").WithName("ListLocks");
-        app.MapGroup("/coordination").MapActorsApi();
-        app.MapGroup("/internal").MapActorsApi();
-        await _application.StartAsync(Cancel);
-        _http = new HttpClient { BaseAddress = new Uri(_application.Urls.Single()) };
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        _http.Dispose();
-        await _application.DisposeAsync();
-    }
 
     [Fact]
     public async Task The_applications_endpoints_are_as_they_were()
@@ -106,5 +79,39 @@ public sealed class GuestTests : IAsyncLifetime
         Assert.Equal((HttpStatusCode.InternalServerError, ""), (bug.StatusCode, await bug.Content.ReadAsStringAsync(Cancel)));
     }
 
-    private static Actors.Locks.AcquireLock Acquire => new() { RequestId = Guid.NewGuid().ToString("N"), Owner = "me", Ttl = TimeSpan.FromSeconds(30) };
+    private static Actors.Locks.AcquireLock Acquire => new() { RequestId = Guid.NewGuid().ToString("N"), Owner = "me", Ttl = TimeSpan.FromMinutes(10) };
+
+    public sealed class Guest : IAsyncLifetime
+    {
+        internal WebApplication Application { get; private set; } = null!;
+
+        internal HttpClient Http { get; private set; } = null!;
+
+        public async ValueTask InitializeAsync()
+        {
+            var builder = WebApplication.CreateBuilder(["--urls=http://127.0.0.1:0"]);
+            builder.Logging.ClearProviders();
+            builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseUpper);
+            builder.Services.AddOpenApi();
+            builder.AddActorsServer(actors => actors.UseMemory().AddEntity<Gauge>());
+            var app = Application = builder.Build();
+            app.UseActorsProblems();
+            app.MapOpenApi();
+            app.MapGet("/v1/accounts/{id}", (string id) => new { AccountId = id });
+            app.MapPost("/reports", async (ActorsClient actors) => await actors.Locks.AcquireLeaseAsync("report", Acquire, TimeSpan.Zero, Cancel));
+            app.MapPost("/uploads", async (HttpRequest request) => (await new StreamReader(request.Body).ReadToEndAsync(Cancel)).Length);
+            app.MapPost("/bug", void () => throw new FormatException("Not ours."));
+            app.MapGet("/locks", () => "mine").WithName("ListLocks");
+            app.MapGroup("/coordination").MapActorsApi();
+            app.MapGroup("/internal").MapActorsApi();
+            await Application.StartAsync(Cancel);
+            Http = new HttpClient { BaseAddress = new Uri(Application.Urls.Single()) };
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            Http.Dispose();
+            await Application.DisposeAsync();
+        }
+    }
 }

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Tests.Hosting;
 
 /// <summary>Beyond loopback nothing listens without authentication, however the server was told its addresses.</summary>
+[SecondTier]
 public sealed class LoopbackTests
 {
     [Theory]

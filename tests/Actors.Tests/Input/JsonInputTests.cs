@@ -107,6 +107,7 @@ public sealed class JsonInputTests
         => Assert.Equal(expected, JsonErrors.Explain<Cart>("body", json, Assert.Throws<JsonException>(() => ActorsJson.Read<Cart>(json))));
 
     [Fact]
+    [SecondTier]
     public Task Any_text_is_read_as_the_parser_reads_it_or_is_refused()
     {
         var fuzz = new Fuzz(31);

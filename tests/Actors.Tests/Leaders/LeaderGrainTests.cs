@@ -1,9 +1,12 @@
 using Actors.Leaders;
+using Actors.Records;
 using Actors.Storage;
 using Actors.Storage.Memory;
 using Actors.Testing;
 using Actors.Testing.Storage;
 using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Actors.Tests.Leaders;
 
@@ -23,6 +26,7 @@ public sealed class LeaderGrainTests
         await using var second = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database));
         Assert.Equal("a", Assert.IsType<LeaderReply.Following>(await second.Client.Leaders.HeartbeatAsync("r", For("b"), Cancellation)).Leader);
         await second.Client.Leaders.ResignAsync("r", "b", term: 0, Cancellation);
+        await second.AdvanceAsync(TimeSpan.FromSeconds(70));
         await using var handle = await second.Client.Leaders.CampaignAsync("r", "b", cancellationToken: Cancellation);
         Assert.Equal(2, handle.Term);
     }
@@ -43,13 +47,13 @@ public sealed class LeaderGrainTests
     [Fact]
     public async Task Whoever_watches_is_told_of_a_change_long_before_the_wait_is_over()
     {
-        await using var node = await ActorsTestHost.StartAsync();
+        await using var node = await ActorsTestHost.StartAsync(silo: StopClock);
         await node.Client.Leaders.HeartbeatAsync("r", For("a"), Cancellation);
         var seen = await node.Client.Leaders.DescribeAsync("r", Cancellation);
-        var watching = node.Client.Leaders.WaitAsync("r", seen.Version, TimeSpan.FromSeconds(60), Cancellation);
+        var watching = WatchAsync(node, seen);
         await node.Client.Leaders.DescribeAsync("r", Cancellation);
         await node.Client.Leaders.SetPolicyAsync("r", new LeaderPolicy { Seats = 2 }, Cancellation);
-        Assert.NotEqual(seen.Version, (await watching.WaitAsync(ObserveRole.WaitMax / 2, Cancellation)).Version);
+        Assert.NotEqual(seen.Version, (await watching.WaitAsync(Eventually.DefaultTimeout, Cancellation)).Version);
     }
 
     [Fact]
@@ -86,9 +90,9 @@ public sealed class LeaderGrainTests
         await using var node = await ActorsTestHost.StartAsync();
         var leaders = node.Client.Leaders;
         await leaders.SetPolicyAsync("r", new LeaderPolicy { Seats = 2 }, Cancellation);
-        await leaders.HeartbeatAsync("r", For("kept") with { Ttl = TimeSpan.FromMinutes(1) }, Cancellation);
-        await leaders.HeartbeatAsync("r", For("silent"), Cancellation);
-        await leaders.HeartbeatAsync("r", For("next") with { Ttl = TimeSpan.FromMinutes(1) }, Cancellation);
+        await leaders.HeartbeatAsync("r", For("kept"), Cancellation);
+        await leaders.HeartbeatAsync("r", For("silent") with { Ttl = TimeSpan.FromSeconds(1) }, Cancellation);
+        await leaders.HeartbeatAsync("r", For("next"), Cancellation);
         var seen = await leaders.ObserveAsync("r", Cancellation).FirstAsync(role => role.Leader == "next", Cancellation);
         Assert.Equal([("kept", 1L), ("next", 3L)], seen.Leaders.Select(leader => (leader.Candidate, leader.Term)));
         Assert.Equal(("silent", LeaderTermEnd.Expired), (seen.Terms[1].Leader, seen.Terms[1].End));
@@ -118,5 +122,14 @@ public sealed class LeaderGrainTests
         Assert.True(new LeaderOptionsValidator().Validate(null, new LeaderOptions()).Succeeded);
     }
 
-    private static Campaign For(string candidate) => new() { Candidate = candidate, Ttl = TimeSpan.FromSeconds(1) };
+    private static Campaign For(string candidate) => new() { Candidate = candidate, Ttl = TimeSpan.FromMinutes(1) };
+
+    /// <summary>By a clock that stands still, no wait ends by itself.</summary>
+    private static void StopClock(ISiloBuilder silo) => silo.Services.AddSingleton<TimeProvider>(new FakeTimeProvider());
+
+    private static Task<LeaderDescription> WatchAsync(ActorsTestHost node, LeaderDescription seen)
+    {
+        var request = new ObserveRole { SeenVersion = seen.Version, Wait = ObserveRole.WaitMax };
+        return node.Grains.GetRecordGrain<ILeaderGrain>("role", "r").ObserveAsync(request, Cancellation);
+    }
 }

@@ -295,7 +295,7 @@ public sealed class LeaderHandleTests
         _fakes.Grain.OnResign = _ => throw new RecordFaultException(ActorsErrorCode.Fenced, "Fenced.");
         var disposing = handle.DisposeAsync().AsTask();
         await _fakes.PassAsync(15);
-        await disposing.WaitAsync(TimeSpan.FromSeconds(30), Cancellation);
+        await disposing.WaitAsync(Eventually.DefaultTimeout, Cancellation);
     }
 
     [Fact]
@@ -320,7 +320,7 @@ public sealed class LeaderHandleTests
         };
         var waiting = _fakes.Leaders.WaitAsync("r", 4, ObserveRole.WaitMax + TimeSpan.FromSeconds(2), Cancellation);
         await _fakes.PassAsync(7);
-        Assert.Equal(4, (await waiting.WaitAsync(TimeSpan.FromSeconds(30), Cancellation)).Version);
+        Assert.Equal(4, (await waiting.WaitAsync(Eventually.DefaultTimeout, Cancellation)).Version);
         Assert.Equal([ObserveRole.WaitMax, TimeSpan.FromSeconds(2), TimeSpan.Zero], waits);
     }
 

@@ -6,6 +6,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Leaders;
 
 /// <summary>What operators see of all roles at once.</summary>
+[SecondTier]
 public sealed class LeaderListTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -30,12 +30,12 @@ public sealed class LeaderServiceClockTests
             .BuildServiceProvider();
         var host = services.GetRequiredService<IHostedService>();
         await host.StartAsync(Cancellation);
-        await work.Started.Task.WaitAsync(TimeSpan.FromSeconds(30), Cancellation);
+        await work.Started.Task.WaitAsync(Eventually.DefaultTimeout, Cancellation);
         grain.OnCampaign = (_, _) => new TaskCompletionSource<LeaderReply>().Task;
 
         await clientTime.PassAsync(seconds: 15);
 
-        await work.Ended.Task.WaitAsync(TimeSpan.FromSeconds(5), Cancellation);
+        await work.Ended.Task.WaitAsync(Eventually.DefaultTimeout, Cancellation);
         await host.StopAsync(Cancellation);
     }
 

@@ -100,7 +100,7 @@ public sealed class LeaderServiceTests
         await fakes.PassAsync(0.5);
         if (onOverrun == OverrunAction.FailFast)
         {
-            Assert.Contains("'work'", await ended.Task.WaitAsync(TimeSpan.FromSeconds(30), Cancellation), StringComparison.Ordinal);
+            Assert.Contains("'work'", await ended.Task.WaitAsync(Eventually.DefaultTimeout, Cancellation), StringComparison.Ordinal);
         }
 
         await Eventually.HoldsAsync(() => logger.Written.Any(IsOverrun));
@@ -185,6 +185,7 @@ public sealed class LeaderServiceTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_leader_that_is_asked_to_yield_stops_and_the_better_candidate_follows()
     {
         await using var node = await ActorsTestHost.StartAsync();
@@ -340,7 +341,7 @@ public sealed class LeaderServiceTests
         internal async Task WaitAsync(string line, CancellationToken cancellationToken)
         {
             using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            limited.CancelAfter(TimeSpan.FromSeconds(30));
+            limited.CancelAfter(Eventually.DefaultTimeout);
             while (!Lines.Contains(line))
             {
                 if (limited.IsCancellationRequested) Assert.Fail($"Waited 30 s for '{line}'; there is: {string.Join(", ", Lines)}.");
@@ -380,7 +381,7 @@ public sealed class LeaderServiceTests
 
         internal async Task<string> WaitAsync(string words)
         {
-            using var limited = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+            using var limited = new CancellationTokenSource(Eventually.DefaultTimeout);
             string? line;
             while ((line = Written.FirstOrDefault(one => one.Text.Contains(words, StringComparison.Ordinal)).Text) is null) await Task.Delay(10, limited.Token);
             return line;

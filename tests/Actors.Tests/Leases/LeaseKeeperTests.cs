@@ -94,7 +94,7 @@ public sealed class LeaseKeeperTests
         await _time.PassAsync(1);
         Assert.False(stopping.IsCompleted);
         answer.SetException(new TimeoutException());
-        await stopping.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        await stopping.WaitAsync(Eventually.DefaultTimeout, TestContext.Current.CancellationToken);
         await _time.PassAsync(9);
         Assert.Equal([5.0], _renewals);
         Assert.True(keeper.Lost.IsCancellationRequested);
@@ -108,7 +108,7 @@ public sealed class LeaseKeeperTests
         await _time.PassAsync(5);
         var disposing = keeper.DisposeAsync().AsTask();
         answer.SetResult(null);
-        await disposing.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        await disposing.WaitAsync(Eventually.DefaultTimeout, TestContext.Current.CancellationToken);
         await _time.PassAsync(20);
         Assert.False(keeper.Lost.IsCancellationRequested);
         Assert.Equal(TimeSpan.Zero, keeper.Remaining);

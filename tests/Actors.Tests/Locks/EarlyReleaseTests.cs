@@ -96,7 +96,7 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
         var handle = await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancellation);
         await LoseReleaseAsync(handle);
         using var late = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        late.CancelAfter(TimeSpan.FromSeconds(30));
+        late.CancelAfter(Eventually.DefaultTimeout);
         LockHandle? next = null;
         while ((next = await Other.Locks.TryAcquireAsync(_name, cancellationToken: late.Token)) is null) await Task.Delay(20, late.Token);
         await next.DisposeAsync();
@@ -135,6 +135,7 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
     }
 
     [Fact]
+    [SecondTier]
     public async Task Who_waits_at_an_activation_that_was_overtaken_is_sent_on()
     {
         await using var handle = await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancellation);
@@ -143,7 +144,7 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
 
         // The lock is released elsewhere, and this activation hears nothing of it.
         await node.OverwriteAsync(Key, await StoredAsync() with { Holders = [] });
-        await using var next = await waiting.WaitAsync(TimeSpan.FromSeconds(30), Cancellation);
+        await using var next = await waiting.WaitAsync(Eventually.DefaultTimeout, Cancellation);
         Assert.True(next.FencingToken > handle.FencingToken);
     }
 

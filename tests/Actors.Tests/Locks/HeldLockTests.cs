@@ -112,8 +112,8 @@ public sealed class HeldLockTests
         await UntilAsync(() => handle.Lost.IsCancellationRequested);
 
         // The clock stands still, so a release that were waited for would never be given up.
-        await handle.DisposeAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(10), Cancellation);
-        Assert.Equal(handle.LeaseId, await released.Task.WaitAsync(TimeSpan.FromSeconds(10), Cancellation));
+        await handle.DisposeAsync().AsTask().WaitAsync(Eventually.DefaultTimeout, Cancellation);
+        Assert.Equal(handle.LeaseId, await released.Task.WaitAsync(Eventually.DefaultTimeout, Cancellation));
     }
 
     [Fact]

@@ -40,10 +40,11 @@ public sealed class LockFaultTests : IAsyncLifetime
         await handle.DisposeAsync();
         Fail(CommitFault.None);
         await ((Task)revoking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-        await using var taken = await next.WaitAsync(TimeSpan.FromSeconds(20), Cancel);
+        await using var taken = await next.WaitAsync(Eventually.DefaultTimeout, Cancel);
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_grant_that_a_caller_without_a_key_was_not_told_of_is_given_up()
     {
         // Opens the client's session, whose commit would otherwise wait behind the delayed one.

@@ -5,36 +5,25 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Locks;
 
 /// <summary>Handles under a session of 1 s, on a whole node.</summary>
-public sealed class LockHandleNodeTests : IAsyncLifetime
+public sealed class LockHandleNodeTests(LockHandleNodeTests.Node node) : IClassFixture<LockHandleNodeTests.Node>
 {
-    private readonly RunningTime _time = new();
-    private ActorsTestHost? _host;
+    private readonly string _a = LockNode.Name();
+    private readonly string _b = LockNode.Name();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    private ActorsClient Actors => _host!.Client;
-
-    public async ValueTask InitializeAsync() => _host = await ActorsTestHost.StartAsync(silo: silo =>
-    {
-        _time.Drive(silo);
-        silo.Configuration["Actors:Client:SessionTtl"] = "00:00:01";
-    });
-
-    public async ValueTask DisposeAsync()
-    {
-        await _host!.DisposeAsync();
-        await _time.DisposeAsync();
-    }
+    private ActorsClient Actors => node.Host.Client;
 
     [Fact]
+    [SecondTier]
     public async Task A_session_keeps_its_locks_past_the_TTL_and_a_release_hands_over()
     {
-        await using var handle = await Actors.Locks.AcquireAsync("a", cancellationToken: Cancellation);
-        await Task.Delay(TimeSpan.FromSeconds(3), _time.Clock, Cancellation);
+        await using var handle = await Actors.Locks.AcquireAsync(_a, cancellationToken: Cancellation);
+        await Task.Delay(TimeSpan.FromSeconds(3), node.Time.Clock, Cancellation);
         Assert.False(handle.Lost.IsCancellationRequested);
-        Assert.Null(await Actors.Locks.CheckAsync("a", handle.FencingToken, Cancellation));
-        Assert.Null(await Actors.Locks.TryAcquireAsync("a", cancellationToken: Cancellation));
-        var waiting = Actors.Locks.AcquireAsync("a", wait: Timeout.InfiniteTimeSpan, cancellationToken: Cancellation);
+        Assert.Null(await Actors.Locks.CheckAsync(_a, handle.FencingToken, Cancellation));
+        Assert.Null(await Actors.Locks.TryAcquireAsync(_a, cancellationToken: Cancellation));
+        var waiting = Actors.Locks.AcquireAsync(_a, wait: Timeout.InfiniteTimeSpan, cancellationToken: Cancellation);
         await handle.DisposeAsync();
         await using var next = await waiting;
         Assert.True(next.FencingToken > handle.FencingToken);
@@ -43,21 +32,22 @@ public sealed class LockHandleNodeTests : IAsyncLifetime
     [Fact]
     public async Task A_lock_that_is_broken_or_asked_back_tells_its_holder()
     {
-        await using var broken = await Actors.Locks.AcquireAsync("a", cancellationToken: Cancellation);
-        await using var asked = await Actors.Locks.AcquireAsync("b", cancellationToken: Cancellation);
-        await Actors.Locks.RevokeAsync("b", asked.FencingToken, "tidy up", TimeSpan.FromMinutes(1), Cancellation);
-        await Actors.Locks.BreakAsync("a", broken.FencingToken, "stuck", Cancellation);
+        await using var broken = await Actors.Locks.AcquireAsync(_a, cancellationToken: Cancellation);
+        await using var asked = await Actors.Locks.AcquireAsync(_b, cancellationToken: Cancellation);
+        await Actors.Locks.RevokeAsync(_b, asked.FencingToken, "tidy up", TimeSpan.FromMinutes(1), Cancellation);
+        await Actors.Locks.BreakAsync(_a, broken.FencingToken, "stuck", Cancellation);
         await Eventually.HoldsAsync(() => broken.Lost.IsCancellationRequested && asked.RevokeRequested.IsCancellationRequested);
         Assert.Equal(("stuck", "tidy up"), (broken.Reason, asked.Reason));
         Assert.False(asked.Lost.IsCancellationRequested);
     }
 
     [Theory]
-    [InlineData("a", "b")]
-    [InlineData("b", "a")]
+    [InlineData("1", "2")]
+    [InlineData("2", "1")]
     public async Task The_set_is_lost_if_any_is(string broken, string kept)
     {
-        await using var all = await Actors.Locks.AcquireAllAsync(["a", "b"], cancellationToken: Cancellation);
+        (broken, kept) = (_a + broken, _a + kept);
+        await using var all = await Actors.Locks.AcquireAllAsync([_a + "1", _a + "2"], cancellationToken: Cancellation);
         var holder = Assert.Single((await Actors.Locks.DescribeAsync(broken, cancellationToken: Cancellation)).Holders);
         await Actors.Locks.BreakAsync(broken, holder.FencingToken, "stuck", Cancellation);
         await Eventually.HoldsAsync(() => all.Lost.IsCancellationRequested, "the set reports its loss");
@@ -68,10 +58,10 @@ public sealed class LockHandleNodeTests : IAsyncLifetime
     [Fact]
     public async Task A_session_that_ends_takes_its_locks_along_and_others_get_them()
     {
-        await using var lost = await Actors.Locks.AcquireAsync("a", cancellationToken: Cancellation);
-        var session = (await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Holders[0].Session!;
+        await using var lost = await Actors.Locks.AcquireAsync(_a, cancellationToken: Cancellation);
+        var session = (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancellation)).Holders[0].Session!;
         await Actors.Sessions.EndAsync(session, Cancellation);
-        await using var next = await Actors.Locks.AcquireAsync("a", wait: TimeSpan.FromSeconds(30), cancellationToken: Cancellation);
+        await using var next = await Actors.Locks.AcquireAsync(_a, wait: TimeSpan.FromSeconds(30), cancellationToken: Cancellation);
         Assert.True(lost.Lost.IsCancellationRequested);
         Assert.True(next.FencingToken > lost.FencingToken);
     }
@@ -80,8 +70,8 @@ public sealed class LockHandleNodeTests : IAsyncLifetime
     public async Task Readers_are_upgraded_and_downgraded_without_letting_go()
     {
         var shared = new LockRequest { Mode = LockMode.Shared };
-        await using var one = await Actors.Locks.AcquireAsync("a", new LockRequest { Mode = LockMode.Upgradeable }, cancellationToken: Cancellation);
-        var other = await Actors.Locks.AcquireAsync("a", shared, cancellationToken: Cancellation);
+        await using var one = await Actors.Locks.AcquireAsync(_a, new LockRequest { Mode = LockMode.Upgradeable }, cancellationToken: Cancellation);
+        var other = await Actors.Locks.AcquireAsync(_a, shared, cancellationToken: Cancellation);
         var token = one.FencingToken;
         Assert.False(await one.TryUpgradeAsync(cancellationToken: Cancellation));
         await Assert.ThrowsAsync<TimeoutException>(() => one.UpgradeAsync(cancellationToken: Cancellation));
@@ -91,10 +81,10 @@ public sealed class LockHandleNodeTests : IAsyncLifetime
         await upgrading;
         Assert.Equal(LockMode.Exclusive, one.Mode);
         Assert.True(one.FencingToken > token);
-        Assert.Null(await Actors.Locks.CheckAsync("a", one.FencingToken, Cancellation));
-        Assert.Null(await Actors.Locks.TryAcquireAsync("a", shared, cancellationToken: Cancellation));
+        Assert.Null(await Actors.Locks.CheckAsync(_a, one.FencingToken, Cancellation));
+        Assert.Null(await Actors.Locks.TryAcquireAsync(_a, shared, cancellationToken: Cancellation));
         await one.DowngradeAsync(cancellationToken: Cancellation);
-        await using var reader = await Actors.Locks.AcquireAsync("a", shared, cancellationToken: Cancellation);
+        await using var reader = await Actors.Locks.AcquireAsync(_a, shared, cancellationToken: Cancellation);
         Assert.Equal(LockMode.Shared, one.Mode);
     }
 
@@ -102,15 +92,15 @@ public sealed class LockHandleNodeTests : IAsyncLifetime
     public async Task An_upgrade_that_is_given_up_leaves_the_line_and_the_lock_as_it_was()
     {
         var upgradeable = new LockRequest { Mode = LockMode.Upgradeable };
-        await using var one = await Actors.Locks.AcquireAsync("a", upgradeable, cancellationToken: Cancellation);
-        var other = await Actors.Locks.AcquireAsync("a", new LockRequest { Mode = LockMode.Shared }, cancellationToken: Cancellation);
+        await using var one = await Actors.Locks.AcquireAsync(_a, upgradeable, cancellationToken: Cancellation);
+        var other = await Actors.Locks.AcquireAsync(_a, new LockRequest { Mode = LockMode.Shared }, cancellationToken: Cancellation);
         var token = one.FencingToken;
         using var giveUp = new CancellationTokenSource();
         var upgrading = one.UpgradeAsync(Timeout.InfiniteTimeSpan, giveUp.Token);
-        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Waiting == 1);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancellation)).Waiting == 1);
         await giveUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => upgrading);
-        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Waiting == 0);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancellation)).Waiting == 0);
         Assert.Equal((LockMode.Upgradeable, token), (one.Mode, one.FencingToken));
         await other.DisposeAsync();
         Assert.True(await one.TryUpgradeAsync(cancellationToken: Cancellation));
@@ -120,24 +110,24 @@ public sealed class LockHandleNodeTests : IAsyncLifetime
     public async Task A_semaphore_gives_as_many_as_it_has()
     {
         var request = new LockRequest { Mode = LockMode.Semaphore, Permits = 2 };
-        await using var one = await Actors.Locks.AcquireAsync("a", request, cancellationToken: Cancellation);
-        await using var two = await Actors.Locks.AcquireAsync("a", request, cancellationToken: Cancellation);
+        await using var one = await Actors.Locks.AcquireAsync(_a, request, cancellationToken: Cancellation);
+        await using var two = await Actors.Locks.AcquireAsync(_a, request, cancellationToken: Cancellation);
         Assert.NotEqual(one.FencingToken, two.FencingToken);
-        Assert.Null(await Actors.Locks.TryAcquireAsync("a", request, cancellationToken: Cancellation));
+        Assert.Null(await Actors.Locks.TryAcquireAsync(_a, request, cancellationToken: Cancellation));
     }
 
     [Fact]
     public async Task A_wait_that_is_cancelled_is_not_in_the_line_any_more()
     {
-        await using var held = await Actors.Locks.AcquireAsync("a", cancellationToken: Cancellation);
+        await using var held = await Actors.Locks.AcquireAsync(_a, cancellationToken: Cancellation);
         using var giveUp = new CancellationTokenSource();
-        var waiting = Actors.Locks.AcquireAsync("a", wait: Timeout.InfiniteTimeSpan, cancellationToken: giveUp.Token);
-        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Waiting == 1);
+        var waiting = Actors.Locks.AcquireAsync(_a, wait: Timeout.InfiniteTimeSpan, cancellationToken: giveUp.Token);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancellation)).Waiting == 1);
         await giveUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
-        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Waiting == 0);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancellation)).Waiting == 0);
         await held.DisposeAsync();
-        Assert.Empty((await Actors.Locks.DescribeAsync("a", cancellationToken: Cancellation)).Holders);
+        Assert.Empty((await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancellation)).Holders);
     }
 
     [Fact]
@@ -147,7 +137,7 @@ public sealed class LockHandleNodeTests : IAsyncLifetime
         var tokens = new List<long>();
         await Task.WhenAll(Enumerable.Range(0, 100).Select(async _ =>
         {
-            await using var handle = await Actors.Locks.AcquireAsync("a", wait: TimeSpan.FromSeconds(60), cancellationToken: Cancellation);
+            await using var handle = await Actors.Locks.AcquireAsync(_a, wait: TimeSpan.FromSeconds(60), cancellationToken: Cancellation);
             Assert.Equal(1, Interlocked.Increment(ref inside));
             tokens.Add(handle.FencingToken);
             await Task.Yield();
@@ -155,5 +145,22 @@ public sealed class LockHandleNodeTests : IAsyncLifetime
         }));
         Assert.Equal(tokens.Order(), tokens);
         Assert.Equal(100, tokens.Distinct().Count());
+    }
+
+    public sealed class Node : SharedHost
+    {
+        internal RunningTime Time { get; } = new();
+
+        public override async ValueTask DisposeAsync()
+        {
+            await base.DisposeAsync();
+            await Time.DisposeAsync();
+        }
+
+        protected override Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(silo: silo =>
+        {
+            Time.Drive(silo);
+            silo.Configuration["Actors:Client:SessionTtl"] = "00:00:01";
+        });
     }
 }

@@ -4,6 +4,7 @@ namespace Actors.Tests.Locks;
 public sealed class LockHistoryTests
 {
     [Fact]
+    [SecondTier]
     public void Nobody_is_granted_a_lock_that_another_may_still_believe_to_hold_and_tokens_only_rise()
     {
         int grants = 0, conflicts = 0, deletions = 0, conversions = 0, together = 0, sessions = 0, notes = 0, delays = 0;

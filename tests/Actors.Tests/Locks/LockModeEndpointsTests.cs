@@ -163,7 +163,7 @@ public sealed class LockModeEndpointsTests(LockNode node)
     [Fact]
     public async Task A_lease_that_is_asked_back_is_told_so_and_not_renewed_after_its_grace()
     {
-        var lease = await TakeAsync(new { owner = "slow", ttlSeconds = 2 });
+        var lease = await TakeAsync(new { owner = "slow", ttlSeconds = 60 });
         var token = (long)lease["fencingToken"]!;
         await RefusedAsync(412, "precondition-failed", HttpMethod.Post, "revocations", new { fencingToken = token + 1, reason = "maintenance", graceSeconds = 5 });
         await RefusedAsync(400, "invalid-request", HttpMethod.Post, "revocations", new { fencingToken = token, reason = "", graceSeconds = 5 });
@@ -176,6 +176,7 @@ public sealed class LockModeEndpointsTests(LockNode node)
 
         Assert.Equal(202, await StatusAsync(HttpMethod.Post, "revocations", new { fencingToken = token, reason = "now", graceSeconds = 0 }));
         await RefusedAsync(410, "lease-expired", HttpMethod.Put, $"leases/{lease["leaseId"]}", null);
+        await node.Host.AdvanceAsync(TimeSpan.FromSeconds(70));
         await TakeAsync(new { owner = "next" }, wait: 30);
         var past = (await GetAsync("/history"))["items"]![0]!;
         Assert.Equal("revoked", (string)past["how"]!);

@@ -24,6 +24,7 @@ public sealed class LockOrderedTrafficTests(LockNode node, ITestOutputHelper out
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task Locks_that_all_take_in_one_order_have_no_deadlock_victim()
     {
         await Task.WhenAll(Enumerable.Range(0, Owners).Select(seed => Task.Run(() => WorkAsync(new Random(seed)), Cancel)));

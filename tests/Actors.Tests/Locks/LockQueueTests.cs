@@ -155,6 +155,7 @@ public sealed class LockQueueTests
     }
 
     [Fact]
+    [SecondTier]
     public void A_hundred_thousand_wait_and_every_step_stays_short()
     {
         const int count = 100_000;

@@ -32,6 +32,7 @@ public sealed class LockRevocationNodeTests : IAsyncLifetime
     }
 
     [Theory]
+    [SecondTier]
     [InlineData(LockLeaseKind.Session)]
     [InlineData(LockLeaseKind.Private)]
     public async Task A_grant_beyond_its_maximum_is_asked_back_and_then_lost_though_it_is_renewed(LockLeaseKind kind)
@@ -49,6 +50,7 @@ public sealed class LockRevocationNodeTests : IAsyncLifetime
     }
 
     [Theory]
+    [SecondTier]
     [InlineData(LockLeaseKind.Session)]
     [InlineData(LockLeaseKind.Private)]
     public async Task A_grant_that_is_asked_back_is_lost_only_after_the_grace(LockLeaseKind kind)

@@ -168,6 +168,7 @@ public sealed class SessionLockTests : IAsyncDisposable
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_wait_that_is_over_ends_also_if_nobody_answers()
     {
         var asked = 0;

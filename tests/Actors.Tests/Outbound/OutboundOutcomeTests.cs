@@ -22,6 +22,7 @@ public sealed class OutboundOutcomeTests
     }
 
     [Theory]
+    [SecondTier]
     [InlineData(0.2)]
     [InlineData(60)]
     public async Task A_connection_that_is_not_made_in_time_is_an_outage_and_sends_nothing(double seconds)

@@ -6,6 +6,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Pages;
 
 /// <summary>What lists read in a store with more sagas than can be sorted.</summary>
+[SecondTier]
 public sealed class LargeStoreTests(SharedPostgres postgres)
 {
     private const int Sagas = 12_000;
@@ -14,7 +15,7 @@ public sealed class LargeStoreTests(SharedPostgres postgres)
 
     [Theory]
     [InlineData("sqlite")]
-    [SecondTierData("postgres")]
+    [InlineData("postgres")]
     public async Task Pages_and_the_overview_do_not_read_the_whole_store(string store)
     {
         await using var node = await ListedNode.StartAsync(store, postgres);

@@ -9,6 +9,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Pages;
 
 /// <summary>Lists are complete and in order on every store, whatever ends their pages.</summary>
+[SecondTier]
 public sealed class PageTests(SharedPostgres postgres)
 {
     private const int LargeCharacters = 200_000;
@@ -19,8 +20,8 @@ public sealed class PageTests(SharedPostgres postgres)
     [Theory]
     [InlineData("memory")]
     [InlineData("sqlite")]
-    [SecondTierData("postgres")]
-    [SecondTierData("sqlite,postgres,memory")]
+    [InlineData("postgres")]
+    [InlineData("sqlite,postgres,memory")]
     public async Task Sagas_of_this_build_and_of_earlier_ones_are_listed_by_their_start(string stores)
     {
         await using var node = await ListedNode.StartAsync(stores, postgres);
@@ -61,8 +62,8 @@ public sealed class PageTests(SharedPostgres postgres)
     [Theory]
     [InlineData("memory")]
     [InlineData("sqlite")]
-    [SecondTierData("postgres")]
-    [SecondTierData("sqlite,postgres,memory")]
+    [InlineData("postgres")]
+    [InlineData("sqlite,postgres,memory")]
     public async Task Large_states_end_a_page_while_it_is_read_and_none_is_skipped(string stores)
     {
         await using var node = await ListedNode.StartAsync(stores, postgres);
@@ -88,7 +89,6 @@ public sealed class PageTests(SharedPostgres postgres)
     }
 
     [Fact]
-    [SecondTier]
     public async Task Any_text_as_a_cursor_gives_a_page_or_a_clear_refusal()
     {
         await using var node = await ListedNode.StartAsync("sqlite,postgres", postgres);
@@ -129,7 +129,7 @@ public sealed class PageTests(SharedPostgres postgres)
 
     [Theory]
     [InlineData("sqlite")]
-    [SecondTierData("postgres")]
+    [InlineData("postgres")]
     public async Task A_saga_that_is_started_has_its_start_in_the_row(string store)
     {
         await using var node = await ListedNode.StartAsync(store, postgres);

@@ -14,6 +14,7 @@ namespace Actors.Tests.Records;
 /// An activation has a commit on its way to the store when its silo freezes. Callers repeat their requests at the next activation, and are told
 /// no. Then the old one's commit arrives: what they were told stays true.
 /// </summary>
+[SecondTier]
 public sealed class FrozenActivationTests : IAsyncLifetime
 {
     private readonly MemoryDatabase _database = new(TimeProvider.System);

@@ -16,6 +16,7 @@ using Shop;
 namespace Actors.Tests.Records;
 
 /// <summary>A planned stop: nobody who waits holds it up, and what this process held is given back first.</summary>
+[SecondTier]
 public sealed class SiloEndingTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(1);
@@ -43,7 +44,7 @@ public sealed class SiloEndingTests
         var waiting = await WaitAsync(host.Client, what);
         await Task.Delay(TimeSpan.FromMilliseconds(200), Cancellation);
         Assert.False(waiting.IsCompleted);
-        await host.DisposeAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(20), Cancellation);
+        await host.DisposeAsync().AsTask().WaitAsync(Eventually.DefaultTimeout, Cancellation);
     }
 
     [Fact]

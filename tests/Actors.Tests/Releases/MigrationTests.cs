@@ -19,10 +19,11 @@ public sealed class MigrationTests(SharedPostgres postgres)
     private const string Events = "select position || kind || key || version || type || data || at from event order by position";
     private const string Waiting = "from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'";
 
+    // Both leave out the triggers that the first index of an entity type adds.
     private const string SqliteTables =
         """
         select t.name || ' ' || coalesce(c.name || c.type || c."notnull" || c.pk || coalesce(c.dflt_value, ''), t.sql, '')
-        from sqlite_schema t left join pragma_table_info(t.name) c order by 1
+        from sqlite_schema t left join pragma_table_info(t.name) c where t.name not like 'record_mark_%' order by 1
         """;
 
     private const string PostgresTables =
@@ -30,7 +31,7 @@ public sealed class MigrationTests(SharedPostgres postgres)
         select concat_ws(' ', table_name, column_name, udt_name, is_nullable, column_default, collation_name)
         from information_schema.columns where table_schema = 'actors'
         union select indexdef from pg_indexes where schemaname = 'actors'
-        union select prosrc from pg_proc where pronamespace = 'actors'::regnamespace order by 1
+        union select prosrc from pg_proc where pronamespace = 'actors'::regnamespace and proname <> 'mark_unindexed' order by 1
         """;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -16,6 +16,7 @@ using Actors.Storage;
 using Actors.Streams;
 using Actors.Subscriptions;
 using Actors.Tests.Storage;
+using Actors.Upgrades;
 
 namespace Actors.Tests.Releases;
 
@@ -37,6 +38,7 @@ public sealed class StoredRowTests(SharedPostgres postgres)
         ["schedule"] = typeof(ScheduleState),
         ["session"] = typeof(SessionState),
         ["stream"] = typeof(StreamState),
+        ["stream-subscribers"] = typeof(SubscriberRegistry).GetNestedType("State", System.Reflection.BindingFlags.NonPublic)!,
         ["subscription"] = typeof(SubscriptionState),
     };
 
@@ -74,7 +76,7 @@ public sealed class StoredRowTests(SharedPostgres postgres)
         Assert.All(pages.SelectMany(rows => rows), row =>
         {
             var type = States[row.Key.Kind.Split('/')[0]];
-            var written = StateJson.Write(JsonSerializer.Deserialize(row.State, type, StateJson.Options));
+            var written = SecondFormat.Write(JsonSerializer.Deserialize(SecondFormat.Unwrap(row.State), type, StateJson.Options));
             Assert.Empty(JsonPattern.Differences(JsonNode.Parse(row.State), JsonNode.Parse(written)));
         });
     }

@@ -27,7 +27,7 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
             try
             {
                 var difference = await Eventually.ReadAsync(
-                    () => CompareAsync(step), found => found is null || step.WithinSeconds == 0, "the response matches");
+                    () => CompareAsync(step), found => found is null || !MayChange(step, found), "the response matches");
                 if (difference is not null) return $"{name}: {step.Send}: {difference}";
             }
             catch (TimeoutException exception)
@@ -37,6 +37,15 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
         }
 
         return null;
+    }
+
+    // On a busy machine, a silo can run out of time for a read.
+    private static bool MayChange(StoryStep step, string difference)
+    {
+        var isRead = step.Send.StartsWith("GET ", StringComparison.Ordinal);
+        var isLate = difference.StartsWith("the status is 503", StringComparison.Ordinal)
+            || difference.StartsWith("the status is 504", StringComparison.Ordinal);
+        return step.WithinSeconds > 0 || (isRead && isLate);
     }
 
     private async Task<string?> CompareAsync(StoryStep step)

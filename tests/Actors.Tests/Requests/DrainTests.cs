@@ -12,6 +12,7 @@ public sealed class DrainTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task A_node_that_stops_is_not_ready_serves_on_and_lets_go_of_those_who_wait()
     {
         var host = await ActorsTestHost.StartAsync(silo: silo => silo.Configuration["Actors:Http:DrainSeconds"] = "3");

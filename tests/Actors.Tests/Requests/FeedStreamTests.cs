@@ -8,6 +8,7 @@ namespace Actors.Tests.Requests;
 public sealed class FeedStreamTests(HttpNode node) : IClassFixture<HttpNode>
 {
     [Fact(Timeout = 60_000)]
+    [SecondTier]
     public async Task A_quiet_stream_gives_a_cursor_at_once_and_goes_on_doing_so()
     {
         var cancel = TestContext.Current.CancellationToken;

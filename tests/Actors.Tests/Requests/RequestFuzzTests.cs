@@ -38,6 +38,7 @@ public sealed class RequestFuzzTests(HttpNode node) : IClassFixture<HttpNode>
     private readonly Random _random = new(20261217);
 
     [Fact(Timeout = 120_000)]
+    [SecondTier]
     public async Task No_request_ends_as_a_fault_of_the_service()
     {
         var cancel = TestContext.Current.CancellationToken;

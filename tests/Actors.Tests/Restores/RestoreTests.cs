@@ -23,6 +23,7 @@ public sealed class RestoreTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task No_number_repeats_even_if_one_backup_is_restored_twice_or_lacks_the_record()
     {
         await using var node = await RestoredNode.StartAsync();
@@ -98,6 +99,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task Handles_that_outlive_a_restore_are_lost_and_their_clients_go_on()
     {
         await using var node = await RestoredNode.StartAsync(silo => silo.Configuration["Actors:Client:SessionTtl"] = "00:00:03");
@@ -174,6 +176,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task Subscribers_webhooks_pulls_and_streams_go_on_in_a_node_that_ran_through_the_restore()
     {
         var readings = new Readings();

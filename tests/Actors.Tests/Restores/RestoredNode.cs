@@ -94,7 +94,6 @@ internal sealed class RestoredNode : IAsyncDisposable
         silo =>
         {
             silo.Configuration["Actors:Storage:RestoreHold"] = $"{Hold}";
-            silo.Configuration["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
             _configure?.Invoke(silo);
         });
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
 using Actors.Tests.Input;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Sagas;
 
@@ -66,12 +67,14 @@ public sealed class DefinitionFuzzTests
     public Task Any_text_is_used_or_refused() => Fuzz.CheckAsync(1_000, () => _fuzz.Damage(Document, [.. Values, .. Pieces]), Use);
 
     [Fact]
+    [SecondTier]
     public Task Any_value_at_any_place_is_used_or_refused()
-        => Fuzz.CheckAsync(3_000, () => Replace(_ => true, _ => JsonNode.Parse(_fuzz.One(Values))), Use);
+        => Fuzz.CheckAsync(Effort.Times(1_000), () => Replace(_ => true, _ => JsonNode.Parse(_fuzz.One(Values))), Use);
 
     [Fact]
+    [SecondTier]
     public Task Any_placeholder_is_used_or_refused() => Fuzz.CheckAsync(
-        3_000,
+        Effort.Times(1_000),
         () => Replace(
             node => node is JsonValue && $"{node}".Contains("{{", StringComparison.Ordinal),
             node => _fuzz.Damage($"{node}", Pieces)),
@@ -81,7 +84,7 @@ public sealed class DefinitionFuzzTests
     public Task Any_input_is_used_or_refused()
     {
         var blueprint = Read(Document);
-        return Fuzz.CheckAsync(3_000, () => _fuzz.Damage(Input, [.. Values, .. Pieces]), input => Run(blueprint, input));
+        return Fuzz.CheckAsync(Effort.Times(1_000), () => _fuzz.Damage(Input, [.. Values, .. Pieces]), input => Run(blueprint, input));
     }
 
     private static JsonBlueprint Read(string document)

@@ -9,36 +9,26 @@ using Microsoft.AspNetCore.Http;
 namespace Actors.Tests.Sagas;
 
 /// <summary>Sagas that are defined over HTTP, with a real service. The JSON of these tests has ' for ", and SERVICE for its address.</summary>
-public sealed class JsonSagaTests : IAsyncLifetime
+public sealed class JsonSagaTests(JsonSagaTests.Node node) : IClassFixture<JsonSagaTests.Node>, IAsyncLifetime
 {
     private const string Quick = "'retry':{'attempts':3,'delaySeconds':0.01}";
     private const string Hold = "{'name':'hold','do':{'url':'SERVICE/hold'},'undo':{'url':'SERVICE/release'},'timeoutSeconds':60," + Quick + "}";
     private const string Wait = "{'name':'go','signal':{},'timeoutSeconds':3600}";
 
+    private readonly ActorsTestHost _host = node.Host;
+    private readonly string _name = $"test-{Guid.NewGuid():N}";
     private Receiver _service = null!;
-    private ActorsTestHost _host = null!;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     private IEnumerable<string> Paths => _service.Requests.Select(request => request.Path);
 
-    public async ValueTask InitializeAsync()
-    {
-        _service = await Receiver.StartAsync();
-        _host = SchemaHandler.Watch(await ActorsTestHost.StartAsync(SagaHost.Configure, silo =>
-        {
-            silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
-            silo.Configuration["Actors:Sagas:Secrets:key"] = "key-4711";
-        }));
-    }
+    public async ValueTask InitializeAsync() => _service = await Receiver.StartAsync();
 
-    public async ValueTask DisposeAsync()
-    {
-        await _host.DisposeAsync();
-        await _service.DisposeAsync();
-    }
+    public ValueTask DisposeAsync() => _service.DisposeAsync();
 
     [Fact]
+    [SecondTier]
     [SagaScenario(64)]
     public async Task A_saga_keeps_its_version_over_a_crash_and_new_ones_get_the_highest()
     {
@@ -53,9 +43,10 @@ public sealed class JsonSagaTests : IAsyncLifetime
         await old.SignalAsync("go", new { }, Cancel);
         Assert.Equal(SagaStatus.Completed, (await EndAsync(old)).Status);
         Assert.Equal(["/hold", "/old"], Paths);
-        Assert.Equal("go", (string?)(await SendAsync(HttpMethod.Get, "saga-definitions/test/versions/9")).Body!["steps"]![0]!["name"]);
-        Assert.Equal(404, (await SendAsync(HttpMethod.Get, "saga-definitions/test/versions/8")).Status);
-        Assert.Equal(10, (int?)(await SendAsync(HttpMethod.Get, "saga-definitions")).Body!["items"]!.AsArray()[^1]!["version"]);
+        Assert.Equal("go", (string?)(await SendAsync(HttpMethod.Get, $"saga-definitions/{_name}/versions/9")).Body!["steps"]![0]!["name"]);
+        Assert.Equal(404, (await SendAsync(HttpMethod.Get, $"saga-definitions/{_name}/versions/8")).Status);
+        var definitions = (await SendAsync(HttpMethod.Get, "saga-definitions")).Body!["items"]!.AsArray();
+        Assert.Equal(10, (int?)definitions.Last(definition => (string?)definition!["definition"] == _name)!["version"]);
     }
 
     [Fact]
@@ -89,7 +80,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
         }
 
         Assert.Equal(400, (await DefineAsync(Hold, version: 0)).Status);
-        Assert.Equal(400, (await SendAsync(HttpMethod.Put, "saga-definitions/test/versions/new", "{}")).Status);
+        Assert.Equal(400, (await SendAsync(HttpMethod.Put, $"saga-definitions/{_name}/versions/new", "{}")).Status);
         Assert.Equal(409, (await SendAsync(HttpMethod.Put, "saga-definitions/place-order/versions/2", "{}")).Status);
         Assert.Equal(ActorsErrorCode.UnknownSagaDefinition, (await Assert.ThrowsAsync<ActorsException>(() => StartAsync())).Code);
     }
@@ -105,12 +96,12 @@ public sealed class JsonSagaTests : IAsyncLifetime
         };
         await DefineAsync("{'name':'g','parallel':[" + Hold + """
             ,{'name':'check','class':'query','do':{'url':'SERVICE/check','headers':{'Key':'{{secrets.key}}'},'body':'{{input}}'},'timeoutSeconds':60}]},
-            {'name':'charge','class':'pivot','do':{'entity':'payment','id':'{{id}}','command':'charge','body':{'amount':5,'card':'{{input.card}}'}}}
+            {'name':'charge','class':'pivot','do':{'entity':'payment','id':'group-{{id}}','command':'charge','body':{'amount':5,'card':'{{input.card}}'}}}
             """);
         Assert.Equal(SagaStatus.Completed, (await EndAsync(await StartAsync())).Status);
         var check = _service.Requests.Single(request => request.Path == "/check");
         Assert.Equal(("key-4711", """{"card":"4242424242424242"}"""), (check.Headers["Key"], check.Body));
-        Assert.Equal("***", (string?)(await SendAsync(HttpMethod.Get, "sagas/test/1")).Body!["input"]!["card"]);
+        Assert.Equal("***", (string?)(await SendAsync(HttpMethod.Get, $"sagas/{_name}/1")).Body!["input"]!["card"]);
     }
 
     [Fact]
@@ -145,14 +136,15 @@ public sealed class JsonSagaTests : IAsyncLifetime
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_saga_waits_for_an_event_and_later_events_are_no_failures()
     {
         await DefineAsync("{'name':'confirmed','signal':{'sku':'string','quantity':'integer'},'timeoutSeconds':3600}");
         var (saga, cancelled) = (await StartAsync(), await StartAsync("2"));
         await cancelled.CancelAsync(cancellationToken: Cancel);
-        const string Subscription = "{'events':{'kind':'entity/order','types':['order-confirmed']},'attempts':1,'to':{'saga':{'definition':'test','signal':";
-        Assert.Equal(400, (await SendAsync(HttpMethod.Put, "subscriptions/s", Subscription + "'other'}}}")).Status);
-        Assert.Equal(201, (await SendAsync(HttpMethod.Put, "subscriptions/s", Subscription + "'confirmed'}}}")).Status);
+        var subscription = "{'events':{'kind':'entity/order','types':['order-confirmed']},'attempts':1,'to':{'saga':{'definition':'" + _name + "','signal':";
+        Assert.Equal(400, (await SendAsync(HttpMethod.Put, "subscriptions/s", subscription + "'other'}}}")).Status);
+        Assert.Equal(201, (await SendAsync(HttpMethod.Put, "subscriptions/s", subscription + "'confirmed'}}}")).Status);
         await SendAsync(HttpMethod.Post, "entities/stock/fig/commands/restock", "{'quantity':9}");
         foreach (var id in new[] { "2", "1" })
         {
@@ -178,6 +170,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
     }
 
     [Fact]
+    [SecondTier]
     [SagaScenario(70)]
     public async Task The_deadline_undoes_a_step_that_a_service_never_finishes()
     {
@@ -198,7 +191,7 @@ public sealed class JsonSagaTests : IAsyncLifetime
         await DefineAsync(Hold + ",{'name':'pay','class':'pivot','do':{'url':'SERVICE/pay'},'timeoutSeconds':60}");
         var saga = await StartAsync();
         await Eventually.HoldsAsync(async () => (await saga.DescribeAsync(Cancel)).Status == expected);
-        Assert.Equal(expected == SagaStatus.Stuck ? 202 : 409, (await SendAsync(HttpMethod.Post, "sagas/test/1/actions/compensate")).Status);
+        Assert.Equal(expected == SagaStatus.Stuck ? 202 : 409, (await SendAsync(HttpMethod.Post, $"sagas/{_name}/1/actions/compensate")).Status);
         await EndAsync(saga);
         Assert.Equal(["/hold", "/pay", "/pay", "/release"], Paths);
         Assert.All(_service.Requests, request => Assert.Equal(request.Path == "/pay", request.Headers.ContainsKey("Actors-Pivot")));
@@ -235,20 +228,28 @@ public sealed class JsonSagaTests : IAsyncLifetime
     public async Task A_thousand_starts_at_once_are_one_saga()
     {
         await DefineAsync(Wait);
-        var starts = await Task.WhenAll(Enumerable.Range(0, 1000).Select(_ => _host.Client.Sagas.StartAsync("test", "1", """{"card":"1"}""", null, Cancel)));
+        var starts = await Task.WhenAll(Enumerable.Range(0, 1000).Select(_ => _host.Client.Sagas.StartAsync(_name, "1", """{"card":"1"}""", null, Cancel)));
 
-        // If the reply to the first start is late, the client repeats it, and then no reply has Created.
-        Assert.InRange(starts.Count(start => start.Created), 0, 1);
+        Assert.Single(starts, start => start.Created);
         Assert.Single(starts.Select(start => (start.Saga.StartedAt, start.Saga.Version)).Distinct());
     }
 
     private static Task<SagaDescription> EndAsync(SagaHandle saga) => saga.WaitAsync(TimeSpan.FromMinutes(1), Cancel);
 
-    private async Task<SagaHandle> StartAsync(string id = "1") => (await _host.Client.Sagas.StartAsync("test", id, """{"card":"4242424242424242"}""", null, Cancel)).Handle;
+    private async Task<SagaHandle> StartAsync(string id = "1") => (await _host.Client.Sagas.StartAsync(_name, id, """{"card":"4242424242424242"}""", null, Cancel)).Handle;
 
     private Task<(int Status, JsonNode? Body)> DefineAsync(string steps, int version = 1, string more = "")
-        => SendAsync(HttpMethod.Put, $"saga-definitions/test/versions/{version}", $"{{{more}'input':{{'card':'secret'}},'steps':[{steps}]}}");
+        => SendAsync(HttpMethod.Put, $"saga-definitions/{_name}/versions/{version}", $"{{{more}'input':{{'card':'secret'}},'steps':[{steps}]}}");
 
     private Task<(int Status, JsonNode? Body)> SendAsync(HttpMethod method, string path, string? body = null)
         => HttpNode.SendAsync(_host, method, $"/v1/{path}", body?.Replace('\'', '"').Replace("SERVICE", $"http://{_service.Address.Authority}", StringComparison.Ordinal));
+
+    public sealed class Node : SharedHost
+    {
+        protected override async Task<ActorsTestHost> StartAsync() => SchemaHandler.Watch(await ActorsTestHost.StartAsync(SagaHost.Configure, silo =>
+        {
+            silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
+            silo.Configuration["Actors:Sagas:Secrets:key"] = "key-4711";
+        }));
+    }
 }

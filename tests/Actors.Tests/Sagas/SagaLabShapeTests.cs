@@ -11,6 +11,7 @@ public sealed class SagaLabShapeTests
     private static readonly string[] Accounts = ["ada", "bob", "cy", "cook", "waiter", "porter"];
 
     [Theory]
+    [SecondTier]
     [InlineData(30, true, null, null)]
     [InlineData(10, false, null, null)]
     [InlineData(30, false, null, "deadline")]

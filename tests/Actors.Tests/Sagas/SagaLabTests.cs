@@ -8,6 +8,7 @@ namespace Actors.Tests.Sagas;
 public sealed class SagaLabTests
 {
     [Theory]
+    [SecondTier]
     [InlineData("4000-0001", SagaStatus.Completed)]
     [InlineData("4000-0002", SagaStatus.Compensated)]
     public async Task An_order_is_placed_or_undone_whatever_fails(string card, SagaStatus expected)
@@ -34,6 +35,7 @@ public sealed class SagaLabTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task Days_of_waiting_are_skipped_and_signals_arrive()
     {
         await using var lab = await SagaLab.StartAsync(actors => actors.AddEntity<Stock>().AddSaga<Reorder>());

@@ -5,6 +5,7 @@ using Actors.Sagas;
 using Actors.Testing;
 using Actors.Tests.Outbound;
 using Actors.Tests.Requests;
+using Actors.Tests.Support;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Data.Sqlite;
@@ -13,30 +14,17 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors.Tests.Sagas;
 
 /// <summary>Steps whose targets are no entities: services that speak HTTP, and methods of the application.</summary>
-public sealed class SagaParticipantTests : IAsyncLifetime
+public sealed class SagaParticipantTests(SagaParticipantTests.Node node) : IClassFixture<SagaParticipantTests.Node>, IAsyncLifetime
 {
-    private readonly Mailer _mailer = new();
+    private readonly Mailer _mailer = node.Mailer = new();
+    private readonly ActorsTestHost _host = node.Host;
     private Receiver? _service;
-    private ActorsTestHost? _host;
 
     private Receiver Service => _service!;
 
-    public async ValueTask InitializeAsync()
-    {
-        _service = await Receiver.StartAsync();
-        _host = await ActorsTestHost.StartAsync(actors => actors.AddSaga<BookTrip>(), silo =>
-        {
-            silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
-            silo.Services.AddSingleton(_mailer);
-            silo.AddActivityPropagation();
-        });
-    }
+    public async ValueTask InitializeAsync() => _service = await Receiver.StartAsync();
 
-    public async ValueTask DisposeAsync()
-    {
-        await _host!.DisposeAsync();
-        await Service.DisposeAsync();
-    }
+    public ValueTask DisposeAsync() => Service.DisposeAsync();
 
     [Fact]
     public async Task Services_do_their_steps_and_later_steps_read_the_responses()
@@ -77,7 +65,7 @@ public sealed class SagaParticipantTests : IAsyncLifetime
             http.Response.Headers.Location = $"{Service.Address}flights";
             return http.Response.WriteAsync(request.Path == "/flights" ? """{"number":"LH1"}""" : body);
         };
-        var saga = await RunAsync($"r-{status}");
+        var saga = await RunAsync($"r-{code}");
         Assert.Equal((SagaStatus.Compensated, code), (saga.Status, saga.Error?.Code));
         var undone = Service.Requests.Where(request => request.Headers.ContainsKey("Actors-Undoes")).ToList();
         Assert.Equal(inDoubt ? ["/hotel-cancellations", "/flight-cancellations"] : ["/flight-cancellations"], undone.Select(request => request.Path));
@@ -152,6 +140,7 @@ public sealed class SagaParticipantTests : IAsyncLifetime
     public async Task A_response_that_is_no_proper_JSON_is_kept_as_text(string body)
     {
         if (body == "levels") body = new string('[', 64) + new string(']', 64);
+        var id = $"j-{Guid.NewGuid():N}";
         var status = 409;
         Service.Answer = (request, http) =>
         {
@@ -159,12 +148,12 @@ public sealed class SagaParticipantTests : IAsyncLifetime
             http.Response.StatusCode = status;
             return http.Response.WriteAsync(body);
         };
-        var refused = await RunAsync("j-1");
+        var refused = await RunAsync($"{id}-refused");
         Assert.Equal((SagaStatus.Compensated, "http-409"), (refused.Status, refused.Error?.Code));
         status = 200;
-        Assert.Equal(SagaStatus.Completed, (await RunAsync("j-2")).Status);
-        Assert.Equal(body, (string?)(await HttpNode.SendAsync(_host!, HttpMethod.Get, "/v1/sagas/book-trip/j-2", null)).Body!["result"]!["hotel"]);
-        Assert.Equal(200, (await HttpNode.SendAsync(_host!, HttpMethod.Get, "/v1/sagas?view=full", null)).Status);
+        Assert.Equal(SagaStatus.Completed, (await RunAsync(id)).Status);
+        Assert.Equal(body, (string?)(await HttpNode.SendAsync(_host, HttpMethod.Get, $"/v1/sagas/book-trip/{id}", null)).Body!["result"]!["hotel"]);
+        Assert.Equal(200, (await HttpNode.SendAsync(_host, HttpMethod.Get, "/v1/sagas?view=full", null)).Status);
     }
 
     [Fact]
@@ -179,8 +168,21 @@ public sealed class SagaParticipantTests : IAsyncLifetime
     private async Task<SagaDescription> RunAsync(string id, string? address = null)
     {
         var input = new Trip(address ?? Service.Address.ToString().TrimEnd('/'), "Ada");
-        var saga = await _host!.Client.Sagas.StartAsync<BookTrip>(id, input, cancellationToken: TestContext.Current.CancellationToken);
-        return await saga.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        var saga = await _host.Client.Sagas.StartAsync<BookTrip>(id, input, cancellationToken: TestContext.Current.CancellationToken);
+        return await saga.WaitAsync(Eventually.DefaultTimeout, TestContext.Current.CancellationToken);
+    }
+
+    public sealed class Node : SharedHost
+    {
+        /// <summary>That of the test that runs.</summary>
+        internal Mailer Mailer { get; set; } = new();
+
+        protected override Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(actors => actors.AddSaga<BookTrip>(), silo =>
+        {
+            silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
+            silo.Services.AddTransient(_ => Mailer);
+            silo.AddActivityPropagation();
+        });
     }
 
     internal sealed record Trip(string Service, string Passenger);

@@ -15,6 +15,7 @@ public sealed class SagaRecoveryTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     [SagaScenario(28)]
     public async Task Sagas_that_are_fenced_again_and_again_are_not_taken_for_poison()
     {
@@ -32,13 +33,14 @@ public sealed class SagaRecoveryTests
         var lost = 0;
         faulty.OnCommit = writes => writes.Any(write => write.Key.Kind == "saga/booking") && Interlocked.Increment(ref lost) <= 6 ? CommitFault.ThrowAfter : CommitFault.None;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        limit.CancelAfter(TimeSpan.FromSeconds(30));
+        limit.CancelAfter(Eventually.DefaultTimeout);
         while (Volatile.Read(ref lost) < 6) await Task.Delay(20, limit.Token);
         await host.Client.Entities.Get<Stock>("bed").ExecuteAsync(new Restock(1), cancellationToken: Cancel);
-        Assert.Equal(SagaStatus.Completed, (await saga.WaitAsync(TimeSpan.FromSeconds(20), Cancel)).Status);
+        Assert.Equal(SagaStatus.Completed, (await saga.WaitAsync(Eventually.DefaultTimeout, Cancel)).Status);
     }
 
     [Fact]
+    [SecondTier]
     [SagaScenario(48)]
     public async Task A_step_is_awaited_for_as_long_as_it_says_and_not_as_the_silo_does()
     {

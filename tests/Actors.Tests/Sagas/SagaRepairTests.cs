@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Actors.Sagas;
 using Actors.Testing;
 using Actors.Tests.Requests;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Sagas;
@@ -66,13 +67,7 @@ public sealed class SagaRepairTests : IAsyncLifetime
 
     private async Task<string> StatusAsync(string id, string expected)
     {
-        var saga = await ReadAsync(id);
-        for (var tries = 0; (string)saga["status"]! != expected && tries < 200; tries++)
-        {
-            await Task.Delay(20, TestContext.Current.CancellationToken);
-            saga = await ReadAsync(id);
-        }
-
+        var saga = await Eventually.ReadAsync(() => ReadAsync(id), current => (string)current["status"]! == expected);
         return $"{saga["status"]} {saga["error"]?["code"]}";
     }
 

@@ -25,11 +25,7 @@ public sealed class SagaRetentionTests
 
         clock.Advance(TimeSpan.FromDays(31));
         await using var later = await StartAsync(database);
-        for (var tries = 0; await later.Client.Sagas.CountAsync(new ListSagas(), Cancel) > 0; tries++)
-        {
-            Assert.True(tries < 1000, "The saga was never removed.");
-            await Task.Delay(20, Cancel);
-        }
+        await Eventually.HoldsAsync(async () => await later.Client.Sagas.CountAsync(new ListSagas(), Cancel) == 0);
 
         Assert.Equal(2, await VisitAsync(later));
     }

@@ -1,5 +1,6 @@
 using Actors.Sagas;
 using Actors.Testing;
+using Actors.Tests.Support;
 using Shop;
 
 namespace Actors.Tests.Sagas;
@@ -20,7 +21,7 @@ public sealed class SagaUndoTests
         if (reserved > 0) await stock.ExecuteAsync(new Reserve(order, 1), cancellationToken: Cancel);
 
         var saga = await host.Client.Sagas.StartAsync<Booking>("b-1", new BookingInput(order), cancellationToken: Cancel);
-        var end = await saga.WaitAsync(TimeSpan.FromSeconds(30), Cancel);
+        var end = await saga.WaitAsync(Eventually.DefaultTimeout, Cancel);
         Assert.Equal((SagaStatus.Compensated, "out-of-stock"), (end.Status, end.Error?.Code));
         Assert.Equal(new StockLevel(6 - reserved, reserved, 0), await stock.ExecuteAsync(new Restock(1), cancellationToken: Cancel));
     }

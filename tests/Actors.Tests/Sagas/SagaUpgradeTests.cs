@@ -11,6 +11,7 @@ namespace Actors.Tests.Sagas;
 /// One definition in builds that stand side by side in a rolling deployment. Its steps are the same in all of them, so neither its
 /// version nor its hash differs; what its input holds does.
 /// </summary>
+[SecondTier]
 public sealed class SagaUpgradeTests
 {
     private static readonly SagaRetry UntilStocked = new()

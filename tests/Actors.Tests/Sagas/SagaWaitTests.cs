@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Actors.Sagas;
 using Actors.Testing;
 using Actors.Tests.Requests;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Sagas;
@@ -34,7 +35,7 @@ public sealed class SagaWaitTests : IAsyncLifetime
         await Host.AdvanceAsync(TimeSpan.FromDays(6));
         Assert.Equal((SagaStatus.Running, "cool-off"), await RestAsync(saga));
         await Host.AdvanceAsync(TimeSpan.FromDays(1.1));
-        Assert.Equal(SagaStatus.Completed, (await saga.WaitAsync(TimeSpan.FromSeconds(10), Cancel)).Status);
+        Assert.Equal(SagaStatus.Completed, (await saga.WaitAsync(Eventually.DefaultTimeout, Cancel)).Status);
         Assert.Equal("pay for Ada", _ledger.Lines[^1]);
     }
 
@@ -45,7 +46,7 @@ public sealed class SagaWaitTests : IAsyncLifetime
         var saga = await StartAsync("2");
         await RestAsync(saga);
         await Host.AdvanceAsync(TimeSpan.FromDays(2.1));
-        var ended = await saga.WaitAsync(TimeSpan.FromSeconds(10), Cancel);
+        var ended = await saga.WaitAsync(Eventually.DefaultTimeout, Cancel);
         Assert.Equal((SagaStatus.Compensated, SagaErrorCodes.NoSignal), (ended.Status, ended.Error?.Code));
         Assert.Equal(["reserve", "release"], _ledger.Lines);
         Assert.Equal(409, (await SignalAsync("2", "approval", """{"payload":{"by":"Ada"}}""")).Status);
@@ -83,7 +84,7 @@ public sealed class SagaWaitTests : IAsyncLifetime
         await saga.ActAsync(new ActOnSaga { Verb = SagaVerb.Resume, RequestId = "r" }, Cancel);
         Assert.Equal((SagaStatus.Running, "cool-off"), await RestAsync(saga));
         await saga.CancelAsync(cancellationToken: Cancel);
-        Assert.Equal(SagaStatus.Compensated, (await saga.WaitAsync(TimeSpan.FromSeconds(10), Cancel)).Status);
+        Assert.Equal(SagaStatus.Compensated, (await saga.WaitAsync(Eventually.DefaultTimeout, Cancel)).Status);
         Assert.Equal(["reserve", "release"], _ledger.Lines);
     }
 
@@ -95,13 +96,7 @@ public sealed class SagaWaitTests : IAsyncLifetime
     /// <summary>Waits until the saga is at another step than the first.</summary>
     private static async Task<(SagaStatus Status, string? Step)> RestAsync(SagaHandle saga)
     {
-        var found = await saga.DescribeAsync(Cancel);
-        for (var tries = 0; found.Step == "reserve" && tries < 200; tries++)
-        {
-            await Task.Delay(20, Cancel);
-            found = await saga.DescribeAsync(Cancel);
-        }
-
+        var found = await Eventually.ReadAsync(() => saga.DescribeAsync(Cancel), current => current.Step != "reserve");
         return (found.Status, found.Step);
     }
 

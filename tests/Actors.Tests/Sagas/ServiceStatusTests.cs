@@ -105,6 +105,7 @@ public sealed class ServiceStatusTests(ServiceSagaHost host) : IClassFixture<Ser
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_step_is_not_charged_for_the_time_that_another_of_its_group_is_in_progress()
     {
         await using var saga = await CreateAsync(host, Group());

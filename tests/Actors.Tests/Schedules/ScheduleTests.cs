@@ -31,6 +31,7 @@ public sealed class ScheduleTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _host.DisposeAsync();
 
     [Fact]
+    [SecondTier]
     public async Task Each_occurrence_sends_its_command_once_through_crashes_and_lost_commits()
     {
         await Schedules.PutAsync("count", Counting, Cancel);
@@ -138,6 +139,7 @@ public sealed class ScheduleTests : IAsyncLifetime
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_run_waits_for_a_build_that_has_its_saga()
     {
         await Schedules.PutAsync("job", Waiting, Cancel);

@@ -30,8 +30,9 @@ public sealed class AuditTests(GuardedNode node) : IClassFixture<GuardedNode>
     public async Task Nobody_causes_what_time_does()
     {
         var (alice, bob) = (await node.TokenAsync("alice", "roles:write:*"), await node.TokenAsync("bob", "roles:write:*"));
-        await node.SendAsync(alice, HttpMethod.Put, "/v1/roles/boss/candidates/a", """{"ttlSeconds":1}""");
-        await node.SendAsync(bob, HttpMethod.Put, "/v1/roles/boss/candidates/b", """{"ttlSeconds":60}""");
+        await node.SendAsync(alice, HttpMethod.Put, "/v1/roles/boss/candidates/a", """{"ttlSeconds":60}""");
+        await node.SendAsync(bob, HttpMethod.Put, "/v1/roles/boss/candidates/b", """{"ttlSeconds":600}""");
+        await node.Host.AdvanceAsync(TimeSpan.FromSeconds(70));
         await Eventually.HoldsAsync(async () => (await EventsAsync("role", "boss")).Count >= 3);
         Assert.Equal([("leader-elected", "alice"), ("leader-expired", null), ("leader-elected", null)], await EventsAsync("role", "boss"));
     }

@@ -25,6 +25,7 @@ public sealed class CallerCertificateTests : IDisposable
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_certificate_says_who_calls_and_the_settings_what_they_may()
     {
         await using var host = await StartAsync();

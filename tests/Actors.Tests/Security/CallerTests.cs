@@ -171,9 +171,13 @@ public sealed class CallerTests(GuardedNode node) : IClassFixture<GuardedNode>
         await node.Host.AdvanceAsync(TimeSpan.FromSeconds(30));
         Assert.False(reading.IsCompleted);
         Assert.Equal(204, (await node.SendAsync(GuardedNode.Owner, HttpMethod.Delete, $"/v1/tokens/{created["id"]}")).Status);
-        await node.Host.AdvanceAsync(TimeSpan.FromSeconds(30));
 
-        await Assert.ThrowsAnyAsync<Exception>(() => reading.WaitAsync(TimeSpan.FromSeconds(5), TestContext.Current.CancellationToken));
+        // The wait for the next check can begin after a move of the clock, and then needs another. The deadline allows only three.
+        await Eventually.StepAsync(() => reading.IsCompleted, async () =>
+        {
+            await node.Host.AdvanceAsync(TimeSpan.FromSeconds(30));
+            await Task.WhenAny(reading, Task.Delay(Eventually.DefaultTimeout / 3, TestContext.Current.CancellationToken));
+        });
         Assert.True(reading.IsFaulted);
     }
 

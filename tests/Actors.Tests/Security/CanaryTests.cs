@@ -53,6 +53,7 @@ public sealed class CanaryTests : IAsyncLifetime
     }
 
     [Fact]
+    [SecondTier]
     public async Task Secrets_are_found_nowhere_but_where_they_are_used()
     {
         Dictionary<string, string> tokens = [];

@@ -15,6 +15,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Tests.Security;
 
 /// <summary>Who can connect to the ports of a silo with TLS (RFC 8446, RFC 5280).</summary>
+[SecondTier]
 public sealed class ClusterTlsTests : IDisposable
 {
     private const string Section = "Actors:Security:Tls:";
@@ -218,7 +219,7 @@ public sealed class ClusterTlsTests : IDisposable
 
     /// <summary>Waits for the disconnect: on a busy machine, a short silence says nothing.</summary>
     private async Task<bool> IsRefusedAsync(int port, SslStreamCertificateContext? certificate, bool isPlain = false)
-        => !await ConnectAsync(port, certificate, isPlain).WaitAsync(TimeSpan.FromSeconds(10), Cancel);
+        => !await ConnectAsync(port, certificate, isPlain).WaitAsync(Eventually.DefaultTimeout, Cancel);
 
     private async Task<bool> IsLetInAsync(int port, SslStreamCertificateContext? certificate, bool isPlain = false)
     {

@@ -14,6 +14,7 @@ using Microsoft.IdentityModel.Tokens;
 namespace Actors.Tests.Security;
 
 /// <summary>An issuer with OpenID Connect discovery, a private authority, and keys that only callers with a token may read, as Kubernetes has.</summary>
+[SecondTier]
 public sealed class DiscoveryTests : IAsyncLifetime
 {
     private const string Credential = "of-the-pod";

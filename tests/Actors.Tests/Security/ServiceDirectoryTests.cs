@@ -27,6 +27,7 @@ public sealed class ServiceDirectoryTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task Requests_that_wait_for_a_key_share_one_timeout()
     {
         var requests = 0;

@@ -14,6 +14,7 @@ public sealed class ServiceTokenSchemeTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task The_status_tells_a_bad_token_from_one_that_cannot_be_checked()
     {
         var actors = await ActorsTestHost.StartAsync();

@@ -184,7 +184,7 @@ public sealed class ClientSessionTests
         Assert.InRange(attempts, 9, 13);
         var before = attempts;
         session.End();
-        await retrying.WaitAsync(TimeSpan.FromSeconds(30), Cancel);
+        await retrying.WaitAsync(Eventually.DefaultTimeout, Cancel);
         Assert.Equal(before, attempts);
     }
 
@@ -203,7 +203,7 @@ public sealed class ClientSessionTests
         await PassAsync(seconds: 1.5);
         Assert.False(disposing.IsCompleted);
         await PassAsync(seconds: 0.5);
-        await disposing.WaitAsync(TimeSpan.FromSeconds(30), Cancel);
+        await disposing.WaitAsync(Eventually.DefaultTimeout, Cancel);
         await PassAsync(seconds: 20);
         Assert.Equal(0, _grain.Renewals);
     }

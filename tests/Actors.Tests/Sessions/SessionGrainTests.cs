@@ -21,6 +21,7 @@ public sealed class SessionGrainTests(SessionNode node)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_silent_session_ends_although_its_silo_is_gone()
     {
         await using var database = new MemoryDatabase(TimeProvider.System);

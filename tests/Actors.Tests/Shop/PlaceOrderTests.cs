@@ -64,7 +64,7 @@ public sealed class PlaceOrderTests(SagaHost host) : IClassFixture<SagaHost>
     private async Task<SagaDescription> PlaceAsync(string id, string order, string sku, ActorsTestHost? node = null)
     {
         var saga = await (node ?? host.Node).Client.Sagas.StartAsync<PlaceOrder>(id, new PlaceOrderInput(order, sku, 1, 9.5m, "4000-0001"), cancellationToken: Cancel);
-        return await saga.WaitAsync(TimeSpan.FromSeconds(30), Cancel);
+        return await saga.WaitAsync(Eventually.DefaultTimeout, Cancel);
     }
 
     private Task<StockLevel> RestockAsync(string sku, int quantity, ActorsTestHost? node = null)

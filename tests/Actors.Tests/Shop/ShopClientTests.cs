@@ -1,6 +1,7 @@
 using Actors.Leaders;
 using Actors.Sagas;
 using Actors.Testing;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Shop;
 
@@ -35,7 +36,7 @@ public sealed class ShopClientTests
         Assert.Equal((8, 2), (level.Available, level.Reserved));
         await order.ResultAsync();
         Assert.Equal([1], _reports);
-        await Mailed.Task.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        await Mailed.Task.WaitAsync(Eventually.DefaultTimeout, TestContext.Current.CancellationToken);
     }
 
     private static void AddMailer(ISiloBuilder builder) => builder.Services.AddLeaderService<Mailer>("mailer");

@@ -62,7 +62,7 @@ public sealed partial class PostgresDatabaseTests
         Assert.Empty(first.Events);
         await Eventually.HoldsAsync(
             async () => (await database.ReadFeedAsync(default, new FeedFilter(), 10, Cancel)).Events.Count == 1,
-            timeout: TimeSpan.FromSeconds(10));
+            timeout: Eventually.DefaultTimeout);
         await Assert.ThrowsAnyAsync<Exception>(async () => await half.DisposeAsync());
     }
 

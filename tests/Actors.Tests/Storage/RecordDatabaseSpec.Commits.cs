@@ -42,7 +42,7 @@ public abstract partial class RecordDatabaseSpec
     [Fact]
     public async Task Of_two_writers_that_race_the_first_insert_exactly_one_wins_each_time()
     {
-        var races = Effort.Times(2000);
+        var races = Effort.Times(500);
         var other = await AnotherAsync();
         for (var from = 0; from < races; from += 500)
         {

@@ -78,7 +78,7 @@ public abstract partial class RecordDatabaseSpec
         var seen = new List<StoredEvent>();
         var cursor = FeedCursor.Start;
         var waited = System.Diagnostics.Stopwatch.StartNew();
-        while (seen.Count < writers * commits * 2 && waited.Elapsed < TimeSpan.FromSeconds(30))
+        while (seen.Count < writers * commits * 2 && waited.Elapsed < Eventually.DefaultTimeout)
         {
             var read = await Store.ReadFeedAsync(FeedCursor.TryParse(cursor.ToString())!, Everything, 7, Cancel);
             Assert.False(read.Gone);

@@ -7,7 +7,7 @@ namespace Actors.Tests.Storage;
 /// <summary>One PostgreSQL for the whole run, started when a test first asks for it; every test has a database of its own.</summary>
 public sealed class SharedPostgres : IAsyncDisposable
 {
-    private readonly Lazy<Task<PostgresServer?>> _server = new(() => PostgresServer.TryStartAsync(CancellationToken.None));
+    private readonly Lazy<Task<PostgresServer?>> _server = new(StartAsync);
     private int _databases;
 
     /// <summary>How to connect to a new, empty database. Skips the test where PostgreSQL is missing; fails it in CI.</summary>
@@ -21,5 +21,19 @@ public sealed class SharedPostgres : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (_server.IsValueCreated && await _server.Value is { } server) await server.DisposeAsync();
+    }
+
+    private static async Task<PostgresServer?> StartAsync()
+    {
+        if (await PostgresServer.TryStartAsync(CancellationToken.None) is not { } server) return null;
+
+        // Hundreds of databases are used for seconds each. Vacuuming and flushing them would only hold up the tests.
+        foreach (var setting in (string[])["autovacuum = off", "checkpoint_timeout = '1d'", "max_wal_size = '10GB'"])
+        {
+            await server.ExecuteAsync($"alter system set {setting}", CancellationToken.None);
+        }
+
+        await server.ExecuteAsync("select pg_reload_conf()", CancellationToken.None);
+        return server;
     }
 }

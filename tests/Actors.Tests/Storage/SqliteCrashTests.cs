@@ -7,6 +7,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Storage;
 
 /// <summary>Kills a process that commits, at moments of no one's choosing, and reads what it left.</summary>
+[SecondTier]
 public sealed class SqliteCrashTests : IDisposable
 {
     private static readonly int Kills = Effort.Times(5);
@@ -35,6 +36,7 @@ public sealed class SqliteCrashTests : IDisposable
 
     private async Task WriteUntilKilledAsync(long[] acknowledged, int lines)
     {
+        Tier.RequireSecond("a process");
         var start = new ProcessStartInfo(Environment.ProcessPath!) { RedirectStandardOutput = true };
         start.ArgumentList.Add(CrashWriter.Argument);
         start.ArgumentList.Add(File);

@@ -11,6 +11,7 @@ using Orleans.Runtime.MembershipService.SiloMetadata;
 namespace Actors.Tests.Streams;
 
 /// <summary>What happens when the type or the request context of an event cannot reach its grains.</summary>
+[SecondTier]
 public sealed class StreamEnvelopeTests
 {
     private readonly OtherSilo _other = new();
@@ -105,7 +106,7 @@ public sealed class StreamEnvelopeTests
         silo.Services.AddSingleton(services =>
         {
             _other.Own = services.GetRequiredService<ISiloMetadataCache>();
-            return new LegacySilos(services.GetRequiredService<IClusterMembershipService>(), _other, _other);
+            return new ClusterRelease(services.GetRequiredService<IClusterMembershipService>(), _other, _other);
         });
         silo.AddActorsStreams("actors");
     });

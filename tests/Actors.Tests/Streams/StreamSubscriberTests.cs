@@ -15,6 +15,7 @@ public sealed class StreamSubscriberTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task An_event_waits_while_no_silo_has_the_class_of_its_grain()
     {
         await using var host = await StartAsync();
@@ -77,6 +78,9 @@ public sealed class StreamSubscriberTests
     {
         silo.Services.AddSingleton(_inbox);
         silo.AddActorsStreams("actors");
+
+        // The first event of a process loads all types of its assemblies, which are many here.
+        silo.Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = Eventually.DefaultTimeout);
         _configure?.Invoke(silo);
     });
 }

@@ -4,6 +4,7 @@ using Actors.Testing;
 using Actors.Tests.Subscriptions;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Configuration;
 
 namespace Actors.Tests.Streams;
 
@@ -14,6 +15,7 @@ public sealed class StreamTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task A_grain_gets_all_events_of_its_key_in_order_and_again_after_everything_was_down()
     {
         await using var host = await StartAsync();
@@ -28,6 +30,7 @@ public sealed class StreamTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task An_event_that_a_grain_refuses_holds_only_its_key_and_is_kept_for_an_operator()
     {
         _readings.Illegible["a"] = 2;
@@ -45,6 +48,7 @@ public sealed class StreamTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_grain_that_cannot_have_the_key_of_an_event_delays_no_other_events()
     {
         await using var host = await StartAsync();
@@ -82,6 +86,9 @@ public sealed class StreamTests
         {
             silo.Services.AddSingleton(_readings);
             silo.AddActorsStreams("actors", options => options.Attempts = 2);
+
+            // The first event of a process loads all types of its assemblies, which are many here.
+            silo.Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = Eventually.DefaultTimeout);
         });
 
     private static Task<NoteState> WriteAsync(ActorsTestHost host, string key, int number)

@@ -46,6 +46,7 @@ public sealed class StreamTypeTests(BothProviders providers) : IClassFixture<Bot
     }
 
     [Fact]
+    [SecondTier]
     public async Task An_event_of_a_newer_build_waits_for_its_type()
     {
         // Its own host, because the event keeps failing.

@@ -26,6 +26,7 @@ public sealed class BatchSubscriberTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task An_event_waits_no_longer_for_others_than_it_may()
     {
         var bundles = new Bundles();
@@ -37,6 +38,7 @@ public sealed class BatchSubscriberTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_bad_event_in_a_batch_holds_only_its_key()
     {
         var bundles = new Bundles();
@@ -62,6 +64,7 @@ public sealed class BatchSubscriberTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task No_event_of_a_batch_is_lost_when_its_process_stops_or_crashes()
     {
         await using var host = await StartAsync(new Bundles(), size: 8, TimeSpan.FromMilliseconds(50));

@@ -24,10 +24,6 @@ public sealed class DeliveryNode : IAsyncLifetime
         silo =>
         {
             silo.Services.AddSingleton<IIncomingGrainCallFilter>(Calls);
-
-            // A call that is sent again is answered as a repeat: 200 in place of 201.
-            silo.Configuration["Actors:Client:AttemptTimeout"] = "00:00:10";
-            silo.Configuration["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
             silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
             silo.Configuration["Actors:Outbound:SigningKeys:0"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
             silo.Configuration["Actors:Outbound:SigningKeys:1"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));

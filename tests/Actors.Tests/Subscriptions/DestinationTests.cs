@@ -55,6 +55,7 @@ public sealed class DestinationTests(DeliveryNode node) : IClassFixture<Delivery
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_webhook_that_is_busy_is_asked_again_when_it_says_and_no_attempt_counts()
     {
         await using var receiver = await Receiver.StartAsync();
@@ -111,6 +112,7 @@ public sealed class DestinationTests(DeliveryNode node) : IClassFixture<Delivery
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_replaced_webhook_cannot_pause_the_subscription()
     {
         await using var replaced = await Receiver.StartAsync();
@@ -132,6 +134,7 @@ public sealed class DestinationTests(DeliveryNode node) : IClassFixture<Delivery
     }
 
     [Fact]
+    [SecondTier]
     public async Task An_event_becomes_a_command_whose_effect_is_there_once()
     {
         await PutAsync("copies", new { command = new { type = "copy", name = "append" } }, prefix: "copied");
@@ -178,6 +181,7 @@ public sealed class DestinationTests(DeliveryNode node) : IClassFixture<Delivery
     }
 
     [Fact]
+    [SecondTier]
     public async Task Consumers_pull_the_next_event_of_a_key_when_they_have_acknowledged_the_one_before()
     {
         await PutAsync("pulled", new { pull = new { } }, prefix: "pulled-", timeoutSeconds: 1);

@@ -8,6 +8,7 @@ using static Actors.Tests.Subscriptions.DeliveryNode;
 
 namespace Actors.Tests.Subscriptions;
 
+[SecondTier]
 public sealed class SlowKeyTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -53,6 +53,7 @@ public sealed class SubscriberSelectionTests(DeliveryNode node) : IClassFixture<
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_build_with_fewer_events_passes_over_none_of_another_build_and_takes_over_after_it()
     {
         var keys = Enumerable.Range(0, 30).Select(i => $"builds{i}").ToList();

@@ -4,6 +4,7 @@ using static Actors.Tests.Subscriptions.DeliveryNode;
 
 namespace Actors.Tests.Subscriptions;
 
+[SecondTier]
 public sealed class SubscriptionChangeTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

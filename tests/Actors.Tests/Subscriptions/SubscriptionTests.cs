@@ -23,6 +23,7 @@ public sealed class SubscriptionTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task Each_event_has_its_effect_once_and_in_the_order_of_its_key_also_over_crashes()
     {
         await using var host = await StartAsync();
@@ -40,6 +41,7 @@ public sealed class SubscriptionTests
 
     /// <summary>After a restore, an owner from before it can report with a term that the restored group has not reached.</summary>
     [Fact]
+    [SecondTier]
     public async Task A_subscriber_gets_new_terms_if_its_lanes_have_seen_higher_ones()
     {
         await using var host = await StartAsync();
@@ -59,6 +61,7 @@ public sealed class SubscriptionTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_backlog_of_which_a_half_was_handled_at_a_crash_is_handled_to_the_end()
     {
         // Longer than a second for each 32 events, after which progress is saved.
@@ -76,6 +79,7 @@ public sealed class SubscriptionTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task An_event_that_fails_holds_only_its_key_until_it_is_retried()
     {
         var faults = new Faults();
@@ -124,6 +128,7 @@ public sealed class SubscriptionTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_skipped_event_has_no_effect_and_later_ones_do()
     {
         var faults = new Faults();
@@ -155,6 +160,7 @@ public sealed class SubscriptionTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_paused_subscription_waits_and_one_that_is_moved_back_has_no_effect_twice()
     {
         await using var host = await StartAsync();

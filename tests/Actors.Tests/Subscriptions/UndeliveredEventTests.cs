@@ -7,6 +7,7 @@ using static Actors.Tests.Subscriptions.DeliveryNode;
 namespace Actors.Tests.Subscriptions;
 
 /// <summary>An event that has not had its effect is visible.</summary>
+[SecondTier]
 public sealed class UndeliveredEventTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

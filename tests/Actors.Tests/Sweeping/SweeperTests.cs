@@ -28,6 +28,7 @@ public sealed class SweeperTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task What_is_due_by_the_databases_clock_only_holds_up_nothing_that_is_due()
     {
         var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
@@ -62,7 +63,7 @@ public sealed class SweeperTests
         var waited = Stopwatch.StartNew();
         while (await database.CountAsync(new RecordQuery { Kind = "entity/document", KeyPrefix = prefix }, Cancel) > 0)
         {
-            Assert.True(waited.Elapsed < TimeSpan.FromSeconds(20), "Expired documents are still there after 20 s.");
+            Assert.True(waited.Elapsed < Eventually.DefaultTimeout, "Expired documents are still there.");
             await Task.Delay(50, Cancel);
             clock?.Advance(TimeSpan.FromMilliseconds(50));
         }

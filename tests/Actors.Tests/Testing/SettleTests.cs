@@ -18,6 +18,7 @@ public sealed class SettleTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task It_waits_for_a_chain_of_events_subscribers_sagas_and_timers()
     {
         await using var host = await ActorsTestHost.StartAsync(Configure, silo => AddRelay(silo.Services));
@@ -27,6 +28,7 @@ public sealed class SettleTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_test_cluster_runs_subscribers_and_leader_services_without_a_line_for_the_client()
     {
         var builder = new InProcessTestClusterBuilder(2);
@@ -43,6 +45,7 @@ public sealed class SettleTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task The_older_test_cluster_does_too()
     {
         var builder = new TestClusterBuilder(1).AddActors(Configure).AddSiloBuilderConfigurator<WithRelay>();

@@ -29,7 +29,7 @@ public sealed class TestClockTests
         await Task.Delay(50, Cancel);
         Assert.False(delay.IsCompleted);
         _clock.Advance((Hour / 2) - TimeSpan.FromMilliseconds(100));
-        await delay.WaitAsync(TimeSpan.FromSeconds(10), Cancel);
+        await delay.WaitAsync(Eventually.DefaultTimeout, Cancel);
     }
 
     [Fact]

@@ -7,6 +7,7 @@ using Orleans.TestingHost;
 namespace Actors.Tests.Testing;
 
 /// <summary>The examples of docs/testing.md.</summary>
+[SecondTier]
 public sealed class TestItTests
 {
     [Fact]

@@ -82,6 +82,7 @@ public sealed class TimerTests : IAsyncLifetime
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_thousand_timers_of_one_entity_fire_in_their_order()
     {
         await SendAsync("many", new SetAlarms(1000));
@@ -144,6 +145,7 @@ public sealed class TimerTests : IAsyncLifetime
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_handler_that_blocks_does_not_hold_up_the_timers_of_other_entities()
     {
         await _host.DisposeAsync();

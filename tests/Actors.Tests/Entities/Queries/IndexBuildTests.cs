@@ -43,9 +43,10 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
     }
 
     [Theory]
+    [SecondTier]
     [InlineData("memory")]
     [InlineData("sqlite")]
-    [SecondTierData("postgres")]
+    [InlineData("postgres")]
     public async Task What_a_silo_without_the_index_writes_is_found_at_once(string provider)
     {
         await using var store = await CreateAsync(provider, postgres);
@@ -81,8 +82,9 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
     }
 
     [Theory]
+    [SecondTier]
     [InlineData("sqlite")]
-    [SecondTierData("postgres")]
+    [InlineData("postgres")]
     public async Task A_row_that_changes_under_the_build_is_marked(string provider)
     {
         await using var store = await CreateAsync(provider, postgres);
@@ -118,7 +120,8 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
     }
 
     [Theory]
-    [InlineData("sqlite")]
+    [SecondTier]
+    [SecondTierData("sqlite")]
     [SecondTierData("postgres")]
     public async Task Three_builds_write_during_a_build_and_every_answer_is_whole(string provider)
     {
@@ -154,9 +157,10 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
     }
 
     [Theory]
+    [SecondTier]
     [InlineData("memory")]
     [InlineData("sqlite")]
-    [SecondTierData("postgres")]
+    [InlineData("postgres")]
     public async Task An_index_that_no_silo_declares_is_removed_and_can_come_back(string provider)
     {
         await using var store = await CreateAsync(provider, postgres);
@@ -182,8 +186,9 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
     }
 
     [Theory]
+    [SecondTier]
     [InlineData("sqlite")]
-    [SecondTierData("postgres")]
+    [InlineData("postgres")]
     public async Task An_unreadable_entity_is_reported_until_it_can_be_read(string provider)
     {
         await using var store = await CreateAsync(provider, postgres);

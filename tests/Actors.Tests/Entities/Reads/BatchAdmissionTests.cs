@@ -14,6 +14,7 @@ public sealed class BatchAdmissionTests(HttpNode node) : IClassFixture<HttpNode>
     private long ResultBytesMax => node.Host.Services.GetRequiredService<IHeap>().Limit / 10;
 
     [Fact]
+    [SecondTier]
     public async Task While_other_items_take_all_places_a_copy_is_returned_and_a_load_is_refused()
     {
         await node.SendAsync(HttpMethod.Put, "/v1/entities/document/cached", "1");

@@ -8,6 +8,7 @@ namespace Actors.Tests.Entities.Reads;
 public sealed class ReadHistoryTests(EntityHost host) : IClassFixture<EntityHost>
 {
     [Theory]
+    [SecondTier]
     [InlineData(7, false)]
     [InlineData(8, true)]
     public async Task A_recorded_history_keeps_the_promise_of_each_level(int seed, bool hasSessions)

@@ -25,6 +25,7 @@ public sealed class PartitionGrainTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task Partitions_are_spread_and_silent_members_given_up_without_anyones_asking()
     {
         await using var time = new RunningTime();

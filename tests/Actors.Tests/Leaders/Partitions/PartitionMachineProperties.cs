@@ -13,6 +13,7 @@ public sealed class PartitionMachineProperties
         = Gen.Select(Gen.Int[0, 15], Gen.Int[0, 2], Gen.Int[0, 3], Gen.Int[0, 3000]).Array[50, 400];
 
     [Fact]
+    [SecondTier]
     public void No_partition_has_two_owners_terms_rise_and_in_the_end_all_are_worked_on()
         => Histories.Sample(
             history =>

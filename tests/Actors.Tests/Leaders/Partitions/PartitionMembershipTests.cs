@@ -220,7 +220,7 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
         Assert.False(_works.ContainsKey(One));
         Assert.Empty(_group.Leaves);
         End(Zero);
-        await leaving.WaitAsync(TimeSpan.FromSeconds(30), Cancellation);
+        await leaving.WaitAsync(Eventually.DefaultTimeout, Cancellation);
         Assert.Equal(1, Assert.Single(_group.Leaves).Membership);
     }
 

@@ -8,6 +8,7 @@ namespace Actors.Tests.Sagas.Loops;
 public sealed class LoopLabTests
 {
     [Theory]
+    [SecondTier]
     [InlineData(10, "4000-0001", SagaStatus.Completed, "the call of 'sell-stock[1]'")]
     [InlineData(10, "4000-0002", SagaStatus.Compensated, "the undo of 'reserve-stock[1]'")]
     [InlineData(1, "4000-0001", SagaStatus.Compensated, "the undo of 'reserve-stock[0]'")]

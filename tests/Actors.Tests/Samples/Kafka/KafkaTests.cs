@@ -9,6 +9,7 @@ using Shop;
 namespace Actors.Tests.Samples.Kafka;
 
 /// <summary>Runs the samples with the Kafka cluster that librdkafka can simulate in the process of a test.</summary>
+[SecondTier]
 public sealed class KafkaTests : IDisposable
 {
     private readonly IProducer<string, string> _cluster = new ProducerBuilder<string, string>(

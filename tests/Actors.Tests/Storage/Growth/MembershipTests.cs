@@ -116,7 +116,9 @@ public sealed class MembershipTests(SharedPostgres postgres)
     [Fact]
     public async Task A_target_that_dies_before_its_first_move_stops_no_reader_and_can_be_removed()
     {
-        await using var store = await GrowingStore.CreateAsync(postgres);
+        // Dropping a database waits for a checkpoint, which on the shared server flushes the files of hundreds of databases.
+        await using var ownServer = new SharedPostgres();
+        await using var store = await GrowingStore.CreateAsync(ownServer);
         await store.PlanAsync(PlanAction.Add, 1);
         await store.StepToAsync(MoveStage.Given);
         await store.SqlAsync(0, $"drop database {new NpgsqlConnectionStringBuilder(store.Addresses[1]).Database} with (force)");

@@ -42,7 +42,7 @@ internal sealed class OpenStore(RecordStore store) : IAsyncDisposable
 
     internal static async Task<string> SqlAsync(string address, string sql)
     {
-        await using var connection = new NpgsqlConnection(address + ";Pooling=false");
+        await using var connection = new NpgsqlConnection(address + PostgresServer.Patient);
         await connection.OpenAsync(Cancel);
         await using var command = new NpgsqlCommand(sql, connection);
         return $"{await command.ExecuteScalarAsync(Cancel)}";

@@ -1,0 +1,16 @@
+using Actors.Testing;
+
+namespace Actors.Tests.Support;
+
+/// <summary>Where the test hosts of these suites differ from those of users.</summary>
+public static class SuiteHosts
+{
+    public static void Configure()
+    {
+        // No other node is about to join, so subscribers need not wait for it.
+        ActorsTestHost.SuiteSettings["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
+
+        // A call that is slow on a busy machine would be sent again after a second, and some replies say that they are repeats.
+        ActorsTestHost.SuiteSettings["Actors:Client:AttemptTimeout"] = "00:00:10";
+    }
+}
