@@ -8,6 +8,7 @@ public sealed class ClusterDescriptionTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task Every_silo_knows_the_host_and_the_start_of_all_silos()
     {
         await using var cluster = await SiloCluster.StartAsync(2);

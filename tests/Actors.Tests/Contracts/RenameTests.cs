@@ -61,6 +61,7 @@ public sealed class RenameTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task Sagas_wait_for_their_input_their_results_and_their_entities_and_then_complete()
     {
         await using var database = new MemoryDatabase(TimeProvider.System);

@@ -249,6 +249,7 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_silo_forgets_the_events_in_its_memory_when_another_one_purges()
     {
         await using var other = new RecordStore([new KeptDatabase(node.Memory)], new RecordStoreOptions(), TimeProvider.System);

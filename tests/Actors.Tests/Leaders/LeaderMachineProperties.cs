@@ -28,6 +28,7 @@ public sealed class LeaderMachineProperties
             iter: Effort.Times(500));
 
     [Theory]
+    [SecondTier]
     [MemberData(nameof(Seats))]
     public void The_histories_reach_hand_overs_expiries_conflicts_clean_ups_yields_and_proclamations(int seats)
     {

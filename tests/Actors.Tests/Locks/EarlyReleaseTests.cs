@@ -114,6 +114,7 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
     }
 
     [Fact]
+    [SecondTier]
     public async Task After_a_fail_over_each_hold_is_asked_about_once_however_many_there_are()
     {
         string[] sessions = [.. Enumerable.Range(0, 4).Select(i => $"session-{i}-of-{_name}")];

@@ -100,6 +100,7 @@ public sealed class LockFindingTests
 
     /// <summary>consul#912, #985, #1162, #1290: a change of the servers lost all sessions, and with them the locks.</summary>
     [Fact]
+    [SecondTier]
     public async Task Consul_1162_a_restart_of_the_server_loses_neither_a_session_nor_its_locks()
     {
         await using var database = new MemoryDatabase(TimeProvider.System);

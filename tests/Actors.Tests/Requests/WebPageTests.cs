@@ -33,6 +33,7 @@ public sealed class WebPageTests(HttpNode node) : IClassFixture<HttpNode>
         => Assert.Equal(HttpStatusCode.OK, (await SendAsync(node.Host, HttpMethod.Get, "/v1/sagas", ("Host", host))).Status);
 
     [Theory]
+    [SecondTier]
     [InlineData("AllowedHosts", "actors.example", HttpStatusCode.OK)]
     [InlineData("AllowedHosts", "*", HttpStatusCode.Forbidden)]
     [InlineData("Actors:Http:AllowUnauthenticated", "true", HttpStatusCode.OK)]
@@ -58,6 +59,7 @@ public sealed class WebPageTests(HttpNode node) : IClassFixture<HttpNode>
     }
 
     [Theory]
+    [SecondTier]
     [InlineData("https://spa.example", "https://spa.example", HttpStatusCode.OK)]
     [InlineData("https://spa.example", "https://evil.example", HttpStatusCode.Forbidden)]
     [InlineData("*", "https://evil.example", HttpStatusCode.Forbidden)]

@@ -84,6 +84,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task The_end_of_the_hold_serves_those_who_wait_without_another_call()
     {
         await using var node = await RestoredNode.StartAsync();
@@ -121,6 +122,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_leader_service_stops_and_runs_again_in_a_new_term()
     {
         var terms = new ConcurrentQueue<long>();

@@ -80,6 +80,7 @@ public sealed class DefinitionDeletionTests(GuardedSagaNode node) : IClassFixtur
 
     /// <summary>The two nodes share only the database, so each has its own cache and its own activation of the definition.</summary>
     [Fact]
+    [SecondTier]
     public async Task A_start_that_overlaps_the_deletion_on_another_silo_keeps_its_steps_and_later_ones_get_the_new()
     {
         await using var memory = new MemoryDatabase(TimeProvider.System);

@@ -53,6 +53,7 @@ public sealed class SagaLabTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_test_that_would_prove_nothing_fails()
     {
         await using var lab = await SagaLab.StartAsync(actors => actors.AddEntity<Stock>().AddSaga<Reorder>());

@@ -10,6 +10,7 @@ public sealed class SagaReceiptTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory]
+    [SecondTier]
     [InlineData(10, 3)]
     [InlineData(1, 0)]
     public async Task A_step_in_doubt_is_undone_at_another_entity_only_if_it_was_done(int available, int reserved)

@@ -11,6 +11,7 @@ public sealed class SagaRequestIdTests(GuardedSagaNode node) : IClassFixture<Gua
     private const string Ship = "{'name':'ship','class':'retriable','do':{'url':'SERVICE/ship','body':'{{input}}'},'timeoutSeconds':60}";
 
     [Fact]
+    [SecondTier]
     public async Task Sagas_with_one_id_in_two_clusters_send_different_keys()
     {
         Refuse();

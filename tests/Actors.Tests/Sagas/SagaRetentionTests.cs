@@ -12,6 +12,7 @@ public sealed class SagaRetentionTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     [SagaScenario(75)]
     public async Task A_saga_is_removed_a_while_after_its_end_and_the_same_start_is_a_new_one()
     {

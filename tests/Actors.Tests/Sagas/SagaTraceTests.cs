@@ -10,6 +10,7 @@ public sealed class SagaTraceTests
     private readonly ConcurrentQueue<Activity> _spans = [];
 
     [Fact]
+    [SecondTier]
     public async Task Steps_after_a_take_over_are_in_the_trace_of_the_start()
     {
         using var listener = Listen();

@@ -199,6 +199,7 @@ public sealed class ScheduleTests : IAsyncLifetime
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_registered_schedule_is_created_once_and_stays_paused_over_a_restart()
     {
         await using var host = await ActorsTestHost.StartAsync(actors => actors.AddSchedule<Job>("0 2 * * *", "Europe/Berlin"));

@@ -40,6 +40,7 @@ public sealed class PlaceOrderTests(SagaHost host) : IClassFixture<SagaHost>
     }
 
     [Fact]
+    [SecondTier]
     public async Task The_same_start_after_the_removal_of_its_saga_sells_nothing_again()
     {
         var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);

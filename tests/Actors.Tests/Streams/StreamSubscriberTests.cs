@@ -30,6 +30,7 @@ public sealed class StreamSubscriberTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task An_event_is_refused_if_the_options_keep_it_from_its_grains()
     {
         await using var host = await ActorsTestHost.StartAsync(silo: silo => silo.AddActorsStreams("actors", options => options.On("role")));

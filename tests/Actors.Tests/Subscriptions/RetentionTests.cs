@@ -17,6 +17,7 @@ public sealed class RetentionTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory]
+    [SecondTier]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Events_are_kept_for_30_days_and_then_the_subscription_says_that_it_has_stopped(bool isPaused)

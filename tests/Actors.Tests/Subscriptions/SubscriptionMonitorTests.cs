@@ -17,6 +17,7 @@ public sealed class SubscriptionMonitorTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task The_subscription_after_the_first_thousand_keeps_its_events()
     {
         await using var host = await StartWithUnhandledEventAsync("z-last");

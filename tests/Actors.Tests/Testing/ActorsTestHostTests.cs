@@ -34,6 +34,7 @@ public sealed class ActorsTestHostTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_file_is_opened_again_after_a_crash()
     {
         var folder = Directory.CreateTempSubdirectory("actors-testing-").FullName;
@@ -115,6 +116,7 @@ public sealed class ActorsTestHostTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task Many_hosts_start_at_the_same_time()
     {
         var hosts = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => ActorsTestHost.StartAsync()));

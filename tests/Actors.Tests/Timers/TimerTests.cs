@@ -91,6 +91,7 @@ public sealed class TimerTests : IAsyncLifetime
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_timer_whose_command_the_next_build_lacks_is_visible_and_fires_when_it_is_back()
     {
         await SendAsync("old", new SetAlarm("wake up", 3600, new Ring("late", Pin: "4711")));
@@ -130,6 +131,7 @@ public sealed class TimerTests : IAsyncLifetime
     }
 
     [Fact]
+    [SecondTier]
     public async Task The_failure_of_a_timer_is_stored_although_its_entity_is_full()
     {
         await SendAsync("full", new SetAlarm("a", 3600, new Ring("a", "throw")));

@@ -118,8 +118,9 @@ public sealed class QueryResultTests(SharedPostgres postgres)
     }
 
     [Theory]
+    [SecondTier]
     [InlineData("sqlite")]
-    [SecondTierData("postgres")]
+    [InlineData("postgres")]
     public async Task Large_states_end_a_page_early_and_are_all_returned(string provider)
     {
         await using var store = await ShowStore.CreateAsync(provider, postgres);

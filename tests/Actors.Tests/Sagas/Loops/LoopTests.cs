@@ -16,6 +16,7 @@ public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [SecondTier]
     public async Task A_thousand_items_need_one_write_for_each_batch_and_one_entry_of_history()
     {
         var seats = Enumerable.Range(0, SagaRules.ItemsMax).Select(seat => $"{seat}").ToArray();
@@ -100,6 +101,7 @@ public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>
     }
 
     [Fact]
+    [SecondTier]
     public async Task The_list_stays_as_it_was_over_a_crash_and_is_stored_where_an_earlier_release_cannot_drop_it()
     {
         var (handle, _) = await StartUntilSecondBatchAsync();
