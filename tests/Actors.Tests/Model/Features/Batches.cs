@@ -1,0 +1,78 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Actors.Tests.Model.Builds;
+
+namespace Actors.Tests.Model.Features;
+
+/// <summary>Batches over HTTP, sent again in the ways that callers choose.</summary>
+internal sealed class Batches : Feature
+{
+    private const string Claim = "An item of a batch happens once";
+
+    private (string Key, List<Item> Items, DateTimeOffset At)? _last;
+
+    [Step(2)]
+    internal Task Send(ModelAccount account, int choice)
+    {
+        var items = new List<Item>();
+        for (var index = 0; index <= choice % 4; index++)
+        {
+            var target = (choice >> index) % 3 == 0 ? World.Customers[0] : account;
+            items.Add(new Item(target, index == choice % 5 ? Bugs.Poison : World.NewName("item")));
+        }
+
+        _last = (World.NewName("batch"), items, World.Now);
+        return PostAsync(_last.Value.Key, items, World.CallerOf(choice), withOwnKeys: false);
+    }
+
+    [Step(3)]
+    internal Task SendAgain(ModelAccount account, int choice)
+    {
+        if (_last is not var (key, items, at) || World.Now - at > TimeSpan.FromHours(20)) return Task.CompletedTask;
+        var caller = World.CallerOf(choice / 3);
+        var healthy = items.FindAll(item => item.Token != Bugs.Poison);
+        return (choice % 3) switch
+        {
+            0 => PostAsync(key, items, caller, withOwnKeys: false),
+            1 => PostAsync(key, healthy, caller, withOwnKeys: false),
+            _ => PostAsync(key, healthy.FindAll(item => item.OwnKey is not null), caller, withOwnKeys: true),
+        };
+    }
+
+    private static JsonObject BodyOf(Item item, Build caller, bool withOwnKey)
+    {
+        var (type, id, command, json, _) = caller.ItemOf(item.Account.Id, item.Token);
+        var body = new JsonObject { ["type"] = type, ["id"] = id, ["command"] = command, ["body"] = JsonNode.Parse(json) };
+        if (withOwnKey) body["idempotencyKey"] = item.OwnKey;
+        return body;
+    }
+
+    private async Task PostAsync(string key, List<Item> items, Build caller, bool withOwnKeys)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/v1/batch/execute");
+        request.Content = JsonContent.Create(new { items = items.Select(item => BodyOf(item, caller, withOwnKeys)) });
+        request.Headers.Add("Idempotency-Key", key);
+        using var response = await World.Host.Http.SendAsync(request);
+        var outcomes = (await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>())!["items"]!.AsArray();
+        foreach (var (item, outcome) in items.Zip(outcomes).Where(pair => pair.First.Token != Bugs.Poison))
+        {
+            var effect = item.Account.Ask(item.Token, Claim);
+            var problem = outcome!["problem"];
+            if (problem is null) effect.Acknowledge();
+            if ($"{problem?["code"]}" == "outcome-unknown") effect.Doubt();
+
+            // As the manual says: what is retryable is sent again with the key of its outcome.
+            var isRetryable = problem is not null && (bool)problem["retryable"]!;
+            item.OwnKey = isRetryable ? $"{outcome["idempotencyKey"]}" : null;
+        }
+    }
+
+    private sealed class Item(ModelAccount account, string token)
+    {
+        internal ModelAccount Account => account;
+
+        internal string Token => token;
+
+        internal string? OwnKey { get; set; }
+    }
+}

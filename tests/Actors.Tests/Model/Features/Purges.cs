@@ -1,0 +1,42 @@
+using System.Text;
+using Actors.Erasure;
+using Actors.Feed;
+
+namespace Actors.Tests.Model.Features;
+
+/// <summary>Purges of accounts, whose holders' names are in their events and in the errors of their handlers.</summary>
+internal sealed class Purges : Feature
+{
+    private readonly List<string> _purged = [];
+
+    [Step(2)]
+    internal async Task Purge(ModelAccount account, int choice)
+    {
+        var target = choice % 3 == 0 ? World.Mirror : account;
+        await Client.Entities.PurgeAsync("account", target.Id);
+        _purged.AddRange(target.Holders);
+        target.Purge();
+        await CheckAsync();
+    }
+
+    internal override async Task CheckAsync()
+    {
+        if (_purged.Count == 0) return;
+        var text = new StringBuilder();
+        foreach (var path in (string[])["entities/account", "subscriptions", "schedules"])
+        {
+            text.AppendLine(await World.Host.Http.GetStringAsync($"/v1/{path}"));
+        }
+
+        for (var batch = new FeedBatch([], "") { HasMore = true }; batch.HasMore;)
+        {
+            batch = await Client.Events.ReadAsync(new ReadFeed { After = batch.Next, Limit = 1000 });
+
+            // Sagas are records of their own, which must be purged themselves.
+            foreach (var read in batch.Events.Where(read => read.Kind != "saga/order")) text.AppendLine(read.Data);
+        }
+
+        var left = text.ToString().Split('\n').Where(line => _purged.Exists(line.Contains)).ToList();
+        World.Require(left.Count == 0, "Purged text is gone", string.Join('\n', left));
+    }
+}

@@ -1,0 +1,67 @@
+using Actors.Schedules;
+
+namespace Actors.Tests.Model.Features;
+
+/// <summary>Daily schedules that send a command. Each build declares its own form of the command.</summary>
+internal sealed class Schedules : Feature
+{
+    private const string Claim = "Each run of a schedule happens once";
+
+    private readonly List<Daily> _schedules = [];
+
+    [Step(2)]
+    internal async Task Create(ModelAccount account, int choice)
+    {
+        var daily = new Daily(World.NewName("schedule"), account, Reminds: choice % 2 == 0, account.Purges, World.Now);
+        await PutAsync(daily);
+        _schedules.Add(daily);
+    }
+
+    [Step]
+    internal Task DeclareAgain(ModelAccount account, int choice)
+        => _schedules.Count == 0 ? Task.CompletedTask : PutAsync(_schedules[choice % _schedules.Count]);
+
+    [Step(2)]
+    internal async Task RunNow(ModelAccount account, int choice)
+    {
+        if (_schedules.Count == 0) return;
+        try
+        {
+            await Client.Schedules.ActAsync(_schedules[choice % _schedules.Count].Name, new ActOnSchedule(ScheduleVerb.Run));
+        }
+        catch (ActorsException exception) when (exception.Code == ActorsErrorCode.ScheduleBusy)
+        {
+            // An earlier run is being retried.
+        }
+    }
+
+    internal override async Task<bool> RepairAsync()
+    {
+        var page = await Client.Schedules.ListAsync(new ListSchedules());
+        return page.Items.SelectMany(schedule => schedule.Runs).Any(run => run.Status == ScheduleRunStatus.Pending);
+    }
+
+    internal override async Task CheckAsync()
+    {
+        foreach (var (name, account, _, purges, createdAt) in _schedules)
+        {
+            var runs = (await Client.Schedules.DescribeAsync(name))!.Runs;
+            var done = runs.Count(run => run.Status == ScheduleRunStatus.Done);
+            var givenUp = runs.Count(run => run.Status == ScheduleRunStatus.Failed && $"{run.Detail}".Contains("given up"));
+            var isDue = World.Now - createdAt > TimeSpan.FromHours(25);
+            var isExplained = done + givenUp == runs.Length && (runs.Length > 0 || !isDue);
+            World.Require(isExplained, "A schedule runs, or gives up after a day", $"{name}: {string.Join(' ', runs)}");
+
+            // A purge removes the effects of earlier runs, and a schedule shows only its last 20.
+            var count = (await World.TokensAsync(account)).Count(token => token == name);
+            var least = account.Purges == purges ? done : 0;
+            var holds = count >= least && (count <= runs.Length || runs.Length == 20);
+            World.Require(holds, Claim, $"{name} has had {count} effects: {string.Join(' ', runs)}");
+        }
+    }
+
+    private Task<ScheduleDescription> PutAsync(Daily daily) => Client.Schedules.PutAsync(
+        daily.Name, new Schedule(World.Build.TargetOf(daily.Account.Id, daily.Name, daily.Reminds)) { Interval = TimeSpan.FromDays(1) });
+
+    private sealed record Daily(string Name, ModelAccount Account, bool Reminds, int Purges, DateTimeOffset CreatedAt);
+}

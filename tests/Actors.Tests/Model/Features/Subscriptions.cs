@@ -1,0 +1,128 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using Actors.Feed;
+using Actors.Outbound;
+using Actors.Subscriptions;
+using Actors.Tests.Model.Builds;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Actors.Tests.Model.Features;
+
+/// <summary>A subscriber that copies each payment to the mirror, and a webhook that selects payments by any of their names.</summary>
+internal sealed class Subscriptions : Feature, IWebhookSender
+{
+    private const string Hook = "hook";
+
+    private readonly ConcurrentQueue<string> _posted = new();
+    private readonly HashSet<string> _maybeUncopied = [];
+    private volatile bool _hookFails;
+    private DateTimeOffset _startedAt;
+    private int _mirrorPurges;
+
+    public Task<OutboundReply> SendAsync(
+        string subscription, Destination to, IReadOnlyList<FeedEvent> events, CancellationToken cancellationToken)
+    {
+        if (_hookFails) return Task.FromResult(new OutboundReply(500, ""));
+        var data = JsonNode.Parse(events[0].Data)!;
+        if ((data["token"] ?? data["reference"]) is { } token) _posted.Enqueue($"{token}");
+        return Task.FromResult(new OutboundReply(200, ""));
+    }
+
+    internal override void AddTo(ActorsBuilder actors) => actors.Services.AddSingleton<IWebhookSender>(this);
+
+    internal override async Task StartAsync()
+    {
+        _startedAt = World.Now;
+        await PutHookAsync([Build.First.PaidType]);
+        await World.SettleAsync();
+    }
+
+    [Step]
+    internal Task EditHook(ModelAccount account, int choice) => PutHookAsync((choice % 4) switch
+    {
+        0 => [],
+        1 => [World.Build.PaidType],
+        _ => ["moved", Build.First.PaidType],
+    });
+
+    [Step]
+    internal Task BreakHook(ModelAccount account, int choice)
+    {
+        _hookFails = choice % 3 > 0;
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Commands take effect once if the position is set back by up to 31 days.</summary>
+    [Step(2)]
+    internal Task SeekBack(ModelAccount account, int choice)
+    {
+        var to = World.Now - _startedAt < TimeSpan.FromDays(20) ? "" : $"{World.Now.AddDays(-6):O}";
+        return Client.Subscriptions.ActAsync(NameOf(choice), new ActOnSubscription { Verb = SubscriptionVerb.Seek, To = to });
+    }
+
+    [Step]
+    internal Task Pause(ModelAccount account, int choice) => ActAsync(NameOf(choice), SubscriptionVerb.Pause);
+
+    [Step]
+    internal Task Retry(ModelAccount account, int choice) => ActAsync(NameOf(choice), SubscriptionVerb.Retry);
+
+    internal override async Task<bool> RepairAsync()
+    {
+        _hookFails = false;
+        var isUnderWay = false;
+        foreach (var subscription in (await Client.Subscriptions.ListAsync(new ListSubscriptions())).Items)
+        {
+            var isPaused = subscription.Status == SubscriptionStatus.Paused;
+            if (isPaused) await ActAsync(subscription.Name, SubscriptionVerb.Resume);
+            if (!subscription.Failed.IsEmpty) await ActAsync(subscription.Name, SubscriptionVerb.Retry);
+            isUnderWay |= isPaused || !subscription.Failed.IsEmpty;
+        }
+
+        return isUnderWay;
+    }
+
+    internal override async Task CheckAsync()
+    {
+        foreach (var subscription in (await Client.Subscriptions.ListAsync(new ListSubscriptions())).Items)
+        {
+            var isHealthy = subscription is { Status: SubscriptionStatus.Active, Failed: [] };
+            World.Require(isHealthy, "A subscription recovers", $"{subscription} {string.Join(' ', subscription.Failed)}");
+        }
+
+        // A timer can fire at any moment, so only the payments from before a wait must have arrived.
+        var accounts = await Task.WhenAll(World.Customers.Select(World.TokensAsync));
+        await World.SettleAsync();
+        var copies = await World.TokensAsync(World.Mirror);
+        if (World.Mirror.Purges > _mirrorPurges) _maybeUncopied.UnionWith(accounts.SelectMany(tokens => tokens));
+        _mirrorPurges = World.Mirror.Purges;
+        foreach (var tokens in accounts)
+        {
+            // All runs of a schedule have the same token.
+            var paid = tokens.Where(token => !token.StartsWith("schedule", StringComparison.Ordinal)).Distinct().ToList();
+            var posted = _posted.Distinct().Where(paid.Contains).ToList();
+            var detail = $"Paid: {string.Join(' ', paid)}. Posted: {string.Join(' ', posted)}.";
+            World.Require(posted.SequenceEqual(paid), "A webhook gets each selected event, in order", detail);
+            foreach (var token in paid) CheckCopies(token, copies, tokens.Count(other => other == token));
+        }
+    }
+
+    private static string NameOf(int choice) => choice % 3 == 0 ? Hook : Build.Copies;
+
+    private void CheckCopies(string token, IReadOnlyList<string> copies, int payments)
+    {
+        var count = copies.Count(copy => copy == Build.CopyOf(token));
+        World.Require(count > 0 || _maybeUncopied.Contains(token), "A subscriber gets each selected event", $"'{token}' has no copy.");
+        World.Require(count <= payments, "A subscriber's command happens once", $"'{token}' has {count} copies.");
+    }
+
+    private Task<SubscriptionDescription> ActAsync(string name, SubscriptionVerb verb)
+        => Client.Subscriptions.ActAsync(name, new ActOnSubscription { Verb = verb });
+
+    private Task<SubscriptionReply.Done> PutHookAsync(ImmutableArray<string> types)
+    {
+        var events = new EventSelection("entity/account", types, World.CustomerPrefix);
+        var to = new Destination { Webhook = "http://127.0.0.1/hook", Attempts = 1 };
+        return Client.Subscriptions.OpenAsync(Hook, new OpenSubscription(events, From: "") { To = to });
+    }
+}

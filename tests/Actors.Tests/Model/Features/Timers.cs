@@ -1,0 +1,34 @@
+namespace Actors.Tests.Model.Features;
+
+/// <summary>Timers, which another build can fire than has set them.</summary>
+internal sealed class Timers : Feature
+{
+    private readonly List<(Effect Effect, DateTimeOffset Earliest, DateTimeOffset Latest)> _timers = [];
+
+    [Step(3)]
+    internal async Task Plan(ModelAccount account, int choice)
+    {
+        var token = World.NewName("timer");
+        var hours = 1 + (choice % 40);
+        var before = World.Now;
+        await World.CallerOf(choice).PlanAsync(Client, account.Id, token, hours);
+        _timers.Add((account.Ask(token, "A timer fires once, when it is due"), before.AddHours(hours), World.Now.AddHours(hours)));
+    }
+
+    internal override async Task<bool> RepairAsync()
+    {
+        var accounts = await Task.WhenAll(World.Customers.Select(account => Client.Entities.DescribeAsync("account", account.Id)));
+        return accounts.SelectMany(account => account?.Timers ?? []).Any(timer => timer.DueAt <= World.Now);
+    }
+
+    internal override Task CheckAsync()
+    {
+        var margin = TimeSpan.FromMinutes(2);
+        foreach (var (effect, earliest, latest) in _timers)
+        {
+            effect.Expect(World.Now > latest + margin ? 1 : 0, World.Now > earliest - margin ? 1 : 0);
+        }
+
+        return Task.CompletedTask;
+    }
+}

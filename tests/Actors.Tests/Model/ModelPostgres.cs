@@ -1,0 +1,33 @@
+using Actors.Tests.Support;
+using Npgsql;
+
+namespace Actors.Tests.Model;
+
+/// <summary>A PostgreSQL database whose clock can be moved: its search path finds our functions for the time before the built-in ones.</summary>
+internal sealed class ModelPostgres(string connectionString)
+{
+    internal string ConnectionString => connectionString;
+
+    internal async Task CreateClockAsync() => await ExecuteAsync(
+        $"""
+        create schema model;
+        create sequence model.milliseconds minvalue 0;
+        create function model.shift() returns interval language sql
+            as $$ select last_value * interval '1 millisecond' from model.milliseconds $$;
+        create function model.now() returns timestamptz language sql stable as $$ select pg_catalog.now() + model.shift() $$;
+        create function model.clock_timestamp() returns timestamptz language sql
+            as $$ select pg_catalog.clock_timestamp() + model.shift() $$;
+        alter database "{new NpgsqlConnectionStringBuilder(connectionString).Database}" set search_path = model, pg_catalog, public;
+        """);
+
+    internal Task AdvanceAsync(TimeSpan time)
+        => ExecuteAsync($"select setval('model.milliseconds', last_value + {(long)time.TotalMilliseconds}) from model.milliseconds");
+
+    private async Task ExecuteAsync(string sql)
+    {
+        await using var connection = new NpgsqlConnection(connectionString + PostgresServer.Patient);
+        await connection.OpenAsync();
+        await using var command = new NpgsqlCommand(sql, connection);
+        await command.ExecuteNonQueryAsync();
+    }
+}
