@@ -129,6 +129,12 @@ public enum ActorsErrorCode
     /// <summary>The command would give the entity more timers than it can have.</summary>
     TooManyTimers = 46,
 
+    /// <summary>
+    /// The application's own code has thrown: a handler, or the callback that gives a user rights. Nothing was changed. The refusal is not
+    /// stored, so you can repeat the request after a fix.
+    /// </summary>
+    HandlerFailed = 47,
+
     /// <summary>No saga definition with this name is registered.</summary>
     UnknownSagaDefinition = 50,
 
@@ -149,6 +155,9 @@ public enum ActorsErrorCode
 
     /// <summary>The version of the saga definition cannot be deleted, because it has sagas that have not ended.</summary>
     SagaDefinitionInUse = 56,
+
+    /// <summary>The saga whose result an endpoint of the application has awaited was compensated or terminated.</summary>
+    SagaFailed = 57,
 
     /// <summary>The subscription has stopped because events that it needs were deleted.</summary>
     SubscriptionStopped = 60,

@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Actors.Contracts;
 
 namespace Actors;
 
@@ -24,6 +25,12 @@ public static class ActorsJson
     /// </summary>
     public static JsonSerializerOptions Stored { get; } = CreateStored();
 
+    /// <summary>
+    /// The options for commands, inputs and signals. A member that may be null can be missing, because a sender of an earlier build does
+    /// not know it.
+    /// </summary>
+    internal static JsonSerializerOptions Sent { get; } = CreateSent();
+
     /// <summary>Writes a value as JSON text.</summary>
     public static string Write<T>(T value) => JsonSerializer.Serialize(value, Options);
 
@@ -38,11 +45,22 @@ public static class ActorsJson
 
     /// <summary>Reads JSON text.</summary>
     /// <exception cref="JsonException">The text is not valid JSON, or does not match <typeparamref name="T"/>.</exception>
-    public static T Read<T>(string json)
+    public static T Read<T>(string json) => (T)Read(json, typeof(T), Options);
+
+    /// <summary>Reads JSON text that this or another build has stored.</summary>
+    /// <exception cref="JsonException">The text does not match <typeparamref name="T"/>.</exception>
+    public static T ReadStored<T>(string json) => (T?)SecretJson.Read(json, typeof(T), Stored)
+        ?? throw new JsonException("The value must not be null.");
+
+    /// <summary>Reads a command, an input or a signal.</summary>
+    /// <exception cref="JsonException">The text is not valid JSON, or does not match the type.</exception>
+    internal static object ReadSent(string json, Type type) => Read(json, type, Sent);
+
+    private static object Read(string json, Type type, JsonSerializerOptions options)
     {
         try
         {
-            return (T?)SecretJson.Read(json, typeof(T), Options) ?? throw new JsonException("The value must not be null.");
+            return SecretJson.Read(json, type, options) ?? throw new JsonException("The value must not be null.");
         }
         catch (NotSupportedException exception)
         {
@@ -51,10 +69,18 @@ public static class ActorsJson
         }
     }
 
-    /// <summary>Reads JSON text that this or another build has stored.</summary>
-    /// <exception cref="JsonException">The text does not match <typeparamref name="T"/>.</exception>
-    public static T ReadStored<T>(string json) => (T?)SecretJson.Read(json, typeof(T), Stored)
-        ?? throw new JsonException("The value must not be null.");
+    private static JsonSerializerOptions CreateSent()
+    {
+        var options = new JsonSerializerOptions(Options)
+        {
+            TypeInfoResolver = Options.TypeInfoResolver!.WithAddedModifier(static type =>
+            {
+                foreach (var member in type.Properties) member.IsRequired &= !MemberShape.MayBeNull(member);
+            }),
+        };
+        options.MakeReadOnly();
+        return options;
+    }
 
     private static JsonSerializerOptions CreateStored()
     {

@@ -14,10 +14,14 @@ public static class JsonErrors
     /// <param name="what">What the text is, such as "body of the command 'restock'".</param>
     /// <param name="json">The text.</param>
     /// <param name="exception">What reading it has thrown.</param>
-    public static string Explain<T>(string what, string json, JsonException exception) => Explain(typeof(T), what, json, exception);
+    public static string Explain<T>(string what, string json, JsonException exception)
+        => Explain(typeof(T), what, json, exception, ActorsJson.Options);
 
-    /// <inheritdoc cref="Explain{T}"/>
-    internal static string Explain(Type type, string what, string json, JsonException exception)
+    /// <summary>Explains why <see cref="ActorsJson.ReadSent"/> has refused a text.</summary>
+    internal static string ExplainSent(Type type, string what, string json, JsonException exception)
+        => Explain(type, what, json, exception, ActorsJson.Sent);
+
+    private static string Explain(Type type, string what, string json, JsonException exception, JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(exception);
         if (exception is HiddenSecretException) return $"The value at {exception.Path} is invalid. {exception.Message}";
@@ -33,7 +37,7 @@ public static class JsonErrors
         try
         {
             using var document = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = ActorsJson.DepthMax, AllowDuplicateProperties = false });
-            return ExplainMembers(what, document.RootElement, ActorsJson.Options.GetTypeInfo(type), exception.Path);
+            return ExplainMembers(what, document.RootElement, options.GetTypeInfo(type), exception.Path);
         }
         catch (Exception invalid) when (invalid is JsonException or InvalidOperationException or ArgumentException)
         {

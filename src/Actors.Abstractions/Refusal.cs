@@ -21,6 +21,13 @@ public sealed record Refusal([property: Id(0)] ActorsErrorCode Code, [property: 
     [Id(3)]
     public ImmutableDictionary<string, string> Facts { get; init; } = ImmutableDictionary<string, string>.Empty;
 
+    /// <summary>What the application's code has thrown. It can quote any data, so the HTTP API does not show it to the caller.</summary>
+    [Id(4)]
+    internal string? Cause { get; init; }
+
+    /// <summary>The detail for the application's own code, and for its operators.</summary>
+    internal string Explanation => Cause is null ? Detail : $"{Cause} {Detail}";
+
     /// <summary>Returns the refusal with one more fact.</summary>
     public Refusal With(string fact, string value) => this with { Facts = Facts.SetItem(fact, value) };
 

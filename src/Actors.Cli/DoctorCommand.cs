@@ -125,6 +125,8 @@ internal static class DoctorCommand
         if (status == "stopped") return ("has stopped", $"Choose where it continues: {Command("seek")}");
         if (deadLetters > 0) return ($"has dead letters: {deadLetters}", $"Fix the cause, then: {Command("retry")}");
 
+        if (subscription["warning"] is { } warning) return ("selects events that cannot happen", $"{warning}");
+
         var waiting = $"has undelivered events since {subscription["since"]!.GetValue<DateTimeOffset>():u}";
         return status == "paused"
             ? ($"is paused and {waiting}", $"To continue: {Command("resume")}")

@@ -8,7 +8,7 @@ public class ActorsException : Exception
 {
     /// <summary>Creates the exception of a refusal.</summary>
     public ActorsException(Refusal refusal, Exception? inner = null)
-        : base((refusal ?? throw new ArgumentNullException(nameof(refusal))).Detail, inner) => Refusal = refusal;
+        : base((refusal ?? throw new ArgumentNullException(nameof(refusal))).Explanation, inner) => Refusal = refusal;
 
     /// <summary>The refusal, with its details.</summary>
     public Refusal Refusal { get; }
@@ -20,12 +20,14 @@ public class ActorsException : Exception
     /// Whether the same request may succeed later: the service did not respond, is overloaded, waits for a transaction in its
     /// database, is recovering from a restore, or is building an index; or a batch has not sent the item.
     /// </summary>
-    public bool IsTransient => Code is ActorsErrorCode.Unavailable or ActorsErrorCode.OutcomeUnknown or ActorsErrorCode.Overloaded
-        or ActorsErrorCode.RowHeld or ActorsErrorCode.Recovering or ActorsErrorCode.IndexBuilding or ActorsErrorCode.NotAttempted;
+    public bool IsTransient => Code.IsTransient();
 
     /// <summary>
     /// Whether an earlier attempt of the refused call was never answered. It may still arrive and be carried out, so cancel the request
     /// unless you repeat it. Only set for requests that acquire a lock.
     /// </summary>
     public bool AttemptUnanswered { get; init; }
+
+    /// <summary>The record that has refused a subscription's command, such as "entity/stock/apple"; otherwise null.</summary>
+    internal string? RefusedBy { get; init; }
 }

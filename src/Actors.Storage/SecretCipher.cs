@@ -58,6 +58,14 @@ internal sealed partial class SecretCipher(IReadOnlyList<string> keys, ILogger l
         return Prefix + Convert.ToBase64String(bytes);
     }
 
+    /// <summary>Whether a text is not encrypted, or with one of the keys.</summary>
+    internal bool HasKeyOf(string text)
+    {
+        if (!text.StartsWith(Prefix, StringComparison.Ordinal)) return true;
+        var bytes = Convert.FromBase64String(text[Prefix.Length..]);
+        return _keys.Any(key => bytes.AsSpan().StartsWith(key.Id));
+    }
+
     /// <summary>Returns null if the text is not encrypted.</summary>
     internal string? Decrypt(RecordKey record, string text)
     {

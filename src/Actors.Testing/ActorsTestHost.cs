@@ -131,6 +131,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
     /// <param name="timeout">How long to wait. Default: 30 s.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="TimeoutException">Something is still at work. The message names it.</exception>
+    /// <exception cref="InvalidOperationException">A subscription has stopped, because events that it needs were deleted.</exception>
     public Task SettleAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
         => Settling.SettleAsync([Services], timeout, cancellationToken);
 

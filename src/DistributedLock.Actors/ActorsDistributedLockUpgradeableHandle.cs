@@ -79,6 +79,6 @@ public sealed class ActorsDistributedLockUpgradeableHandle : IDistributedLockUpg
     private async Task AcquireOrThrowAsync(LockHandle held, TimeSpan wait, CancellationToken cancellationToken)
     {
         if (await UpgradeAsync(held, wait, cancellationToken).ConfigureAwait(false)) return;
-        throw new TimeoutException($"Other readers did not release the lock '{_name}' within {wait.TotalSeconds} s. It is held as before.");
+        throw LockTimeouts.Create($"Other readers did not release the lock '{_name}' within {wait.TotalSeconds} s. It is held as before.");
     }
 }

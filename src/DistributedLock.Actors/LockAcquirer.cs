@@ -38,7 +38,7 @@ internal sealed class LockAcquirer<THandle>(
 
     private async Task<THandle> AcquireOrThrowAsync(TimeSpan wait, CancellationToken cancellationToken)
         => await TryAcquireAsync(wait, cancellationToken).ConfigureAwait(false)
-            ?? throw new TimeoutException($"The lock '{name}' was not available within {wait.TotalSeconds} s.");
+            ?? throw LockTimeouts.Create($"The lock '{name}' was not available within {wait.TotalSeconds} s.");
 }
 
 /// <summary>The client, name and settings of a lock of any kind.</summary>

@@ -25,6 +25,9 @@ public sealed record CommandCall
     /// <summary>Stands for all codes in <see cref="RetriedCodes"/>.</summary>
     public const string AnyCode = "*";
 
+    /// <summary>All codes, for a caller that knows <see cref="ActorsErrorCode.HandlerFailed"/>. Those of earlier releases do not.</summary>
+    internal static readonly ImmutableArray<string> AllCodes = [AnyCode, WireNames.Of(ActorsErrorCode.HandlerFailed)];
+
     /// <summary>The command's name in kebab case.</summary>
     [Id(0)]
     public required string Command { get; init; }
@@ -88,6 +91,21 @@ public sealed record CommandCall
     /// <summary>Whether a success without a change leaves a receipt too, because it may be repeated after later commands.</summary>
     [Id(10)]
     internal bool KeepsReply { get; init; }
+
+    /// <summary>
+    /// The ids that the request had before its command was renamed. A grain that has executed one of them must take the call for a repeat.
+    /// Default: none.
+    /// </summary>
+    [Id(11)]
+    public ImmutableArray<string> FormerRequestIds { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>The key of the batch from which the request id was derived; null if there is none.</summary>
+    [Id(12)]
+    internal string? BatchKey { get; init; }
+
+    /// <summary>How many items that batch has for this target.</summary>
+    [Id(13)]
+    internal int BatchCount { get; init; }
 
     /// <summary>Whether the caller retries the request under the same id after this refusal.</summary>
     public bool Retries(Refusal refusal)

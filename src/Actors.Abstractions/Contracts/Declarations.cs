@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 
@@ -6,6 +8,12 @@ namespace Actors.Contracts;
 /// <summary>Finds declarations about earlier forms of a type that contradict each other or the type.</summary>
 internal static class Declarations
 {
+    private static readonly ConcurrentDictionary<Type, ImmutableArray<string>> KnownNames = new();
+
+    /// <summary>All names of a command or an event, the current one first. Whatever refers to one by its name asks here.</summary>
+    internal static ImmutableArray<string> NamesOf(Type type)
+        => KnownNames.GetOrAdd(type, static type => [.. FormerNamesOf(type).Prepend(WireNames.Of(type)).Distinct()]);
+
     /// <summary>The former names of a command or an event, in kebab case.</summary>
     internal static IEnumerable<string> FormerNamesOf(Type type)
         => type.GetCustomAttributes<WasNamedAttribute>().Select(former => WireNames.Policy.ConvertName(former.Name ?? "")).Distinct();
@@ -45,7 +53,7 @@ internal static class Declarations
         }
     }
 
-    private static bool Claims(Type command, string name) => WireNames.Of(command) == name || FormerNamesOf(command).Contains(name);
+    private static bool Claims(Type command, string name) => NamesOf(command).Contains(name);
 
     private static IEnumerable<string> ExplainMembers(JsonShape shape)
     {

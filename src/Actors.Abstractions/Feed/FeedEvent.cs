@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Actors.Feed;
 
 /// <summary>An event: a committed change of a record.</summary>
@@ -46,6 +48,17 @@ public sealed record FeedEvent
     [Id(6)]
     public required string Data { get; init; }
 
+    /// <summary>The earlier and later names of the event's record; null if it was never renamed.</summary>
+    [Id(9)]
+    internal ImmutableList<string>? OtherTypes { get; init; }
+
     /// <summary>How many deliveries of events have led to this one, each causing the next; 0 if a caller or a deadline caused it.</summary>
     internal int Hops => EventIds.HopsOf(Id);
+
+    /// <summary>Returns the event under the name by which a reader has selected it, because the reader may know no other.</summary>
+    internal FeedEvent SelectedBy(ImmutableArray<string> types)
+    {
+        if (OtherTypes is null || types.Contains(Type) || OtherTypes.Find(types.Contains) is not { } selected) return this;
+        return this with { Type = selected, OtherTypes = OtherTypes.Replace(selected, Type) };
+    }
 }

@@ -2,7 +2,7 @@ using Actors.Subscriptions;
 
 namespace Actors.Overview;
 
-/// <summary>A subscription that has stopped, has dead letters, or is more than a minute behind.</summary>
+/// <summary>A subscription that has stopped, has dead letters, is more than a minute behind, or selects events that cannot happen.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Overview.SubscriptionProblem")]
 public sealed record SubscriptionProblem
 {
@@ -25,4 +25,8 @@ public sealed record SubscriptionProblem
     /// <summary>Why it was paused or has stopped, or the error of a failed event.</summary>
     [Id(4)]
     public string? Detail { get; init; }
+
+    /// <summary>Why a part of its selection can match nothing; null if all of it can.</summary>
+    [Id(5)]
+    public string? Warning { get; init; }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Text.Json;
+using Actors.Contracts;
 
 namespace Actors.Sagas;
 
@@ -108,6 +109,9 @@ public abstract class SagaBlueprint
     /// <exception cref="LoopListException">The list cannot be used.</exception>
     internal virtual ImmutableArray<LoopItem> Items(int step, SagaContext context) => throw new NotSupportedException();
 
+    /// <summary>The texts in which other builds send the same input.</summary>
+    internal virtual IEnumerable<string> FormsOfInput(string json) => [];
+
     /// <summary>Marks what the definition declares as secret in the result of a step.</summary>
     internal virtual string MarkResult(int step, string json) => json;
 
@@ -188,13 +192,16 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
     internal override ImmutableArray<LoopItem> Items(int step, SagaContext context)
         => LoopItem.ListOf(Plan.Steps[step].Name, steps[step].Loop!.List(new SagaContext<TInput>(context)));
 
+    internal override IEnumerable<string> FormsOfInput(string json) => OtherForms.Of(json, typeof(TInput));
+
     internal override string MarkResult(int step, string json) => SecretJson.MarkAs(steps[step].ResultType, json);
 
-    private protected override string Normalize(string id, string json) => ActorsJson.Write(ActorsJson.Read<TInput>(json));
+    private protected override string Normalize(string id, string json) => ActorsJson.Write((TInput)ActorsJson.ReadSent(json, typeof(TInput)));
 
     private protected override string NormalizeSignal(string signal, string json) => steps.First(step => step.ToPlan().Name == signal).ReadSignal(json);
 
-    private protected override string Explain(string what, string json, JsonException exception) => JsonErrors.Explain<TInput>(what, json, exception);
+    private protected override string Explain(string what, string json, JsonException exception)
+        => JsonErrors.ExplainSent(typeof(TInput), what, json, exception);
 
     private protected override string Key(int step, bool undo, SagaContext context)
         => steps[step].Key(undo, new SagaContext<TInput>(context), item: null);

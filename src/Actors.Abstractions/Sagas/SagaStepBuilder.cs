@@ -45,13 +45,12 @@ public sealed class SagaStepBuilder<TInput>
     {
         try
         {
-            var payload = SecretJson.Read(json, _signal!, ActorsJson.Options) ?? throw new JsonException("The value must not be null.");
-            return JsonSerializer.Serialize(payload, _signal!, ActorsJson.Options);
+            return JsonSerializer.Serialize(ActorsJson.ReadSent(json, _signal!), _signal!, ActorsJson.Options);
         }
         catch (JsonException exception)
         {
             // The serializer's own sentence names .NET types.
-            throw new JsonException(JsonErrors.Explain(_signal!, "payload", json, exception), exception);
+            throw new JsonException(JsonErrors.ExplainSent(_signal!, "payload", json, exception), exception);
         }
     }
 

@@ -45,6 +45,17 @@ public sealed record SubscriptionDescription
 
     [Id(9)]
     internal SubscriptionConfiguration? Configuration { get; init; }
+
+    /// <summary>
+    /// Why it may get fewer events than expected: a part of its selection can match nothing, or it was moved to a time whose events are
+    /// deleted. Null if there is no such reason. Lists do not check the selection.
+    /// </summary>
+    [Id(10)]
+    public string? Warning { get; init; }
+
+    /// <summary>The time of the oldest event that is kept; null if none was ever deleted, and in lists.</summary>
+    [Id(11)]
+    public DateTimeOffset? EventsKeptSince { get; init; }
 }
 
 /// <summary>Selects the events of a subscription.</summary>
@@ -59,7 +70,7 @@ public sealed record EventSelection(
     public bool Includes(FeedEvent received)
     {
         ArgumentNullException.ThrowIfNull(received);
-        return Match().Includes(received.Kind, received.Key, received.Type);
+        return Match().Includes(received.Kind, received.Key, received.SelectedBy(Types).Type);
     }
 
     /// <summary>Whether both select the same events.</summary>

@@ -68,6 +68,8 @@ public sealed class EntityClient
             IfExists = options.IfExists,
             Fence = options.Fence,
             KeepsReply = options.KeepsReply,
+            BatchKey = options.BatchKey,
+            BatchCount = options.BatchCount,
         };
         var reply = await _calls.InvokeAsync(
             attempt => Grain(type, id).ExecuteAsync(call, attempt), repeatable: call.RequestId is not null, cancellationToken).ConfigureAwait(false);

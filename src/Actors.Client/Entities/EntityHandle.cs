@@ -1,4 +1,5 @@
 using Actors.Commands;
+using Actors.Contracts;
 
 namespace Actors.Entities;
 
@@ -82,8 +83,8 @@ public sealed record Executed<TReply>(TReply Reply, long Version, bool Replayed)
 /// <param name="Replayed">Whether this is the stored reply of an earlier attempt.</param>
 public sealed record Executed(string Body, long Version, bool Replayed)
 {
-    /// <summary>Reads the reply.</summary>
+    /// <summary>Reads the reply. Members that another build has added are ignored.</summary>
     /// <typeparam name="TReply">The type of the reply, as in the command's <see cref="ICommand{TTarget, TReply}"/>.</typeparam>
     /// <exception cref="System.Text.Json.JsonException">The reply does not match <typeparamref name="TReply"/>.</exception>
-    public Executed<TReply> As<TReply>() => new(ActorsJson.Read<TReply>(Body), Version, Replayed);
+    public Executed<TReply> As<TReply>() => new(StoredJson.Default.Read<TReply>(Body), Version, Replayed);
 }

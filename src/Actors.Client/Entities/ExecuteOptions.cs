@@ -31,4 +31,10 @@ public sealed record ExecuteOptions
 
     /// <inheritdoc cref="CommandCall.KeepsReply"/>
     internal bool KeepsReply { get; init; }
+
+    /// <inheritdoc cref="CommandCall.BatchKey"/>
+    internal string? BatchKey { get; init; }
+
+    /// <inheritdoc cref="CommandCall.BatchCount"/>
+    internal int BatchCount { get; init; }
 }

@@ -64,7 +64,7 @@ public sealed class LockHandle : IAsyncDisposable
     public async Task UpgradeAsync(TimeSpan wait = default, CancellationToken cancellationToken = default)
     {
         if (await TryUpgradeAsync(wait, cancellationToken).ConfigureAwait(false)) return;
-        throw new TimeoutException($"Other readers did not release the lock '{Name}' within {wait.TotalSeconds} s. It is held as before.");
+        throw LockTimeouts.Create($"Other readers did not release the lock '{Name}' within {wait.TotalSeconds} s. It is held as before.");
     }
 
     /// <summary>Makes an exclusive lock shared or upgradeable, or an upgradeable one shared. Keeps the fencing token and never waits.</summary>

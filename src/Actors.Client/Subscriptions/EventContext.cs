@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using Actors.Calls;
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.Feed;
 using Actors.Records;
 using Actors.Security;
@@ -10,6 +12,8 @@ namespace Actors.Subscriptions;
 /// <summary>An event, and how to act on it exactly once.</summary>
 public sealed class EventContext
 {
+    private const string PurgedReply = "The command was executed, and its reply was purged. Use SendWithoutReplyAsync, or skip the event.";
+
     private readonly GrainCalls _calls;
     private readonly HashSet<string> _sent = [];
 
@@ -51,7 +55,8 @@ public sealed class EventContext
     {
         ArgumentNullException.ThrowIfNull(command);
         if (Names.Validate("id", id) is { } wrong) throw new ActorsException(wrong);
-        var (kind, name) = (TargetAttribute.KindOf(typeof(TTarget)), WireNames.Of(command.GetType()));
+        var names = Declarations.NamesOf(command.GetType());
+        var (kind, name) = (TargetAttribute.KindOf(typeof(TTarget)), names[0]);
         lock (_sent)
         {
             if (!_sent.Add($"{kind}/{id}/{name}"))
@@ -63,7 +68,8 @@ public sealed class EventContext
 
         EnterAs(Subscription, Event.Hops);
         var body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options);
-        return ActorsJson.Read<TReply>(await SendAsync(_calls, Subscription, Event, kind, id, name, body, cancellationToken).ConfigureAwait(false));
+        var reply = await SendAsync(_calls, Subscription, Event, kind, id, names, body, cancellationToken).ConfigureAwait(false);
+        return StoredJson.Default.Read<TReply>(reply);
     }
 
     /// <summary>
@@ -89,21 +95,33 @@ public sealed class EventContext
     internal static void EnterAs(string subscription, int hops)
         => new CalledBy($"{GrainTypes.Subscription}/{subscription}") { Hops = hops + 1 }.Enter();
 
-    /// <summary>Sends a command under the event's id, and returns its reply as JSON text.</summary>
+    /// <summary>Sends a command under the event's id and the first of its names, and returns its reply as JSON text.</summary>
     internal static async Task<string> SendAsync(
-        GrainCalls calls, string subscription, FeedEvent received, string kind, string id, string name, string body, CancellationToken cancellationToken)
+        GrainCalls calls,
+        string subscription,
+        FeedEvent received,
+        string kind,
+        string id,
+        ImmutableArray<string> names,
+        string body,
+        CancellationToken cancellationToken)
     {
         var grain = calls.Grain<ICommandGrain>(kind, id);
         var call = new CommandCall
         {
-            Command = name,
+            Command = names[0],
             Body = body,
-            RequestId = $"subscription/{subscription}/{received.Id}/{name}",
+            RequestId = EventRequestIds.Of(subscription, received.Id, names[0]),
+            FormerRequestIds = [.. names[1..].Select(former => EventRequestIds.Of(subscription, received.Id, former))],
             ReceiptRetention = SubscriptionRules.ReceiptRetention,
-            RetriedCodes = [CommandCall.AnyCode],
+            RetriedCodes = CommandCall.AllCodes,
             IgnoresBody = true,
         };
         var reply = await calls.InvokeAsync(attempt => grain.ExecuteAsync(call, attempt), repeatable: true, cancellationToken).ConfigureAwait(false);
-        return reply is CommandReply.Done done ? done.Body : throw new ActorsException(((CommandReply.Refused)reply).Refusal);
+        if (reply is CommandReply.Done done) return done.Body;
+
+        var refusal = ((CommandReply.Refused)reply).Refusal;
+        if (refusal.Code == ActorsErrorCode.Purged) refusal = refusal with { Detail = PurgedReply };
+        throw new ActorsException(refusal) { RefusedBy = $"{kind}/{id}" };
     }
 }

@@ -25,7 +25,8 @@ internal sealed partial class SelectionClaim(SubscriberSettings settings, Actors
             await StandByAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        await actors.Subscriptions.OpenAsync(settings.Name, settings.Subscription, cancellationToken).ConfigureAwait(false);
+        var opened = await actors.Subscriptions.OpenAsync(settings.Name, settings.Subscription, cancellationToken).ConfigureAwait(false);
+        if (opened.Subscription.Warning is { } warning) LogWarning(settings.Name, warning);
         _hasClaimed = true;
     }
 
@@ -79,6 +80,9 @@ internal sealed partial class SelectionClaim(SubscriberSettings settings, Actors
         var group = await actors.Leaders.Partitions.DescribeAsync(name, cancellationToken).ConfigureAwait(false);
         return group.Members.IsEmpty;
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Subscription '{Subscription}' may miss events. {Warning}")]
+    private partial void LogWarning(string subscription, string warning);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

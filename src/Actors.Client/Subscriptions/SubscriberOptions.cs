@@ -62,7 +62,7 @@ public sealed class SubscriberOptions
         where TEntity : class
         where TEvent : notnull
     {
-        var names = Declarations.FormerNamesOf(typeof(TEvent)).Prepend(WireNames.Of(typeof(TEvent)));
+        var names = Declarations.NamesOf(typeof(TEvent));
         foreach (var name in names) _events.Add((TargetAttribute.KindOf(typeof(TEntity)), name, typeof(TEvent)));
         return this;
     }
@@ -97,13 +97,21 @@ public sealed class SubscriberOptions
         return new(name, subscription, Attempts, Timeout, inBatches ? new BatchLimits(BatchSize, BatchWait) : null);
     }
 
+    /// <summary>Returns an event under a name that the subscriber has chosen, if it has several.</summary>
+    internal FeedEvent Name(FeedEvent received)
+    {
+        if (received.OtherTypes is null) return received;
+        var chosen = _events.Where(one => FilterOf(one.Kind, type: null).IncludesKind(received.Kind)).Select(one => one.Type);
+        return received.SelectedBy([.. chosen.OfType<string>()]);
+    }
+
     /// <summary>Whether the subscriber handles an event, and as which type.</summary>
     internal bool TryFind(FeedEvent received, out Type? data)
     {
         var matches = _events.FindAll(chosen => FilterOf(chosen.Kind, chosen.Type).Includes(received));
 
         // A choice of the event's own kind comes before one of its group.
-        data = matches.Find(chosen => chosen.Kind == received.Kind).Data;
+        data = matches.Find(chosen => chosen.Kind == received.Kind && (chosen.Type ?? received.Type) == received.Type).Data;
         return matches.Count > 0 || (IncludesAll && _events.Count == 0);
     }
 

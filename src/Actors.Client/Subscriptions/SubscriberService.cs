@@ -45,7 +45,7 @@ internal sealed class SubscriberService : BackgroundService
     private async Task HandleAsync(IReadOnlyList<FeedEvent> events, long term, CancellationToken cancellationToken)
     {
         var contexts = new List<EventContext>(events.Count);
-        foreach (var received in events)
+        foreach (var received in events.Select(_options.Name))
         {
             if (!_options.TryFind(received, out var type)) continue;
             var data = type is null

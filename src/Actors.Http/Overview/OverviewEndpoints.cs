@@ -43,7 +43,8 @@ internal static class OverviewEndpoints
         problem.Status,
         problem.DeadLetters,
         problem.Since,
-        CanRead(caller, Need.Subscriptions, problem.Name) ? problem.Detail : null);
+        CanRead(caller, Need.Subscriptions, problem.Name) ? problem.Detail : null,
+        problem.Warning);
 
     private static string DetailOf(SagaProblem problem, Caller caller)
         => CanRead(caller, Need.Sagas, $"{problem.Definition}/{problem.Id}") ? problem.Error.Detail : problem.Error.Code;
@@ -70,7 +71,7 @@ internal static class OverviewEndpoints
     /// <param name="VacantGroups">The first 100 partition groups without members.</param>
     /// <param name="ContendedLocks">The 10 locks with the longest waits.</param>
     /// <param name="SubscriptionProblems">
-    /// The first 100 subscriptions that have stopped, have dead letters, or are over a minute behind.
+    /// The first 100 subscriptions that have stopped, have dead letters, are over a minute behind, or select events that cannot happen.
     /// </param>
     /// <param name="TimerProblems">The first 100 entities with a timer whose command could not be executed.</param>
     /// <param name="ScheduleProblems">The first 100 schedules whose last run has failed, was skipped, or is being retried.</param>
@@ -112,8 +113,9 @@ internal static class OverviewEndpoints
     /// <param name="DeadLetters">The number of events that wait for an operator.</param>
     /// <param name="Since">When the oldest undelivered event was committed.</param>
     /// <param name="Detail">Why it was paused or has stopped, or the error of a failed event. Only with the right to read it.</param>
+    /// <param name="Warning">Why a part of its selection can match nothing.</param>
     internal sealed record SubscriptionProblemBody(
-        string Name, SubscriptionStatus Status, int DeadLetters, DateTimeOffset? Since, string? Detail);
+        string Name, SubscriptionStatus Status, int DeadLetters, DateTimeOffset? Since, string? Detail, string? Warning);
 
     /// <summary>The number of locks.</summary>
     /// <param name="Held">Those with a holder. With more than 1,000 locks, those that have not been used since a restart are not counted.</param>

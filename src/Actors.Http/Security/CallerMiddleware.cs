@@ -93,6 +93,11 @@ internal sealed class CallerMiddleware(
             {
                 if (await AuthenticateAsync(context, token, ended.Token).ConfigureAwait(false) is not TokenCheck.Accepted) context.Abort();
             }
+            catch (RefusedException)
+            {
+                // The application no longer says what its user may do.
+                context.Abort();
+            }
             catch (Exception exception) when (exception is ActorsException or OperationCanceledException)
             {
                 // It cannot be checked now, and is checked again later; or the caller has disconnected.

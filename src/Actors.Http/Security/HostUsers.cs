@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using Actors.Requests;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -25,12 +26,13 @@ internal sealed partial class HostUsers(IOptions<SecurityOptions> options, TimeP
     internal bool AreAccepted => _mapping is not null;
 
     /// <summary>Returns the request's user as a caller, or why it is none. Null without a user, or if users are not accepted.</summary>
+    /// <exception cref="RefusedException">A callback of the application has thrown.</exception>
     internal TokenCheck? Check(HttpContext context)
     {
         var user = context.User;
         if (_mapping is null || user.Identities.FirstOrDefault(identity => identity.IsAuthenticated) is not { } signedIn) return null;
 
-        var given = _mapping.Name is null ? IdOf(signedIn) : _mapping.Name(user);
+        var given = _mapping.Name is null ? IdOf(signedIn) : Ask(() => _mapping.Name(user));
         var name = given?.Replace("%", "%25", StringComparison.Ordinal).Replace("/", "%2F", StringComparison.Ordinal);
         if (Names.Validate("user name", name) is { } wrong)
         {
@@ -42,11 +44,26 @@ internal sealed partial class HostUsers(IOptions<SecurityOptions> options, TimeP
         // The host has accepted the login, with its own tolerance for clocks. A stream outlives that check, and is asked about again.
         if (context.Response.HasStarted && expiresAt <= time.GetUtcNow()) return Refuse("The user's login has expired.");
 
-        var rights = (_mapping.Rights(user) ?? []).Select(text => Read(text ?? "")).OfType<Right>();
+        var rights = Ask(() => (_mapping.Rights(user) ?? []).ToList()).Select(text => Read(text ?? "")).OfType<Right>();
         return new TokenCheck.Accepted(new Caller(Prefix + name, [.. rights], expiresAt) { IsHostUser = true });
     }
 
     private static TokenCheck.Refused Refuse(string rule) => new(rule) { IsOfUser = true };
+
+    private T Ask<T>(Func<T> callback)
+    {
+        try
+        {
+            return callback();
+        }
+        catch (Exception exception)
+        {
+            LogCallbackFailed(exception);
+            throw new RefusedException(new Refusal(
+                ActorsErrorCode.HandlerFailed,
+                "The application could not determine your name or rights. Nothing was changed. Its log has the cause under this trace id."));
+        }
+    }
 
     private DateTimeOffset EndOfLogin(HttpContext context)
     {
@@ -70,6 +87,9 @@ internal sealed partial class HostUsers(IOptions<SecurityOptions> options, TimeP
 
         return null;
     }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "A callback of AddActorsUsers has thrown. The request was refused.")]
+    private partial void LogCallbackFailed(Exception exception);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "AddActorsUsers returned a right that is ignored. {Fault}")]
     private partial void LogInvalidRight(string fault);

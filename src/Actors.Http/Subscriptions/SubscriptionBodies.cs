@@ -21,7 +21,9 @@ internal static class SubscriptionBodies
         subscription.Lag is { } lag ? new LagBody(lag.Events, lag.Age.TotalSeconds) : null,
         [.. subscription.Failed.Select(Of)],
         subscription.CreatedAt,
-        subscription.Version);
+        subscription.Version,
+        subscription.Warning,
+        subscription.EventsKeptSince);
 
     private static FailedEventBody Of(FailedEvent failed) => new(
         failed.Id, failed.Kind, failed.Key, failed.Type, failed.At, failed.Error, failed.Attempts, failed.RetryAt, failed.Waiting);
@@ -46,6 +48,8 @@ internal static class SubscriptionBodies
     /// <param name="Failed">Events that could not be handled. Later events of the same key wait behind them.</param>
     /// <param name="CreatedAt">When it was created.</param>
     /// <param name="Version">Rises with every change, but not with the progress.</param>
+    /// <param name="Warning">Why it may get fewer events than expected. Lists do not check the selection.</param>
+    /// <param name="EventsKeptSince">The time of the oldest event that is kept. Missing if none was ever deleted, and in lists.</param>
     internal sealed record SubscriptionBody(
         string Name,
         SubscriptionStatus Status,
@@ -59,7 +63,9 @@ internal static class SubscriptionBodies
         LagBody? Lag,
         IReadOnlyList<FailedEventBody> Failed,
         DateTimeOffset CreatedAt,
-        long Version);
+        long Version,
+        string? Warning,
+        DateTimeOffset? EventsKeptSince);
 
     /// <summary>Selects events.</summary>
     /// <param name="Kind">A kind of record such as 'entity/stock', or a group such as 'entity'. Missing: all.</param>

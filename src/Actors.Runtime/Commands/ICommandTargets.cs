@@ -12,6 +12,9 @@ internal interface ICommandTargets
     /// <summary>Returns the body of a command with its secrets marked. One that has none, or cannot be read, stays as it is.</summary>
     string MarkSecrets(string type, string command, string body);
 
+    /// <summary>Returns the same text for all names and forms of one command; null if it cannot be read.</summary>
+    string? Normalize(string type, string command, string body);
+
     /// <summary>The type of a command's reply; null if the command is unknown.</summary>
     Type? ReplyTypeOf(string type, string command);
 }

@@ -19,7 +19,7 @@ internal abstract class EntityCommand
     internal abstract EntityOutcome Handle(string id, EntityValue? state, DateTimeOffset now, ImmutableList<StoredTimer>? timers = null);
 }
 
-internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(TCommand command, string body) : EntityCommand
+internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(string body, Func<string, TCommand> read) : EntityCommand
     where TEntity : Entity<TState>, IHandle<TCommand, TReply>, new()
     where TState : class, new()
     where TCommand : ICommand<TEntity, TReply>
@@ -31,7 +31,9 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(TCommand 
 
     private const string LostChange = "It has changed the state, but Reply(...) does not store it. Return Update(State, ...), or change a copy.";
 
-    internal override object Value => command;
+    private readonly TCommand _command = read(body);
+
+    internal override object Value => _command;
 
     internal override Refusal? Validate(EntityValue? state) => state?.Validate<TState>();
 
@@ -41,7 +43,7 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(TCommand 
         var entity = new TEntity { Context = context };
 
         // A handler may run more than once. If it can change the command, each run gets its own copy.
-        var result = entity.Handle(Immutability.Of<TCommand>() ? command : ActorsJson.Read<TCommand>(body));
+        var result = entity.Handle(Immutability.Of<TCommand>() ? _command : read(body));
         var fault = result is null ? "The result is null." : HandlerResults.Validate(result) ?? ValidateState(result.State)
             ?? ValidateTimers(result)
             ?? (result is { Change: HandlerChange.Keep, Refusal: null } && HasChanged(entity, state) ? LostChange : null);

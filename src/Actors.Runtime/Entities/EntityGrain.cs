@@ -27,6 +27,8 @@ internal sealed partial class EntityGrain(
     // The requests that are being undone. Each task completes when the undo has ended, and never fails.
     private readonly Dictionary<string, Task> _undoing = [];
 
+    private BatchClaims? _batches;
+
     // A caller's token is read before it may renew a lease.
     protected override bool IsEssential => SecurityEntities.Contains(TypeName);
 
@@ -106,7 +108,20 @@ internal sealed partial class EntityGrain(
             }
 
             if (call.RequestId is { } id && _undoing.TryGetValue(id, out var undone)) await undone;
+            return await HandleAsync(type, call);
+        }
+        catch (RequestIdReusedException exception)
+        {
+            return new CommandReply.Refused(new Refusal(ActorsErrorCode.RequestIdReused, exception.Message));
+        }
+    }
+
+    private async Task<CommandReply> HandleAsync(EntityType type, CommandCall call)
+    {
+        try
+        {
             if (type.Read(call.Command, call.Body, out var refusal) is not { } command) return await RefuseAsync(call, refusal!);
+
             var request = new EntityRequest
             {
                 Id = Key.Key,
@@ -116,23 +131,6 @@ internal sealed partial class EntityGrain(
                 IfExists = call.IfExists,
                 Fence = call.Fence,
             };
-            return await ExecuteOrUndoAsync(call, request);
-        }
-        catch (RequestIdReusedException exception)
-        {
-            return new CommandReply.Refused(new Refusal(ActorsErrorCode.RequestIdReused, exception.Message));
-        }
-        catch (Exception exception) when (exception is not RecordFaultException)
-        {
-            LogCommandFailed(exception, Key, call.Command);
-            throw;
-        }
-    }
-
-    private async Task<CommandReply> ExecuteOrUndoAsync(CommandCall call, EntityRequest request)
-    {
-        try
-        {
             return call.Undoes is { } undoes
                 ? await UndoAsync(call, undoes, request)
                 : await CommitAsync(call, (image, now) => EntityMachine.Execute(image, request, now));
@@ -143,11 +141,24 @@ internal sealed partial class EntityGrain(
                 .With("bytes", exception.Bytes)
                 .With("bytesMax", exception.BytesMax));
         }
+        catch (Exception exception) when (exception is not (RecordFaultException or RequestIdReusedException))
+        {
+            // An earlier attempt may have been executed, and have left the state on which the handler throws. Its receipt answers then.
+            var reply = await RefuseAsync(call, HandlerFailures.Refuse(call.Command, exception, type.HasSecrets(call.Command)));
+            if (reply is not CommandReply.Refused { Refusal.Code: ActorsErrorCode.HandlerFailed }) return reply;
+
+            LogCommandFailed(exception, Key, call.Command);
+            if (HandlerFailures.IsUnderstoodBy(call)) return reply;
+            throw;
+        }
     }
 
     /// <summary>Makes a decision durable, with a receipt of the reply if the call has a request id.</summary>
     private async Task<CommandReply> CommitAsync(CommandCall call, Func<RecordImage<EntityState>, Moment, Decision<EntityState, CommandReply>> decide)
     {
+        var (claim, reused) = call.BatchKey is null ? default : await (_batches ??= new BatchClaims(Cell)).CheckAsync(call, RetentionOf(call));
+        if (reused is not null) return new CommandReply.Refused(reused);
+
         var writes = false;
         var reply = await Cell.ExecuteAsync(
             (image, now) =>
@@ -162,9 +173,11 @@ internal sealed partial class EntityGrain(
                 }
 
                 writes = decision.Writes;
-                return decision;
+
+                // Alone, because two batches with one key must not write it in the same commit.
+                return claim is { } bar ? decision with { Bars = decision.Bars.Add(bar), CommitsAlone = true } : decision;
             },
-            IdentityOf(call));
+            CommandIdentities.Of(call, registry.Find(TypeName), RetentionOf(call)));
 
         // A command that changes nothing is a linearizable read. With a request id the cell has already asked the store for the receipt.
         if (!writes && call.RequestId is null) await Cell.ConfirmAsync();
@@ -172,8 +185,8 @@ internal sealed partial class EntityGrain(
     }
 
     /// <summary>
-    /// Refuses a command that cannot be read or whose state is too large. Another build could accept the same request, so the refusal is
-    /// final only when it is stored.
+    /// Refuses a command that this build cannot execute, unless an earlier attempt has a receipt. Another build could accept the same
+    /// request, so the refusal is final only when it is stored.
     /// </summary>
     private async Task<CommandReply> RefuseAsync(CommandCall call, Refusal refusal)
     {
@@ -209,12 +222,6 @@ internal sealed partial class EntityGrain(
         var reply = await CommitAsync(call, (image, now) => EntityMachine.Bar(image, EntityReceipts.Bar(undoes, RetentionOf(call)), now));
         LogBarred(undoes, Key);
         return reply;
-    }
-
-    private RequestIdentity<CommandReply>? IdentityOf(CommandCall call)
-    {
-        if (EntityReceipts.IdentityOf(call, RetentionOf(call)) is not { } identity) return null;
-        return identity with { HadHash = hash => LegacyReceipts.Matches(hash, call, registry.Find(TypeName)) };
     }
 
     private TimeSpan RetentionOf(CommandCall call) => call.ReceiptRetention ?? _options.RequestRetention;

@@ -40,7 +40,7 @@ internal static class EntityMachine
         var events = EventsOf(image.State, live, result);
         if (result.Change == HandlerChange.Remove) return Remove(fences, reply, events, now.Utc);
         if (TimerList.Validate(result.Timers, now.Utc) is { } wrong) return Refuse(wrong);
-        var timers = TimerList.Apply(live?.Timers, result.Timers, now.Utc);
+        var timers = TimerList.Apply(live?.Timers, result.Timers, now.Utc, request.Timer);
         if (timers?.Count > TimerList.CountMax) return Refuse(TimerList.RefuseCount(timers.Count));
         var changed = Next(live, result, request.Lifetime, now.Utc) with
         {
@@ -198,6 +198,9 @@ internal sealed record EntityRequest
     public bool IfExists { get; init; }
 
     public Fence? Fence { get; init; }
+
+    /// <summary>The timer that sends the command; null if a caller does.</summary>
+    public StoredTimer? Timer { get; init; }
 }
 
 /// <summary>The data of the event "expired".</summary>

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Actors.Commands;
-using Actors.Contracts;
 using Actors.Erasure;
 using Actors.Records;
 using Actors.Storage;
@@ -17,11 +16,14 @@ internal static class EntityReceipts
     internal static RequestIdentity<CommandReply>? IdentityOf(CommandCall call, TimeSpan retention) => call.RequestId is { } id
         ? new RequestIdentity<CommandReply>(
             id,
-            RequestIdentity.HashOf(call.Undoes is { } undoes ? $"{call.Command}\0{undoes}" : call.Command, call.IgnoresBody ? null : call.Body),
+            HashOf(call),
             retention,
             Write,
             Read)
         : null;
+
+    internal static Guid HashOf(CommandCall call) => RequestIdentity.HashOf(
+        call.Undoes is { } undoes ? $"{call.Command}\0{undoes}" : call.Command, call.IgnoresBody ? null : call.Body);
 
     /// <summary>
     /// Whether the reply must be stored although it changes nothing. Another attempt of the request may still be under way, and must never be
@@ -29,7 +31,7 @@ internal static class EntityReceipts
     /// </summary>
     internal static bool IsFinal(CommandCall call, CommandReply reply)
         => call.RequestId is not null
-            && !UnreadableStates.IsRefusal(reply)
+            && (reply as CommandReply.Refused)?.Refusal.Code.Decides() is not false
             && (reply is CommandReply.Refused refused ? !call.Retries(refused.Refusal) : AsksForReceipt(call));
 
     private static bool AsksForReceipt(CommandCall call) => call.KeepsReply || call.ReceiptRetention is not null;

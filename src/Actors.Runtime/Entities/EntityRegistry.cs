@@ -1,6 +1,8 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using Actors.Commands;
+using Actors.Contracts;
+using Actors.Feed;
 using Actors.Records;
 using Actors.Security;
 using Microsoft.Extensions.Options;
@@ -8,7 +10,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Entities;
 
 /// <summary>The entity types of this silo.</summary>
-internal sealed class EntityRegistry : ICommandTargets
+internal sealed class EntityRegistry : ICommandTargets, IRenamedEvents
 {
     private readonly FrozenDictionary<string, EntityType> _types;
     private readonly Lazy<ImmutableArray<EntityTypeDescription>> _descriptions;
@@ -45,6 +47,15 @@ internal sealed class EntityRegistry : ICommandTargets
         => SecretJson.MarkAs(Find(type)?.FindCommand(command)?.CommandType, body);
 
     public Type? ReplyTypeOf(string type, string command) => Find(type)?.FindCommand(command)?.ReplyType;
+
+    public string? Normalize(string type, string command, string body)
+    {
+        if (Find(type)?.FindCommand(command) is not { } found) return null;
+        return OtherForms.Normalize(body, found.CommandType) is { } current ? $"{found.Name} {current}" : null;
+    }
+
+    public IEnumerable<EventRename> FindRenames()
+        => _types.Values.SelectMany(type => type.Events.Records.SelectMany(record => EventRename.Of(EntityAttribute.KindOf(type.Name), record)));
 
     internal EntityType? Find(string name) => _types.GetValueOrDefault(name);
 

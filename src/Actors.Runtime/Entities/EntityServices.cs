@@ -2,6 +2,7 @@ using Actors.Commands;
 using Actors.Entities.Counters;
 using Actors.Entities.Documents;
 using Actors.Entities.Queries;
+using Actors.Feed;
 using Actors.Hosting;
 using Actors.Records;
 using Actors.Security;
@@ -18,16 +19,22 @@ internal static class EntityServices
         services.AddActorsOptions<EntityOptions, EntityOptionsValidator>("Actors:Entities");
         services.TryAddSingleton<IndexCatalog>();
         services.AddHostedService<IndexService>();
-        services.TryAddSingleton(provider => new RecordType<EntityState>(EntityMachine.Facets)
-        {
-            OfKind = provider.GetRequiredService<IndexCatalog>().RecordTypeOf,
-        });
+        services.TryAddSingleton(CreateRecordType);
+        services.TryAddSingleton<EventNames>();
         services.TryAddSingleton<EntityRegistry>();
         services.TryAddSingleton<ICommandTargets>(provider => provider.GetRequiredService<EntityRegistry>());
+        services.TryAddSingleton<IRenamedEvents>(provider => provider.GetRequiredService<EntityRegistry>());
         services.AddSingleton(new EntityRegistration(typeof(AccessToken)));
         services.AddSingleton(new EntityRegistration(typeof(Counter)));
         services.AddSingleton(new EntityRegistration(typeof(Document)));
         services.AddSingleton(new EntityRegistration(typeof(ServiceKeys)));
         services.AddSingleton(new EntityRegistration(typeof(UsedToken)));
+    }
+
+    private static RecordType<EntityState> CreateRecordType(IServiceProvider services)
+    {
+        var indexes = services.GetRequiredService<IndexCatalog>();
+        var plain = new RecordType<EntityState>(EntityMachine.Facets) { DeclareEvent = services.GetRequiredService<EventNames>().DeclareAsync };
+        return plain with { OfKind = kind => indexes.RecordTypeOf(kind) is { } indexed ? plain with { Facets = indexed.Facets } : null };
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Collections.Immutable;
 using System.Text.Json;
 using Actors.Commands;
 using Actors.Compatibility;
@@ -8,13 +9,16 @@ using Actors.Records;
 namespace Actors.Entities;
 
 /// <summary>A registered entity type.</summary>
-internal sealed class EntityType(string name, Type state, EntityLifetime lifetime, IEnumerable<EntityCommandReader> commands)
+internal sealed class EntityType(string name, Type entity, Type state, EntityLifetime lifetime, IEnumerable<EntityCommandReader> commands)
 {
     private readonly FrozenDictionary<string, EntityCommandReader> _commands = commands.ToFrozenDictionary(command => command.Name);
 
     internal string Name { get; } = name;
 
     internal EntityLifetime Lifetime { get; } = lifetime;
+
+    /// <summary>The events that its handlers can emit.</summary>
+    internal EmittedEvents Events => field ??= new EmittedEvents(entity);
 
     /// <summary>The names of the commands, in order.</summary>
     internal IEnumerable<string> Commands => _commands.Keys.Order(StringComparer.Ordinal);
@@ -23,12 +27,21 @@ internal sealed class EntityType(string name, Type state, EntityLifetime lifetim
 
     internal EntityCommandReader? FindCommand(string command)
         => _commands.GetValueOrDefault(command) ?? _commands.Values.FirstOrDefault(known => known.LegacyName == command)
-            ?? _commands.Values.FirstOrDefault(known => Declarations.FormerNamesOf(known.CommandType).Contains(command));
+            ?? _commands.Values.FirstOrDefault(known => known.Names.Contains(command));
+
+    /// <summary>Whether a command's handler can get a secret.</summary>
+    internal bool HasSecrets(string command) => new[] { state, FindCommand(command)?.CommandType ?? state }
+        .SelectMany(type => JsonShape.Of(type).Reachable())
+        .Any(shape => shape.Members.Any(member => member.IsSecret));
 
     /// <summary>Reads a command. Returns null and a refusal if the command is unknown or invalid.</summary>
-    internal EntityCommand? Read(string command, string body, out Refusal? refusal)
+    /// <param name="command">The command's name.</param>
+    /// <param name="body">The command as JSON text.</param>
+    /// <param name="refusal">Why it cannot be read.</param>
+    /// <param name="isStored">Whether any build may have stored it. Otherwise an unknown member is a caller's mistake.</param>
+    internal EntityCommand? Read(string command, string body, out Refusal? refusal, bool isStored = false)
     {
-        if (FindCommand(command) is { } reader) return reader.Read(body, out refusal);
+        if (FindCommand(command) is { } reader) return reader.Read(body, isStored, out refusal);
         refusal = new Refusal(ActorsErrorCode.UnknownCommand, $"The entity type '{Name}' has no command '{command}'. Use one of: {string.Join(", ", Commands)}.");
         return null;
     }
@@ -45,6 +58,9 @@ internal abstract class EntityCommandReader
     /// <summary>The command's name in kebab case.</summary>
     internal abstract string Name { get; }
 
+    /// <summary>That name, and the former ones.</summary>
+    internal ImmutableArray<string> Names => Declarations.NamesOf(CommandType);
+
     /// <summary>The name that programs written against 0.1.0 send.</summary>
     internal abstract string LegacyName { get; }
 
@@ -54,7 +70,7 @@ internal abstract class EntityCommandReader
 
     internal abstract EntityCommandDescription Describe();
 
-    internal abstract EntityCommand? Read(string body, out Refusal? refusal);
+    internal abstract EntityCommand? Read(string body, bool isStored, out Refusal? refusal);
 }
 
 internal sealed class EntityCommandReader<TEntity, TState, TCommand, TReply> : EntityCommandReader
@@ -73,17 +89,24 @@ internal sealed class EntityCommandReader<TEntity, TState, TCommand, TReply> : E
 
     internal override EntityCommandDescription Describe() => new(Name, JsonSchemas.Of(typeof(TCommand)), JsonSchemas.Of(typeof(TReply)));
 
-    internal override EntityCommand? Read(string body, out Refusal? refusal)
+    internal override EntityCommand? Read(string body, bool isStored, out Refusal? refusal)
     {
         refusal = null;
         try
         {
-            return new EntityCommand<TEntity, TState, TCommand, TReply>(ActorsJson.Read<TCommand>(body), body);
+            return new EntityCommand<TEntity, TState, TCommand, TReply>(body, isStored ? ReadStored : ReadSent);
         }
         catch (JsonException exception)
         {
-            refusal = new Refusal(ActorsErrorCode.InvalidCommand, JsonErrors.Explain<TCommand>($"body of the command '{Name}'", body, exception));
+            var detail = isStored
+                ? $"The stored command '{Name}' does not fit this build. {exception.Message}"
+                : JsonErrors.ExplainSent(typeof(TCommand), $"body of the command '{Name}'", body, exception);
+            refusal = new Refusal(ActorsErrorCode.InvalidCommand, detail);
             return null;
         }
     }
+
+    private static TCommand ReadSent(string body) => (TCommand)ActorsJson.ReadSent(body, typeof(TCommand));
+
+    private static TCommand ReadStored(string body) => StoredJson.Default.Read<TCommand>(body);
 }

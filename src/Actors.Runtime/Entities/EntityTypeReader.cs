@@ -62,7 +62,7 @@ internal static class EntityTypeReader
 
         if (wrong.Count == before) IndexedType.Read(entity, fault => Require(false, fault));
         return wrong.Count > before ? null : new EntityType(
-            attribute!.Type, state, LifetimeOf(attribute, options), pairs.Select(pair => ReaderOf(entity, state, pair)));
+            attribute!.Type, entity, state, LifetimeOf(attribute, options), pairs.Select(pair => ReaderOf(entity, state, pair)));
 
         void RequireStorable(Type type, string what, JsonSerializerOptions json)
         {

@@ -21,6 +21,9 @@ internal sealed record ClearRecord([property: Id(0)] string Purge, [property: Id
 {
     private static readonly TimeSpan Retention = TimeSpan.FromDays(30);
 
+    /// <summary>The id of the receipt that the cleared record gets.</summary>
+    internal string RequestId => $"{PurgeRequest.Kind}/{Purge}";
+
     /// <summary>Makes a decision durable, in a commit that it shares with no command, and with an event that silos can see.</summary>
     internal Task<Clearing> CommitAsync<TState>(
         RecordCell<TState> cell, Func<RecordImage<TState>, Moment, Decision<TState, Clearing>> decide)
@@ -28,7 +31,7 @@ internal sealed record ClearRecord([property: Id(0)] string Purge, [property: Id
     {
         // The reply is stored in an array, which gets no mark. So a later purge leaves it for a repeat of this one.
         var identity = new RequestIdentity<Clearing>(
-            $"{PurgeRequest.Kind}/{Purge}",
+            RequestId,
             RequestIdentity.HashOf(PurgeRequest.Kind, body: null),
             Retention,
             Write: clearing => StateJson.Write(new[] { clearing }),

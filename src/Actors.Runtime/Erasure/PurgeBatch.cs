@@ -19,6 +19,7 @@ internal sealed partial class PurgeBatch(IRecordStore store, IGrainFactory grain
         var clearings = new Dictionary<RecordKey, Clearing>();
         foreach (var keys in targets.Select(target => RecordKey.Create(target.Kind, target.Key)).Chunk(CallsMax))
         {
+            await Task.WhenAll(keys.Select(key => UndecryptableEntities.EmptyAsync(store, key, request, cancellationToken)));
             var calls = keys.Select(key => grains.GetRecordGrain<IClearedGrain>(key.Kind, key.Key).ClearAsync(request, cancellationToken));
             foreach (var (key, clearing) in keys.Zip(await Task.WhenAll(calls))) clearings.Add(key, clearing);
         }
@@ -31,7 +32,7 @@ internal sealed partial class PurgeBatch(IRecordStore store, IGrainFactory grain
         var eraser = store.Eraser!;
         await EraseEventsAsync(eraser, records, cancellationToken);
         var steps = clearings.Values.SelectMany(clearing => clearing.Steps);
-        await eraser.EraseReceiptsAsync(records, steps, PurgedReceipts.Clean, cancellationToken);
+        await eraser.EraseReceiptsAsync(records, steps, PurgedReceipts.Clean, PurgedReceipts.Undecryptable, cancellationToken);
         if (await FindRestAsync(cancellationToken) != rest) throw SlotsMove();
         if (!await eraser.CompactAsync(cancellationToken)) LogNotCompacted();
         return clearings;
@@ -48,10 +49,15 @@ internal sealed partial class PurgeBatch(IRecordStore store, IGrainFactory grain
         var deadLetters = PurgedDeliveries.DeadLettersOf(records.Keys);
         var erased = await eraser.EraseEventsAsync(records, deadLetters, cancellationToken);
         var affected = await PurgedDeliveries.FindAsync(store, records.Keys, erased, cancellationToken);
+        ImmutableArray<PurgeTarget> targets = [.. records.Keys.Select(key => new PurgeTarget(key.Kind, key.Key))];
+        foreach (var name in await PurgedRuns.FindAsync(store, targets, cancellationToken))
+        {
+            await grains.GetRecordGrain<IRereadingGrain>(GrainTypes.Schedule, name).RereadAsync(targets, cancellationToken);
+        }
+
         if (affected.Count == 0) return;
 
         await Task.Delay(TailDelay, time, cancellationToken);
-        ImmutableArray<PurgeTarget> targets = [.. records.Keys.Select(key => new PurgeTarget(key.Kind, key.Key))];
         foreach (var name in affected)
         {
             await grains.GetRecordGrain<IRereadingGrain>(GrainTypes.Subscription, name).RereadAsync(targets, cancellationToken);

@@ -154,7 +154,9 @@ internal sealed partial class PurgeGrain(IRecordStore store, TimeProvider time, 
     {
         await foreach (var row in RecordScans.ByKey(_store, new RecordQuery { Kind = PurgeRequest.Kind }, SiloEnding))
         {
-            if (StoredRows.Read<PurgeState>(row).StartedAt < own.StartedAt) return true;
+            var other = StoredRows.Read<PurgeState>(row);
+            var clearsSagas = other.Batch.Any(target => target.Kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal));
+            if (clearsSagas && other.StartedAt < own.StartedAt) return true;
         }
 
         return false;

@@ -7,11 +7,11 @@ using Actors.Upgrades;
 
 namespace Actors.Erasure;
 
-/// <summary>A subscription, as a purge calls it.</summary>
+/// <summary>A subscription or a schedule, as a purge calls it.</summary>
 [Alias("Actors.Erasure.IRereadingGrain")]
 internal interface IRereadingGrain : IGrainWithStringKey
 {
-    /// <summary>Forgets the failures of these records' events, and makes all lanes read their undelivered events again.</summary>
+    /// <summary>Forgets what it has of these records. The lanes of a subscription read their undelivered events again.</summary>
     [Alias("Reread")]
     Task RereadAsync(ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken);
 }
@@ -37,7 +37,8 @@ internal static class PurgedDeliveries
         await foreach (var row in RecordScans.ByKey(store, new RecordQuery { Kind = GrainTypes.Subscription }, cancellationToken))
         {
             var state = StoredRows.Read<SubscriptionState>(row);
-            var hasBacklog = state.Lanes.SelectMany(lane => lane.Failed).Any(backlog => records.Contains(KeyOf(backlog)));
+            var hasBacklog = state.Lanes.SelectMany(lane => lane.Failed)
+                .Any(backlog => records.Contains(KeyOf(backlog)) || Quotes(backlog.Error, records));
             if (hasBacklog || erased.Any(last => IsBehind(state, last.Key.Key, last.Key.Database, last.Value)))
             {
                 names.Add(row.Key.Key);
@@ -63,21 +64,34 @@ internal static class PurgedDeliveries
         return Decide.Write(state with { Epoch = image.VersionAfter(), Lanes = [.. lanes] }, true);
 
         // The backlog stays, because it can also have events from after the purge.
-        FailedEvent Forget(FailedEvent backlog) => records.Contains(new PurgeTarget(backlog.Kind, backlog.Key))
-            ? backlog with { Type = FeedEvent.PurgedType, Error = "", Attempts = 0, RetryAt = backlog.At }
-            : backlog;
+        FailedEvent Forget(FailedEvent backlog)
+        {
+            if (records.Contains(new PurgeTarget(backlog.Kind, backlog.Key)))
+            {
+                return backlog with { Type = FeedEvent.PurgedType, Error = "", Attempts = 0, RetryAt = backlog.At };
+            }
+
+            return RefusalQuotes.Quotes(backlog.Error, records) ? backlog with { Error = RefusalQuotes.Purged } : backlog;
+        }
     }
 
-    /// <summary>The events that have reported dead letters of these records.</summary>
+    /// <summary>The events that have reported dead letters of these records, or their refusals.</summary>
     internal static EventCopies DeadLettersOf(ICollection<RecordKey> records) => new(
         GrainTypes.Subscription,
         SubscriptionEvents.DeadLettered,
         data =>
         {
             var letter = StateJson.Read<DeadLetterEventData>(data);
-            if (letter.Type == FeedEvent.PurgedType || !records.Contains(RecordKey.Create(letter.Kind, letter.Key))) return null;
-            return StateJson.Write(letter with { Type = FeedEvent.PurgedType, Error = Error });
+            if (letter.Type != FeedEvent.PurgedType && records.Contains(RecordKey.Create(letter.Kind, letter.Key)))
+            {
+                return StateJson.Write(letter with { Type = FeedEvent.PurgedType, Error = Error });
+            }
+
+            return Quotes(letter.Error, records) ? StateJson.Write(letter with { Error = RefusalQuotes.Purged }) : null;
         });
+
+    private static bool Quotes(string error, IEnumerable<RecordKey> records)
+        => RefusalQuotes.Quotes(error, records.Select(key => new PurgeTarget(key.Kind, key.Key)));
 
     private static RecordKey KeyOf(FailedEvent backlog) => RecordKey.Create(backlog.Kind, backlog.Key);
 }

@@ -13,6 +13,14 @@ internal static class PurgedReceipts
         ActorsErrorCode.Purged,
         "The request with this id was executed, and its reply was purged. It is not executed again. Use a new id for a new request."));
 
+    /// <summary>What stays of a receipt whose encryption key is gone.</summary>
+    internal static StoredReceipt Undecryptable { get; } = new(
+        "",
+        RequestIdentity.AnyBody,
+        EntityReceipts.Write(new CommandReply.Refused(new Refusal(
+            ActorsErrorCode.Purged,
+            "The request with this id was executed or refused. Its reply could not be decrypted, and was purged."))));
+
     /// <param name="stored">The receipt with its record; null for that of a purged saga's step, which nothing will undo.</param>
     internal static StoredReceipt Clean((RecordKey Key, StoredReceipt Receipt)? stored)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
@@ -7,7 +8,8 @@ namespace Actors.Feed;
 
 /// <summary>Reads events on the silo that received the call.</summary>
 [StatelessWorker(maxLocalWorkers: 64), Reentrant, GrainType(GrainTypes.Feed)]
-internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEnding ending, MemoryGuard memory) : WorkerGrain, IFeedGrain
+internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEnding ending, MemoryGuard memory, EventNames names)
+    : WorkerGrain, IFeedGrain
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
@@ -18,6 +20,42 @@ internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEndin
             return new FeedBatch([], "", FeedStarts.Refuse(request.After));
         }
 
+        if (!DependsOnNames(request)) return await ReadAsync(request, cursor, cancellationToken);
+
+        var renames = names.Known;
+        var wait = request.Wait;
+        while (true)
+        {
+            var widened = request with { Types = renames.Widen(request.Kind, request.Types), Wait = wait };
+            var batch = await ReadAsync(widened, cursor, cancellationToken);
+            if (batch.Refusal is not null || batch.Next == cursor.ToString()) return batch;
+
+            var current = await names.ReadAsync().WaitAsync(cancellationToken);
+            if (current == renames) return Select(batch, request.Types, renames);
+
+            // The read may have passed an event under a name that this silo did not know.
+            (renames, wait) = (current, TimeSpan.Zero);
+        }
+    }
+
+    /// <summary>Only entities rename their events. A subscription that reads all types selects by itself.</summary>
+    private static bool DependsOnNames(ReadFeed request)
+    {
+        var mayHaveEntities = request.Kind is null || request.Kind.Split('/')[0] == GrainTypes.Entity;
+        return mayHaveEntities && (!request.Types.IsEmpty || request.Lane is not null);
+    }
+
+    /// <summary>Gives the events their other names. Leaves out those that only a rename in another kind has let through.</summary>
+    private static FeedBatch Select(FeedBatch batch, ImmutableArray<string> types, EventRenames renames)
+    {
+        if (renames.All.IsEmpty) return batch;
+        var selected = AuditEvents.Expand(types);
+        var named = batch.Events.Select(read => (read with { OtherTypes = renames.OtherNamesOf(read.Kind, read.Type) }).SelectedBy(types));
+        return batch with { Events = [.. named.Where(read => types.IsEmpty || selected.Contains(read.Type))] };
+    }
+
+    private async Task<FeedBatch> ReadAsync(ReadFeed request, FeedCursor cursor, CancellationToken cancellationToken)
+    {
         var filter = new FeedFilter(request.Kind, request.Prefix)
         {
             Types = AuditEvents.Expand(request.Types),

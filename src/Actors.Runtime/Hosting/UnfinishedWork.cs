@@ -24,6 +24,7 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         => silos.Select(silo => silo.GetRequiredService<DeclaredSchedules>().Fault).FirstOrDefault(fault => fault is not null);
 
     /// <summary>Describes one piece of unfinished work. Returns null if there is none.</summary>
+    /// <exception cref="InvalidOperationException">A subscription has stopped, so its work will never be done.</exception>
     internal async Task<string?> FindAsync(CancellationToken cancellationToken)
     {
         // Work can move from one kind to another between two looks. It then leaves an event, or the second round finds it.
@@ -79,6 +80,11 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         {
             missing.Remove(record.Key.Key);
             var state = StoredRows.Read<SubscriptionState>(record);
+            if (state.Status == SubscriptionStatus.Stopped)
+            {
+                throw new InvalidOperationException($"The subscription '{record.Key.Key}' has stopped. {state.Reason}");
+            }
+
             if (await HasWorkAsync(state, cancellationToken).ConfigureAwait(false))
             {
                 return $"The subscription '{record.Key.Key}' has events to handle.";
@@ -94,7 +100,15 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         if (state.Status != SubscriptionStatus.Active || state.To is { IsPulled: true }) return false;
         var backlogs = state.Lanes.SelectMany(lane => lane.Failed).Where(backlog => backlog.Undelivered > 0);
         if (backlogs.Any(backlog => !backlog.HasFailed || (backlog.RetryAt is { } retry && !IsLate(retry)))) return true;
-        return (await _lag.CountAsync(state, cancellationToken).ConfigureAwait(false)).Count > 0;
+        if ((await _lag.CountAsync(state, cancellationToken).ConfigureAwait(false)).Count > 0) return true;
+
+        // Deleted events are no lag, and the subscription is about to stop because of them.
+        foreach (var lane in state.Lanes.DistinctBy(lane => lane.Position))
+        {
+            if (await _lag.HasLostAsync(lane, cancellationToken).ConfigureAwait(false)) return true;
+        }
+
+        return false;
     }
 
     private bool IsLate(DateTimeOffset retry) => retry - _time.GetUtcNow() > RetryHorizon;

@@ -18,6 +18,7 @@ internal sealed class OverviewReader(
     SiloCalls<ILockQueueService> silos,
     IClusterMembershipService membership,
     SubscriptionMonitor subscriptions,
+    SelectionCheck selections,
     TimeProvider time)
 {
     private const int ItemsMax = 100;
@@ -52,7 +53,7 @@ internal sealed class OverviewReader(
             VacantRoles = [.. await vacantRoles],
             VacantGroups = [.. WithoutDeleted(await vacantGroups, await measures).Take(ItemsMax)],
             ContendedLocks = (await contended).Items,
-            SubscriptionProblems = [.. (await measures).Select(one => one.FindProblem()).OfType<SubscriptionProblem>().Take(ItemsMax)],
+            SubscriptionProblems = [.. (await FindProblemsAsync(await measures)).Take(ItemsMax)],
             TimerProblems = await TimedProblems.FindTimersAsync(store),
             ScheduleProblems = await TimedProblems.FindSchedulesAsync(store),
         };
@@ -79,6 +80,18 @@ internal sealed class OverviewReader(
     {
         var state = StoredRows.Read<PartitionState>(record);
         return new VacantGroup(record.Key.Key, state.Partitions.Length, state.ChangedAt);
+    }
+
+    private async Task<List<SubscriptionProblem>> FindProblemsAsync(IEnumerable<SubscriptionMeasure> measures)
+    {
+        List<SubscriptionProblem> problems = [];
+        foreach (var measure in measures)
+        {
+            var warning = await selections.FindWarningAsync(measure.State.Configuration, CancellationToken.None);
+            if (measure.FindProblem(warning) is { } problem) problems.Add(problem);
+        }
+
+        return problems;
     }
 
     private async Task<LockCounts> CountLocksAsync()

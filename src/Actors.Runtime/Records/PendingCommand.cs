@@ -24,7 +24,7 @@ internal abstract class PendingCommand<TState>
     /// <summary>The span of the wait for the commit, in the trace of the request.</summary>
     internal CommitSpan Span { get; set; }
 
-    internal abstract string? RequestId { get; }
+    internal abstract IEnumerable<string> RequestIds { get; }
 
     internal abstract ImmutableArray<RecordEvent> Events { get; }
 
@@ -54,7 +54,7 @@ internal sealed class PendingCommand<TState, TReply>(
     /// <summary>Whether the reply comes from an earlier attempt.</summary>
     internal bool Replayed { get; private set; }
 
-    internal override string? RequestId => request?.Id;
+    internal override IEnumerable<string> RequestIds => request?.Ids ?? [];
 
     internal override ImmutableArray<RecordEvent> Events => Writes ? _decision.Events : [];
 
@@ -83,9 +83,12 @@ internal sealed class PendingCommand<TState, TReply>(
     internal override ImmutableArray<NewReceipt> Receipts()
     {
         if (!Writes) return [];
-        return request is null
-            ? _decision.Bars
-            : _decision.Bars.Add(new NewReceipt(request.Id, request.BodyHash, request.Write(_decision.Reply), request.Retention));
+        if (request is null) return _decision.Bars;
+
+        var own = new NewReceipt(request.Id, request.BodyHash, request.Write(_decision.Reply), request.Retention);
+        var receipts = _decision.Bars.Add(own);
+        foreach (var (id, hash) in request.Others) receipts = receipts.Add(own with { RequestId = id, BodyHash = hash });
+        return receipts;
     }
 
     internal override void Complete()

@@ -163,8 +163,13 @@ internal sealed class RecordCell<TState>
 
         // A command that changed nothing leaves no receipt. So before its reply, ask the store whether an earlier attempt was carried out. That
         // can still happen later, so a machine must write what is final, such as a refusal.
-        if (await FindReceiptAsync(request.Id) is not { } receipt) return reply;
-        return request.Fits(receipt) ? request.Read(receipt) : throw new RequestIdReusedException(request.Id);
+        foreach (var id in request.Ids)
+        {
+            if (await FindReceiptAsync(id) is not { } receipt) continue;
+            return request.Fits(receipt) ? request.Read(receipt) : throw new RequestIdReusedException(request.Id);
+        }
+
+        return reply;
     }
 
     private async Task<TReply> AfterAsync<TReply>(

@@ -136,6 +136,7 @@ internal sealed class RecordCommits<TState>(
                 continue;
             }
 
+            if (!write.Events.IsEmpty && !await DeclareEventsAsync(batch)) continue;
             if (!await CommitAsync(batch, write, next)) return;
         }
     }
@@ -155,6 +156,22 @@ internal sealed class RecordCommits<TState>(
         if (last < 0) return batch;
         _waiting = [.. batch[(last + 1)..], .. _waiting];
         return batch[..(last + 1)];
+    }
+
+    /// <summary>Returns false if that has failed. The commands are then refused, because nothing of them was written.</summary>
+    private async ValueTask<bool> DeclareEventsAsync(List<PendingCommand<TState>> batch)
+    {
+        if (type.DeclareEvent is not { } declare) return true;
+        try
+        {
+            foreach (var @event in batch.SelectMany(command => command.Events)) await declare(key.Kind, @event);
+            return true;
+        }
+        catch (RecordFaultException)
+        {
+            GiveUp(batch, RecordFaults.Fenced(key, "the former names of its event could not be stored"));
+            return false;
+        }
     }
 
     /// <summary>Sends one write, and completes its commands. Returns false if the activation has ended.</summary>
@@ -235,10 +252,9 @@ internal sealed class RecordCommits<TState>(
         var receipts = new Dictionary<PendingCommand<TState>, StoredReceipt>();
         try
         {
-            foreach (var command in batch.Where(command => command.Writes && command.RequestId is not null))
+            foreach (var command in batch.Where(command => command.Writes))
             {
-                var found = await store.ReadReceiptAsync(key, command.RequestId!, CancellationToken.None);
-                if (found.Receipt is { } receipt) receipts.Add(command, receipt);
+                if (await FindReceiptAsync(command) is { } receipt) receipts.Add(command, receipt);
             }
         }
         catch (Exception)
@@ -252,6 +268,16 @@ internal sealed class RecordCommits<TState>(
         _waiting = [.. batch.Where(command => !receipts.ContainsKey(command)), .. _waiting];
         ApplyAgain(oneByOne: false);
         return true;
+    }
+
+    private async Task<StoredReceipt?> FindReceiptAsync(PendingCommand<TState> command)
+    {
+        foreach (var id in command.RequestIds)
+        {
+            if ((await store.ReadReceiptAsync(key, id, CancellationToken.None)).Receipt is { } receipt) return receipt;
+        }
+
+        return null;
     }
 
     private void ApplyAgain(bool oneByOne)

@@ -8,6 +8,9 @@ internal sealed record RecordType<TState>(Func<TState, Facets> Facets)
 {
     /// <summary>Returns the type of a kind that has other facets, or null if this one applies.</summary>
     internal Func<string, RecordType<TState>?>? OfKind { get; init; }
+
+    /// <summary>Called with the record's kind before an event is committed, to store what its readers must know first.</summary>
+    internal Func<string, RecordEvent, Task>? DeclareEvent { get; init; }
 }
 
 /// <summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using Actors.Storage;
@@ -37,7 +38,14 @@ internal sealed record RequestIdentity<TReply>(
     Func<TReply, string> Write,
     Func<StoredReceipt, TReply> Read)
 {
-    /// <summary>Whether an earlier release had this hash for the request. Null if none had another one.</summary>
+    /// <summary>
+    /// The ids and hashes that other builds give the request. Each gets the receipt too, and the write is refused if any has one.
+    /// </summary>
+    internal ImmutableArray<(string Id, Guid BodyHash)> Others { get; init; } = [];
+
+    internal IEnumerable<string> Ids => Others.Select(other => other.Id).Prepend(Id);
+
+    /// <summary>Whether an earlier release or another build had this hash for the request. Null if none had another one.</summary>
     internal Func<Guid, bool>? HadHash { get; init; }
 
     /// <summary>Whether a receipt belongs to this request: it has the same body hash, or blocks the id for every body.</summary>

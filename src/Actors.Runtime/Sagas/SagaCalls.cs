@@ -20,14 +20,6 @@ internal sealed class SagaCalls(
     /// </summary>
     internal static readonly TimeSpan DoubtMax = ReceiptRetention - TimeSpan.FromDays(1);
 
-    // In a rolling deployment the target may run on a build that does not know the command. It is sent again until one does.
-    private static readonly ImmutableArray<ActorsErrorCode> OtherBuild =
-    [
-        ActorsErrorCode.UnknownEntityType, ActorsErrorCode.UnknownCommand, ActorsErrorCode.InvalidCommand, ActorsErrorCode.StateUnreadable,
-    ];
-
-    private static readonly ImmutableArray<string> OtherBuildCodes = [.. OtherBuild.Select(code => WireNames.Of(code))];
-
     /// <summary>The code with which a service says that it cannot know whether another host has executed a step.</summary>
     private const string NoReceipt = "no-receipt";
 
@@ -240,8 +232,8 @@ internal sealed class SagaCalls(
 
         // An undo and a step after the pivot must succeed in the end. If they are refused, an operator can retry them under the same id.
         RetriedCodes = attempt.Undo || step.Class is SagaStepClass.Retriable or SagaStepClass.Query
-            ? [CommandCall.AnyCode]
-            : [.. step.Retry.RetriedCodes, .. OtherBuildCodes],
+            ? CommandCall.AllCodes
+            : [.. step.Retry.RetriedCodes, .. RefusalKinds.EndedByBuild],
         IgnoresBody = true,
     };
 
@@ -298,6 +290,7 @@ internal sealed class SagaCalls(
     {
         if (reply is CommandReply.Done done) return (done, default);
         var refusal = ((CommandReply.Refused)reply).Refusal;
+        refusal = refusal with { Detail = refusal.Explanation };
         var code = refusal.Reason ?? WireNames.Of(refusal.Code);
 
         // The saga acts on these codes, so a target that happens to use one must not be taken at its word.
@@ -310,11 +303,11 @@ internal sealed class SagaCalls(
 
         // No compiler has checked a command in JSON. If it is invalid, the cause is its content, and another build would not help.
         var isWrong = refusal.Code == ActorsErrorCode.InvalidCommand && blueprint is JsonBlueprint;
-        if (OtherBuild.Contains(refusal.Code) && !isWrong) return (null, AwaitBuild(code, refusal.Detail));
+        if (refusal.Code.NeedsBuild() && !isWrong) return (null, AwaitBuild(code, refusal.Detail));
         var (mayHaveRun, retryable) = refusal.Code switch
         {
             ActorsErrorCode.OutcomeUnknown => (true, !refusal.Facts.ContainsKey(ServiceReply.FinalFact)),
-            ActorsErrorCode.Fenced or ActorsErrorCode.RowHeld or ActorsErrorCode.Overloaded or ActorsErrorCode.Unavailable => (false, true),
+            _ when !refusal.Code.Decides() => (false, true),
 
             // The definition's code returned different commands for one step. The first one was executed and must be undone.
             ActorsErrorCode.RequestIdReused => (true, false),

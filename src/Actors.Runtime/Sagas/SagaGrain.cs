@@ -85,7 +85,8 @@ internal sealed class SagaGrain(
 
         // A new saga needs a valid input. For an existing one, only the hash of the input is compared with that of the first start.
         var (input, refusal) = newest.ReadInput(Key.Key, request.Input);
-        var hash = LegacySagas.MatchInput(Cell.Image.State, registry, Key.Key, request.Input) ?? SagaState.HashOf(request.Input);
+        var hash = LegacySagas.MatchInput(Cell.Image.State, registry, Key.Key, request.Input)
+            ?? SagaRepeats.HashOfInput(Cell.Image.State, newest, request.Input);
         var nonce = request.Nonce is { } bits ? SagaNonces.From(bits) : SagaNonces.New();
         var origin = new SagaOrigin(nonce, SagaTrace.Current, CalledBy.Current.Name);
         var outcome = await Cell.ExecuteAsync((image, now) => refusal is null || image.Exists
@@ -144,7 +145,7 @@ internal sealed class SagaGrain(
         {
             var (payload, refusal) = blueprint.ReadSignal(request.Name, request.Payload);
             if (refusal is not null) return new SagaReply.Refused(refusal);
-            request = request with { Payload = payload };
+            request = request with { Payload = SagaRepeats.PayloadOf(Cell.Image.State!, blueprint, request.Name, payload) };
         }
 
         var by = CalledBy.Current.Name;

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Actors.Erasure;
 using Actors.Records;
 using Actors.Storage;
 using Microsoft.Extensions.Logging;
@@ -9,7 +11,7 @@ namespace Actors.Schedules;
 [Reentrant, GrainType(GrainTypes.Schedule)]
 internal sealed partial class ScheduleGrain(
     IRecordStore store, TimeProvider time, RecordType<ScheduleState> type, ScheduleTargets targets, ILogger<ScheduleGrain> logger)
-    : RecordGrain<ScheduleState>(store, time, type), IScheduleGrain
+    : RecordGrain<ScheduleState>(store, time, type), IScheduleGrain, IRereadingGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
 
@@ -29,7 +31,10 @@ internal sealed partial class ScheduleGrain(
         var (target, refusal) = await targets.ReadAsync(Name, timed.Target, Cell.Now.Utc, cancellationToken);
         if (refusal is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = refusal });
 
-        var outcome = await Cell.ExecuteAsync((image, now) => ScheduleMachine.Put(image, timed with { Target = target }, ifVersion, now));
+        var stored = Cell.Image.State?.Schedule.Target;
+        var isSame = stored is not null && await targets.IsSameAsync(Name, stored, target, Cell.Now.Utc, cancellationToken);
+        var outcome = await Cell.ExecuteAsync(
+            (image, now) => ScheduleMachine.Put(image, timed with { Target = target }, ifVersion, now, isSame ? stored : null));
         Report(outcome);
         return await ReplyAsync(outcome);
     }
@@ -61,6 +66,9 @@ internal sealed partial class ScheduleGrain(
         RetireIfSpent();
         return existed;
     }
+
+    public Task RereadAsync(ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken)
+        => Cell.ExecuteAsync((image, _) => PurgedRuns.Forget(image, records));
 
     // A slow target must not delay the sweeper, which wakes all timers too. The row stays due until the work is recorded.
     public override Task WakeAsync(CancellationToken cancellationToken)

@@ -16,8 +16,13 @@ internal static class ScheduleMachine
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromMinutes(1);
 
     /// <summary>Creates or replaces the schedule, whose times and target are valid.</summary>
+    /// <param name="image">The record.</param>
+    /// <param name="schedule">The schedule.</param>
+    /// <param name="ifVersion">The version that it must have.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="sameTarget">A target that is known to be the new one in the form of another build.</param>
     internal static Decision<ScheduleState, ScheduleOutcome> Put(
-        RecordImage<ScheduleState> image, Schedule schedule, long? ifVersion, Moment now)
+        RecordImage<ScheduleState> image, Schedule schedule, long? ifVersion, Moment now, ScheduleTarget? sameTarget = null)
     {
         var stored = image.State;
         if (stored?.Schedule == schedule) return Keep();
@@ -28,7 +33,8 @@ internal static class ScheduleMachine
 
         next = stored with { Schedule = schedule, Revision = next.Revision };
         if (!HaveSameTimes(stored.Schedule, schedule)) next = ChangeTimes(next, CatchUp(stored, now.Utc), now.Utc);
-        if (next.Pending is null || stored.Schedule.Target == schedule.Target) return Write(next, now, [Audit("schedule-changed")]);
+        var keepsTarget = stored.Schedule.Target == schedule.Target || stored.Schedule.Target == sameTarget;
+        if (next.Pending is null || keepsTarget) return Write(next, now, [Audit("schedule-changed")]);
 
         // The run was for the former target.
         var ended = GiveUp(next, "The schedule got another target.", now);

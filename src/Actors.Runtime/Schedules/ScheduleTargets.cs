@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Entities;
+using Actors.Erasure;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
@@ -13,12 +14,8 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
 {
     private static readonly TimeSpan ReceiptRetention = TimeSpan.FromDays(2);
 
-    /// <summary>Another build, or a definition that is added again, can end these.</summary>
-    private static readonly ImmutableArray<ActorsErrorCode> Retried =
-    [
-        ActorsErrorCode.UnknownEntityType, ActorsErrorCode.UnknownCommand, ActorsErrorCode.InvalidCommand, ActorsErrorCode.StateUnreadable,
-        ActorsErrorCode.UnknownSagaDefinition, ActorsErrorCode.InvalidRequest,
-    ];
+    /// <summary>Another build, or a definition that is added again, can end these. A saga refuses its input as an invalid request.</summary>
+    private static readonly ImmutableArray<string> Retried = [.. RefusalKinds.EndedByBuild, WireNames.Of(ActorsErrorCode.InvalidRequest)];
 
     /// <summary>Returns the target in the form in which it is stored, with its secrets marked, or why it could never run.</summary>
     internal async Task<(ScheduleTarget Target, Refusal? Refusal)> ReadAsync(
@@ -56,7 +53,7 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
 
         // An earlier attempt has taken effect, and its reply was erased since.
         if (refusal?.Code == ActorsErrorCode.Purged) refusal = null;
-        return new AttemptResult(refusal, IsFinal: refusal is not null && !Retried.Contains(refusal.Code));
+        return new AttemptResult(refusal, IsFinal: refusal is not null && IsFinal(refusal.Code));
     }
 
     /// <summary>Whether a saga has ended, or does not exist.</summary>
@@ -65,6 +62,19 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
         var reply = await Saga(saga.Definition, saga.Id).DescribeAsync(cancellationToken);
         return reply is not SagaReply.Done { Saga.IsFinal: false };
     }
+
+    /// <summary>Whether a stored target is a new one as another build has written it.</summary>
+    internal async Task<bool> IsSameAsync(
+        string name, ScheduleTarget stored, ScheduleTarget target, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        if ((stored.Saga, stored.EntityType, stored.EntityId) != (target.Saga, target.EntityType, target.EntityId)) return false;
+        if (target.Saga is not null) return (await ReadAsync(name, stored, now, cancellationToken)).Target == target;
+        return Normalize(stored) is { } command && command == Normalize(target);
+
+        string? Normalize(ScheduleTarget one) => commands.Normalize(one.EntityType!, one.Command!, one.Body!);
+    }
+
+    private static bool IsFinal(ActorsErrorCode code) => code.Decides() && !Retried.Contains(WireNames.Of(code));
 
     private static string InputOf(string name, ScheduleTarget target, DateTimeOffset dueAt)
         => target.Body ?? ActorsJson.Write(new Occurrence(name, dueAt));
@@ -86,10 +96,12 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
             Body = target.Body!,
             RequestId = $"{GrainTypes.Schedule}/{run.Id}",
             ReceiptRetention = ReceiptRetention,
-            RetriedCodes = [.. Retried.Select(code => WireNames.Of(code))],
+            RetriedCodes = Retried,
         };
         var entity = grains.GetRecordGrain<ICommandGrain>(EntityAttribute.KindOf(target.EntityType!), target.EntityId!);
-        return (await entity.ExecuteAsync(call, cancellationToken) as CommandReply.Refused)?.Refusal;
+        if (await entity.ExecuteAsync(call, cancellationToken) is not CommandReply.Refused { Refusal: var refusal }) return null;
+        var record = $"{EntityAttribute.KindOf(target.EntityType!)}/{target.EntityId}";
+        return refusal with { Detail = RefusalQuotes.Write(record, refusal.Explanation), Cause = null };
     }
 
     private ISagaGrain Saga(string definition, string id) => grains.GetRecordGrain<ISagaGrain>(SagaKeys.Kind(definition), id);

@@ -16,6 +16,7 @@ internal static class SubscriptionDescriptions
         Version = state.Revision,
         To = state.To,
         Configuration = state.Configuration,
+        Warning = state.GapUntil is { } until ? SubscriptionStarts.ExplainGap(until) : null,
     };
 
     internal static Facets Facets(SubscriptionState state) => new(WireNames.Of(state.Status), []);

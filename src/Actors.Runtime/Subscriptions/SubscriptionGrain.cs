@@ -10,8 +10,14 @@ namespace Actors.Subscriptions;
 
 /// <summary>Runs <see cref="SubscriptionMachine"/>. It reads and handles no events itself.</summary>
 [Reentrant, GrainType(GrainTypes.Subscription)]
-internal sealed class SubscriptionGrain(IRecordStore store, TimeProvider time, RecordType<SubscriptionState> type, DestinationCheck destinations)
-    : RecordGrain<SubscriptionState>(store, time, type), ISubscriptionGrain, IRereadingGrain
+internal sealed class SubscriptionGrain(
+    IRecordStore store,
+    TimeProvider time,
+    RecordType<SubscriptionState> type,
+    DestinationCheck destinations,
+    SelectionCheck selections,
+    SubscriptionStarts starts)
+    : RecordGrain<SubscriptionState>(store, time, type), ISubscriptionGrain, IRereadingGrain, IPassingGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
 
@@ -20,21 +26,25 @@ internal sealed class SubscriptionGrain(IRecordStore store, TimeProvider time, R
         if (SubscriptionRules.Validate(command) is { } invalid) return new SubscriptionReply.Refused(invalid);
         if (await CheckAsync(command.Events, cancellationToken) is { } silent) return new SubscriptionReply.Refused(silent);
         if (command.To is { } to && await destinations.CheckAsync(to, cancellationToken) is { } useless) return new SubscriptionReply.Refused(useless);
-        var start = "";
-        if (Cell.Image.State is null)
-        {
-            var (cursor, refusal) = await ResolveAsync(command.From, cancellationToken);
-            if (refusal is not null) return new SubscriptionReply.Refused(refusal);
-            start = cursor;
-        }
+        var start = Cell.Image.State is null ? await starts.ResolveAsync(command.From, Cell.Now.Utc, cancellationToken) : new("");
+        if (start.Refusal is { } refusal) return new SubscriptionReply.Refused(refusal);
+
+        var selected = new SubscriptionConfiguration { Events = command.Events, Filters = command.Filters };
+        var warning = await selections.FindWarningAsync(selected, cancellationToken);
+        if (start.GapUntil is { } keptSince) warning ??= SubscriptionStarts.ExplainGap(keptSince);
 
         var marked = command with { To = destinations.MarkSecrets(command.To) };
         var salt = command.To is null ? null : destinations.NewKeySalt();
-        var reply = await Cell.ExecuteAsync((image, now) => SubscriptionMachine.Open(image, marked, start, now, Describe, salt));
+        var reply = await Cell.ExecuteAsync((image, now) => SubscriptionMachine.Open(image, marked, start.Cursor, now, Describe, salt));
 
         // That nothing had to change is known from memory alone.
         if (reply is SubscriptionReply.Done { Created: false }) await Cell.ConfirmAsync();
-        return reply is SubscriptionReply.Done done && command.To?.Webhook is not null ? done with { SigningKey = destinations.KeyOf(done.Subscription) } : reply;
+        if (reply is not SubscriptionReply.Done done) return reply;
+        return done with
+        {
+            Subscription = done.Subscription with { Warning = warning ?? done.Subscription.Warning },
+            SigningKey = command.To?.Webhook is null ? null : destinations.KeyOf(done.Subscription),
+        };
     }
 
     public async Task<SubscriptionReply> SyncAsync(SyncLane command, CancellationToken cancellationToken)
@@ -48,17 +58,14 @@ internal sealed class SubscriptionGrain(IRecordStore store, TimeProvider time, R
 
     public async Task<SubscriptionReply> ActAsync(ActOnSubscription command, CancellationToken cancellationToken)
     {
-        var to = "";
-        if (command.Verb == SubscriptionVerb.Seek)
-        {
-            var (cursor, refusal) = await ResolveAsync(command.To, cancellationToken);
-            if (refusal is not null) return new SubscriptionReply.Refused(refusal);
-            to = cursor;
-        }
+        var isSeek = command.Verb == SubscriptionVerb.Seek;
+        var (to, gap, refusal) = isSeek ? await starts.ResolveSeekAsync(command.To, Cell.Now.Utc, cancellationToken) : new("");
+        if (refusal is not null) return new SubscriptionReply.Refused(refusal);
 
         try
         {
-            return await Cell.ExecuteAsync((image, now) => SubscriptionMachine.Act(image, command, to, now, Describe), IdentityOf(command));
+            return await Cell.ExecuteAsync(
+                (image, now) => SubscriptionMachine.Act(image, command, to, now, Describe, gap), IdentityOf(command));
         }
         catch (RequestIdReusedException)
         {
@@ -74,11 +81,20 @@ internal sealed class SubscriptionGrain(IRecordStore store, TimeProvider time, R
         var (current, now) = await Cell.ReadAsync((image, now) => (image.State, now.Utc));
         if (current is not { } state) return null;
         var unread = await new SubscriptionLagReader(GrainFactory).CountAsync(state, cancellationToken);
-        return Describe(state) with { Lag = new SubscriptionMeasure(Key.Key, state, unread, now).Lag };
+        var described = Describe(state);
+        return described with
+        {
+            Lag = new SubscriptionMeasure(Key.Key, state, unread, now).Lag,
+            Warning = await selections.FindWarningAsync(state.Configuration, cancellationToken) ?? described.Warning,
+            EventsKeptSince = await KeptEvents.SinceAsync(ServiceProvider.GetRequiredService<IRecordStore>(), now, cancellationToken),
+        };
     }
 
     public Task RereadAsync(ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken)
         => Cell.ExecuteAsync((image, _) => PurgedDeliveries.Reread(image, records));
+
+    public Task<bool> PassAsync(long revision, ImmutableArray<string> from, ImmutableArray<string> to, CancellationToken cancellationToken)
+        => Cell.ExecuteAsync((image, _) => UnselectedEvents.Pass(image, revision, from, to));
 
     public override Task WakeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -103,19 +119,5 @@ internal sealed class SubscriptionGrain(IRecordStore store, TimeProvider time, R
             ActionRetention,
             Write: _ => "{}",
             Read: _ => new SubscriptionReply.Done(Describe(state)));
-    }
-
-    /// <summary>Returns the cursor for a start such as null, which is the end of the feed, or why a subscription cannot start there.</summary>
-    private async Task<(string Cursor, Refusal? Refusal)> ResolveAsync(string? from, CancellationToken cancellationToken)
-    {
-        var store = ServiceProvider.GetRequiredService<IRecordStore>();
-
-        // The oldest event of today. A reader that begins at FeedCursor.Start would skip events that are purged before it reads them.
-        var cursor = from?.Length == 0
-            ? await store.AskAsync(one => one.FeedStartAsync(new FeedStart(DateTimeOffset.UnixEpoch), cancellationToken))
-            : await FeedStarts.ResolveAsync(store, from, cancellationToken);
-        if (cursor is null) return ("", FeedStarts.Refuse(from));
-        var first = await store.AskAsync(one => one.ReadFeedAsync(cursor, new FeedFilter(), limit: 1, cancellationToken));
-        return (cursor.ToString(), first.Gone ? new Refusal(ActorsErrorCode.CursorExpired, "Events after this cursor were deleted. Choose a later one.") : null);
     }
 }

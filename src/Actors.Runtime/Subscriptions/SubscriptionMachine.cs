@@ -92,12 +92,14 @@ internal static class SubscriptionMachine
     /// <param name="to">The cursor of a <see cref="SubscriptionVerb.Seek"/>.</param>
     /// <param name="now">The current time.</param>
     /// <param name="describe">Describes the new state.</param>
+    /// <param name="gapUntil">The time of the oldest event, if a seek has asked for earlier ones that are deleted.</param>
     internal static Decision<SubscriptionState, SubscriptionReply> Act(
         RecordImage<SubscriptionState> image,
         ActOnSubscription command,
         string to,
         Moment now,
-        Func<SubscriptionState, SubscriptionDescription> describe)
+        Func<SubscriptionState, SubscriptionDescription> describe,
+        DateTimeOffset? gapUntil = null)
     {
         if (SubscriptionRules.Validate(command) is { } invalid) return Refuse(invalid);
         if (image.State is not { } state) return Refuse(NotFound());
@@ -112,7 +114,7 @@ internal static class SubscriptionMachine
             SubscriptionVerb.Pause => state with { Status = SubscriptionStatus.Paused, Reason = command.Reason },
             SubscriptionVerb.Resume when state.Status == SubscriptionStatus.Stopped => null,
             SubscriptionVerb.Resume => state with { Status = SubscriptionStatus.Active, Reason = null },
-            SubscriptionVerb.Seek => Seek(state, to, image.VersionAfter()),
+            SubscriptionVerb.Seek => Seek(state, to, image.VersionAfter()) with { GapUntil = gapUntil },
             _ => Release(state, command, now),
         };
         if (next is null) return Refuse(Impossible(command));

@@ -34,10 +34,11 @@ internal sealed record SubscriptionMeasure(string Name, SubscriptionState State,
     private DateTimeOffset? Oldest => Backlogs.Select(backlog => (DateTimeOffset?)backlog.At).Append(Unread.Oldest).Min();
 
     /// <summary>Returns what needs an operator's attention, or null.</summary>
-    internal SubscriptionProblem? FindProblem()
+    /// <param name="warning">Why a part of its selection can match nothing.</param>
+    internal SubscriptionProblem? FindProblem(string? warning = null)
     {
         var isBehind = Lag.Age > HealthyLagMax + (State.To?.Batch?.Within ?? TimeSpan.Zero);
-        if (State.Status != SubscriptionStatus.Stopped && DeadLetters == 0 && !isBehind) return null;
+        if (State.Status != SubscriptionStatus.Stopped && DeadLetters == 0 && !isBehind && warning is null) return null;
 
         var worst = Failed.MinBy(failed => (failed.RetryAt is not null, failed.At));
         return new SubscriptionProblem
@@ -47,6 +48,7 @@ internal sealed record SubscriptionMeasure(string Name, SubscriptionState State,
             DeadLetters = DeadLetters,
             Since = Oldest,
             Detail = State.Reason ?? worst?.Error,
+            Warning = warning,
         };
     }
 }

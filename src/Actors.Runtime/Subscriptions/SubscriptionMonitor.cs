@@ -20,7 +20,11 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
     /// <summary>Covers differences between the clocks of this process and the database.</summary>
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(1);
 
+    /// <summary>A day before events are deleted at the latest.</summary>
+    private static readonly TimeSpan PassAge = SubscriptionRules.RetentionMax - TimeSpan.FromDays(1);
+
     private readonly SubscriptionLagReader _lag = new(grains);
+    private readonly UnselectedEvents _unselected = new(grains);
     private volatile Dictionary<string, SubscriptionMeasure> _latest = [];
 
     /// <summary>Measures all subscriptions by their current states and the last reading of the feed.</summary>
@@ -39,9 +43,17 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
     public async Task<TimeSpan> NeedsAsync(CancellationToken cancellationToken)
     {
         var needed = TimeSpan.Zero;
-        foreach (var (_, state) in await ListAsync(cancellationToken).ConfigureAwait(false))
+        var expiring = time.GetUtcNow() - PassAge;
+        foreach (var (name, state) in await ListAsync(cancellationToken).ConfigureAwait(false))
         {
             if (await _lag.NeedsSinceAsync(state, cancellationToken).ConfigureAwait(false) is not { } since) continue;
+
+            // If the subscription has changed meanwhile, all events stay until the next round.
+            if (since < expiring && !await _unselected.PassAsync(name, state, expiring, cancellationToken).ConfigureAwait(false))
+            {
+                return time.GetUtcNow() - DateTimeOffset.UnixEpoch;
+            }
+
             var age = time.GetUtcNow() - since + Margin;
             if (age > needed) needed = age;
         }

@@ -15,7 +15,7 @@ internal static class SubscriptionServices
         services.AddActorsClient().AddSingleton<DestinationService>();
         services.AddHostedService(provider => provider.GetRequiredService<DestinationService>());
         services.AddSingleton<ISiloStoppingHandler>(provider => provider.GetRequiredService<DestinationService>());
-        services.AddSingleton<SubscriptionMonitor>();
+        services.AddSingleton<SelectionCheck>().AddSingleton<SubscriptionStarts>().AddSingleton<SubscriptionMonitor>();
         services.AddSingleton<IEventConsumer>(provider => provider.GetRequiredService<SubscriptionMonitor>());
         services.AddHostedService(provider => provider.GetRequiredService<SubscriptionMonitor>());
     }

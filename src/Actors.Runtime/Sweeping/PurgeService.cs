@@ -35,6 +35,7 @@ internal sealed partial class PurgeService(
     {
         try
         {
+            var started = time.GetTimestamp();
             var retention = options.Value.EventRetention;
             foreach (var consumer in consumers)
             {
@@ -42,7 +43,8 @@ internal sealed partial class PurgeService(
                 if (needed > retention) retention = needed;
             }
 
-            await store.PurgeAsync(retention, stopping).ConfigureAwait(false);
+            // The needed events have aged meanwhile, by much if the process was suspended.
+            await store.PurgeAsync(retention + time.GetElapsedTime(started), stopping).ConfigureAwait(false);
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {

@@ -43,6 +43,9 @@ internal sealed class StoreEraser(IReadOnlyList<IRecordDatabase> databases, Secr
         {
             if (IsErased(found)) return found.Type == PurgedType ? null : found with { Type = PurgedType, Data = "{}" };
             if (found.Type != copies.Type || found.Key.Kind != copies.Kind) return null;
+
+            // Without its key, nobody can tell or read what it quotes.
+            if (!cipher.HasKeyOf(found.Data)) return null;
             return copies.Clean(cipher.Decrypt(found.Key, found.Data) ?? found.Data) is { } data ? found with { Data = data } : null;
         }
     }
@@ -51,11 +54,13 @@ internal sealed class StoreEraser(IReadOnlyList<IRecordDatabase> databases, Secr
     /// <param name="records">The records, with the first versions that stay.</param>
     /// <param name="sagas">The <see cref="ReceiptMarks"/> of the sagas.</param>
     /// <param name="clean">Returns what stays of a receipt. It gets null for that of a step, whose record is not known.</param>
+    /// <param name="undecryptable">Replaces a receipt of one of the records whose key is missing, whatever its version is.</param>
     /// <param name="cancellationToken">Cancels the work.</param>
     internal async Task EraseReceiptsAsync(
         IReadOnlyDictionary<RecordKey, long> records,
         IEnumerable<string> sagas,
         Func<(RecordKey Key, StoredReceipt Receipt)?, StoredReceipt> clean,
+        StoredReceipt undecryptable,
         CancellationToken cancellationToken)
     {
         var owners = records.Keys.ToDictionary(ReceiptMarks.Of);
@@ -78,6 +83,8 @@ internal sealed class StoreEraser(IReadOnlyList<IRecordDatabase> databases, Secr
         StoredReceipt? Replace(FoundReceipt found, string reply)
         {
             if (!owners.TryGetValue(found.Marks[..ReceiptMarks.Length], out var key)) return clean(null);
+
+            if (!cipher.HasKeyOf(reply)) return undecryptable;
 
             // Another purge may have replaced it since the scan.
             var receipt = cipher.Decrypt(key, new StoredReceipt("", Guid.Empty, reply));

@@ -51,7 +51,7 @@ internal static class ContractRoots
         yield return ($"entity {entity.Type}: state", state);
         foreach (var handler in type.GetInterfaces().Where(face => Is(face, typeof(IHandle<,>))))
         {
-            foreach (var name in NamesOf(handler.GenericTypeArguments[0]))
+            foreach (var name in Declarations.NamesOf(handler.GenericTypeArguments[0]))
             {
                 yield return ($"entity {entity.Type}{Command}{name}", handler.GenericTypeArguments[0]);
                 yield return ($"entity {entity.Type}{Reply}{name}", handler.GenericTypeArguments[1]);
@@ -81,7 +81,7 @@ internal static class ContractRoots
             {
                 var data = emits ? call.LastArgument : generics[1];
                 if (data is null || data == typeof(object) || data.IsDefined(typeof(CompilerGeneratedAttribute))) continue;
-                foreach (var name in NamesOf(data)) yield return ($"{Event}{name}", data);
+                foreach (var name in Declarations.NamesOf(data)) yield return ($"{Event}{name}", data);
             }
 
             var reads = Is(owner, typeof(SagaContext<>)) && call.Method.Name == "Result" && generics.Length == 1;
@@ -96,8 +96,6 @@ internal static class ContractRoots
         if (type.GetCustomAttribute<SagaAttribute>() is not { } saga) return SagaOf(type.DeclaringType);
         return $"saga {saga.Name} {saga.Version}{(saga.Superseded ? " superseded" : "")}";
     }
-
-    private static IEnumerable<string> NamesOf(Type type) => Declarations.FormerNamesOf(type).Prepend(WireNames.Of(type));
 
     private static bool Is(Type? type, Type generic) => type is { IsGenericType: true } && type.GetGenericTypeDefinition() == generic;
 }

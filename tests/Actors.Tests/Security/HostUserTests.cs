@@ -34,7 +34,8 @@ public sealed class HostWithLogin : IAsyncLifetime
         builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.AddAuthentication().AddCookie();
         builder.Services.AddCors(cors => cors.AddDefaultPolicy(policy => policy.WithOrigins(Partner)));
-        builder.Services.AddActorsUsers(user => user.FindAll("can").Select(claim => claim.Value));
+        builder.Services.AddActorsUsers(user => user.FindAll("can")
+            .Select(claim => claim.Value is "throw" ? throw new IOException() : claim.Value));
         _app = builder.Build();
         _app.Use((context, next) =>
         {
@@ -81,6 +82,14 @@ public sealed class HostUserTests(HostWithLogin host) : IClassFixture<HostWithLo
         var user = await SignInAsync("alice", rights);
 
         Assert.Equal(status, (await SendAsync(HttpMethod.Post, "/v1/rate-limits/search/permits", Permit, user)).Status);
+    }
+
+    [Fact]
+    public async Task A_rights_callback_that_throws_has_changed_nothing()
+    {
+        var (status, problem) = await SendAsync(HttpMethod.Get, "/v1/cluster", null, await SignInAsync("alice", "throw"));
+
+        Assert.Equal((500, "handler-failed"), (status, (string?)problem!["code"]));
     }
 
     [Theory]

@@ -9,7 +9,7 @@ namespace Actors.Tests.Subscriptions;
 public sealed class OwnGrainTests
 {
     [Fact]
-    public async Task It_gets_the_same_request_id_when_an_event_is_repeated()
+    public async Task It_recognizes_a_repeated_event_also_after_its_command_was_renamed()
     {
         var forwarder = new Forwarder();
         await using var host = await ActorsTestHost.StartAsync(
@@ -19,6 +19,9 @@ public sealed class OwnGrainTests
         Assert.Equal(1, await forwarder.Repeated.Task.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken));
     }
 
+    [WasNamed(nameof(PostLetter))]
+    private sealed record MailLetter(string Text) : ICommand<LetterBoxGrain, int>;
+
     private sealed class Forwarder : ISubscriber
     {
         private int _attempts;
@@ -27,8 +30,9 @@ public sealed class OwnGrainTests
 
         public async Task HandleAsync(EventContext context, CancellationToken cancellationToken)
         {
-            var letters = await context.SendAsync(context.Event.Key, new PostLetter("hello"), cancellationToken);
-            if (++_attempts == 1) throw new IOException("The handler fails after its command.");
+            ICommand<LetterBoxGrain, int> letter = _attempts < 2 ? new PostLetter("hello") : new MailLetter("hello");
+            var letters = await context.SendAsync(context.Event.Key, letter, cancellationToken);
+            if (++_attempts < 3) throw new OutageException("The handler fails after its command.", retryAfter: TimeSpan.Zero);
             Repeated.TrySetResult(letters);
         }
     }
@@ -41,7 +45,8 @@ public sealed class LetterBoxGrain([PersistentState("letters", "actors")] IPersi
 {
     public async Task<CommandReply> ExecuteAsync(CommandCall call, CancellationToken cancellationToken)
     {
-        var isNew = letters.State.TryAdd(call.RequestId!, ActorsJson.Read<PostLetter>(call.Body).Text);
+        var isNew = !call.FormerRequestIds.Append(call.RequestId!).Any(letters.State.ContainsKey);
+        if (isNew) letters.State.Add(call.RequestId!, ActorsJson.Read<PostLetter>(call.Body).Text);
         await letters.WriteStateAsync(cancellationToken);
         return new CommandReply.Done(ActorsJson.Write(letters.State.Count), Version: 0, Replayed: !isNew);
     }

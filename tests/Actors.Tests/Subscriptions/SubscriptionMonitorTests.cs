@@ -49,7 +49,8 @@ public sealed class SubscriptionMonitorTests
             await host.AdvanceAsync(TimeSpan.FromSeconds(30));
         });
 
-        Assert.Equal("measured", Assert.Single((await host.Client.GetOverviewAsync(Cancel)).SubscriptionProblems).Name);
+        var problems = (await host.Client.GetOverviewAsync(Cancel)).SubscriptionProblems;
+        Assert.Equal("measured", Assert.Single(problems, problem => problem.Since is not null).Name);
     }
 
     [Fact]

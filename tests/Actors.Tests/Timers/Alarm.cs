@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Entities.Counters;
@@ -39,6 +40,8 @@ public sealed class Alarm : Entity<AlarmState>,
             "remove" => Remove(0),
             "grow" => Update(State with { Rung = [new string('x', 2_000_000)] }, 0),
             "block" when Gate.Wait(TimeSpan.FromMinutes(3)) => rung,
+            _ when command.Does.Split(' ') is ["chain", var name, var at]
+                => rung.Schedule(name, DateTimeOffset.Parse(at, CultureInfo.InvariantCulture), new Ring("next")),
             _ => rung,
         };
     }

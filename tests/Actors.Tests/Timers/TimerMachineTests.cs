@@ -57,6 +57,26 @@ public sealed class TimerMachineTests
         Assert.Equal(["expired"], row.Events);
     }
 
+    [Theory]
+    [InlineData("next", 7, "first next")]
+    [InlineData("next", 5, "first next")]
+    [InlineData("first", 7, "first next")]
+    [InlineData("first", 6, "first")]
+    [InlineData("next", 11, "first")]
+    public void A_late_timer_sets_one_for_a_fixed_time_as_it_would_have_in_time(string name, int seconds, string rung)
+    {
+        var row = new Row();
+        row.Execute(new SetAlarm("first", 6, new Ring("first", $"chain {name} {T0.AddSeconds(seconds):O}")));
+        row.Execute(new SetLife(10));
+
+        row.Pass(100);
+        if (row.Image.State!.IsLive(row.Now)) row.Pass(0);
+        Assert.Equal(rung.Split(' '), row.Rung);
+
+        row.Pass(0);
+        Assert.Equal(["expired"], row.Events);
+    }
+
     [Fact]
     public void A_command_that_arrives_before_the_sweep_does_not_drop_a_timer_with_an_expired_entity()
     {

@@ -78,7 +78,7 @@ internal sealed class Batch<T>(Func<int, CancellationToken, Task<T>> run, Func<T
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // Such as the exception of a handler. It must not hide the outcomes of the other items.
+            // It must not hide the outcomes of the other items.
             var detail = "An unexpected error occurred, so it is unknown whether the item was carried out. The log has the details.";
             return new BatchOutcome<T>(new UnexpectedItemException(new Refusal(ActorsErrorCode.OutcomeUnknown, detail), exception));
         }
@@ -91,9 +91,8 @@ internal sealed class Batch<T>(Func<int, CancellationToken, Task<T>> run, Func<T
         return FormattableString.Invariant($"The batch has reached its time limit of {timeLimit.TotalSeconds} s.");
     }
 
-    // These two refusals have no receipt, and another silo or a later build may accept the command.
-    private static bool IsUnsettled(BatchOutcome<T> outcome)
-        => outcome.Error is { IsTransient: true } or { Code: ActorsErrorCode.StateUnreadable or ActorsErrorCode.UnknownEntityType };
+    // A repeat can still execute such a command, and must find it before the later ones.
+    private static bool IsUnsettled(BatchOutcome<T> outcome) => outcome.Error is { } error && !error.Code.Decides();
 
     private static BatchOutcome<T> NotAttempted(string obstacle)
     {

@@ -1,3 +1,5 @@
+using Actors.Erasure;
+
 namespace Actors.Subscriptions;
 
 /// <summary>How a delivery has ended.</summary>
@@ -28,12 +30,16 @@ internal abstract record DeliveryOutcome
         {
             OutageException outage => new(outage.Message, IsOutage: true, outage.RetryAfter) { Cause = exception },
 
-            // The event is not the cause, and must take effect when a build can read its target.
-            ActorsException { Code: ActorsErrorCode.StateUnreadable } => new(exception.Message, IsOutage: true) { Cause = exception },
-            ActorsException refused => new(refused.Message, refused.IsTransient) { Cause = exception },
+            ActorsException refused => new(Explain(refused), IsOutageOf(refused.Code)) { Cause = exception },
 
             // Other messages may need their type, such as that of a missing key.
             _ => new($"{exception.GetType().Name}: {exception.Message}") { Cause = exception },
         };
+
+        // The event is not the cause, and must take effect when a build can run its target.
+        private static bool IsOutageOf(ActorsErrorCode code) => code.IsTransient() || code.Kind() == RefusalKind.TargetNeedsBuild;
+
+        private static string Explain(ActorsException refused)
+            => refused.RefusedBy is { } record ? RefusalQuotes.Write(record, refused.Message) : refused.Message;
     }
 }

@@ -127,7 +127,7 @@ internal sealed class KeyQueue(string kind, string key, int loadedMax, int loade
             var isFailedEvent = isSelected && read.Id == Failure?.EventId;
             if (_loaded.Count == 0 && !isFailedEvent) Failure = null;
 
-            var pending = new PendingEvent { Event = read, Key = this, Before = range.After, Sequence = sequence };
+            var pending = new PendingEvent { Event = read.SelectedBy(selection.Types), Key = this, Before = range.After, Sequence = sequence };
             if (isSelected) _loaded.Enqueue(pending);
             if (read.Id == range.LastId)
             {

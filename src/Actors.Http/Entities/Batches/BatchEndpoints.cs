@@ -73,7 +73,10 @@ internal static class BatchEndpoints
             if (outcome.Error is { } error)
             {
                 var problem = guard.Report(error);
-                return new(problem.Status, Reply: null, Version: null, Replayed: null, problem, command.Options?.RequestId);
+
+                // The id of an item in a changed batch is new, so a repeat with it could be a second effect.
+                var isMisplaced = error.Code == ActorsErrorCode.RequestIdReused && command.Options?.BatchKey is not null;
+                return new(problem.Status, Reply: null, Version: null, Replayed: null, problem, isMisplaced ? null : command.Options?.RequestId);
             }
 
             var executed = outcome.Value;
@@ -96,6 +99,8 @@ internal static class BatchEndpoints
             {
                 RequestId = requestId,
                 AtMostOnce = requestId is null,
+                BatchKey = item.IdempotencyKey is null ? batchKey : null,
+                BatchCount = counts[entity],
                 IfVersion = item.IfVersion,
                 IfExists = item.IfExists is true,
                 Fence = item.Fence is { } fence ? new Fence(fence.Lock ?? "", fence.Token) : null,

@@ -34,11 +34,11 @@ internal static class TimerList
 
     /// <summary>Sets and cancels timers, in order.</summary>
     internal static ImmutableList<StoredTimer>? Apply(
-        ImmutableList<StoredTimer>? timers, ImmutableArray<HandlerTimer> changes, DateTimeOffset now)
+        ImmutableList<StoredTimer>? timers, ImmutableArray<HandlerTimer> changes, DateTimeOffset now, StoredTimer? fired = null)
     {
         foreach (var change in changes)
         {
-            timers = change.Command is { } command ? Set(timers, Create(change, command, now)) : Remove(timers, change.Name);
+            timers = change.Command is { } command ? Set(timers, Create(change, command, now, fired)) : Remove(timers, change.Name);
         }
 
         return timers;
@@ -70,16 +70,24 @@ internal static class TimerList
         return timers.ToDictionary(timer => timer.Name, timer => timer.DueAt);
     }
 
-    private static StoredTimer Create(HandlerTimer timer, object command, DateTimeOffset now)
+    private static StoredTimer Create(HandlerTimer timer, object command, DateTimeOffset now, StoredTimer? fired) => new()
+    {
+        Name = timer.Name,
+        Command = WireNames.Of(command.GetType()),
+        Body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options),
+        DueAt = DueTimeOf(timer, now, fired),
+    };
+
+    /// <summary>A timer that fires late sets a fixed time as it would have in time, so that an expiry in between does not overtake it.</summary>
+    private static DateTimeOffset DueTimeOf(HandlerTimer timer, DateTimeOffset now, StoredTimer? fired)
     {
         var delay = DelayOf(timer, now);
-        return new StoredTimer
-        {
-            Name = timer.Name,
-            Command = WireNames.Of(command.GetType()),
-            Body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options),
-            DueAt = delay > TimeSpan.Zero ? now + delay : now,
-        };
+        if (delay > TimeSpan.Zero) return now + delay;
+        if (fired is null || timer.At is not { } at) return now;
+        if (at > fired.DueAt) return at.ToUniversalTime();
+
+        // A timer that sets itself again without moving on would keep its entity from expiring.
+        return timer.Name == fired.Name ? now : fired.DueAt;
     }
 
     private static TimeSpan DelayOf(HandlerTimer timer, DateTimeOffset now) => timer.At - now ?? timer.Delay;

@@ -12,9 +12,9 @@ internal static class TimerMachine
     /// <summary>The tag by which the store finds entities that have a failed timer.</summary>
     internal const string FailedTag = WriteRules.FailedTimerTag;
 
-    private const string HandlerFailed = "handler-failed";
     private const int DetailLengthMax = 300;
     private const int ReasonLengthMax = 500;
+    private static readonly string HandlerFailed = WireNames.Of(ActorsErrorCode.HandlerFailed);
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromMinutes(10);
 
     /// <summary>The names of the timers that are due, in the order in which they fire.</summary>
@@ -115,10 +115,13 @@ internal static class TimerMachine
         RecordImage<EntityState> image, EntityType type, string id, StoredTimer timer, Moment now)
     {
         var stored = image.State!;
-        if (type.Read(timer.Command, timer.Body, out var unread) is not { } command) return Fail(stored, timer, unread!, now.Utc);
+        if (type.Read(timer.Command, timer.Body, out var unread, isStored: true) is not { } command)
+        {
+            return Fail(stored, timer, unread!, now.Utc);
+        }
 
         var rest = stored with { Timers = TimerList.Remove(stored.Timers, timer.Name) };
-        var request = new EntityRequest { Id = id, Command = command, Lifetime = type.Lifetime };
+        var request = new EntityRequest { Id = id, Command = command, Lifetime = type.Lifetime, Timer = timer };
         var executed = EntityMachine.Handle(image with { State = rest }, live: rest, request, now);
         var refusal = (executed.Reply as CommandReply.Refused)?.Refusal;
         if (refusal is { Code: not ActorsErrorCode.CommandRefused }) return Fail(stored, timer, refusal, now.Utc);

@@ -71,7 +71,7 @@ public sealed class BatchEndpointTests(GuardedSagaNode node) : IClassFixture<Gua
 
         var reply = await ExecuteAsync([Add("rest")], key: "rest");
 
-        Assert.Equal(3, (int)reply["items"]![0]!["reply"]!["value"]!);
+        Assert.Equal("request-id-reused", (string?)reply["items"]![0]!["problem"]!["code"]);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Text;
 using Actors.Erasure;
 using Actors.Feed;
+using Actors.Tests.Model.Builds;
 
 namespace Actors.Tests.Model.Features;
 
@@ -13,6 +14,9 @@ internal sealed class Purges : Feature
     internal async Task Purge(ModelAccount account, int choice)
     {
         var target = choice % 3 == 0 ? World.Mirror : account;
+
+        // A purge does not reach the error of a delivery that is in flight.
+        if (Bugs.Has(target.Id)) await World.SettleAsync();
         await Client.Entities.PurgeAsync("account", target.Id);
         _purged.AddRange(target.Holders);
         target.Purge();

@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Reflection.Emit;
 
-namespace Actors.Testing.Contracts;
+namespace Actors.Contracts;
 
 /// <summary>A call in compiled code.</summary>
 /// <param name="Method">The method that is called.</param>
@@ -24,7 +24,8 @@ internal static class MethodCalls
         .OrderBy(method => method.MetadataToken)
         .SelectMany(In);
 
-    private static IEnumerable<MethodCall> In(MethodBase method)
+    /// <summary>Includes the constructors that the method calls, and the methods of which it makes delegates.</summary>
+    internal static IEnumerable<MethodCall> In(MethodBase method)
     {
         (Type? Type, string? Text) last = default;
         foreach (var (code, operand) in Instructions(method.GetMethodBody()?.GetILAsByteArray() ?? []))
@@ -34,10 +35,7 @@ internal static class MethodCalls
 
             var hasMember = code.OperandType is OperandType.InlineMethod or OperandType.InlineField or OperandType.InlineType;
             var member = hasMember ? Resolve(method, operand) : null;
-            if (member is MethodInfo called && code.FlowControl == FlowControl.Call)
-            {
-                yield return new MethodCall(called, last.Type, last.Text);
-            }
+            if (member is MethodBase called) yield return new MethodCall(called, last.Type, last.Text);
             last = code == OpCodes.Ldstr
                 ? (typeof(string), method.Module.ResolveString(operand))
                 : (TypeOf(member) ?? TypeOf(method, code, operand), null);
@@ -75,7 +73,7 @@ internal static class MethodCalls
         }
         catch (FileNotFoundException)
         {
-            // It belongs to an assembly that the tests do not have, so it is none of ours.
+            // It belongs to an assembly that this process does not have, so it is none of ours.
             return null;
         }
     }

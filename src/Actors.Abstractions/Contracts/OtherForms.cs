@@ -1,0 +1,108 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Actors.Contracts;
+
+/// <summary>
+/// Finds the texts in which other builds send the same value: with former names, and without members that have their default. A receipt
+/// keeps only a hash of its request, so a repeat from another build is recognized by trying them.
+/// </summary>
+internal sealed class OtherForms
+{
+    private const int FormsMax = 256;
+
+    /// <summary>Limits the work for large values.</summary>
+    private const int TotalLengthMax = 4 * 1024 * 1024;
+
+    private readonly JsonNode _current;
+    private readonly JsonShape _shape;
+
+    /// <summary>The spellings of each member and enum value, the current one first. Null leaves a member out.</summary>
+    private readonly OrderedDictionary<(JsonShape Owner, string Name), List<string?>> _spellings = [];
+
+    private OtherForms(string current, Type type)
+    {
+        _current = JsonNode.Parse(current, documentOptions: new JsonDocumentOptions { MaxDepth = ActorsJson.DepthMax })!;
+        _shape = JsonShape.Of(type);
+    }
+
+    /// <summary>Returns a request's text as this build writes it, without the marks of secrets; null if it does not fit the type.</summary>
+    internal static string? Normalize(string json, Type type)
+    {
+        try
+        {
+            return SecretJson.Reveal(JsonSerializer.Serialize(ActorsJson.ReadSent(json, type), type, ActorsJson.Stored));
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns texts that this build reads as the same value; none if it cannot read this one.</summary>
+    internal static IEnumerable<string> Of(string json, Type type)
+        => Normalize(json, type) is { } current ? new OtherForms(current, type).Find(Math.Min(FormsMax, TotalLengthMax / current.Length)) : [];
+
+    private IEnumerable<string> Find(int formsMax)
+    {
+        var current = Write([]);
+        var expected = Normalize(current, _shape.Type);
+        if (expected is null) yield break;
+
+        // Renames come first, and then the last members, because new ones are usually appended.
+        var places = _spellings.Reverse().OrderByDescending(place => place.Value.Skip(1).Any(name => name is not null));
+        List<Dictionary<(JsonShape, string), string?>> forms = [[]];
+        yield return current;
+        foreach (var (place, spellings) in places.Where(place => place.Value.Count > 1).Take(formsMax).ToList())
+        {
+            var earlier = forms.ToList();
+            foreach (var spelling in spellings.Skip(1).Where(one => Normalize(Write(new() { [place] = one }), _shape.Type) == expected))
+            {
+                foreach (var form in earlier)
+                {
+                    if (forms.Count >= formsMax) yield break;
+                    forms.Add(new(form) { [place] = spelling });
+                    yield return Write(forms[^1]);
+                }
+            }
+        }
+    }
+
+    private string Write(Dictionary<(JsonShape, string), string?> form) => Rewrite(_current, _shape, form)!.ToJsonString();
+
+    private JsonNode? Rewrite(JsonNode? node, JsonShape? shape, Dictionary<(JsonShape, string), string?> form) => (node, shape) switch
+    {
+        (JsonObject members, { Kind: JsonTypeInfoKind.Object }) => RewriteObject(members, shape, form),
+        (JsonObject entries, { Kind: JsonTypeInfoKind.Dictionary })
+            => new JsonObject(entries.Select(entry => KeyValuePair.Create(entry.Key, Rewrite(entry.Value, shape.Item, form)))),
+        (JsonArray items, { Kind: JsonTypeInfoKind.Enumerable }) => new JsonArray([.. items.Select(item => Rewrite(item, shape.Item, form))]),
+        (JsonValue value, { Values.HasFormerNames: true }) => RewriteEnum(value.ToString(), shape, form),
+        _ => node?.DeepClone(),
+    };
+
+    private JsonObject RewriteObject(JsonObject members, JsonShape declared, Dictionary<(JsonShape, string), string?> form)
+    {
+        var typeName = declared.Discriminator is { } discriminator ? members[discriminator]?.ToString() : null;
+        var shape = declared.Derived.FirstOrDefault(derived => derived.Name == typeName).Shape ?? declared;
+        var written = new JsonObject();
+        foreach (var (name, value) in members)
+        {
+            var member = shape.Find(name);
+            if (member is not null) _spellings.TryAdd((shape, name), SpellingsOf(member));
+            if (form.GetValueOrDefault((shape, name), name) is { } chosen) written[chosen] = Rewrite(value, member?.Shape, form);
+        }
+
+        return written;
+    }
+
+    private JsonValue? RewriteEnum(string value, JsonShape shape, Dictionary<(JsonShape, string), string?> form)
+    {
+        var former = shape.Values!.FormerNames.Where(pair => pair.Current == value).Select(pair => WireNames.Policy.ConvertName(pair.Former));
+        _spellings.TryAdd((shape, value), [value, .. former]);
+        return JsonValue.Create(form.GetValueOrDefault((shape, value), value));
+    }
+
+    private static List<string?> SpellingsOf(MemberShape member)
+        => member.IsRequired ? [member.Name, .. member.FormerNames] : [member.Name, .. member.FormerNames, null];
+}

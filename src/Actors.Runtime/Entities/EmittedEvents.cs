@@ -1,0 +1,83 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Actors.Contracts;
+
+namespace Actors.Entities;
+
+/// <summary>
+/// The events that an entity class can emit. They have no declaration, so they are found in its code. It finds rather too many, because
+/// it serves warnings.
+/// </summary>
+internal sealed class EmittedEvents
+{
+    private static readonly string[] OfEveryEntity =
+        [EntityMachine.ExpiredEvent, "timer-failed", "timer-refused", "timer-cancelled", "timer-retried", "audit"];
+
+    private readonly HashSet<Type> _types = [];
+    private readonly HashSet<MethodBase> _visited = [];
+    private readonly Queue<MethodBase> _open = [];
+    private readonly Dictionary<Assembly, bool> _canEmit = [];
+
+    /// <summary>False if the code chooses an event or its name in a way that cannot be followed.</summary>
+    private bool _isComplete = true;
+
+    internal EmittedEvents(Type entity)
+    {
+        var handlers = entity.GetInterfaces().Where(face => face.IsGenericType && face.GetGenericTypeDefinition() == typeof(IHandle<,>));
+        _canEmit[entity.Assembly] = true;
+        foreach (var method in handlers.SelectMany(face => entity.GetInterfaceMap(face).TargetMethods)) _open.Enqueue(method);
+        while (_open.TryDequeue(out var method))
+        {
+            if (!_visited.Add(method)) continue;
+            foreach (var call in MethodCalls.In(method)) Follow(call);
+        }
+    }
+
+    /// <summary>The records that are passed to <c>Emit</c>.</summary>
+    internal HashSet<Type> Records { get; } = [];
+
+    internal bool MayInclude(string type)
+        => !_isComplete || OfEveryEntity.Contains(type) || _types.Any(record => Declarations.NamesOf(record).Contains(type));
+
+    private static bool IsResult(Type? type)
+        => type is not null && (type.IsAssignableTo(typeof(HandlerResult)) || type == typeof(HandlerRefusal));
+
+    private void Follow(MethodCall call)
+    {
+        var (method, owner) = (call.Method, call.Method.DeclaringType);
+        var result = (method as MethodInfo)?.ReturnType ?? owner;
+        if (result is not null) _types.Add(result);
+        if (IsResult(owner) && method.Name is "Emit" or "EmitLatest") AddEmitted(call);
+
+        // An override or a delegate can be any code. Results have only one virtual method, which copies them.
+        var hidesCode = method.IsVirtual && !method.IsFinal && IsResult(result) && !IsResult(owner);
+        if (hidesCode || (owner == typeof(HandlerEvent) && method.IsConstructor)) _isComplete = false;
+        if (IsResult(owner) || !CanEmit(method.Module.Assembly)) return;
+
+        _open.Enqueue(method);
+        if (method.GetCustomAttribute<StateMachineAttribute>() is not { } iterator) return;
+        foreach (var step in iterator.StateMachineType.GetMethods(BindingFlags.Instance | BindingFlags.NonPublic)) _open.Enqueue(step);
+    }
+
+    private void AddEmitted(MethodCall call)
+    {
+        var hasOwnName = call.Method.GetParameters().Length > 1;
+        if (!hasOwnName && call.LastArgument is { IsAbstract: false, IsGenericParameter: false } record && record != typeof(object))
+        {
+            Records.Add(record);
+            _types.Add(record);
+        }
+        else
+        {
+            _isComplete = false;
+        }
+    }
+
+    /// <summary>Besides the entity's own, only the assemblies that know the results of handlers are read.</summary>
+    private bool CanEmit(Assembly assembly)
+    {
+        if (_canEmit.TryGetValue(assembly, out var known)) return known;
+        var ours = typeof(HandlerResult).Assembly.GetName().Name;
+        return _canEmit[assembly] = assembly.GetReferencedAssemblies().Any(reference => reference.Name == ours);
+    }
+}

@@ -1,0 +1,39 @@
+using Actors.Entities;
+using Actors.Feed;
+using Actors.Sagas;
+using Actors.Sagas.Definitions;
+
+namespace Actors.Subscriptions;
+
+/// <summary>Finds selections that match nothing in this build. They are not refused, because a later build can add what they select.</summary>
+internal sealed class SelectionCheck(EntityRegistry entities, SagaCatalog sagas, EventNames names)
+{
+    /// <summary>Returns why a part of the selection can match nothing, or null.</summary>
+    internal async Task<string?> FindWarningAsync(SubscriptionConfiguration configuration, CancellationToken cancellationToken)
+    {
+        foreach (var filter in configuration.Filters ?? [configuration.Events])
+        {
+            if (await FindWarningAsync(filter, cancellationToken) is { } warning) return warning;
+        }
+
+        return null;
+    }
+
+    private async Task<string?> FindWarningAsync(EventSelection filter, CancellationToken cancellationToken)
+    {
+        if (After(EntityAttribute.KindPrefix) is { } type) return FindWarning(filter, type);
+        if (After(SagaKeys.KindPrefix) is not { } definition || await sagas.NewestAsync(definition, cancellationToken) is not null) return null;
+        return $"No event matches the kind '{filter.Kind}'. {sagas.RefuseUnknown(definition).Detail}";
+
+        string? After(string prefix) => filter.Kind?.StartsWith(prefix, StringComparison.Ordinal) is true ? filter.Kind[prefix.Length..] : null;
+    }
+
+    private string? FindWarning(EventSelection filter, string typeName)
+    {
+        if (entities.Find(typeName) is not { } type) return $"No event matches the kind '{filter.Kind}'. {entities.RefuseUnknown(typeName).Detail}";
+        if (filter.Types.FirstOrDefault(name => !IsEmitted(name)) is not { } silent) return null;
+        return $"The entity type '{typeName}' emits no event '{silent}'. Check the name, and which entity emits it.";
+
+        bool IsEmitted(string name) => (names.Known.OtherNamesOf(filter.Kind!, name) ?? []).Prepend(name).Any(type.Events.MayInclude);
+    }
+}

@@ -1,0 +1,56 @@
+using Actors.Feed;
+using Actors.Input;
+using Actors.Records;
+using Actors.Storage;
+using Actors.Sweeping;
+using Microsoft.Extensions.Options;
+
+namespace Actors.Subscriptions;
+
+/// <summary>Where a subscription starts or continues.</summary>
+/// <param name="Cursor">The position.</param>
+/// <param name="GapUntil">If events that were asked for may be deleted: the time of the oldest one that is kept.</param>
+/// <param name="Refusal">Why it cannot start there.</param>
+internal readonly record struct SubscriptionStart(string Cursor, DateTimeOffset? GapUntil = null, Refusal? Refusal = null);
+
+/// <summary>Finds the position for a start such as a time, and whether events before it are missing.</summary>
+internal sealed class SubscriptionStarts(IRecordStore store, IOptions<SweepOptions> options)
+{
+    internal static string ExplainGap(DateTimeOffset until)
+        => $"Events from before {until:u} are deleted, so it has continued with the oldest that is kept. Rebuild from the states instead.";
+
+    /// <summary>For a new subscription. A subscriber must be able to start, however old its time has become.</summary>
+    internal async Task<SubscriptionStart> ResolveAsync(string? from, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        // The oldest event of today. A reader that begins at FeedCursor.Start would skip events that are purged before it reads them.
+        var cursor = from?.Length == 0
+            ? await store.AskAsync(one => one.FeedStartAsync(new FeedStart(DateTimeOffset.UnixEpoch), cancellationToken))
+            : await FeedStarts.ResolveAsync(store, from, cancellationToken);
+        if (cursor is null) return new SubscriptionStart("", Refusal: FeedStarts.Refuse(from));
+
+        var first = await store.AskAsync(one => one.ReadFeedAsync(cursor, new FeedFilter(), limit: 1, cancellationToken));
+        if (first.Gone)
+        {
+            var expired = new Refusal(ActorsErrorCode.CursorExpired, "Events after this cursor were deleted. Choose a later one.");
+            return new SubscriptionStart("", Refusal: expired);
+        }
+
+        if ((from?.Length == 0 ? DateTimeOffset.MinValue : TimeOf(from)) is not { } asked) return new SubscriptionStart(cursor.ToString());
+        var keptSince = await KeptEvents.SinceAsync(store, now, cancellationToken);
+        return new SubscriptionStart(cursor.ToString(), GapUntil: asked < keptSince ? keptSince : null);
+    }
+
+    /// <summary>For a seek, which is refused if its time is before the retention and events were deleted since.</summary>
+    internal async Task<SubscriptionStart> ResolveSeekAsync(string? to, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        var start = await ResolveAsync(to, now, cancellationToken);
+        var isPastRetention = TimeOf(to) < now - options.Value.EventRetention;
+        if (!isPastRetention || start.GapUntil is not { } keptSince) return start;
+
+        var detail = $"Events from before {keptSince:u} are deleted. Nothing was changed. "
+            + "Seek to a later time, or to \"\" for the oldest event that is kept.";
+        return start with { Refusal = new Refusal(ActorsErrorCode.CursorExpired, detail).With("eventsKeptSince", $"{keptSince:O}") };
+    }
+
+    private static DateTimeOffset? TimeOf(string? start) => start is not null && TimeInput.TryRead(start, out var time, out _) ? time : null;
+}
