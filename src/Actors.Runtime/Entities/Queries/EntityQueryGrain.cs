@@ -11,7 +11,7 @@ internal sealed class EntityQueryGrain(IRecordStore store, EntityRegistry regist
     : WorkerGrain, IEntityQueryGrain
 {
     public Task<QueryReply> QueryAsync(QueryEntities request, CancellationToken cancellationToken)
-        => AnswerAsync(request, request.Limit, async (type, plan) =>
+        => AnswerAsync(request, request.Limit, request.Cursor, async (type, plan) =>
         {
             var range = plan.Entries;
             var query = range with { Limit = request.Limit, After = request.Cursor is { } cursor ? QueryCursor.Read(range, cursor) : null };
@@ -25,14 +25,38 @@ internal sealed class EntityQueryGrain(IRecordStore store, EntityRegistry regist
         });
 
     public Task<QueryReply> CountAsync(QueryEntities request, CancellationToken cancellationToken)
-        => AnswerAsync(request, limit: 1, async (type, plan) =>
+        => AnswerAsync(request, limit: 1, cursor: null, async (type, plan) =>
         {
             var counting = plan with { Entries = plan.Entries with { Limit = 0, Counts = true } };
             var found = await QueryMatches.ReadAsync(store, type, counting, cancellationToken);
             return new QueryReply { Count = found.Count, Unreadable = found.Unreadable };
         });
 
-    private async Task<QueryReply> AnswerAsync(QueryEntities request, int limit, Func<IndexedType, QueryPlan, Task<QueryReply>> answer)
+    /// <summary>Uses the first index that is complete, so that a new one does not stop the queries that an older one answers.</summary>
+    private static async Task<QueryReply> AnswerFromIndexAsync(
+        IndexedType type, QueryEntities request, string? cursor, Func<IndexedType, QueryPlan, Task<QueryReply>> answer)
+    {
+        var plans = QueryPlanner.Plan(type, request);
+        if (cursor is not null) return await answer(type, QueryCursor.FindPlan(plans, cursor));
+
+        Refusal? incomplete = null;
+        foreach (var plan in plans)
+        {
+            try
+            {
+                return await answer(type, plan);
+            }
+            catch (QueryRefusedException exception) when (exception.Refusal.Code == ActorsErrorCode.IndexBuilding)
+            {
+                incomplete ??= exception.Refusal;
+            }
+        }
+
+        return new QueryReply { Refusal = incomplete };
+    }
+
+    private async Task<QueryReply> AnswerAsync(
+        QueryEntities request, int limit, string? cursor, Func<IndexedType, QueryPlan, Task<QueryReply>> answer)
     {
         if (catalog.Find(request.Type) is not { } type) return new QueryReply { Refusal = registry.RefuseUnknown(request.Type) };
         var started = time.GetTimestamp();
@@ -40,7 +64,7 @@ internal sealed class EntityQueryGrain(IRecordStore store, EntityRegistry regist
         try
         {
             var wrong = RecordListing.Validate(new RecordQuery { Kind = type.Kind, KeyPrefix = request.Prefix, Limit = limit });
-            reply = wrong is null ? await answer(type, QueryPlanner.Plan(type, request)) : new QueryReply { Refusal = wrong };
+            reply = wrong is null ? await AnswerFromIndexAsync(type, request, cursor, answer) : new QueryReply { Refusal = wrong };
         }
         catch (QueryRefusedException exception)
         {

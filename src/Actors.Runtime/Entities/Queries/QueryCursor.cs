@@ -36,6 +36,14 @@ internal static class QueryCursor
         return isValid ? new EntryPosition(entry, key) : throw new QueryRefusedException(Invalid);
     }
 
+    /// <summary>Returns the plan that has made the cursor. Another index has another order, in which the cursor means nothing.</summary>
+    /// <exception cref="QueryRefusedException">The cursor belongs to none of the plans.</exception>
+    internal static QueryPlan FindPlan(IEnumerable<QueryPlan> plans, string cursor)
+    {
+        var hash = Split(cursor).FirstOrDefault();
+        return plans.FirstOrDefault(plan => HashOf(plan.Entries) == hash) ?? throw new QueryRefusedException(Invalid);
+    }
+
     private static string[] Split(string cursor)
     {
         if (cursor.Length > LengthMax) return [];

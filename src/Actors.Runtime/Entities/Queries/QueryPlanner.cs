@@ -3,7 +3,7 @@ using Actors.Storage.Queries;
 
 namespace Actors.Entities.Queries;
 
-/// <summary>Turns a query into one range of one index.</summary>
+/// <summary>Turns a query into one range of each index that fits.</summary>
 internal sealed class QueryPlanner
 {
     private readonly IndexedType _type;
@@ -16,8 +16,9 @@ internal sealed class QueryPlanner
 
     private QueryPlanner(IndexedType type) => _type = type;
 
+    /// <summary>Returns at least one plan, the best first.</summary>
     /// <exception cref="QueryRefusedException">The query is invalid, or no index fits.</exception>
-    internal static QueryPlan Plan(IndexedType type, QueryEntities request)
+    internal static IReadOnlyList<QueryPlan> Plan(IndexedType type, QueryEntities request)
     {
         var conditions = QueryText.ReadConditions(request.Where);
         var order = QueryText.ReadOrder(request.OrderBy);
@@ -31,12 +32,18 @@ internal sealed class QueryPlanner
         foreach (var condition in conditions.Where(condition => condition.Operator != "=")) planner.AddBound(condition);
         if (order is not null) planner.AddOrder(order);
 
-        var index = type.Indexes.Where(planner.Fits).MinBy(index => index.Members.Length) ?? throw planner.Missing();
-        var values = index.Members.Take(planner._equal.Count).Select(planner.EqualValueOf);
+        var fitting = type.Indexes.Where(planner.Fits).OrderBy(index => index.Members.Length).ToList();
+        if (fitting.Count == 0) throw planner.Missing();
+        return fitting.ConvertAll(index => planner.PlanOn(index, request.Prefix, order));
+    }
+
+    private QueryPlan PlanOn(IndexDefinition index, string prefix, SortOrder? order)
+    {
+        var values = index.Members.Take(_equal.Count).Select(EqualValueOf);
         var start = EntryTags.Values(index.Id) + string.Concat(values);
-        return new QueryPlan(index, new EntryQuery(type.Kind, index.Id, start + planner._from, start + planner._to)
+        return new QueryPlan(index, new EntryQuery(_type.Kind, index.Id, start + _from, start + _to)
         {
-            KeyPrefix = request.Prefix,
+            KeyPrefix = prefix,
             IsDescending = order?.IsDescending is true,
         });
     }

@@ -223,6 +223,28 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
         Assert.Contains("misfit", changed.Unreadable);
     }
 
+    [Fact]
+    [SecondTier]
+    public async Task A_complete_index_answers_while_a_better_one_is_built_and_keeps_its_cursors()
+    {
+        await using var store = await CreateAsync("memory", postgres);
+        var host = await store.StartAsync<Show>(WithoutBackground);
+        await PutAsync(host, "a", new ShowState { City = "Berlin", Free = 2 });
+        await PutAsync(host, "b", new ShowState { City = "Berlin", Free = 1 });
+        var request = new QueryEntities { Type = "show", Where = "city = Berlin", Limit = 1 };
+        Assert.Null(await TryFindAsync(host, request.Where));
+
+        await Builder(host, index: CityIndex(host, members: 2)).StepAsync(Cancel);
+        var first = await host.Client.Entities.QueryAsync(request, Cancel);
+        var count = await host.Client.Entities.Query<Show>().Where(show => show.City == "Berlin").CountAsync(Cancel);
+        await Builder(host, index: CityIndex(host, members: 1)).StepAsync(Cancel);
+        var second = await host.Client.Entities.QueryAsync(request with { Cursor = first.NextCursor }, Cancel);
+
+        Assert.Equal(["b", "a"], first.Items.Concat(second.Items).Select(show => show.Id));
+        Assert.Equal(2, count.Count);
+        Assert.Equal(["a", "b"], await FindAsync(host, request.Where));
+    }
+
     private static string[] Ids(int count) => [.. Enumerable.Range(0, count).Select(number => $"{number:D4}")];
 
     private static void WithoutBackground(ISiloBuilder silo) => silo.Services.Remove(
@@ -231,12 +253,16 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
     private static IndexDefinition PriceIndex(ActorsTestHost host)
         => host.Services.GetRequiredService<IndexCatalog>().Find("show")!.Indexes.Single(index => index.Name == "price");
 
-    private static IndexBuilder Builder(ActorsTestHost host, IndexedDatabase? database = null)
+    private static IndexDefinition CityIndex(ActorsTestHost host, int members)
+        => host.Services.GetRequiredService<IndexCatalog>().Find("show")!.Indexes
+            .Single(index => index.Members[0].Name == "city" && index.Members.Length == members);
+
+    private static IndexBuilder Builder(ActorsTestHost host, IndexedDatabase? database = null, IndexDefinition? index = null)
     {
         var store = host.Services.GetRequiredService<IRecordStore>();
         var type = host.Services.GetRequiredService<IndexCatalog>().Find("show")!;
         var writer = new EntryWriter(store, NullLogger.Instance);
-        return new IndexBuilder(database ?? store.Indexed[0], type, PriceIndex(host), writer, NullLogger.Instance);
+        return new IndexBuilder(database ?? store.Indexed[0], type, index ?? PriceIndex(host), writer, NullLogger.Instance);
     }
 
     private static async Task InsertAsync(ActorsTestHost host, string id, string state, int version = 1)
