@@ -69,7 +69,7 @@ public sealed record SagaDescription
     public ImmutableArray<string> Tags { get; init; } = [];
 
     /// <summary>
-    /// How often the current step was tried without success, as far as it is stored: the fifth attempt and every fifth after it, and those that are
+    /// How often the current step was tried without success, as far as it is stored: the first attempt, every fifth, and those that are
     /// followed by a delay of 5 s or more.
     /// </summary>
     [Id(13)]

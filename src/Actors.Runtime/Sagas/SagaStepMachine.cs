@@ -14,7 +14,7 @@ internal static class SagaStepMachine
     /// <summary>The shortest delay that is stored. It belongs to no activation: a sweeper finds the saga when the delay ends.</summary>
     public static readonly TimeSpan StoredDelayMin = TimeSpan.FromSeconds(5);
 
-    /// <summary>After this many attempts their number is stored, even if the delays are short.</summary>
+    /// <summary>The first attempt is stored, and then each with a multiple of this number, even if the delays are short.</summary>
     public const int StoredAttempts = 5;
 
     /// <summary>The command was executed. Its result and the next step are stored in one write.</summary>
@@ -137,7 +137,8 @@ internal static class SagaStepMachine
         var delay = failed.Max(one => DelayOf(RetryOf(plan, one.Attempt), one, now.Utc - state.CallSince, jitter));
         var stored = delay >= StoredDelayMin;
         SagaAction action = stored ? SagaAction.None.Instance : new SagaAction.Delay(delay, attempt with { Number = attempt.Number + 1 });
-        var isNews = shown.Failure.IsPending ? state.LastError?.Code != shown.Failure.Code : attempt.Number % StoredAttempts == 0;
+        var isMilestone = attempt.Number == 1 || attempt.Number % StoredAttempts == 0;
+        var isNews = shown.Failure.IsPending ? state.LastError?.Code != shown.Failure.Code : isMilestone;
         var inProgress = NoteInProgress(state.InProgressSince, plan, failed, now);
         if (!stored && !isNews && inProgress == state.InProgressSince) return SagaDecisions.Keep(image, action);
         var next = AddHistory(state, plan, shown with { Attempt = attempt }, shown.MayHaveRun ? "in-doubt" : "failed", now) with

@@ -13,7 +13,6 @@ public sealed class SagaMachineTests
     private static readonly SagaFailure Doubt = new("timeout", "No answer.", MayHaveRun: true, Retryable: true);
     private static readonly SagaFailure No = new("no", "No.", MayHaveRun: false, Retryable: false);
     private static readonly SagaFailure Busy = new("unavailable", "Later.", MayHaveRun: false, Retryable: true);
-
     private static readonly CommandReply.Done Reply = new("{}", 1, Replayed: false);
 
     private RecordImage<SagaState> _image = new(null, 40);
@@ -105,9 +104,10 @@ public sealed class SagaMachineTests
     {
         Start();
         var first = Fail(1, Doubt, jitter: 1);
-        Assert.False(first.Writes);
+        Assert.Equal((1, "timeout", DueChange.Keep), (_image.State!.Attempts, _image.State.LastError?.Code, first.Due));
         var pause = Assert.IsType<SagaAction.Delay>(first.Reply.Action);
         Assert.Equal((TimeSpan.FromMilliseconds(0.5), 2, true), (pause.For, pause.Then.Number, pause.Then.InDoubt));
+        Assert.False(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(pause.Then, Doubt)], 0, _now).Writes);
         Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(1, Undo: false, 3, InDoubt: true), Doubt)], 0, _now));
         Assert.Equal((SagaStatus.Compensating, SagaDirection.Backward), (_image.State!.Status, _image.State.Direction));
         Assert.Equal(["hotel", "note"], _image.State.Undo);
