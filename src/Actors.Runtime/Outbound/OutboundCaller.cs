@@ -78,7 +78,12 @@ internal sealed class OutboundCaller : IDisposable
     /// <param name="request">The request, with an absolute address.</param>
     /// <param name="timeout">How long the whole answer may take.</param>
     /// <param name="cancellationToken">Gives the call up.</param>
-    internal async Task<OutboundReply> SendAsync(HttpRequestMessage request, TimeSpan timeout, CancellationToken cancellationToken)
+    internal Task<OutboundReply> SendAsync(HttpRequestMessage request, TimeSpan timeout, CancellationToken cancellationToken)
+        => SendWithSlotAsync(request, timeout, slot: null, cancellationToken);
+
+    /// <summary>As <see cref="SendAsync"/>, but takes the slot before it reads a large body. The timeout includes that wait.</summary>
+    internal async Task<OutboundReply> SendWithSlotAsync(
+        HttpRequestMessage request, TimeSpan timeout, LargeBodySlot? slot, CancellationToken cancellationToken)
     {
         var content = new TrackedContent(request.Content);
         request.Content = content;
@@ -92,7 +97,7 @@ internal sealed class OutboundCaller : IDisposable
         {
             using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, over.Token).ConfigureAwait(false);
             head = ReadHead(response);
-            return await ReplyBody.ReadAsync(head, response.Content, over.Token).ConfigureAwait(false);
+            return await ReplyBody.ReadAsync(head, response.Content, slot, over.Token).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or OperationCanceledException)
         {

@@ -12,9 +12,14 @@ internal static class ReplyBody
     private static readonly Encoding[] Marked = [Encoding.UTF8, Encoding.UTF32, Encoding.Unicode, Encoding.BigEndianUnicode];
 
     /// <summary>Returns the reply with the body's text.</summary>
-    internal static async Task<OutboundReply> ReadAsync(OutboundReply head, HttpContent content, CancellationToken cancellationToken)
+    internal static async Task<OutboundReply> ReadAsync(
+        OutboundReply head, HttpContent content, LargeBodySlot? slot, CancellationToken cancellationToken)
     {
-        var bytes = await ReceiveAsync(content, cancellationToken).ConfigureAwait(false);
+        var bytes = await ReceiveAsync(content, slot, cancellationToken).ConfigureAwait(false);
+
+        // A few compressed bytes can be a large body.
+        var isCompressed = content.Headers.ContentEncoding.Count > 0;
+        if (slot is not null && isCompressed) await slot.TakeAsync(cancellationToken).ConfigureAwait(false);
         var hasUnknownCoding = false;
         try
         {
@@ -40,7 +45,7 @@ internal static class ReplyBody
     }
 
     /// <summary>Reads the body, but stops soon after the limit.</summary>
-    private static async Task<byte[]> ReceiveAsync(HttpContent content, CancellationToken cancellationToken)
+    private static async Task<byte[]> ReceiveAsync(HttpContent content, LargeBodySlot? slot, CancellationToken cancellationToken)
     {
         var bytes = new ArrayBufferWriter<byte>();
         var stream = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
@@ -49,6 +54,8 @@ internal static class ReplyBody
             var read = await stream.ReadAsync(bytes.GetMemory(), cancellationToken).ConfigureAwait(false);
             if (read == 0) break;
             bytes.Advance(read);
+            var isLarge = bytes.WrittenCount > LargeBodySlot.SmallBytesMax;
+            if (slot is not null && isLarge) await slot.TakeAsync(cancellationToken).ConfigureAwait(false);
         }
 
         return bytes.WrittenSpan.ToArray();

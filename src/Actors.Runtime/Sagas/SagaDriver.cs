@@ -182,7 +182,7 @@ internal sealed partial class SagaDriver(
         return outcome.Action is SagaAction.Call call ? await CallAsync(blueprint, outcome.Image.State!, call.Attempt) : outcome;
     }
 
-    private async Task<FinishedCall[]> AttemptAllAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
+    private async Task<FinishedCall[]> AttemptAllAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt, BatchReplies? batch)
     {
         var attempts = attempt switch
         {
@@ -195,7 +195,7 @@ internal sealed partial class SagaDriver(
         _calls.Interrupted = interrupted.Token;
         try
         {
-            return await Task.WhenAll(attempts.Select(one => AttemptAsync(blueprint, state, one)));
+            return await Task.WhenAll(attempts.Select(one => AttemptAsync(blueprint, state, one, batch)));
         }
         finally
         {
@@ -208,10 +208,11 @@ internal sealed partial class SagaDriver(
         var plan = blueprint.Plan;
         var needsList = plan.Steps[attempt.Step].Parallelism is not null && attempt.Item is null;
         if (needsList) return await StartLoopAsync(blueprint, state, attempt);
-        var calls = await AttemptAllAsync(blueprint, state, attempt);
+        var batch = attempt.Item is null ? null : new BatchReplies(state.BytesLeft());
+        var calls = await AttemptAllAsync(blueprint, state, attempt, batch);
         try
         {
-            return await StoreAsync(plan, calls);
+            return await StoreAsync(plan, calls, batch);
         }
         finally
         {
@@ -223,14 +224,13 @@ internal sealed partial class SagaDriver(
     {
         var plan = blueprint.Plan;
         return _calls.MakeList(blueprint, state, attempt, out var items) is { } failure
-            ? StoreAsync(plan, [new FinishedCall(attempt, Reply: null, failure, Span: null)])
+            ? StoreAsync(plan, [new FinishedCall(attempt, Reply: null, failure, Span: null)], batch: null)
             : StoreAsync(plan, attempt, (image, now) => SagaLoopMachine.Start(image, plan, attempt, items, now));
     }
 
-    private async Task<SagaOutcome> StoreAsync(SagaPlan plan, FinishedCall[] calls)
+    private async Task<SagaOutcome> StoreAsync(SagaPlan plan, FinishedCall[] calls, BatchReplies? batch)
     {
         SagaOutcome? outcome = null;
-        List<DoneAttempt> items = [];
         List<FailedAttempt> failed = [];
         foreach (var (one, reply, failure, span) in calls)
         {
@@ -238,8 +238,8 @@ internal sealed partial class SagaDriver(
             if (span is not null) Activity.Current = span;
             if (reply is not null)
             {
-                if (one.Item is not null) items.Add(new DoneAttempt(one, reply));
-                else outcome = await StoreAsync(plan, one, (image, now) => SagaStepMachine.Done(image, plan, one, reply, now));
+                if (batch is not null) continue;
+                outcome = await StoreAsync(plan, one, (image, now) => SagaStepMachine.Done(image, plan, one, reply, now));
                 continue;
             }
 
@@ -248,8 +248,9 @@ internal sealed partial class SagaDriver(
             LogAttemptFailed(key, one.NameOf(plan.Steps[one.Step]), one.Undo, one.Number, failure.Code, failure.Detail);
         }
 
-        if (calls[0].Attempt.Item is not null)
+        if (batch is not null)
         {
+            var items = batch.ToList();
             outcome = await StoreAsync(plan, calls[0].Attempt, (image, now) => SagaLoopMachine.Record(image, plan, items, failed, now));
         }
 
@@ -259,7 +260,7 @@ internal sealed partial class SagaDriver(
         return await StoreAsync(plan, failed[0].Attempt, (image, now) => SagaStepMachine.Failed(image, plan, failed, jitter, now));
     }
 
-    private async Task<FinishedCall> AttemptAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
+    private async Task<FinishedCall> AttemptAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt, BatchReplies? batch)
     {
         var step = blueprint.Plan.Steps[attempt.Step];
         if (legacyReceipts.IsUnprotected(state, step, attempt, cell.Now.Utc)) LogReceiptExpired(key, step.Name);
@@ -271,6 +272,7 @@ internal sealed partial class SagaDriver(
         SagaTrace.End(span, reply is null ? failure : null);
         SagaInstruments.Called(state.Definition, reply is null ? failure : null, time.GetElapsedTime(started));
         if (failure.Retryable) SagaInstruments.Postponed(state.Definition, cell.Now.Utc - state.UpdatedAt);
+        if (batch is not null && reply is not null) reply = batch.Add(attempt, reply);
         return new FinishedCall(attempt, reply, failure, span);
     }
 

@@ -11,12 +11,19 @@ internal sealed class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> 
     /// <summary>After this time a saga stores a delay instead, which needs no activation and shows why it waits.</summary>
     private static readonly TimeSpan QueueTimeMax = TimeSpan.FromMinutes(1);
 
+    // A response of 1 MiB takes about ten times as much while it is decoded and parsed. One destination gets a sixth of the heap.
+    private static readonly int LargeBodiesMax = (int)Math.Clamp(ManagedHeap.LimitOfProcess / (64 * 1024 * 1024), 2, int.MaxValue);
+
     private readonly ConcurrentDictionary<string, CircuitBreaker> _breakers = [];
+    private readonly ConcurrentDictionary<string, SemaphoreSlim> _largeBodies = [];
     private readonly ConcurrentDictionary<(string Destination, int Count), SemaphoreSlim> _slots = [];
 
     internal BackgroundBudget Budget => budget;
 
     internal CircuitBreaker BreakerOf(string destination) => _breakers.GetOrAdd(destination, _ => new CircuitBreaker(time));
+
+    internal LargeBodySlot LargeBodySlotOf(string destination)
+        => new(_largeBodies.GetOrAdd(destination, _ => new SemaphoreSlim(LargeBodiesMax)));
 
     /// <summary>Waits until the destination has room for a call. Returns null if that takes too long, or is interrupted.</summary>
     internal async Task<IDisposable?> TakeSlotAsync(string destination, int? concurrencyMax, CancellationToken interrupted)

@@ -81,7 +81,7 @@ internal static class SagaLoopMachine
         var loop = state.LoopOf(state.Step)!;
         var room = state.BytesLeft();
         List<int> tooLarge = [];
-        foreach (var (attempt, reply) in done)
+        foreach (var (attempt, reply, isTooLarge) in done)
         {
             var item = attempt.Item!.Value;
             var bytes = Encoding.UTF8.GetByteCount(reply.Body);
@@ -90,12 +90,12 @@ internal static class SagaLoopMachine
             {
                 loop = loop.With(item, ItemStatus.Undone);
             }
-            else if (bytes <= room && IsNestable(reply.Body))
+            else if (!isTooLarge && bytes <= room && IsNestable(reply.Body))
             {
                 loop = loop.With(item, status).WithResult(item, reply.Body);
                 room -= bytes;
             }
-            else if (reply.Body == "null" || loop.DropsResults)
+            else if ((!isTooLarge && reply.Body == "null") || loop.DropsResults)
             {
                 loop = loop.With(item, status);
             }
@@ -153,4 +153,7 @@ internal static class SagaLoopMachine
 }
 
 /// <summary>An attempt that was executed.</summary>
-internal sealed record DoneAttempt(SagaAttempt Attempt, CommandReply.Done Reply);
+/// <param name="Attempt">The attempt.</param>
+/// <param name="Reply">Its reply.</param>
+/// <param name="IsTooLarge">Whether the reply has lost its body, because that does not fit into the saga's record.</param>
+internal sealed record DoneAttempt(SagaAttempt Attempt, CommandReply.Done Reply, bool IsTooLarge = false);

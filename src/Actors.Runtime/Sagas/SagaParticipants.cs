@@ -38,6 +38,14 @@ internal sealed class SagaParticipants(
 
     private async Task<CommandReply> RequestAsync(SagaCommand command, CommandCall call, CancellationToken cancellationToken)
     {
+        // The slot is released in the turn of the grain. Otherwise large replies would pile up while the grain waits for a thread.
+        using var slot = limits.LargeBodySlotOf(command.Attempt!.Destination);
+        return await ExchangeAsync(command, call, slot, cancellationToken).ConfigureAwait(true);
+    }
+
+    private async Task<CommandReply> ExchangeAsync(
+        SagaCommand command, CommandCall call, LargeBodySlot slot, CancellationToken cancellationToken)
+    {
         var address = new Uri(command.Key);
         if (caller.CheckEncryption(address) is { } refusal) return new CommandReply.Refused(refusal);
 
@@ -52,7 +60,7 @@ internal sealed class SagaParticipants(
         using var request = new HttpRequestMessage(HttpMethod.Parse(command.Name), address) { Content = ContentOf(command) };
         foreach (var (name, value) in command.Headers ?? []) request.Headers.TryAddWithoutValidation(name, value);
         request.Headers.Add("Idempotency-Key", IdempotencyKey(call.RequestId!));
-        var reply = await caller.SendAsync(request, attempt.Timeout, cancellationToken).ConfigureAwait(false);
+        var reply = await caller.SendWithSlotAsync(request, attempt.Timeout, slot, cancellationToken).ConfigureAwait(false);
 
         // A service that is down needs no sparing, and its sagas must be able to use up their attempts.
         var isStruggling = !reply.IsUnsent && (reply.IsOutage || reply.Fault == OutboundFault.TimedOut);

@@ -14,7 +14,7 @@ internal sealed record SagaState : ISecondFormat
 
     // Together these keep the record well below its limit, so that there is always room to say that the saga is stuck, and to cancel it.
     private const int HistoryDetailsMax = 20_000;
-    private const int DataBytesMax = 512 * 1024;
+    internal const int DataBytesMax = 512 * 1024;
 
     public required string Definition { get; init; }
 

@@ -1,4 +1,9 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Actors.Tests.Outbound;
 using Actors.Tests.Support;
+using Microsoft.AspNetCore.Http;
 
 namespace Actors.Tests.Memory;
 
@@ -25,5 +30,49 @@ public sealed class SmallHeapTests
 
         Assert.Empty(load.Faults.Concat(lists.Faults));
         Assert.DoesNotContain(nameof(OutOfMemoryException), node.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(900_000)]
+    [InlineData(500_000)]
+    public async Task A_loop_with_large_replies_gets_stuck_and_harms_nothing_else(int replyBytes)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var service = await Receiver.StartAsync();
+        var reply = $$"""{"text":"{{new string('x', replyBytes)}}"}""";
+        service.Answer = (_, http) => http.Response.WriteAsync(reply, cancel);
+        var settings = new Dictionary<string, string>
+        {
+            ["DOTNET_GCHeapHardLimit"] = $"0x{HeapBytes:x}",
+            ["Actors:Outbound:Allow:0"] = "127.0.0.1",
+        };
+        await using var node = await NodeProcess.StartSiloAsync(settings, cancel);
+        var call = new { url = service.Address };
+        var step = new { name = "get", forEach = "{{input.all}}", parallelism = 100, timeoutSeconds = 120, @do = call, undo = call };
+        await PutAsync("saga-definitions/large/versions/1", new { input = new { all = "array" }, steps = new[] { step } });
+
+        await PutAsync("sagas/large/1", new { input = new { all = Enumerable.Range(0, 100) } });
+
+        List<HttpStatusCode> others = [];
+        JsonNode? saga = null;
+        await Eventually.HoldsAsync(async () =>
+        {
+            var add = $"/v1/entities/counter/{others.Count}/commands/add";
+            using var added = await node.Http.PostAsJsonAsync(add, new { amount = 1 }, cancel);
+            others.Add(added.StatusCode);
+            using var read = await node.Http.GetAsync("/v1/sagas/large/1", cancel);
+            saga = await read.Content.ReadFromJsonAsync<JsonNode>(cancel);
+            return $"{saga!["status"]}" == "stuck";
+        });
+        Assert.DoesNotContain(nameof(OutOfMemoryException), node.Output, StringComparison.Ordinal);
+        Assert.True(others.TrueForAll(status => status == HttpStatusCode.OK), $"{string.Join(' ', others)}\n{node.Output}");
+        Assert.Equal("too-large", (string?)saga!["error"]!["code"]);
+        Assert.Equal(100, service.Requests.Count);
+
+        async Task PutAsync(string path, object body)
+        {
+            using var response = await node.Http.PutAsJsonAsync($"/v1/{path}", body, cancel);
+            Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync(cancel));
+        }
     }
 }

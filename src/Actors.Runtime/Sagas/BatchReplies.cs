@@ -1,0 +1,51 @@
+using System.Text;
+using Actors.Commands;
+
+namespace Actors.Sagas;
+
+/// <summary>
+/// Holds the replies of a loop's batch until all have arrived. Together they can be far larger than a saga's record, so it drops the bodies
+/// that the record has no room for.
+/// </summary>
+/// <param name="room">The bytes that the saga can still store.</param>
+internal sealed class BatchReplies(int room)
+{
+    // More than a record can have, so nothing is dropped from a batch that fits.
+    private const int BytesMax = 2 * SagaState.DataBytesMax;
+
+    private const string NoBody = "null";
+
+    private readonly Lock _gate = new();
+    private readonly SortedDictionary<int, (DoneAttempt Done, int Bytes)> _items = [];
+
+    /// <summary>Takes the reply of an item. Returns it without its body.</summary>
+    internal CommandReply.Done Add(SagaAttempt attempt, CommandReply.Done reply)
+    {
+        // The result of an undo is never stored.
+        var kept = attempt.Undo ? reply with { Body = NoBody } : reply;
+        var bytes = kept.Body == NoBody ? 0 : Encoding.UTF8.GetByteCount(kept.Body);
+        var item = attempt.Item!.Value;
+        lock (_gate)
+        {
+            _items[item] = (new DoneAttempt(attempt, kept), bytes);
+            if (bytes > Math.Max(room, 0)) Drop(item);
+
+            // The record takes results in the order of their items, and small ones still fit after a large one did not.
+            while (_items.Values.Sum(one => one.Bytes) > BytesMax) Drop(_items.MaxBy(one => (one.Value.Bytes, one.Key)).Key);
+        }
+
+        return reply with { Body = NoBody };
+    }
+
+    /// <summary>The replies in the order of their items.</summary>
+    internal List<DoneAttempt> ToList()
+    {
+        lock (_gate) return [.. _items.Values.Select(one => one.Done)];
+    }
+
+    private void Drop(int item)
+    {
+        var done = _items[item].Done;
+        _items[item] = (done with { Reply = done.Reply with { Body = NoBody }, IsTooLarge = true }, 0);
+    }
+}
