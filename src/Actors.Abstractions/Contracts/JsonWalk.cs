@@ -33,10 +33,9 @@ internal sealed class JsonWalk(JsonOrigin origin)
     /// <summary>Changes a value in place, or returns another one.</summary>
     internal (JsonNode? Value, KeptMembers? Kept) Run(JsonNode? value, JsonShape shape) => Visit(value, shape, new Place("$"));
 
-    private (JsonNode? Value, KeptMembers? Kept) Visit(JsonNode? value, JsonShape shape, Place place)
+    private (JsonNode? Value, KeptMembers? Kept) Visit(JsonNode? value, JsonShape shape, Place place, bool isSecretMember = false)
     {
-        var hasParts = shape.Kind != JsonTypeInfoKind.None || shape.Values is not null;
-        if (hasParts && SecretNodes.IsMark(value))
+        if (SecretNodes.IsMark(value, shape, isSecretMember) && !ReadsMark(value, shape, isSecretMember))
         {
             // The serializer reads a secret with and without its mark, and the type decides whether it is written with one.
             Differs |= !place.IsSecret;
@@ -51,6 +50,13 @@ internal sealed class JsonWalk(JsonOrigin origin)
             (JsonValue text, _) when shape.Values is not null => (VisitEnum(text, shape, place), null),
             _ => (value, null),
         };
+    }
+
+    /// <summary>Whether the serializer reads a single value with its mark: as a secret member, or as JSON of any form.</summary>
+    private static bool ReadsMark(JsonNode? mark, JsonShape shape, bool isSecretMember)
+    {
+        var hasParts = shape.Kind != JsonTypeInfoKind.None || shape.Values is not null;
+        return !hasParts && (isSecretMember || SecretNodes.Fits(mark, shape));
     }
 
     private KeptMembers? VisitObject(JsonObject stored, JsonShape declared, Place place)
@@ -71,7 +77,8 @@ internal sealed class JsonWalk(JsonOrigin origin)
         {
             if (member.Shape is not { } part) continue;
             var inner = place with { Path = $"{place.Path}.{member.Name}", IsSecret = place.IsSecret || member.IsSecret };
-            if (VisitChild(stored, member.Name, part, inner) is { } kept) below.Add(member.Name, kept);
+            var kept = VisitChild(stored, member.Name, part, inner, member.IsSecret);
+            if (kept is not null) below.Add(member.Name, kept with { IsMarked = member.IsSecret });
         }
 
         if (origin != JsonOrigin.State || place.IsInList || unknown.Count + below.Count == 0) return null;
@@ -79,10 +86,19 @@ internal sealed class JsonWalk(JsonOrigin origin)
         return new KeptMembers(own, below) { Discriminator = declared.Discriminator is { } name ? (name, stored[name]?.ToString()) : null };
     }
 
-    private KeptMembers? VisitChild(JsonObject parent, string name, JsonShape shape, Place place)
+    private KeptMembers? VisitChild(JsonObject parent, string name, JsonShape shape, Place place, bool isSecretMember = false)
     {
         if (parent[name] is not { } child) return null;
-        var (value, kept) = Visit(child, shape, place);
+        var (value, kept) = Visit(child, shape, place, isSecretMember);
+
+        // Without a mark around the dictionary, the serializer would take this key for one.
+        var isSecretDictionary = isSecretMember && shape.Kind == JsonTypeInfoKind.Dictionary;
+        if (isSecretDictionary && value is JsonObject entries && entries.ContainsKey(SecretJson.Member))
+        {
+            Differs |= value == child;
+            value = SecretNodes.Mark(entries);
+        }
+
         if (value != child) parent[name] = value;
         return kept;
     }
@@ -140,7 +156,7 @@ internal sealed class JsonWalk(JsonOrigin origin)
         Differs = true;
         try
         {
-            SecretNodes.ChangeRevealed(stored, upgrade);
+            SecretNodes.ChangeRevealed(stored, shape, upgrade);
         }
         catch (Exception exception)
         {
