@@ -93,7 +93,7 @@ internal static class Catalog
             new("create", "Creates or replaces a schedule.", "PUT /schedules/{NAME}", Version) { Json = "" },
             new("pause", "Leaves out all occurrences until it is resumed.", "POST /schedules/{NAME}/actions/pause", Why),
             new("resume", "Continues with the next occurrence.", "POST /schedules/{NAME}/actions/resume", Why),
-            new("run", "Runs it once now.", "POST /schedules/{NAME}/actions/run", Why),
+            new("run", "Runs it once now.", "POST /schedules/{NAME}/actions/run", Why) { FindFailure = ScheduleRuns.FindFailure },
             new("delete", "Deletes a schedule. Its sagas continue.", "DELETE /schedules/{NAME}")),
         new(
             "subscription", "Subscriptions: handle events, in order.", [new("NAME", "name", "/subscriptions?prefix=")],

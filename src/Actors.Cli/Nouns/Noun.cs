@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Actors.Cli.Nouns;
 
 /// <summary>A kind of thing that the server keeps, with what can be done to it.</summary>
@@ -34,6 +36,9 @@ internal sealed record Verb(string Name, string Description, string Request, par
 
     /// <summary>The member of the body that takes the argument JSON; empty if it is the whole body, null if there is no such argument.</summary>
     internal string? Json { get; init; }
+
+    /// <summary>Returns a message if a successful answer describes a failure. The command then prints both, and fails.</summary>
+    internal Func<JsonNode, string?>? FindFailure { get; init; }
 
     internal HttpMethod Method => new(Request[..Request.IndexOf(' ', StringComparison.Ordinal)]);
 

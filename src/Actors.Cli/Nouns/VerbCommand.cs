@@ -70,7 +70,10 @@ internal sealed partial class VerbCommand
         if (answer is null) Messages.Write("Done.");
         else if (_verb.Items is null || printer.Json) printer.Write(answer);
         else printer.WriteRows([.. Members.Of(answer, _verb.Items).OfType<JsonArray>().SelectMany(items => items).OfType<JsonNode>()], _verb.Columns ?? _noun.Columns);
-        return ExitCodes.Done;
+        if (answer is null || _verb.FindFailure?.Invoke(answer) is not { } failure) return ExitCodes.Done;
+
+        Messages.Write(failure);
+        return ExitCodes.Failed;
     }
 
     /// <summary>Repeats a request whose outcome is unknown, as after the end of a silo. It is carried out once.</summary>
