@@ -26,6 +26,9 @@ public interface ISagaIndexGrain : IGrainWithStringKey
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.ListSagas")]
 public sealed record ListSagas
 {
+    [NonSerialized]
+    private readonly PrefixUse _prefixUse;
+
     /// <summary>The definition's name; null for any definition.</summary>
     [Id(0)]
     public string? Definition { get; init; }
@@ -50,9 +53,17 @@ public sealed record ListSagas
     [Id(5)]
     public string? Cursor { get; init; }
 
-    /// <summary>A prefix of the id, or "" for all.</summary>
+    /// <summary>A prefix of the id, or "" for all. A purge refuses a prefix that was set to "" or null: leave it out instead.</summary>
     [Id(6)]
-    public string Prefix { get; init; } = "";
+    public string Prefix
+    {
+        get;
+        init
+        {
+            field = value;
+            _prefixUse = new PrefixUse(IsSet: true);
+        }
+    } = "";
 
     /// <summary>Whether to leave out the inputs and results, which can be large or confidential. Default: false.</summary>
     [Id(7)]
@@ -92,6 +103,22 @@ public sealed record ListSagas
             if (value == Status) return;
             Statuses = value is { } status ? [status] : [];
         }
+    }
+
+    /// <summary>For changes of many sagas. A prefix that was set to nothing is probably an unset variable, and would match all.</summary>
+    internal Refusal? RefuseEmptyPrefix()
+    {
+        if (!_prefixUse.IsSet || !string.IsNullOrEmpty(Prefix)) return null;
+        const string Detail = "'prefix' is empty, so it would match all ids. Nothing was changed. Give it a value or leave it out.";
+        return new Refusal(ActorsErrorCode.InvalidRequest, Detail);
+    }
+
+    /// <summary>All values are equal, so that filters with the same conditions stay equal.</summary>
+    private readonly record struct PrefixUse(bool IsSet)
+    {
+        public bool Equals(PrefixUse other) => true;
+
+        public override int GetHashCode() => 0;
     }
 }
 

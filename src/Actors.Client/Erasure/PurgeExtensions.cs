@@ -64,12 +64,15 @@ public static class PurgeExtensions
     /// <param name="filter">It needs a tag, a definition, a prefix, a code or a time. Its cursor, limit and order are ignored.</param>
     /// <param name="options">The reason and the request id.</param>
     /// <param name="cancellationToken">Stops waiting. A purge that has begun continues.</param>
-    /// <exception cref="ActorsException">The filter is empty or asks for sagas that have not ended, or the call failed.</exception>
+    /// <exception cref="ActorsException">
+    /// The filter is empty, has a prefix that was set to "" or null, or asks for sagas that have not ended. Or the call failed.
+    /// </exception>
     public static Task<PurgeResult> PurgeAsync(
         this SagaClient sagas, ListSagas filter, PurgeOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(sagas);
         ArgumentNullException.ThrowIfNull(filter);
+        if (filter.RefuseEmptyPrefix() is { } empty) return Task.FromException<PurgeResult>(new ActorsException(empty));
         var conditions = filter with
         {
             Prefix = filter.Prefix ?? "",

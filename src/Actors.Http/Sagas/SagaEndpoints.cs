@@ -153,6 +153,7 @@ internal static class SagaEndpoints
         CancellationToken cancellationToken)
     {
         var known = Read(verb);
+        if (filter.Request.RefuseEmptyPrefix() is { } empty) throw new RefusedException(empty);
         var request = filter.Request with { Limit = page.Limit, Cursor = page.Cursor, IsSummary = true };
         if (request is { Statuses: [], IsRetrying: false })
         {

@@ -11,10 +11,9 @@ internal sealed record SagaFilter(ListSagas Request) : IRequestParameter<SagaFil
     {
         var definition = Text(request, "definition");
         if (definition is not null && Names.ValidateType("saga definition's name", definition) is { } wrong) throw new RefusedException(wrong);
-        return new SagaFilter(new ListSagas
+        var filter = new ListSagas
         {
             Definition = definition,
-            Prefix = request.Query["prefix"].ToString(),
             Statuses = [.. QueryWords<SagaStatus>.Read(request, "status").Values.Distinct()],
             Step = Text(request, "step"),
             Code = Text(request, "code"),
@@ -22,7 +21,8 @@ internal sealed record SagaFilter(ListSagas Request) : IRequestParameter<SagaFil
             IsRetrying = QueryFlag.Read(request, "retrying").IsSet,
             StartedFrom = Time(request, "startedFrom"),
             StartedBefore = Time(request, "startedBefore"),
-        });
+        };
+        return new SagaFilter(request.Query.TryGetValue("prefix", out var prefix) ? filter with { Prefix = prefix.ToString() } : filter);
     }
 
     public static IEnumerable<ParameterDescription> Describe(string name) =>
