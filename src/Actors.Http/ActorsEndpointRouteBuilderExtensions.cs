@@ -143,6 +143,7 @@ public static class ActorsEndpointRouteBuilderExtensions
     {
         OperationName.Replace(endpoint);
         RequestHeaders.RefuseUnknownQuery(endpoint);
+        WriteConditions.RefuseUndeclared(endpoint);
         HeadRequests.Accept(endpoint);
         MemoryAdmission.ExcludeLists(endpoint);
         var pipeline = new ApplicationBuilder(endpoint.ApplicationServices);

@@ -43,14 +43,17 @@ internal static class ScheduleEndpoints
             : throw new RefusedException(new Refusal(ActorsErrorCode.NotFound, $"There is no schedule '{name}'. Create it with PUT."));
 
     private static async Task<Versioned<ScheduleBody>> PutAsync(
-        HttpContext http, ActorsClient actors, string name, IfMatch match, Body<PutScheduleBody> body)
+        HttpContext http, ActorsClient actors, string name, IfMatch match, IfAbsent absent, Body<PutScheduleBody> body)
     {
-        var version = match.Tags is null ? null : await match.Tags.ForWriteAsync(VersionAsync).ConfigureAwait(false);
-        var reply = await actors.Schedules.PutIfAsync(name, body.Value.Read(), version, http.RequestAborted).ConfigureAwait(false);
+        var reply = await match.PutAsync(VersionAsync, WriteAsync).ConfigureAwait(false);
         if (!reply.Created) return Answer(http, reply.Schedule);
 
         http.Response.Headers.Location = JsonReplies.PathOf(http.Request);
         return Answer(http, reply.Schedule, StatusCodes.Status201Created);
+
+        // A schedule that does not exist has version 0.
+        Task<ScheduleReply.Done> WriteAsync(long? version)
+            => actors.Schedules.PutIfAsync(name, body.Value.Read(), absent.IsSet ? 0 : version, http.RequestAborted);
 
         async Task<long?> VersionAsync()
             => (await actors.Schedules.DescribeAsync(name, http.RequestAborted).ConfigureAwait(false))?.Version;

@@ -77,8 +77,9 @@ internal static class SubscriptionEndpoints
     private static async Task<Versioned<SubscriptionBody>> PutAsync(
         HttpContext http, ActorsClient actors, string name, IfMatch match, Body<PutSubscriptionBody> body)
     {
-        var version = match.Tags is null ? null : await match.Tags.ForWriteAsync(VersionAsync).ConfigureAwait(false);
-        var reply = await actors.Subscriptions.OpenAsync(name, body.Value.ToCommand(version), http.RequestAborted).ConfigureAwait(false);
+        var reply = await match
+            .PutAsync(VersionAsync, version => actors.Subscriptions.OpenAsync(name, body.Value.ToCommand(version), http.RequestAborted))
+            .ConfigureAwait(false);
         if (reply.Created) http.Response.Headers.Location = JsonReplies.PathOf(http.Request);
         return new Versioned<SubscriptionBody>(
             Of(reply.Subscription, reply.SigningKey), reply.Subscription.Version, status: reply.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
