@@ -116,7 +116,8 @@ public static class ActorsEndpointRouteBuilderExtensions
 
     /// <summary>
     /// Returns refusals as problem documents if the application's own endpoints do not catch them: an <see cref="ActorsException"/> becomes the
-    /// response that the API itself would give, with the same status and <c>code</c>.
+    /// response that the API itself would give, with the same status and <c>code</c>. The timeout of a lock and a
+    /// <see cref="SagaFailedException"/> get 409.
     /// </summary>
     /// <param name="application">The application. Call this after its own exception handler, if it has one.</param>
     /// <example>
@@ -132,11 +133,28 @@ public static class ActorsEndpointRouteBuilderExtensions
         {
             await next(context).ConfigureAwait(false);
         }
-        catch (ActorsException exception) when (!context.Response.HasStarted)
+        catch (Exception exception) when (!context.Response.HasStarted && RefusalOf(exception) is { } refusal)
         {
-            await Problems.WriteAsync(context, exception.Refusal).ConfigureAwait(false);
+            await Problems.WriteAsync(context, refusal).ConfigureAwait(false);
         }
     });
+
+    private static Refusal? RefusalOf(Exception exception) => exception switch
+    {
+        ActorsException refused => refused.Refusal,
+        TimeoutException { InnerException: ActorsException { Code: ActorsErrorCode.LockHeld } held } => held.Refusal,
+        SagaFailedException failed => RefusalOf(failed.Saga),
+        _ => null,
+    };
+
+    // Without the error's text, which can quote an exception or another service.
+    private static Refusal RefusalOf(SagaDescription saga)
+    {
+        var status = WireNames.Of(saga.Status);
+        var refusal = new Refusal(ActorsErrorCode.SagaFailed, $"The saga '{saga.Definition}/{saga.Id}' was {status}.").With("sagaStatus", status);
+        if (saga.Error?.Step is { } step) refusal = refusal.With("step", step);
+        return saga.Error is { } error ? refusal.With("sagaError", error.Code) : refusal;
+    }
 
     // The middleware belongs to the endpoints of the API, so that it does not affect others.
     private static void Guard(EndpointBuilder endpoint)

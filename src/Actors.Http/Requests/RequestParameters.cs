@@ -54,40 +54,6 @@ internal sealed record IdempotencyKey(string? Value) : IRequestParameter<Idempot
         [ParameterDescription.Header("Idempotency-Key", "A unique id for the request. If the request is repeated, it is carried out once.")];
 }
 
-/// <summary>The versions that the caller expects: <c>If-Match</c>.</summary>
-internal sealed record IfMatch(EntityTags? Tags) : IRequestParameter<IfMatch>
-{
-    private const int PutAttemptsMax = 5;
-
-    public static IfMatch Read(HttpRequest request, string name) => new(RequestHeaders.Tags(request, "If-Match"));
-
-    public static IEnumerable<ParameterDescription> Describe(string name) =>
-        [ParameterDescription.Header("If-Match", "The expected version, in double quotes. If the current version differs, nothing is changed.")];
-
-    /// <summary>Executes a write that would create what is absent. It gets the version to expect, or null without a condition.</summary>
-    /// <exception cref="RefusedException">The header is *, and there is nothing to replace.</exception>
-    internal async Task<T> PutAsync<T>(Func<Task<long?>> readVersion, Func<long?, Task<T>> put)
-    {
-        if (Tags is null) return await put(null).ConfigureAwait(false);
-        if (!Tags.Any) return await put(await Tags.ForWriteAsync(readVersion).ConfigureAwait(false)).ConfigureAwait(false);
-
-        const string Absent = "'If-Match: *' only replaces, and there is nothing to replace. Leave it out to create something new.";
-        for (var attempt = 1; ; attempt++)
-        {
-            var current = await readVersion().ConfigureAwait(false)
-                ?? throw new RefusedException(new Refusal(ActorsErrorCode.PreconditionFailed, Absent));
-            try
-            {
-                return await put(current).ConfigureAwait(false);
-            }
-            catch (ActorsException exception) when (exception.Code == ActorsErrorCode.PreconditionFailed && attempt < PutAttemptsMax)
-            {
-                // Another caller has changed or deleted it since the read. Any version would do.
-            }
-        }
-    }
-}
-
 /// <summary>Whether a write may only create: <c>If-None-Match: *</c>.</summary>
 internal sealed record IfAbsent(bool IsSet) : IRequestParameter<IfAbsent>
 {

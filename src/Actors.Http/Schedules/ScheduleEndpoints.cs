@@ -1,3 +1,4 @@
+using Actors.Records;
 using Actors.Requests;
 using Actors.Security;
 using Microsoft.AspNetCore.Builder;
@@ -27,7 +28,8 @@ internal static class ScheduleEndpoints
             .WithSummary("Pauses or resumes a schedule, or runs it now ('run').")
             .ProducesProblems(ActorsErrorCode.NotFound, ScheduleBusy, RequestIdReused);
         schedules.MapDelete("/{name}", DeleteAsync).WithName("DeleteSchedule")
-            .WithSummary("Deletes a schedule. If a silo registers it, that silo's next start creates it again.");
+            .WithSummary("Deletes a schedule. If a silo registers it, that silo's next start creates it again.")
+            .ProducesProblems(PreconditionFailed);
     }
 
     private static async Task<Ok<ListBody<ScheduleBody>>> ListAsync(HttpContext http, ActorsClient actors, string? prefix, Page page)
@@ -68,9 +70,18 @@ internal static class ScheduleEndpoints
         return Answer(http, await actors.Schedules.ActAsync(name, action, http.RequestAborted).ConfigureAwait(false));
     }
 
-    private static async Task<NoContent> DeleteAsync(ActorsClient actors, string name, CancellationToken cancellationToken)
+    private static async Task<NoContent> DeleteAsync(ActorsClient actors, string name, IfMatch match, CancellationToken cancellationToken)
     {
-        await actors.Schedules.DeleteAsync(name, cancellationToken).ConfigureAwait(false);
+        if (match.Tags is null)
+        {
+            await actors.Schedules.DeleteAsync(name, cancellationToken).ConfigureAwait(false);
+        }
+        else
+        {
+            var current = await actors.Schedules.DescribeAsync(name, cancellationToken).ConfigureAwait(false);
+            await match.DeleteAsync(actors.Entities.Calls, GrainTypes.Schedule, name, current?.Version, cancellationToken).ConfigureAwait(false);
+        }
+
         return TypedResults.NoContent();
     }
 

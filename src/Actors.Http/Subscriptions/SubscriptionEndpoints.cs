@@ -1,3 +1,4 @@
+using Actors.Records;
 using Actors.Requests;
 using Actors.Security;
 using Microsoft.AspNetCore.Builder;
@@ -34,7 +35,8 @@ internal static class SubscriptionEndpoints
         subscriptions.MapPost("/{name}/acknowledge", AcknowledgeAsync).WithName("AcknowledgeEvents")
             .WithSummary("Says which of the pulled events were handled, and which have failed.");
         subscriptions.MapDelete("/{name}", DeleteAsync).WithName("DeleteSubscription")
-            .WithSummary("Forgets a subscription and its position. If its subscribers still run, they create it again.");
+            .WithSummary("Forgets a subscription and its position. If its subscribers still run, they create it again.")
+            .ProducesProblems(PreconditionFailed);
     }
 
     /// <summary>Many webhooks accept any caller who knows their path, and the body of a command can have secrets. Others see only where the events go.</summary>
@@ -131,9 +133,18 @@ internal static class SubscriptionEndpoints
         return TypedResults.Ok(new AcknowledgedBody(await actors.Subscriptions.AcknowledgeAsync(name, command, cancellationToken).ConfigureAwait(false)));
     }
 
-    private static async Task<NoContent> DeleteAsync(ActorsClient actors, string name, CancellationToken cancellationToken)
+    private static async Task<NoContent> DeleteAsync(ActorsClient actors, string name, IfMatch match, CancellationToken cancellationToken)
     {
-        await actors.Subscriptions.DeleteAsync(name, cancellationToken).ConfigureAwait(false);
+        if (match.Tags is null)
+        {
+            await actors.Subscriptions.DeleteAsync(name, cancellationToken).ConfigureAwait(false);
+        }
+        else
+        {
+            var current = await actors.Subscriptions.DescribeAsync(name, cancellationToken).ConfigureAwait(false);
+            await match.DeleteAsync(actors.Entities.Calls, GrainTypes.Subscription, name, current?.Version, cancellationToken).ConfigureAwait(false);
+        }
+
         return TypedResults.NoContent();
     }
 

@@ -11,7 +11,7 @@ namespace Actors.Schedules;
 [Reentrant, GrainType(GrainTypes.Schedule)]
 internal sealed partial class ScheduleGrain(
     IRecordStore store, TimeProvider time, RecordType<ScheduleState> type, ScheduleTargets targets, ILogger<ScheduleGrain> logger)
-    : RecordGrain<ScheduleState>(store, time, type), IScheduleGrain, IRereadingGrain
+    : RecordGrain<ScheduleState>(store, time, type), IScheduleGrain, IRereadingGrain, IVersionedGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
 
@@ -66,6 +66,9 @@ internal sealed partial class ScheduleGrain(
         RetireIfSpent();
         return existed;
     }
+
+    public Task<bool> DeleteIfAsync(long version, CancellationToken cancellationToken) => Cell.DeleteIfAsync(
+        state => state.Revision == version, ScheduleMachine.Delete);
 
     public Task RereadAsync(ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken)
         => Cell.ExecuteAsync((image, _) => PurgedRuns.Forget(image, records));

@@ -17,7 +17,7 @@ internal sealed class SubscriptionGrain(
     DestinationCheck destinations,
     SelectionCheck selections,
     SubscriptionStarts starts)
-    : RecordGrain<SubscriptionState>(store, time, type), ISubscriptionGrain, IRereadingGrain, IPassingGrain
+    : RecordGrain<SubscriptionState>(store, time, type), ISubscriptionGrain, IRereadingGrain, IPassingGrain, IVersionedGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
 
@@ -90,11 +90,14 @@ internal sealed class SubscriptionGrain(
         };
     }
 
+    public Task<bool> DeleteIfAsync(long version, CancellationToken cancellationToken) => Cell.DeleteIfAsync(
+        state => state.Revision == version, SubscriptionMachine.Delete);
+
     public Task RereadAsync(ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken)
         => Cell.ExecuteAsync((image, _) => PurgedDeliveries.Reread(image, records));
 
-    public Task<bool> PassAsync(long revision, ImmutableArray<string> from, ImmutableArray<string> to, CancellationToken cancellationToken)
-        => Cell.ExecuteAsync((image, _) => UnselectedEvents.Pass(image, revision, from, to));
+    public Task<bool> PassAsync(long revision, ImmutableArray<CursorMove> moves, CancellationToken cancellationToken)
+        => Cell.ExecuteAsync((image, _) => UnselectedEvents.Pass(image, revision, moves));
 
     public override Task WakeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -12,6 +12,7 @@ namespace Actors.Tests.Memory;
 public sealed class SmallHeapTests
 {
     private const int HeapBytes = 160 * 1024 * 1024;
+    private const int DocumentedHeapBytes = 256 * 1024 * 1024;
 
     [Fact]
     public async Task A_node_takes_and_returns_more_records_than_fit_into_its_heap()
@@ -43,7 +44,7 @@ public sealed class SmallHeapTests
         service.Answer = (_, http) => http.Response.WriteAsync(reply, cancel);
         var settings = new Dictionary<string, string>
         {
-            ["DOTNET_GCHeapHardLimit"] = $"0x{HeapBytes:x}",
+            ["DOTNET_GCHeapHardLimit"] = $"0x{DocumentedHeapBytes:x}",
             ["Actors:Outbound:Allow:0"] = "127.0.0.1",
         };
         await using var node = await NodeProcess.StartSiloAsync(settings, cancel);

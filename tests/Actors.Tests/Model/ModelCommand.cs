@@ -41,6 +41,7 @@ internal static class ModelCommand
         var seeds = Enumerable.InfiniteSequence(firstSeed, 1).TakeWhile(seed => seed == firstSeed || running.Elapsed < duration);
         var count = 0;
         Console.WriteLine($"The first seed is {firstSeed}.");
+        if (duration == TimeSpan.Zero) Console.WriteLine(string.Join('\n', ProductModel.HistoryOf(firstSeed).AsEnumerable()));
         await Parallel.ForEachAsync(seeds, async (seed, _) =>
         {
             foreach (var violation in await model.RunAsync(ProductModel.HistoryOf(seed)))

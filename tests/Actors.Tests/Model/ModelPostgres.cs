@@ -12,8 +12,10 @@ internal sealed class ModelPostgres(string connectionString)
         $"""
         create schema model;
         create sequence model.milliseconds minvalue 0;
-        create function model.shift() returns interval language sql
-            as $$ select last_value * interval '1 millisecond' from model.milliseconds $$;
+        -- The same for a whole transaction, as now() is. A commit finds its own rows by their time.
+        create function model.shift() returns interval language sql as $$ select coalesce(
+            nullif(current_setting('model.shift', true), ''),
+            set_config('model.shift', (select last_value::text from model.milliseconds), true))::bigint * interval '1 millisecond' $$;
         create function model.now() returns timestamptz language sql stable as $$ select pg_catalog.now() + model.shift() $$;
         create function model.clock_timestamp() returns timestamptz language sql
             as $$ select pg_catalog.clock_timestamp() + model.shift() $$;

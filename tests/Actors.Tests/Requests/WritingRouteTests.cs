@@ -78,13 +78,17 @@ public sealed class WritingRouteTests(WritingNode node) : IClassFixture<WritingN
     [Theory]
     [InlineData("schedules", WritingNode.Schedule)]
     [InlineData("subscriptions", WritingNode.Subscription)]
-    public async Task A_match_of_any_version_replaces_and_never_creates(string kind, string body)
+    public async Task A_match_replaces_or_deletes_and_never_creates(string kind, string body)
     {
         Assert.Equal(412, (await node.SendAsync($"PUT {kind}/any", body, "If-Match: *")).Status);
         Assert.Equal(201, (await node.SendAsync($"PUT {kind}/any", body)).Status);
 
         var other = Bodies[kind == "schedules" ? "PutSchedule" : "PutSubscription"];
         Assert.Equal(200, (await node.SendAsync($"PUT {kind}/any", other, "If-Match: *")).Status);
+
+        var version = (await node.OkAsync($"GET {kind}/any"))["version"];
+        Assert.Equal(204, (await node.SendAsync($"DELETE {kind}/any", null, $"If-Match: \"{version}\"")).Status);
+        Assert.Equal(412, (await node.SendAsync($"DELETE {kind}/any", null, "If-Match: *")).Status);
     }
 
     [Fact]

@@ -48,6 +48,39 @@ public sealed class DeletedEventTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_recent_dead_letter_can_be_retried_although_its_backlog_begins_before_old_events()
+    {
+        var events = new EventSelection("entity/counter", [], "late");
+        await _host.Client.Subscriptions.OpenAsync("idle", new OpenSubscription(events, From: ""), Cancel);
+        await _host.AdvanceAsync(TimeSpan.FromDays(20));
+        await _host.Client.Entities.Get<Counter>("late").ExecuteAsync(new Counter.Add(1), null, Cancel);
+
+        // As the owner of a lane reports it, which has read from the beginning.
+        var first = await _host.Client.Events.ReadAsync(new ReadFeed { After = "", Limit = 1 }, Cancel);
+        var late = (await _host.Client.Events.ReadAsync(new ReadFeed { After = "", Prefix = "late", Limit = 1000 }, Cancel)).Events[0];
+        var failed = new FailedEvent
+        {
+            Id = late.Id,
+            Kind = late.Kind,
+            Key = late.Key,
+            Type = late.Type,
+            At = late.At,
+            Error = "No.",
+            Attempts = 1,
+            After = first.Next,
+            Cursor = late.Cursor,
+        };
+        var lane = await _host.Client.Subscriptions.SyncAsync("idle", new SyncLane { Lane = 0, Term = 1 }, Cancel);
+        await _host.Client.Subscriptions.SyncAsync("idle", new SyncLane { Lane = 0, Term = 1, Epoch = lane.Epoch, Failed = [failed] }, Cancel);
+
+        await _host.AdvanceAsync(TimeSpan.FromDays(11));
+        await DeleteOldEventsAsync();
+        var backlog = Assert.Single((await _host.Client.Subscriptions.DescribeAsync("idle", Cancel))!.Failed);
+        var page = await _host.Client.Events.ReadAsync(new ReadFeed { After = backlog.After, Prefix = "late", Limit = 1000 }, Cancel);
+        Assert.Equal(late.Id, Assert.Single(page.Events).Id);
+    }
+
+    [Fact]
     public async Task Settling_throws_if_it_has_stopped()
     {
         await _host.Client.Subscriptions.ActAsync("record", new ActOnSubscription { Verb = SubscriptionVerb.Pause }, Cancel);
@@ -86,7 +119,7 @@ public sealed class DeletedEventTests : IAsyncLifetime
         => HttpNode.SendAsync(_host, HttpMethod.Post, "/v1/subscriptions/record/actions/seek", $$"""{"to":"{{to}}"}""");
 
     private Task DeleteOldEventsAsync() => Eventually.StepAsync(
-        async () => (await _host.Client.Events.ReadAsync(new ReadFeed { After = "", Kind = "entity/counter" }, Cancel)).Events.IsEmpty,
+        async () => (await _host.Client.Events.ReadAsync(new ReadFeed { After = "", Prefix = "visits" }, Cancel)).Events.IsEmpty,
         () => _host.AdvanceAsync(TimeSpan.FromMinutes(1)));
 
     private sealed class Recorder(ConcurrentQueue<Guid> handled) : ISubscriber
