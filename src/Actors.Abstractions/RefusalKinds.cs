@@ -54,6 +54,8 @@ internal static class RefusalKinds
     internal static bool NeedsBuild(this ActorsErrorCode code)
         => code.Kind() is RefusalKind.TargetNeedsBuild or RefusalKind.RequestNeedsBuild;
 
-    /// <summary>Whether the refusal decides its request, so that it gets a receipt. After any other one, a repeat can be executed.</summary>
+    /// <summary>
+    /// Whether the refusal decides its request, so that it gets a receipt. After any other one, a repeat can be executed.
+    /// </summary>
     internal static bool Decides(this ActorsErrorCode code) => code.Kind() is RefusalKind.Final or RefusalKind.RequestNeedsBuild;
 }

@@ -151,7 +151,8 @@ public static class ActorsEndpointRouteBuilderExtensions
     private static Refusal RefusalOf(SagaDescription saga)
     {
         var status = WireNames.Of(saga.Status);
-        var refusal = new Refusal(ActorsErrorCode.SagaFailed, $"The saga '{saga.Definition}/{saga.Id}' was {status}.").With("sagaStatus", status);
+        var refusal = new Refusal(ActorsErrorCode.SagaFailed, $"The saga '{saga.Definition}/{saga.Id}' was {status}.")
+            .With("sagaStatus", status);
         if (saga.Error?.Step is { } step) refusal = refusal.With("step", step);
         return saga.Error is { } error ? refusal.With("sagaError", error.Code) : refusal;
     }

@@ -9,7 +9,9 @@ internal static class EventRequestIds
 
     internal static string Of(string subscription, Guid eventId, string command) => $"{Prefix}{subscription}/{eventId}/{command}";
 
-    /// <summary>Returns the call as it is sent under each name of its command, in their order; none if no subscription has sent it.</summary>
+    /// <summary>
+    /// Returns the call as it is sent under each name of its command, in their order; none if no subscription has sent it.
+    /// </summary>
     internal static ImmutableArray<CommandCall> Under(CommandCall call, ImmutableArray<string> names)
     {
         if (call is not { IgnoresBody: true, RequestId: { } id } || !id.StartsWith(Prefix, StringComparison.Ordinal)) return [];

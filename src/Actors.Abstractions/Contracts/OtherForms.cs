@@ -42,7 +42,9 @@ internal sealed class OtherForms
 
     /// <summary>Returns texts that this build reads as the same value; none if it cannot read this one.</summary>
     internal static IEnumerable<string> Of(string json, Type type)
-        => Normalize(json, type) is { } current ? new OtherForms(current, type).Find(Math.Min(FormsMax, TotalLengthMax / current.Length)) : [];
+        => Normalize(json, type) is { } current
+            ? new OtherForms(current, type).Find(Math.Min(FormsMax, TotalLengthMax / current.Length))
+            : [];
 
     private IEnumerable<string> Find(int formsMax)
     {
@@ -76,7 +78,8 @@ internal sealed class OtherForms
         (JsonObject members, { Kind: JsonTypeInfoKind.Object }) => RewriteObject(members, shape, form),
         (JsonObject entries, { Kind: JsonTypeInfoKind.Dictionary })
             => new JsonObject(entries.Select(entry => KeyValuePair.Create(entry.Key, Rewrite(entry.Value, shape.Item, form)))),
-        (JsonArray items, { Kind: JsonTypeInfoKind.Enumerable }) => new JsonArray([.. items.Select(item => Rewrite(item, shape.Item, form))]),
+        (JsonArray items, { Kind: JsonTypeInfoKind.Enumerable })
+            => new JsonArray([.. items.Select(item => Rewrite(item, shape.Item, form))]),
         (JsonValue value, { Values.HasFormerNames: true }) => RewriteEnum(value.ToString(), shape, form),
         _ => node?.DeepClone(),
     };
@@ -98,7 +101,8 @@ internal sealed class OtherForms
 
     private JsonValue? RewriteEnum(string value, JsonShape shape, Dictionary<(JsonShape, string), string?> form)
     {
-        var former = shape.Values!.FormerNames.Where(pair => pair.Current == value).Select(pair => WireNames.Policy.ConvertName(pair.Former));
+        var former = shape.Values!.FormerNames.Where(pair => pair.Current == value)
+            .Select(pair => WireNames.Policy.ConvertName(pair.Former));
         _spellings.TryAdd((shape, value), [value, .. former]);
         return JsonValue.Create(form.GetValueOrDefault((shape, value), value));
     }

@@ -2,7 +2,9 @@ using Actors.Subscriptions;
 
 namespace Actors.Overview;
 
-/// <summary>A subscription that has stopped, has dead letters, is more than a minute behind, or selects events that cannot happen.</summary>
+/// <summary>
+/// A subscription that has stopped, has dead letters, is more than a minute behind, or selects events that cannot happen.
+/// </summary>
 [GenerateSerializer, Immutable, Alias("Actors.Overview.SubscriptionProblem")]
 public sealed record SubscriptionProblem
 {

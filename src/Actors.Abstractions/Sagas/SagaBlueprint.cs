@@ -196,7 +196,8 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
 
     internal override string MarkResult(int step, string json) => SecretJson.MarkAs(steps[step].ResultType, json);
 
-    private protected override string Normalize(string id, string json) => ActorsJson.Write((TInput)ActorsJson.ReadSent(json, typeof(TInput)));
+    private protected override string Normalize(string id, string json)
+        => ActorsJson.Write((TInput)ActorsJson.ReadSent(json, typeof(TInput)));
 
     private protected override string NormalizeSignal(string signal, string json) => steps.First(step => step.ToPlan().Name == signal).ReadSignal(json);
 

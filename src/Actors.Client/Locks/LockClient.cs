@@ -179,7 +179,8 @@ public sealed class LockClient
     private static async Task<T> OrTimeoutAsync<T>(Task<T?> acquiring, string what, TimeSpan wait)
         where T : class
         => await acquiring.ConfigureAwait(false)
-            ?? throw LockTimeouts.Create($"The {what} not available within {wait.TotalSeconds} s. Wait longer, or use DescribeAsync to see the holder.");
+            ?? throw LockTimeouts.Create(
+                $"The {what} not available within {wait.TotalSeconds} s. Wait longer, or use DescribeAsync to see the holder.");
 
     private async Task<LockSetHandle?> TryAllAsync(
         ImmutableArray<string> names, LockRequest request, TimeSpan wait, CancellationToken cancellationToken)

@@ -12,7 +12,10 @@ internal sealed record IfMatch(EntityTags? Tags) : IRequestParameter<IfMatch>
     public static IfMatch Read(HttpRequest request, string name) => new(RequestHeaders.Tags(request, "If-Match"));
 
     public static IEnumerable<ParameterDescription> Describe(string name) =>
-        [ParameterDescription.Header("If-Match", "The expected version, in double quotes. If the current version differs, nothing is changed.")];
+    [
+        ParameterDescription.Header(
+            "If-Match", "The expected version, in double quotes. If the current version differs, nothing is changed."),
+    ];
 
     /// <summary>Executes a write that would create what is absent. It gets the version to expect, or null without a condition.</summary>
     /// <exception cref="RefusedException">The header is *, and there is nothing to replace.</exception>
@@ -43,7 +46,8 @@ internal sealed record IfMatch(EntityTags? Tags) : IRequestParameter<IfMatch>
     {
         var record = calls.Grain<IVersionedGrain>(kind, name);
         var isGone = current is { } version && Tags!.Contains(version)
-            && await calls.InvokeAsync(attempt => record.DeleteIfAsync(version, attempt), repeatable: true, cancellationToken).ConfigureAwait(false);
+            && await calls.InvokeAsync(attempt => record.DeleteIfAsync(version, attempt), repeatable: true, cancellationToken)
+                .ConfigureAwait(false);
         if (isGone) return;
 
         var detail = $"The {kind} does not exist, or has another version than 'If-Match' names. Nothing was deleted. Read it again.";

@@ -79,7 +79,8 @@ internal static class ScheduleEndpoints
         else
         {
             var current = await actors.Schedules.DescribeAsync(name, cancellationToken).ConfigureAwait(false);
-            await match.DeleteAsync(actors.Entities.Calls, GrainTypes.Schedule, name, current?.Version, cancellationToken).ConfigureAwait(false);
+            await match.DeleteAsync(actors.Entities.Calls, GrainTypes.Schedule, name, current?.Version, cancellationToken)
+                .ConfigureAwait(false);
         }
 
         return TypedResults.NoContent();

@@ -61,7 +61,7 @@ internal sealed partial class HostUsers(IOptions<SecurityOptions> options, TimeP
             LogCallbackFailed(exception);
             throw new RefusedException(new Refusal(
                 ActorsErrorCode.HandlerFailed,
-                "The application could not determine your name or rights. Nothing was changed. Its log has the cause under this trace id."));
+                "The application could not determine your name or rights. Nothing was changed. Its log has the cause."));
         }
     }
 

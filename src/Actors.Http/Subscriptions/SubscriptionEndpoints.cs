@@ -142,7 +142,8 @@ internal static class SubscriptionEndpoints
         else
         {
             var current = await actors.Subscriptions.DescribeAsync(name, cancellationToken).ConfigureAwait(false);
-            await match.DeleteAsync(actors.Entities.Calls, GrainTypes.Subscription, name, current?.Version, cancellationToken).ConfigureAwait(false);
+            await match.DeleteAsync(actors.Entities.Calls, GrainTypes.Subscription, name, current?.Version, cancellationToken)
+                .ConfigureAwait(false);
         }
 
         return TypedResults.NoContent();

@@ -13,7 +13,9 @@ internal sealed class BatchClaims(RecordCell<EntityState> cell)
     /// <summary>The last claim that was found in the store. It saves the further items of its batch a read.</summary>
     private (string Key, int Count)? _found;
 
-    /// <summary>Returns the receipt to write with the command, or why the command is refused. With neither, the key is claimed already.</summary>
+    /// <summary>
+    /// Returns the receipt to write with the command, or why the command is refused. With neither, the key is claimed already.
+    /// </summary>
     internal async ValueTask<(NewReceipt? Claim, Refusal? Refusal)> CheckAsync(CommandCall call, TimeSpan retention)
     {
         if (call.BatchKey is not { } key || _found == (key, call.BatchCount)) return default;
@@ -31,6 +33,6 @@ internal sealed class BatchClaims(RecordCell<EntityState> cell)
         return (null, new Refusal(
             ActorsErrorCode.RequestIdReused,
             $"The key '{key}' was used for a batch with {count} items for this entity, and this one has {call.BatchCount}. "
-            + "Nothing was changed. Send the same batch again, or its unfinished items with the 'idempotencyKey' of their first outcomes."));
+            + "Nothing was changed. Send the same batch again, or its unfinished items with the 'idempotencyKey' of their outcomes."));
     }
 }

@@ -55,7 +55,8 @@ internal sealed class EntityRegistry : ICommandTargets, IRenamedEvents
     }
 
     public IEnumerable<EventRename> FindRenames()
-        => _types.Values.SelectMany(type => type.Events.Records.SelectMany(record => EventRename.Of(EntityAttribute.KindOf(type.Name), record)));
+        => _types.Values.SelectMany(
+            type => type.Events.Records.SelectMany(record => EventRename.Of(EntityAttribute.KindOf(type.Name), record)));
 
     internal EntityType? Find(string name) => _types.GetValueOrDefault(name);
 

@@ -34,7 +34,8 @@ internal static class EntityServices
     private static RecordType<EntityState> CreateRecordType(IServiceProvider services)
     {
         var indexes = services.GetRequiredService<IndexCatalog>();
-        var plain = new RecordType<EntityState>(EntityMachine.Facets) { DeclareEvent = services.GetRequiredService<EventNames>().DeclareAsync };
+        var names = services.GetRequiredService<EventNames>();
+        var plain = new RecordType<EntityState>(EntityMachine.Facets) { DeclareEvent = names.DeclareAsync };
         return plain with { OfKind = kind => indexes.RecordTypeOf(kind) is { } indexed ? plain with { Facets = indexed.Facets } : null };
     }
 }

@@ -14,7 +14,9 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
 {
     private static readonly TimeSpan ReceiptRetention = TimeSpan.FromDays(2);
 
-    /// <summary>Another build, or a definition that is added again, can end these. A saga refuses its input as an invalid request.</summary>
+    /// <summary>
+    /// Another build, or a definition that is added again, can end these. A saga refuses its input as an invalid request.
+    /// </summary>
     private static readonly ImmutableArray<string> Retried = [.. RefusalKinds.EndedByBuild, WireNames.Of(ActorsErrorCode.InvalidRequest)];
 
     /// <summary>Returns the target in the form in which it is stored, with its secrets marked, or why it could never run.</summary>

@@ -5,7 +5,9 @@ using Actors.Sagas.Definitions;
 
 namespace Actors.Subscriptions;
 
-/// <summary>Finds selections that match nothing in this build. They are not refused, because a later build can add what they select.</summary>
+/// <summary>
+/// Finds selections that match nothing in this build. They are not refused, because a later build can add what they select.
+/// </summary>
 internal sealed class SelectionCheck(EntityRegistry entities, SagaCatalog sagas, EventNames names)
 {
     /// <summary>Returns why a part of the selection can match nothing, or null.</summary>
@@ -19,18 +21,22 @@ internal sealed class SelectionCheck(EntityRegistry entities, SagaCatalog sagas,
         return null;
     }
 
+    private static string Explain(EventSelection filter, Refusal unknown) => $"No event matches the kind '{filter.Kind}'. {unknown.Detail}";
+
     private async Task<string?> FindWarningAsync(EventSelection filter, CancellationToken cancellationToken)
     {
         if (After(EntityAttribute.KindPrefix) is { } type) return FindWarning(filter, type);
-        if (After(SagaKeys.KindPrefix) is not { } definition || await sagas.NewestAsync(definition, cancellationToken) is not null) return null;
-        return $"No event matches the kind '{filter.Kind}'. {sagas.RefuseUnknown(definition).Detail}";
+        if (After(SagaKeys.KindPrefix) is not { } definition) return null;
+        var isKnown = await sagas.NewestAsync(definition, cancellationToken) is not null;
+        return isKnown ? null : Explain(filter, sagas.RefuseUnknown(definition));
 
-        string? After(string prefix) => filter.Kind?.StartsWith(prefix, StringComparison.Ordinal) is true ? filter.Kind[prefix.Length..] : null;
+        string? After(string prefix)
+            => filter.Kind?.StartsWith(prefix, StringComparison.Ordinal) is true ? filter.Kind[prefix.Length..] : null;
     }
 
     private string? FindWarning(EventSelection filter, string typeName)
     {
-        if (entities.Find(typeName) is not { } type) return $"No event matches the kind '{filter.Kind}'. {entities.RefuseUnknown(typeName).Detail}";
+        if (entities.Find(typeName) is not { } type) return Explain(filter, entities.RefuseUnknown(typeName));
         if (filter.Types.FirstOrDefault(name => !IsEmitted(name)) is not { } silent) return null;
         return $"The entity type '{typeName}' emits no event '{silent}'. Check the name, and which entity emits it.";
 

@@ -52,5 +52,6 @@ internal sealed class SubscriptionStarts(IRecordStore store, IOptions<SweepOptio
         return start with { Refusal = new Refusal(ActorsErrorCode.CursorExpired, detail).With("eventsKeptSince", $"{keptSince:O}") };
     }
 
-    private static DateTimeOffset? TimeOf(string? start) => start is not null && TimeInput.TryRead(start, out var time, out _) ? time : null;
+    private static DateTimeOffset? TimeOf(string? start)
+        => start is not null && TimeInput.TryRead(start, out var time, out _) ? time : null;
 }

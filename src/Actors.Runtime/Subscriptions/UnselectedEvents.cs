@@ -32,7 +32,8 @@ internal sealed class UnselectedEvents(IGrainFactory grains)
     private const int PageSize = 1000;
 
     /// <summary>A new epoch makes the owners continue from the new cursors, because their own are about to expire.</summary>
-    internal static Decision<SubscriptionState, bool> Pass(RecordImage<SubscriptionState> image, long revision, ImmutableArray<CursorMove> moves)
+    internal static Decision<SubscriptionState, bool> Pass(
+        RecordImage<SubscriptionState> image, long revision, ImmutableArray<CursorMove> moves)
     {
         if (image.State is not { } state || state.Revision != revision) return Decide.Keep<SubscriptionState, bool>(false);
 

@@ -169,7 +169,8 @@ public sealed class DeploymentTests : IAsyncLifetime
 
     private async Task<IEnumerable<string>> ReadTypesAsync(params string[] types)
     {
-        var batch = await Client.Events.ReadAsync(new ReadFeed { After = "", Kind = "entity/account", Types = [.. types], Limit = 1000 }, Cancel);
+        var batch = await Client.Events.ReadAsync(
+            new ReadFeed { After = "", Kind = "entity/account", Types = [.. types], Limit = 1000 }, Cancel);
         return batch.Events.Select(read => read.Type);
     }
 

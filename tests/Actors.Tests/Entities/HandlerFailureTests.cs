@@ -49,7 +49,8 @@ public sealed class TillHost : SharedHost
     internal sealed class Sale : SagaDefinition<Ring>
     {
         protected override void Build(SagaBuilder<Ring> saga) => saga.Pivot(
-            "ring", step => step.Do<Till>(x => x.Id, x => x.Input).Retry(new SagaRetry { Attempts = 2, Delay = TimeSpan.FromMilliseconds(1) }));
+            "ring",
+            step => step.Do<Till>(x => x.Id, x => x.Input).Retry(new SagaRetry { Attempts = 2, Delay = TimeSpan.FromMilliseconds(1) }));
     }
 }
 
@@ -63,7 +64,8 @@ public sealed class HandlerFailureTests(TillHost node) : IClassFixture<TillHost>
     [Fact]
     public async Task An_HTTP_caller_learns_that_nothing_was_changed_but_not_the_message()
     {
-        var (status, problem) = await HttpNode.SendAsync(node.Host, HttpMethod.Post, "/v1/entities/till/http/commands/ring", """{"cents":0}""");
+        var (status, problem) = await HttpNode.SendAsync(
+            node.Host, HttpMethod.Post, "/v1/entities/till/http/commands/ring", """{"cents":0}""");
         Assert.Equal((500, "handler-failed", false), (status, $"{problem!["code"]}", (bool)problem["retryable"]!));
         Assert.DoesNotContain("Ada", problem.ToJsonString(), StringComparison.Ordinal);
     }
@@ -91,7 +93,8 @@ public sealed class HandlerFailureTests(TillHost node) : IClassFixture<TillHost>
     public async Task The_message_is_left_out_if_the_handler_has_a_secret()
     {
         var safe = Client.Entities.Get<TillHost.Safe>("safe");
-        var refused = await Assert.ThrowsAsync<EntityRefusedException>(() => safe.ExecuteAsync(new TillHost.Unlock("sesame"), null, Cancel));
+        var refused = await Assert.ThrowsAsync<EntityRefusedException>(
+            () => safe.ExecuteAsync(new TillHost.Unlock("sesame"), null, Cancel));
         Assert.DoesNotContain("sesame", refused.Message, StringComparison.Ordinal);
     }
 
@@ -153,7 +156,8 @@ public sealed class HandlerFailureTests(TillHost node) : IClassFixture<TillHost>
     }
 
     private Task<int> RingAsync(string id, int cents, string requestId)
-        => Client.Entities.Get<TillHost.Till>(id).ExecuteAsync(new TillHost.Ring(cents), new ExecuteOptions { RequestId = requestId }, Cancel);
+        => Client.Entities.Get<TillHost.Till>(id)
+            .ExecuteAsync(new TillHost.Ring(cents), new ExecuteOptions { RequestId = requestId }, Cancel);
 
     private async Task<JsonArray> SendBatchAsync(params string[] bodies)
     {

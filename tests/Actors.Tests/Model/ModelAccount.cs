@@ -67,7 +67,9 @@ internal sealed class Effect(string claim)
         if (!_isPurged) (Least, Most) = (least, most);
     }
 
-    /// <summary>What has happened is gone, and must not come back. What was still under way may have come before or after the purge.</summary>
+    /// <summary>
+    /// What has happened is gone, and must not come back. What was still under way may have come before or after the purge.
+    /// </summary>
     internal void Purge()
     {
         Expect(0, _isAcknowledged ? 0 : 1);

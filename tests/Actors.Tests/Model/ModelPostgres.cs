@@ -3,7 +3,9 @@ using Npgsql;
 
 namespace Actors.Tests.Model;
 
-/// <summary>A PostgreSQL database whose clock can be moved: its search path finds our functions for the time before the built-in ones.</summary>
+/// <summary>
+/// A PostgreSQL database whose clock can be moved: its search path finds our functions for the time before the built-in ones.
+/// </summary>
 internal sealed class ModelPostgres(string connectionString)
 {
     internal string ConnectionString => connectionString;

@@ -71,7 +71,8 @@ public sealed class DeletedEventTests : IAsyncLifetime
             Cursor = late.Cursor,
         };
         var lane = await _host.Client.Subscriptions.SyncAsync("idle", new SyncLane { Lane = 0, Term = 1 }, Cancel);
-        await _host.Client.Subscriptions.SyncAsync("idle", new SyncLane { Lane = 0, Term = 1, Epoch = lane.Epoch, Failed = [failed] }, Cancel);
+        await _host.Client.Subscriptions.SyncAsync(
+            "idle", new SyncLane { Lane = 0, Term = 1, Epoch = lane.Epoch, Failed = [failed] }, Cancel);
 
         await _host.AdvanceAsync(TimeSpan.FromDays(11));
         await DeleteOldEventsAsync();

@@ -19,7 +19,8 @@ public sealed class SelectionWarningTests(TillHost node) : IClassFixture<TillHos
     [InlineData("saga/sale", "", null)]
     public async Task A_selection_that_can_match_nothing_has_a_warning(string kind, string type, string? expected)
     {
-        await Client.Subscriptions.OpenAsync("chosen", new(new(kind, type is "" ? [] : [type]), null) { To = new() { IsPulled = true } }, Cancel);
+        await Client.Subscriptions.OpenAsync(
+            "chosen", new(new(kind, type is "" ? [] : [type]), null) { To = new() { IsPulled = true } }, Cancel);
         var (_, subscription) = await HttpNode.SendAsync(node.Host, HttpMethod.Get, "/v1/subscriptions/chosen", json: null);
         await node.Host.AdvanceAsync(TimeSpan.FromSeconds(11));
         var (_, overview) = await HttpNode.SendAsync(node.Host, HttpMethod.Get, "/v1/overview", json: null);

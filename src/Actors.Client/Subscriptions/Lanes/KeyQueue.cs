@@ -127,7 +127,8 @@ internal sealed class KeyQueue(string kind, string key, int loadedMax, int loade
             var isFailedEvent = isSelected && read.Id == Failure?.EventId;
             if (_loaded.Count == 0 && !isFailedEvent) Failure = null;
 
-            var pending = new PendingEvent { Event = read.SelectedBy(selection.Types), Key = this, Before = range.After, Sequence = sequence };
+            var named = read.SelectedBy(selection.Types);
+            var pending = new PendingEvent { Event = named, Key = this, Before = range.After, Sequence = sequence };
             if (isSelected) _loaded.Enqueue(pending);
             if (read.Id == range.LastId)
             {

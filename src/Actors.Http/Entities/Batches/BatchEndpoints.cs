@@ -76,7 +76,8 @@ internal static class BatchEndpoints
 
                 // The id of an item in a changed batch is new, so a repeat with it could be a second effect.
                 var isMisplaced = error.Code == ActorsErrorCode.RequestIdReused && command.Options?.BatchKey is not null;
-                return new(problem.Status, Reply: null, Version: null, Replayed: null, problem, isMisplaced ? null : command.Options?.RequestId);
+                return new(
+                    problem.Status, Reply: null, Version: null, Replayed: null, problem, isMisplaced ? null : command.Options?.RequestId);
             }
 
             var executed = outcome.Value;

@@ -78,7 +78,9 @@ internal static class TimerList
         DueAt = DueTimeOf(timer, now, fired),
     };
 
-    /// <summary>A timer that fires late sets a fixed time as it would have in time, so that an expiry in between does not overtake it.</summary>
+    /// <summary>
+    /// A timer that fires late sets a fixed time as it would have in time, so that an expiry in between does not overtake it.
+    /// </summary>
     private static DateTimeOffset DueTimeOf(HandlerTimer timer, DateTimeOffset now, StoredTimer? fired)
     {
         var delay = DelayOf(timer, now);

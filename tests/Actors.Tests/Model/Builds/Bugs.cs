@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 
 namespace Actors.Tests.Model.Builds;
 
-/// <summary>The handlers that throw at the moment. Handlers have no services, so this is static, and each history has its own names.</summary>
+/// <summary>
+/// The handlers that throw at the moment. Handlers have no services, so this is static, and each history has its own names.
+/// </summary>
 internal static class Bugs
 {
     /// <summary>A token for which every handler throws.</summary>

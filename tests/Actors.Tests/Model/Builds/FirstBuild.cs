@@ -62,7 +62,9 @@ internal sealed class FirstBuild : Build
         public HandlerResult<Slip> Handle(Remind command) => Handle(new Deposit(command.Token, 1, Level.Silver));
 
         public HandlerResult<bool> Handle(Plan command) => Update(State, true).Schedule<Account>(
-            command.Token, TimeSpan.FromHours(command.Hours), command.Hours % 2 == 0 ? new Remind(command.Token) : DepositOf(command.Token));
+            command.Token,
+            TimeSpan.FromHours(command.Hours),
+            command.Hours % 2 == 0 ? new Remind(command.Token) : DepositOf(command.Token));
 
         public HandlerResult<bool> Handle(Move command)
             => Update(State with { City = command.City, Holder = command.Holder }, true).Emit(new Moved(command.Holder));

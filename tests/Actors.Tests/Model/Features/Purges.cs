@@ -1,5 +1,4 @@
 using System.Text;
-using Actors.Erasure;
 using Actors.Feed;
 using Actors.Tests.Model.Builds;
 

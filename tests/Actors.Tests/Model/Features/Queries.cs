@@ -24,7 +24,8 @@ internal sealed class Queries : Feature
         var city = Cities[choice % Cities.Length];
         var found = await Eventually.ReadAsync(() => FindAsync(city), ids => ids is not null, "the index is built");
         var expected = World.Customers.Append(World.Mirror).Where(one => one.City == city).Select(one => one.Id);
-        World.Require(found!.Order().SequenceEqual(expected.Order()), "A query agrees with the states", $"{city}: {string.Join(' ', found!)}");
+        World.Require(
+            found!.Order().SequenceEqual(expected.Order()), "A query agrees with the states", $"{city}: {string.Join(' ', found!)}");
     }
 
     internal override async Task CheckAsync()

@@ -80,7 +80,8 @@ internal sealed class Sagas : Feature
 
     private SagaHandle Handle(Order order) => Client.Sagas.Get("order", order.Id);
 
-    private Task WithOrderAsync(int choice, Func<Order, Task> act) => _open.Count == 0 ? Task.CompletedTask : act(_open[choice / 3 % _open.Count]);
+    private Task WithOrderAsync(int choice, Func<Order, Task> act)
+        => _open.Count == 0 ? Task.CompletedTask : act(_open[choice / 3 % _open.Count]);
 
     private async Task SendStartAsync(Order order, int choice)
     {
