@@ -1,8 +1,8 @@
+using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Actors.Contracts;
 
 namespace Actors;
 
@@ -26,8 +26,8 @@ public static class ActorsJson
     public static JsonSerializerOptions Stored { get; } = CreateStored();
 
     /// <summary>
-    /// The options for commands, inputs and signals. A member that may be null can be missing, because a sender of an earlier build does
-    /// not know it.
+    /// The options for commands, inputs and signals. A member that is declared as nullable can be missing, because a sender of an earlier
+    /// build does not know it.
     /// </summary>
     internal static JsonSerializerOptions Sent { get; } = CreateSent();
 
@@ -75,11 +75,28 @@ public static class ActorsJson
         {
             TypeInfoResolver = Options.TypeInfoResolver!.WithAddedModifier(static type =>
             {
-                foreach (var member in type.Properties) member.IsRequired &= !MemberShape.MayBeNull(member);
+                foreach (var member in type.Properties) member.IsRequired = member.IsRequired && !MayBeLeftOut(member);
             }),
         };
         options.MakeReadOnly();
         return options;
+    }
+
+    /// <summary>
+    /// Code without nullable annotations does not say which members may be null, and [JsonRequired] says that one must be sent.
+    /// </summary>
+    private static bool MayBeLeftOut(JsonPropertyInfo member)
+    {
+        if (member.AttributeProvider is MemberInfo declared && declared.IsDefined(typeof(JsonRequiredAttribute))) return false;
+        var annotations = new NullabilityInfoContext();
+        var nullability = (member.AssociatedParameter?.AttributeProvider ?? member.AttributeProvider) switch
+        {
+            ParameterInfo parameter => annotations.Create(parameter),
+            PropertyInfo property => annotations.Create(property),
+            FieldInfo field => annotations.Create(field),
+            _ => null,
+        };
+        return nullability?.WriteState == NullabilityState.Nullable;
     }
 
     private static JsonSerializerOptions CreateStored()

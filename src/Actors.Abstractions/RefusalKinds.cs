@@ -31,11 +31,7 @@ internal static class RefusalKinds
 {
     /// <summary>The codes that a deployment can end, for <see cref="Commands.CommandCall.RetriedCodes"/>.</summary>
     internal static ImmutableArray<string> EndedByBuild { get; } =
-    [
-        .. from code in Enum.GetValues<ActorsErrorCode>()
-           where code.NeedsBuild() || code.Kind() == RefusalKind.HandlerFailed
-           select WireNames.Of(code),
-    ];
+        [.. Enum.GetValues<ActorsErrorCode>().Where(NeedsBuild).Select(code => WireNames.Of(code))];
 
     internal static RefusalKind Kind(this ActorsErrorCode code) => code switch
     {

@@ -28,6 +28,6 @@ public class ActorsException : Exception
     /// </summary>
     public bool AttemptUnanswered { get; init; }
 
-    /// <summary>The record that has refused a subscription's command, such as "entity/stock/apple"; otherwise null.</summary>
+    /// <summary>The record that has refused a command, such as "entity/stock/apple"; otherwise null.</summary>
     internal string? RefusedBy { get; init; }
 }

@@ -153,7 +153,10 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         if (!QueryRules.CanMatch(query)) return new RecordPage([], HasMore: false);
         var reading = query.NeedsKinds ? PageByKindAsync(query, cancellationToken) : PageAsync(query, cancellationToken);
         var page = await reading.ConfigureAwait(false);
-        return page with { Records = [.. page.Records.Select(_cipher.Decrypt)] };
+        return page with { Records = [.. page.Records.Select(Decrypt)] };
+
+        StoredRecord Decrypt(StoredRecord record)
+            => query.EmptiesUndecryptable && !_cipher.HasKeyOf(record.State) ? record with { State = "" } : _cipher.Decrypt(record);
     }
 
     public async Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken)

@@ -8,7 +8,7 @@ const skip = !guardedUrl && 'It needs a server that wants a token.';
 async function ask(token, method, path, body) {
   const response = await fetch(guardedUrl + path, {
     method,
-    headers: { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json', 'If-Match': '"1"' },
+    headers: { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json' },
     body: body && JSON.stringify(body),
   });
   return response.json();

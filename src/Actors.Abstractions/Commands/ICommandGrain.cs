@@ -25,9 +25,6 @@ public sealed record CommandCall
     /// <summary>Stands for all codes in <see cref="RetriedCodes"/>.</summary>
     public const string AnyCode = "*";
 
-    /// <summary>All codes, for a caller that knows <see cref="ActorsErrorCode.HandlerFailed"/>. Those of earlier releases do not.</summary>
-    internal static readonly ImmutableArray<string> AllCodes = [AnyCode, WireNames.Of(ActorsErrorCode.HandlerFailed)];
-
     /// <summary>The command's name in kebab case.</summary>
     [Id(0)]
     public required string Command { get; init; }
@@ -106,6 +103,13 @@ public sealed record CommandCall
     /// <summary>How many items that batch has for this target.</summary>
     [Id(13)]
     internal int BatchCount { get; init; }
+
+    /// <summary>
+    /// Whether the caller knows <see cref="ActorsErrorCode.HandlerFailed"/>. Those of earlier releases would take it for a final refusal,
+    /// so they get the handler's exception.
+    /// </summary>
+    [Id(14)]
+    internal bool KnowsHandlerFailures { get; init; }
 
     /// <summary>Whether the caller retries the request under the same id after this refusal.</summary>
     public bool Retries(Refusal refusal)

@@ -41,6 +41,7 @@ internal sealed record MemberShape
         var declared = (MemberInfo)member.AttributeProvider!;
         var condition = declared.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition ?? JsonIgnoreCondition.Never;
         var isAlwaysWritten = member.Get is not null && condition is JsonIgnoreCondition.Never or JsonIgnoreCondition.WhenReading;
+        var mayBeNull = member.AssociatedParameter?.IsNullable ?? member.IsSetNullable;
         return new MemberShape
         {
             Name = member.Name,
@@ -50,13 +51,11 @@ internal sealed record MemberShape
             IsRead = member.Set is not null || (member.AssociatedParameter is not null && condition != JsonIgnoreCondition.Always),
             IsWritten = member.Get is not null,
             IsAlwaysWritten = isAlwaysWritten,
-            IsRequired = member.IsRequired && isAlwaysWritten && !MayBeNull(member),
+            IsRequired = member.IsRequired && isAlwaysWritten && !mayBeNull,
             IsSecret = SecretJson.IsSecret(member),
             HasConverter = declared.IsDefined(typeof(JsonConverterAttribute)),
         };
     }
-
-    internal static bool MayBeNull(JsonPropertyInfo member) => member.AssociatedParameter?.IsNullable ?? member.IsSetNullable;
 
     // In a positional record, the parameter has the attribute.
     private static IEnumerable<string> FormerNamesOf(JsonPropertyInfo member, MemberInfo declared)

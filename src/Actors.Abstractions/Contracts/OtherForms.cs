@@ -27,15 +27,21 @@ internal sealed class OtherForms
         _shape = JsonShape.Of(type);
     }
 
-    /// <summary>Returns a request's text as this build writes it, without the marks of secrets; null if it does not fit the type.</summary>
+    /// <summary>
+    /// Returns a request's text as this build writes it, without the marks of secrets. Null if it does not fit the type, or if writing
+    /// would lose a member.
+    /// </summary>
     internal static string? Normalize(string json, Type type)
     {
+        var members = JsonShape.Of(type).Reachable().SelectMany(shape => shape.Members);
+        if (members.Any(member => member.IsRead && !member.IsWritten)) return null;
         try
         {
             return SecretJson.Reveal(JsonSerializer.Serialize(ActorsJson.ReadSent(json, type), type, ActorsJson.Stored));
         }
-        catch (JsonException)
+        catch (Exception)
         {
+            // The type's constructor and properties can refuse a text with any exception. That only means that it is no form of the value.
             return null;
         }
     }

@@ -67,6 +67,7 @@ public sealed class EntityClient
             IfVersion = options.IfVersion,
             IfExists = options.IfExists,
             Fence = options.Fence,
+            KnowsHandlerFailures = true,
             KeepsReply = options.KeepsReply,
             BatchKey = options.BatchKey,
             BatchCount = options.BatchCount,

@@ -9,6 +9,7 @@ public sealed class EntityRefusedException : ActorsException
     {
         Type = type;
         Id = id;
+        RefusedBy = $"{EntityAttribute.KindOf(type)}/{id}";
     }
 
     /// <summary>The entity type.</summary>

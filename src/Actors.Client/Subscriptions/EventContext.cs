@@ -114,8 +114,9 @@ public sealed class EventContext
             RequestId = EventRequestIds.Of(subscription, received.Id, names[0]),
             FormerRequestIds = [.. names[1..].Select(former => EventRequestIds.Of(subscription, received.Id, former))],
             ReceiptRetention = SubscriptionRules.ReceiptRetention,
-            RetriedCodes = CommandCall.AllCodes,
+            RetriedCodes = [CommandCall.AnyCode],
             IgnoresBody = true,
+            KnowsHandlerFailures = true,
         };
         var reply = await calls.InvokeAsync(attempt => grain.ExecuteAsync(call, attempt), repeatable: true, cancellationToken).ConfigureAwait(false);
         if (reply is CommandReply.Done done) return done.Body;

@@ -10,15 +10,21 @@ namespace Actors.Entities;
 /// </summary>
 internal sealed class BatchClaims(RecordCell<EntityState> cell)
 {
+    /// <summary>Far shorter than a claim is kept.</summary>
+    private static readonly TimeSpan Memory = TimeSpan.FromSeconds(10);
+
     /// <summary>The last claim that was found in the store. It saves the further items of its batch a read.</summary>
-    private (string Key, int Count)? _found;
+    private (string Key, int Count, TimeSpan At)? _found;
 
     /// <summary>
     /// Returns the receipt to write with the command, or why the command is refused. With neither, the key is claimed already.
     /// </summary>
     internal async ValueTask<(NewReceipt? Claim, Refusal? Refusal)> CheckAsync(CommandCall call, TimeSpan retention)
     {
-        if (call.BatchKey is not { } key || _found == (key, call.BatchCount)) return default;
+        if (call.BatchKey is not { } key) return default;
+        var isRemembered = _found is { } found && (found.Key, found.Count) == (key, call.BatchCount)
+            && cell.Now.Elapsed - found.At < Memory;
+        if (isRemembered) return default;
 
         // No caller's id has a line break. An array gets no mark, so a purge leaves it.
         var id = $"batch\n{key}";
@@ -28,7 +34,7 @@ internal sealed class BatchClaims(RecordCell<EntityState> cell)
         }
 
         var count = StateJson.Read<int[]>(receipt.Reply)[0];
-        _found = (key, count);
+        _found = (key, count, cell.Now.Elapsed);
         if (count == call.BatchCount) return default;
         return (null, new Refusal(
             ActorsErrorCode.RequestIdReused,

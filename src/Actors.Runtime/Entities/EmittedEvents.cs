@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Actors.Commands;
 using Actors.Contracts;
 
 namespace Actors.Entities;
@@ -14,6 +15,7 @@ internal sealed class EmittedEvents
         [EntityMachine.ExpiredEvent, "timer-failed", "timer-refused", "timer-cancelled", "timer-retried", "audit"];
 
     private readonly HashSet<Type> _types = [];
+    private readonly HashSet<Type> _emitted = [];
     private readonly HashSet<MethodBase> _visited = [];
     private readonly Queue<MethodBase> _open = [];
     private readonly Dictionary<Assembly, bool> _canEmit = [];
@@ -33,11 +35,14 @@ internal sealed class EmittedEvents
         }
     }
 
-    /// <summary>The records that are passed to <c>Emit</c>.</summary>
-    internal HashSet<Type> Records { get; } = [];
+    /// <summary>The records that may be emitted. Only commands and events have former names of their own.</summary>
+    internal IEnumerable<Type> Records => _types.Where(type => !IsCommand(type)).Union(_emitted);
 
     internal bool MayInclude(string type)
         => !_isComplete || OfEveryEntity.Contains(type) || _types.Any(record => Declarations.NamesOf(record).Contains(type));
+
+    private static bool IsCommand(Type type)
+        => type.GetInterfaces().Any(face => face.IsGenericType && face.GetGenericTypeDefinition() == typeof(ICommand<>));
 
     private static bool IsResult(Type? type)
         => type is not null && (type.IsAssignableTo(typeof(HandlerResult)) || type == typeof(HandlerRefusal));
@@ -64,7 +69,7 @@ internal sealed class EmittedEvents
         var hasOwnName = call.Method.GetParameters().Length > 1;
         if (!hasOwnName && call.LastArgument is { IsAbstract: false, IsGenericParameter: false } record && record != typeof(object))
         {
-            Records.Add(record);
+            _emitted.Add(record);
             _types.Add(record);
         }
         else

@@ -148,7 +148,7 @@ internal sealed partial class EntityGrain(
             if (reply is not CommandReply.Refused { Refusal.Code: ActorsErrorCode.HandlerFailed }) return reply;
 
             LogCommandFailed(exception, Key, call.Command);
-            if (HandlerFailures.IsUnderstoodBy(call)) return reply;
+            if (call.KnowsHandlerFailures) return reply;
             throw;
         }
     }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Actors.Commands;
 using Actors.Records;
 
 namespace Actors.Entities;
@@ -8,11 +7,6 @@ namespace Actors.Entities;
 internal static class HandlerFailures
 {
     private const int MessageLengthMax = 1000;
-
-    private static readonly string Code = WireNames.Of(ActorsErrorCode.HandlerFailed);
-
-    /// <summary>Sagas and schedules of earlier releases would take the code for final. They retry after an exception.</summary>
-    internal static bool IsUnderstoodBy(CommandCall call) => call.RetriedCodes.IsEmpty || call.RetriedCodes.Contains(Code);
 
     /// <param name="command">The command's name.</param>
     /// <param name="exception">What was thrown.</param>

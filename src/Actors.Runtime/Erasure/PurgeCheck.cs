@@ -53,8 +53,20 @@ internal sealed class PurgeCheck(IRecordStore store, EntityRegistry entities, Cl
 
     private async Task<Refusal?> ValidateSagaAsync(PurgeTarget saga, CancellationToken cancellationToken)
     {
-        var read = await store.AskAsync(one => one.ReadAsync(RecordKey.Create(saga.Kind, saga.Key), cancellationToken));
-        if (read.Record is not { } row) return new Refusal(ActorsErrorCode.NotFound, "The saga does not exist. Nothing was purged.");
+        // The key itself is the first with this prefix.
+        var query = new RecordQuery { Kind = saga.Kind, KeyPrefix = saga.Key, Limit = 1, EmptiesUndecryptable = true };
+        if (await store.AskAsync(one => one.ListAsync(query, cancellationToken)) is not [var row] || row.Key.Key != saga.Key)
+        {
+            return new Refusal(ActorsErrorCode.NotFound, "The saga does not exist. Nothing was purged.");
+        }
+
+        if (row.State.Length == 0)
+        {
+            return new Refusal(
+                ActorsErrorCode.StateUnreadable,
+                "The saga is encrypted with a key that this silo does not have. Nothing was purged. Add it to Actors:Storage:SecretKeys.");
+        }
+
         if (SagaDescriptions.IsFinal(row.Status)) return null;
 
         var detail = $"The saga is {row.Status}, and needs its data until it has ended. Nothing was changed. "

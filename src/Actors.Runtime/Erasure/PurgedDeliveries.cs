@@ -34,7 +34,7 @@ internal static class PurgedDeliveries
     {
         var slots = SlotRange.Split(SubscriptionRules.Lanes);
         List<string> names = [];
-        await foreach (var row in RecordScans.ByKey(store, new RecordQuery { Kind = GrainTypes.Subscription }, cancellationToken))
+        await foreach (var row in RecordScans.Decryptable(store, GrainTypes.Subscription, cancellationToken))
         {
             var state = StoredRows.Read<SubscriptionState>(row);
             var hasBacklog = state.Lanes.SelectMany(lane => lane.Failed)

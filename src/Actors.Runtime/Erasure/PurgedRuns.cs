@@ -15,7 +15,7 @@ internal static class PurgedRuns
         IRecordStore store, ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken)
     {
         List<string> names = [];
-        await foreach (var row in RecordScans.ByKey(store, new RecordQuery { Kind = GrainTypes.Schedule }, cancellationToken))
+        await foreach (var row in RecordScans.Decryptable(store, GrainTypes.Schedule, cancellationToken))
         {
             var state = StoredRows.Read<ScheduleState>(row);
             if (state.Runs.Exists(run => Quotes(state, run, records))) names.Add(row.Key.Key);

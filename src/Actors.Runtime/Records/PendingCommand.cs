@@ -101,8 +101,15 @@ internal sealed class PendingCommand<TState, TReply>(
     {
         Replayed = true;
         Span.End("replayed");
-        if (request!.Fits(receipt)) _reply.TrySetResult(request.Read(receipt));
-        else _reply.TrySetException(new RequestIdReusedException(request.Id));
+        try
+        {
+            _reply.TrySetResult(request!.Fits(receipt) ? request.Read(receipt) : throw new RequestIdReusedException(request.Id));
+        }
+        catch (Exception exception)
+        {
+            // The commit loop must go on, because it still has this command's change in memory.
+            _reply.TrySetException(exception);
+        }
     }
 
     internal override void Fail(Exception exception)

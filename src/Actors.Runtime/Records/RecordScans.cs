@@ -10,6 +10,10 @@ internal static class RecordScans
     internal static IAsyncEnumerable<StoredRecord> ByKey(IRecordStore store, RecordQuery query, CancellationToken cancellationToken)
         => ByKey(store, query, [], after: null, cancellationToken);
 
+    /// <summary>Reads the records of a kind, except those whose encryption key is missing.</summary>
+    internal static IAsyncEnumerable<StoredRecord> Decryptable(IRecordStore store, string kind, CancellationToken cancellationToken)
+        => ByKey(store, new RecordQuery { Kind = kind, EmptiesUndecryptable = true }, cancellationToken).Where(row => row.State.Length > 0);
+
     /// <summary>Reads the records that have one of these statuses; all if there are none.</summary>
     internal static IAsyncEnumerable<StoredRecord> ByKey(
         IRecordStore store, RecordQuery query, ImmutableArray<string> statuses, RecordKey? after, CancellationToken cancellationToken)

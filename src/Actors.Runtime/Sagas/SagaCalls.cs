@@ -232,9 +232,10 @@ internal sealed class SagaCalls(
 
         // An undo and a step after the pivot must succeed in the end. If they are refused, an operator can retry them under the same id.
         RetriedCodes = attempt.Undo || step.Class is SagaStepClass.Retriable or SagaStepClass.Query
-            ? CommandCall.AllCodes
+            ? [CommandCall.AnyCode]
             : [.. step.Retry.RetriedCodes, .. RefusalKinds.EndedByBuild],
         IgnoresBody = true,
+        KnowsHandlerFailures = true,
     };
 
     private string RequestIdOf(SagaState state, string call, bool undo)

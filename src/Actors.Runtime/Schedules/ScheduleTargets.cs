@@ -99,6 +99,7 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
             RequestId = $"{GrainTypes.Schedule}/{run.Id}",
             ReceiptRetention = ReceiptRetention,
             RetriedCodes = Retried,
+            KnowsHandlerFailures = true,
         };
         var entity = grains.GetRecordGrain<ICommandGrain>(EntityAttribute.KindOf(target.EntityType!), target.EntityId!);
         if (await entity.ExecuteAsync(call, cancellationToken) is not CommandReply.Refused { Refusal: var refusal }) return null;

@@ -17,7 +17,7 @@ internal readonly record struct SubscriptionStart(string Cursor, DateTimeOffset?
 internal sealed class SubscriptionStarts(IRecordStore store, IOptions<SweepOptions> options)
 {
     internal static string ExplainGap(DateTimeOffset until)
-        => $"Events from before {until:u} are deleted, so it has continued with the oldest that is kept. Rebuild from the states instead.";
+        => $"It may have missed events, because those from before {until:O} are deleted. If it needs them, rebuild from the states.";
 
     /// <summary>For a new subscription. A subscriber must be able to start, however old its time has become.</summary>
     internal async Task<SubscriptionStart> ResolveAsync(string? from, DateTimeOffset now, CancellationToken cancellationToken)
@@ -47,7 +47,7 @@ internal sealed class SubscriptionStarts(IRecordStore store, IOptions<SweepOptio
         var isPastRetention = TimeOf(to) < now - options.Value.EventRetention;
         if (!isPastRetention || start.GapUntil is not { } keptSince) return start;
 
-        var detail = $"Events from before {keptSince:u} are deleted. Nothing was changed. "
+        var detail = $"Events from before {keptSince:O} are deleted. Nothing was changed. "
             + "Seek to a later time, or to \"\" for the oldest event that is kept.";
         return start with { Refusal = new Refusal(ActorsErrorCode.CursorExpired, detail).With("eventsKeptSince", $"{keptSince:O}") };
     }

@@ -197,12 +197,11 @@ public sealed class EntityCommandTests(EntityHost host) : IClassFixture<EntityHo
         host.Database.OnCommit = writes => writes.Any(write => write.Key.Key == "unwritable") ? CommitFault.Delay : CommitFault.None;
         string[] raises = ["1", "1e308", "1e308", "1"];
         var replies = raises.Select(by => host.SendAsync("gauge", "unwritable", "raise", $$"""{"by":{{by}}}""")).ToList();
-        var outcomes = await Task.WhenAll(replies);
+        await Task.WhenAll(replies).ContinueWith(_ => { }, Cancel, TaskContinuationOptions.None, TaskScheduler.Default);
         host.Database.OnCommit = _ => CommitFault.None;
 
         // Whichever of the two large ones comes second has no sum.
-        var faulted = Assert.Single(
-            Enumerable.Range(0, raises.Length), i => outcomes[i] is CommandReply.Refused { Refusal.Code: ActorsErrorCode.HandlerFailed });
+        var faulted = Assert.Single(Enumerable.Range(0, raises.Length), i => replies[i].IsFaulted);
         Assert.Contains(faulted, new[] { 1, 2 });
         Assert.Equal("""{"level":1E+308,"raises":3}""", (await host.Client.Entities.DescribeAsync("gauge", "unwritable", Cancel))!.State);
     }

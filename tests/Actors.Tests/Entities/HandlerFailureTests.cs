@@ -107,10 +107,11 @@ public sealed class HandlerFailureTests(TillHost node) : IClassFixture<TillHost>
         Assert.Equal((SagaStatus.Compensated, "handler-failed"), (ended.Status, ended.Error!.Code));
         Assert.Equal(2, (await saga.HistoryAsync(Cancel)).Max(entry => entry.Attempt));
 
-        // As a saga of 0.3.0 calls, which would take a refusal for final.
+        // As callers of 0.3.0 send it, which would take a refusal for final.
         var call = new CommandCall { Command = "ring", Body = """{"cents":0}""", RequestId = "old", RetriedCodes = [CommandCall.AnyCode] };
         var till = node.Host.Grains.GetGrain<IEntityGrain>(GrainIds.Of("entity/till", "saga"));
         await Assert.ThrowsAsync<InvalidOperationException>(() => till.ExecuteAsync(call, Cancel));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => till.ExecuteAsync(call with { RetriedCodes = [] }, Cancel));
     }
 
     [Fact]

@@ -6,6 +6,7 @@ using Actors.Schedules;
 using Actors.Subscriptions;
 using Actors.Testing;
 using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 using Shop;
 using static Actors.Tests.Erasure.PurgeWorld;
 
@@ -18,7 +19,7 @@ public sealed class PurgeReachTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_entity_whose_key_is_gone_is_purged_and_holds_up_no_other_purge()
+    public async Task An_entity_whose_key_is_gone_is_purged_and_no_such_record_holds_up_a_purge()
     {
         var key = RandomNumberGenerator.GetBytes(32);
         await using var host = await ActorsTestHost.StartAsync(
@@ -27,6 +28,11 @@ public sealed class PurgeReachTests
         var options = new ExecuteOptions { RequestId = "once" };
         var vault = host.Client.Entities.Get<Vault>("ada");
         await vault.ExecuteAsync(new Keep("sesame"), options, Cancel);
+
+        await host.Client.Schedules.PutAsync(
+            "keep", new Schedule(ScheduleTarget.Send("bob", new Keep("word"))) { Cron = "@yearly" }, Cancel);
+        var to = new Destination { Command = new CommandDestination("vault", "keep", "bob", """{"word":"word"}""") };
+        await host.Client.Subscriptions.OpenAsync("keep", new(new("lock", []), From: null) { To = to }, Cancel);
 
         RandomNumberGenerator.Fill(key);
         await host.RestartAsync();
@@ -61,6 +67,25 @@ public sealed class PurgeReachTests
             Assert.Single((await host.Client.Subscriptions.DescribeAsync("tell", Cancel))!.Failed).Error,
             (await host.EventsAsync("subscription")).Single(read => read.Type == "event-dead-lettered").Data,
         ];
+    }
+
+    [Fact]
+    public async Task A_refusal_that_a_subscriber_gets_from_the_client_is_removed_too()
+    {
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Customer>().AddEntity<Echo>().Services
+            .AddSubscriber<Caller>("call", options => options.On("entity/customer").FromOldest().Attempts = 1));
+        await host.RegisterAsync("bob", "bob@example.com");
+        await host.SettleAsync(cancellationToken: Cancel);
+
+        await host.Client.Entities.PurgeAsync("echo", "ada", null, Cancel);
+        var failed = Assert.Single((await host.Client.Subscriptions.DescribeAsync("call", Cancel))!.Failed);
+        Assert.DoesNotContain("Ada", failed.Error, StringComparison.Ordinal);
+    }
+
+    private sealed class Caller(ActorsClient actors) : ISubscriber
+    {
+        public Task HandleAsync(EventContext context, CancellationToken cancellationToken)
+            => actors.Entities.Get<Echo>("ada").ExecuteAsync(new Say("!Ada is blocked"), null, cancellationToken);
     }
 
     [Entity("vault")]

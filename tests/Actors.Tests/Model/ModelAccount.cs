@@ -60,6 +60,13 @@ internal sealed class Effect(string claim)
         Expect(1, 1);
     }
 
+    /// <summary>It has ended with this number of effects, and no further one can come.</summary>
+    internal void End(int count)
+    {
+        Acknowledge();
+        Expect(count, count);
+    }
+
     internal void Doubt() => Expect(Least, 1);
 
     internal void Expect(int least, int most)

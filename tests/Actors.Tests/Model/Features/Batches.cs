@@ -10,6 +10,7 @@ internal sealed class Batches : Feature
     private const string Claim = "An item of a batch happens once";
 
     private (string Key, List<Item> Items, DateTimeOffset At)? _last;
+    private bool _wasShortened;
 
     [Step(2)]
     internal Task Send(ModelAccount account, int choice)
@@ -21,6 +22,7 @@ internal sealed class Batches : Feature
             items.Add(new Item(target, index == choice % 5 ? Bugs.Poison : World.NewName("item")));
         }
 
+        _wasShortened = false;
         _last = (World.NewName("batch"), items, World.Now);
         return PostAsync(_last.Value.Key, items, World.CallerOf(choice), withOwnKeys: false);
     }
@@ -31,6 +33,7 @@ internal sealed class Batches : Feature
         if (_last is not var (key, items, at) || World.Now - at > TimeSpan.FromHours(20)) return Task.CompletedTask;
         var caller = World.CallerOf(choice / 3);
         var healthy = items.FindAll(item => item.Token != Bugs.Poison);
+        _wasShortened |= choice % 3 == 1 && healthy.Count < items.Count;
         return (choice % 3) switch
         {
             0 => PostAsync(key, items, caller, withOwnKeys: false),
@@ -59,7 +62,20 @@ internal sealed class Batches : Feature
             var effect = item.Account.Ask(item.Token, Claim);
             var problem = outcome!["problem"];
             if (problem is null) effect.Acknowledge();
-            if ($"{problem?["code"]}" == "outcome-unknown") effect.Doubt();
+            var code = $"{problem?["code"]}";
+            if (code == "outcome-unknown") effect.Doubt();
+
+            var ownItems = items.FindAll(other => other.Account == item.Account);
+            var hasBug = Bugs.Has(item.Account.Id) || ownItems.Exists(other => other.Token == Bugs.Poison);
+            var hasReason = code switch
+            {
+                "handler-failed" => hasBug && effect.Least == 0,
+                "not-attempted" => ownItems[0] != item,
+                "purged" => item.Account.Purges > 0,
+                "request-id-reused" => _wasShortened && !withOwnKeys,
+                _ => problem is null || (bool)problem["retryable"]!,
+            };
+            World.Require(hasReason, "An item of a batch is refused only for a reason", $"{item.Token}: {problem}");
 
             // As the manual says: what is retryable is sent again with the key of its outcome.
             var isRetryable = problem is not null && (bool)problem["retryable"]!;

@@ -38,7 +38,8 @@ internal sealed class Queries : Feature
         try
         {
             var page = await Client.Entities.QueryAsync(new QueryEntities { Type = "account", Where = $"city = {city}" });
-            return [.. page.Items.Select(entity => entity.Id), .. page.Unreadable];
+            World.Require(page.Unreadable.IsEmpty, "Each state can be read", string.Join(' ', page.Unreadable));
+            return [.. page.Items.Select(entity => entity.Id)];
         }
         catch (ActorsException exception) when (exception.Code == ActorsErrorCode.IndexBuilding)
         {

@@ -67,12 +67,13 @@ internal sealed class Sagas : Feature
             {
                 var isUndone = saga.Status == SagaStatus.Compensated && (await World.TokensAsync(account)).Contains(hold);
                 var held = saga.Status != SagaStatus.Compensated || isUndone ? 1 : 0;
-                account.Ask(hold, Claim).Expect(held, held);
-                account.Ask(release, Claim).Expect(isUndone ? 1 : 0, isUndone ? 1 : 0);
+                account.Ask(hold, Claim).End(held);
+                account.Ask(release, Claim).End(isUndone ? 1 : 0);
             }
 
-            var paid = isCompleted ? 1 : 0;
-            order.Accounts[0].Ask($"{order.Id}-pay", Claim).Expect(paid, saga.Status == SagaStatus.Compensated ? 0 : 1);
+            var payment = order.Accounts[0].Ask($"{order.Id}-pay", Claim);
+            if (saga.Status == SagaStatus.Terminated) payment.Doubt();
+            else payment.End(isCompleted ? 1 : 0);
         }
 
         _open.Clear();

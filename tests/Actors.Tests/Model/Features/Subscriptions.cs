@@ -25,7 +25,8 @@ internal sealed class Subscriptions : Feature, IWebhookSender
     {
         if (_hookFails) return Task.FromResult(new OutboundReply(500, ""));
         var data = JsonNode.Parse(events[0].Data)!;
-        if ((data["token"] ?? data["reference"]) is { } token) _posted.Enqueue($"{token}");
+        var isPayment = events[0].Type == Build.First.PaidType || events[0].Type == Build.Second.PaidType;
+        if (isPayment) _posted.Enqueue($"{data["token"] ?? data["reference"]}");
         return Task.FromResult(new OutboundReply(200, ""));
     }
 
@@ -103,6 +104,11 @@ internal sealed class Subscriptions : Feature, IWebhookSender
             var posted = _posted.Distinct().Where(paid.Contains).ToList();
             var detail = $"Paid: {string.Join(' ', paid)}. Posted: {string.Join(' ', posted)}.";
             World.Require(posted.SequenceEqual(paid), "A webhook gets each selected event, in order", detail);
+
+            // A purge of the mirror removes the first copies, and later ones stay in order.
+            var expected = paid.Select(Build.CopyOf).Where(copies.Contains).ToList();
+            var isInOrder = copies.Distinct().Where(expected.Contains).SequenceEqual(expected);
+            World.Require(isInOrder, "A subscriber gets the events of a key in order", $"{detail} Copies: {string.Join(' ', copies)}.");
             foreach (var token in paid) CheckCopies(token, copies, tokens.Count(other => other == token));
         }
     }

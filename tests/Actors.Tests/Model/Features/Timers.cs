@@ -12,7 +12,11 @@ internal sealed class Timers : Feature
         var hours = 1 + (choice % 40);
         var before = World.Now;
         await World.CallerOf(choice).PlanAsync(Client, account.Id, token, hours);
-        _timers.Add((account.Ask(token, "A timer fires once, when it is due"), before.AddHours(hours), World.Now.AddHours(hours)));
+
+        // A purge removes its effect, or else the timer.
+        var effect = account.Ask(token, "A timer fires once, when it is due");
+        effect.Acknowledge();
+        _timers.Add((effect, before.AddHours(hours), World.Now.AddHours(hours)));
     }
 
     internal override async Task<bool> RepairAsync()
