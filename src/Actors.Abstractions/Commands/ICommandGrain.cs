@@ -111,6 +111,12 @@ public sealed record CommandCall
     [Id(14)]
     internal bool KnowsHandlerFailures { get; init; }
 
+    /// <summary>
+    /// Whether any build may have stored the body. It was checked then, and is now read as tolerantly as other stored values.
+    /// </summary>
+    [Id(15)]
+    internal bool IsStored { get; init; }
+
     /// <summary>Whether the caller retries the request under the same id after this refusal.</summary>
     public bool Retries(Refusal refusal)
     {

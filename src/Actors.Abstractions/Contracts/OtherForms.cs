@@ -29,15 +29,15 @@ internal sealed class OtherForms
 
     /// <summary>
     /// Returns a request's text as this build writes it, without the marks of secrets. Null if it does not fit the type, or if writing
-    /// would lose a member.
+    /// would lose or change a value.
     /// </summary>
     internal static string? Normalize(string json, Type type)
     {
-        var members = JsonShape.Of(type).Reachable().SelectMany(shape => shape.Members);
-        if (members.Any(member => member.IsRead && !member.IsWritten)) return null;
         try
         {
-            return SecretJson.Reveal(JsonSerializer.Serialize(ActorsJson.ReadSent(json, type), type, ActorsJson.Stored));
+            var written = SecretJson.Reveal(JsonSerializer.Serialize(ActorsJson.ReadSent(json, type), type, ActorsJson.Stored));
+            var sent = SecretJson.Reveal(StoredJson.Modernize(json, type));
+            return IsPartOf(JsonNode.Parse(sent), JsonNode.Parse(written)) ? written : null;
         }
         catch (Exception)
         {
@@ -51,6 +51,13 @@ internal sealed class OtherForms
         => Normalize(json, type) is { } current
             ? new OtherForms(current, type).Find(Math.Min(FormsMax, TotalLengthMax / current.Length))
             : [];
+
+    private static bool IsPartOf(JsonNode? part, JsonNode? whole) => (part, whole) switch
+    {
+        (JsonObject some, JsonObject all) => some.All(member => IsPartOf(member.Value, all[member.Key])),
+        (JsonArray some, JsonArray all) => some.Count == all.Count && some.Zip(all).All(items => IsPartOf(items.First, items.Second)),
+        _ => JsonNode.DeepEquals(part, whole),
+    };
 
     private IEnumerable<string> Find(int formsMax)
     {

@@ -68,7 +68,8 @@ public sealed class EventContext
 
         EnterAs(Subscription, Event.Hops);
         var body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options);
-        var reply = await SendAsync(_calls, Subscription, Event, kind, id, names, body, cancellationToken).ConfigureAwait(false);
+        var reply = await SendAsync(_calls, Subscription, Event, kind, id, names, body, isStored: false, cancellationToken)
+            .ConfigureAwait(false);
         return StoredJson.Default.Read<TReply>(reply);
     }
 
@@ -104,6 +105,7 @@ public sealed class EventContext
         string id,
         ImmutableArray<string> names,
         string body,
+        bool isStored,
         CancellationToken cancellationToken)
     {
         var grain = calls.Grain<ICommandGrain>(kind, id);
@@ -117,6 +119,7 @@ public sealed class EventContext
             RetriedCodes = [CommandCall.AnyCode],
             IgnoresBody = true,
             KnowsHandlerFailures = true,
+            IsStored = isStored,
         };
         var reply = await calls.InvokeAsync(attempt => grain.ExecuteAsync(call, attempt), repeatable: true, cancellationToken).ConfigureAwait(false);
         if (reply is CommandReply.Done done) return done.Body;

@@ -41,4 +41,8 @@ internal sealed class BatchClaims(RecordCell<EntityState> cell)
             $"The key '{key}' was used for a batch with {count} items for this entity, and this one has {call.BatchCount}. "
             + "Nothing was changed. Send the same batch again, or its unfinished items with the 'idempotencyKey' of their outcomes."));
     }
+
+    /// <summary>Writes a claim whose command has written nothing.</summary>
+    internal Task WriteAsync(NewReceipt claim, CommandReply reply) => cell.ExecuteAsync(
+        (image, now) => EntityMachine.WriteReceipt(image, reply, claim.Retention, now) with { Bars = [claim], CommitsAlone = true });
 }

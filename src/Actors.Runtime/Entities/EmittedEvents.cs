@@ -15,6 +15,7 @@ internal sealed class EmittedEvents
         [EntityMachine.ExpiredEvent, "timer-failed", "timer-refused", "timer-cancelled", "timer-retried", "audit"];
 
     private readonly HashSet<Type> _types = [];
+    private readonly HashSet<Type> _constructed = [];
     private readonly HashSet<Type> _emitted = [];
     private readonly HashSet<MethodBase> _visited = [];
     private readonly Queue<MethodBase> _open = [];
@@ -36,7 +37,7 @@ internal sealed class EmittedEvents
     }
 
     /// <summary>The records that may be emitted. Only commands and events have former names of their own.</summary>
-    internal IEnumerable<Type> Records => _types.Where(type => !IsCommand(type)).Union(_emitted);
+    internal IEnumerable<Type> Records => (_isComplete ? _constructed : _types).Where(type => !IsCommand(type)).Union(_emitted);
 
     internal bool MayInclude(string type)
         => !_isComplete || OfEveryEntity.Contains(type) || _types.Any(record => Declarations.NamesOf(record).Contains(type));
@@ -52,6 +53,7 @@ internal sealed class EmittedEvents
         var (method, owner) = (call.Method, call.Method.DeclaringType);
         var result = (method as MethodInfo)?.ReturnType ?? owner;
         if (result is not null) _types.Add(result);
+        if (method.IsConstructor && owner is not null) _constructed.Add(owner);
         if (IsResult(owner) && method.Name is "Emit" or "EmitLatest") AddEmitted(call);
 
         // An override or a delegate can be any code. Results have only one virtual method, which copies them.

@@ -120,7 +120,8 @@ internal sealed partial class EntityGrain(
     {
         try
         {
-            if (type.Read(call.Command, call.Body, out var refusal) is not { } command) return await RefuseAsync(call, refusal!);
+            var command = type.Read(call.Command, call.Body, out var refusal, call.IsStored);
+            if (command is null) return await RefuseAsync(call, refusal!);
 
             var request = new EntityRequest
             {
@@ -180,6 +181,9 @@ internal sealed partial class EntityGrain(
                 return claim is { } bar ? decision with { Bars = decision.Bars.Add(bar), CommitsAlone = true } : decision;
             },
             CommandIdentities.Of(call, registry.Find(TypeName), RetentionOf(call)));
+
+        // The batch reports the ids of this item and the later ones, so its key must be bound although the item has no receipt.
+        if (!writes && claim is { } unwritten && reply is CommandReply.Refused) await _batches!.WriteAsync(unwritten, reply);
 
         // A command that changes nothing is a linearizable read. With a request id the cell has already asked the store for the receipt.
         if (!writes && call.RequestId is null) await Cell.ConfirmAsync();

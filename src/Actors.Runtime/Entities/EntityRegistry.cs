@@ -39,8 +39,17 @@ internal sealed class EntityRegistry : ICommandTargets, IRenamedEvents
     public Refusal? Check(string type, string command, string? body)
     {
         if (SecurityEntities.Contains(type) || Find(type) is not { } found) return RefuseUnknown(type);
-        found.Read(command, body ?? "{}", out var refusal);
-        return body is null && refusal?.Code != ActorsErrorCode.UnknownCommand ? null : refusal;
+        if (body is null && found.FindCommand(command) is not null) return null;
+        try
+        {
+            found.Read(command, body ?? "{}", out var refusal);
+            return refusal;
+        }
+        catch (Exception exception)
+        {
+            // The command's own constructor or setter has thrown.
+            return HandlerFailures.Refuse(command, exception, found.HasSecrets(command));
+        }
     }
 
     public string MarkSecrets(string type, string command, string body)

@@ -100,6 +100,7 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
             ReceiptRetention = ReceiptRetention,
             RetriedCodes = Retried,
             KnowsHandlerFailures = true,
+            IsStored = true,
         };
         var entity = grains.GetRecordGrain<ICommandGrain>(EntityAttribute.KindOf(target.EntityType!), target.EntityId!);
         if (await entity.ExecuteAsync(call, cancellationToken) is not CommandReply.Refused { Refusal: var refusal }) return null;

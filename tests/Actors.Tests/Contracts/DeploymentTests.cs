@@ -123,6 +123,17 @@ public sealed class DeploymentTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_schedule_of_a_later_build_runs_after_a_rollback()
+    {
+        await DeployAsync(Build.Second);
+        await Client.Schedules.PutAsync("daily", Daily(reminds: true), Cancel);
+        await DeployAsync(Build.First);
+
+        await _host.AdvanceAsync(TimeSpan.FromHours(25));
+        Assert.Equal(ScheduleRunStatus.Done, Assert.Single((await Client.Schedules.DescribeAsync("daily", Cancel))!.Runs).Status);
+    }
+
+    [Fact]
     public async Task A_pending_run_continues_once_when_the_next_build_declares_its_schedule()
     {
         await Client.Schedules.PutAsync("daily", Daily(reminds: false), Cancel);

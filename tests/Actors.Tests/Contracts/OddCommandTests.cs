@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Feed;
+using Actors.Schedules;
 using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
@@ -49,10 +50,16 @@ public sealed class OddCommandHost : SharedHost
     {
         public long Extra { private get; init; }
 
-        internal long Sum() => Cents + Extra;
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)]
+        public long Bonus { get; init; }
+
+        internal long Sum() => Cents + Extra + Bonus;
     }
 
-    internal sealed record Label([property: JsonRequired] string? Text) : ICommand<Purse, long>;
+    internal sealed record Label([property: JsonRequired] string? Text) : ICommand<Purse, long>
+    {
+        public int Length { get; init; } = Text == "!" ? throw new ArgumentException("No shouting.") : 0;
+    }
 
 #nullable disable
     internal sealed record Legacy(string Text) : ICommand<Purse, long>;
@@ -69,13 +76,15 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
     [Theory]
     [InlineData("split", """{"cents":10,"parts":2}""", """{"cents":20,"parts":2}""")]
     [InlineData("tip", """{"cents":5}""", """{"cents":5,"extra":50}""")]
+    [InlineData("tip", """{"cents":5}""", """{"cents":5,"bonus":50}""")]
     public async Task Another_request_with_the_same_id_is_refused_and_leaves_nothing(string command, string first, string second)
     {
-        await SendAsync(command, command, first, "once");
-        var reused = await Assert.ThrowsAsync<EntityRefusedException>(() => SendAsync(command, command, second, "once"));
+        var id = $"{Guid.NewGuid()}";
+        await SendAsync(id, command, first, "once");
+        var reused = await Assert.ThrowsAsync<EntityRefusedException>(() => SendAsync(id, command, second, "once"));
 
         Assert.Equal(ActorsErrorCode.RequestIdReused, reused.Code);
-        Assert.Equal("6", (await SendAsync(command, "tip", """{"cents":1}""", "next")).Body);
+        Assert.Equal("6", (await SendAsync(id, "tip", """{"cents":1}""", "next")).Body);
     }
 
     [Theory]
@@ -85,6 +94,14 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
     {
         var refused = await Assert.ThrowsAsync<EntityRefusedException>(() => SendAsync("missing", command, "{}", command));
         Assert.Contains("lacks 'text'", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_schedule_whose_command_cannot_be_constructed_is_refused()
+    {
+        var target = new ScheduleTarget { EntityType = "purse", EntityId = "a", Command = "label", Body = """{"text":"!"}""" };
+        var put = node.Host.Client.Schedules.PutAsync("shout", new Schedule(target) { Cron = "@yearly" }, Cancel);
+        Assert.Equal(ActorsErrorCode.HandlerFailed, (await Assert.ThrowsAsync<ActorsException>(() => put)).Code);
     }
 
     [Fact]

@@ -117,17 +117,27 @@ public sealed class HandlerFailureTests(TillHost node) : IClassFixture<TillHost>
     [Fact]
     public async Task A_batch_without_its_failed_item_executes_nothing_twice()
     {
-        var first = await SendBatchAsync("""{"cents":100}""", """{"cents":0}""", """{"cents":5}""");
-        var shortened = await SendBatchAsync("""{"cents":100}""", """{"cents":5}""");
+        var first = await SendBatchAsync("batch", """{"cents":100}""", """{"cents":0}""", """{"cents":5}""");
+        var shortened = await SendBatchAsync("batch", """{"cents":100}""", """{"cents":5}""");
         Assert.Equal(["request-id-reused", "request-id-reused"], shortened.Select(CodeOf));
         Assert.All(shortened, outcome => Assert.Null(outcome!["idempotencyKey"]));
         Assert.Equal(["", "handler-failed", "not-attempted"], first.Select(CodeOf));
 
-        var same = await SendBatchAsync("""{"cents":100}""", """{"cents":0}""", """{"cents":5}""");
+        var same = await SendBatchAsync("batch", """{"cents":100}""", """{"cents":0}""", """{"cents":5}""");
         Assert.True((bool)same[0]!["replayed"]!);
         Assert.Equal(105, await RingAsync("batch", 5, $"{first[2]!["idempotencyKey"]}"));
 
         static string CodeOf(JsonNode? outcome) => $"{outcome!["problem"]?["code"]}";
+    }
+
+    [Fact]
+    public async Task A_batch_has_its_key_also_if_its_first_item_has_failed()
+    {
+        var first = await SendBatchAsync("failed", """{"cents":0}""", """{"cents":5}""");
+        await RingAsync("failed", 5, $"{first[1]!["idempotencyKey"]}");
+
+        var shortened = await SendBatchAsync("failed", """{"cents":5}""");
+        Assert.Equal("request-id-reused", $"{shortened[0]!["problem"]!["code"]}");
     }
 
     [Theory]
@@ -160,9 +170,9 @@ public sealed class HandlerFailureTests(TillHost node) : IClassFixture<TillHost>
         => Client.Entities.Get<TillHost.Till>(id)
             .ExecuteAsync(new TillHost.Ring(cents), new ExecuteOptions { RequestId = requestId }, Cancel);
 
-    private async Task<JsonArray> SendBatchAsync(params string[] bodies)
+    private async Task<JsonArray> SendBatchAsync(string id, params string[] bodies)
     {
-        var items = bodies.Select(body => $$"""{"type":"till","id":"batch","command":"ring","body":{{body}}}""");
+        var items = bodies.Select(body => $$"""{"type":"till","id":"{{id}}","command":"ring","body":{{body}}}""");
         var batch = $$"""{"items":[{{string.Join(',', items)}}]}""";
         var (_, reply) = await HttpNode.SendAsync(node.Host, HttpMethod.Post, "/v1/batch/execute", batch, ("Idempotency-Key", "import-8"));
         return reply!["items"]!.AsArray();

@@ -88,6 +88,8 @@ internal sealed class World
 
     internal async Task AdvanceAsync(TimeSpan time)
     {
+        // A commit sets its due time relative to the database's clock. So a jump during a commit would only make that late.
+        if (time > RetryDelay) await Host.AdvanceAsync(TimeSpan.Zero);
         if (_postgres is not null) await _postgres.AdvanceAsync(time);
         await Host.AdvanceAsync(time);
     }

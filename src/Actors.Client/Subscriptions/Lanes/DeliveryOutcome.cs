@@ -30,6 +30,7 @@ internal abstract record DeliveryOutcome
         {
             OutageException outage => new(outage.Message, IsOutage: true, outage.RetryAfter) { Cause = exception },
 
+            AggregateException { InnerExceptions: [ActorsException refused] } => From(refused),
             ActorsException refused => new(Explain(refused), IsOutageOf(refused.Code)) { Cause = exception },
 
             // Other messages may need their type, such as that of a missing key.

@@ -45,7 +45,8 @@ internal sealed class GrainDelivery(string subscription, SubscriptionConfigurati
         var body = command.Body ?? received.Data;
         try
         {
-            await EventContext.SendAsync(calls, subscription, received, kind, id, [command.Name], body, cancellationToken)
+            await EventContext.SendAsync(
+                calls, subscription, received, kind, id, [command.Name], body, isStored: command.Body is not null, cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (ActorsException exception) when (exception.Code == ActorsErrorCode.Purged)
