@@ -48,7 +48,7 @@ export function Subscription({ name }) {
       ${subscription.status === 'active' && html`<${ActionButton} needs=${needs} onClick=${pause}>Pause…<//>`}
       ${subscription.status === 'paused' && html`<${ActionButton} needs=${needs} onClick=${resume}>Resume…<//>`}
     <//>
-    ${warning && html`<p role="alert"><${Status} status="attention">${warning}<//></p>`}
+    ${warning && html`<p class="problem" role="alert">${warning}</p>`}
     ${eventsKeptSince && html`<p class="soft">The oldest event that is kept is from <${Since} at=${eventsKeptSince} />.</p>`}
     ${failed.length > 0 && html`<section class="block"><h2>Failed events</h2><div class="scroll"><table>
       <thead><tr><th>Event</th><th>Error</th><th class="w1 number">Waiting behind it</th><th class="number">Happened</th><th><span class="hidden">Actions</span></th></tr></thead>
