@@ -4,7 +4,9 @@ using System.Text.Json.Nodes;
 using Actors.Feed;
 using Actors.Outbound;
 using Actors.Subscriptions;
+using Actors.Sweeping;
 using Actors.Tests.Model.Builds;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Model.Features;
@@ -40,12 +42,19 @@ internal sealed class Subscriptions : Feature, IWebhookSender
     }
 
     [Step]
-    internal Task EditHook(ModelAccount account, int choice) => PutHookAsync((choice % 4) switch
+    internal async Task EditHook(ModelAccount account, int choice)
     {
-        0 => [],
-        1 => [World.Build.PaidType],
-        _ => ["moved", Build.First.PaidType],
-    });
+        // A jump skips the rounds of the retention, which move the hook past old events. A wider selection would ask for those.
+        var retention = World.Host.Services.GetRequiredService<IEventConsumer>();
+        await Eventually.HoldsAsync(
+            async () => await retention.NeedsAsync(CancellationToken.None) <= SubscriptionRules.RetentionMax);
+        await PutHookAsync((choice % 4) switch
+        {
+            0 => [],
+            1 => [World.Build.PaidType],
+            _ => ["moved", Build.First.PaidType],
+        });
+    }
 
     [Step]
     internal Task BreakHook(ModelAccount account, int choice)
