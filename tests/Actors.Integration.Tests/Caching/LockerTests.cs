@@ -27,6 +27,7 @@ public sealed class LockerTests : IAsyncLifetime
     }
 
     [Fact]
+    [SecondTier]
     public async Task Any_text_is_a_key_and_no_two_keys_share_a_lock()
     {
         string[] keys = ["", " ", "a/b", "a%2fb", "A/b", "line\nbreak\0", "\ud800", "\ud801", new('ä', 5000), new('ä', 5001)];

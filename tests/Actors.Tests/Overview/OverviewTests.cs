@@ -63,6 +63,7 @@ public sealed class OverviewTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task Callers_within_a_second_share_an_overview()
     {
         await using var host = await ActorsTestHost.StartAsync();

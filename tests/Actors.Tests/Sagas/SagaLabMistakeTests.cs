@@ -10,6 +10,7 @@ using Shop;
 namespace Actors.Tests.Sagas;
 
 /// <summary>The lab finds mistakes in definitions and services that work as long as nothing fails.</summary>
+[SecondTier]
 public sealed class SagaLabMistakeTests
 {
     private static readonly Target Apple = new("apple");

@@ -37,6 +37,7 @@ public sealed class SagaReceiptTests
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_late_copy_of_a_step_that_had_nothing_to_change_changes_nothing()
     {
         await using var lab = await SagaLab.StartAsync(SagaHost.Configure);

@@ -6,6 +6,7 @@ using Shop;
 
 namespace Actors.Tests.Sagas;
 
+[SecondTier]
 public sealed class SagaRestartTests
 {
     [Fact]

@@ -34,6 +34,7 @@ public sealed class WebhookTests(DeliveryNode node) : IClassFixture<DeliveryNode
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_batch_that_is_asked_to_wait_is_visible_waits_an_hour_at_most_and_stays_a_batch()
     {
         await using var receiver = await Receiver.StartAsync();

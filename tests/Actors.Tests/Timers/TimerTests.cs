@@ -43,6 +43,7 @@ public sealed class TimerTests : IAsyncLifetime
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_timer_races_with_its_cancellation_and_either_fires_before_it_or_never()
     {
         await Task.WhenAll(Enumerable.Range(0, 200).Select(async i =>

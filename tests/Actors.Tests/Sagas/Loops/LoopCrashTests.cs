@@ -3,6 +3,7 @@ using Actors.Sagas;
 namespace Actors.Tests.Sagas.Loops;
 
 /// <summary>The real driver, with a crash, a lost reply, a second driver or a cancellation at every commit and call.</summary>
+[SecondTier]
 public sealed class LoopCrashTests
 {
     private static readonly string[] All =
