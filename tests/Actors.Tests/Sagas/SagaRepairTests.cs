@@ -49,6 +49,9 @@ public sealed class SagaRepairTests : IAsyncLifetime
     {
         _courier.Gate = new TaskCompletionSource();
         await StartAsync("3", "here");
+
+        // An action by filter leaves out a saga that has moved on since it was listed.
+        await Eventually.ReadAsync(() => ReadAsync("3"), saga => (string?)saga["step"] == "send");
         Assert.Equal("""{"changed":1,"notChanged":0}""", (await ActAsync(null, "pause", "{}", "?definition=deliver&status=running")).Body!.ToJsonString());
         _courier.Gate.SetResult();
         await _host!.AdvanceAsync(TimeSpan.FromMinutes(5));
