@@ -167,9 +167,9 @@ internal sealed class RecordCommits<TState>(
             foreach (var @event in batch.SelectMany(command => command.Events)) await declare(key.Kind, @event);
             return true;
         }
-        catch (RecordFaultException)
+        catch (Exception exception)
         {
-            GiveUp(batch, RecordFaults.Fenced(key, "the former names of its event could not be stored"));
+            GiveUp(batch, RecordFaults.Fenced(key, "the former names of its event could not be stored", exception));
             return false;
         }
     }
@@ -195,7 +195,7 @@ internal sealed class RecordCommits<TState>(
             return false;
         }
 
-        if (result == WriteResult.Busy)
+        if (result == WriteResult.Busy && !HasEnded)
         {
             await PutOffAsync(batch);
             return true;
@@ -307,11 +307,15 @@ internal sealed class RecordCommits<TState>(
 
     private void End(List<PendingCommand<TState>> batch, RecordFaultException sent, RecordFaultException unsent)
     {
-        if (HasEnded) return;
-        HasEnded = true;
+        // A read can have ended the activation while this batch was under way. Its callers still need their answers.
+        if (!HasEnded)
+        {
+            HasEnded = true;
 
-        // Before any caller gets a reply, so that an immediate retry reaches the next activation.
-        deactivate();
+            // Before any caller gets a reply, so that an immediate retry reaches the next activation.
+            deactivate();
+        }
+
         foreach (var command in batch) command.Fail(sent);
         foreach (var command in _waiting) command.Fail(unsent);
         _waiting = [];

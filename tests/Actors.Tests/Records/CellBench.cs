@@ -33,9 +33,9 @@ internal sealed class CellBench : IAsyncDisposable
     internal void Fault(Func<int, CommitFault> decide) => Database.OnCommit = _ => decide(Interlocked.Increment(ref _commits));
 
     /// <summary>Activates a cell, as a grain would; the clock is the cell's own.</summary>
-    internal async Task<TallyCell> ActivateAsync(TimeProvider? time = null)
+    internal async Task<TallyCell> ActivateAsync(TimeProvider? time = null, RecordType<Tally>? type = null)
     {
-        var cell = new TallyCell(_store, Key, _turns, time ?? TimeProvider.System);
+        var cell = new TallyCell(_store, Key, _turns, time ?? TimeProvider.System, type);
         await cell.LoadAsync();
         return cell;
     }

@@ -10,11 +10,11 @@ internal sealed class TallyCell
     private readonly RecordCell<Tally> _cell;
     private readonly TaskScheduler _turns;
 
-    internal TallyCell(IRecordStore store, RecordKey key, TaskScheduler turns, TimeProvider time)
+    internal TallyCell(IRecordStore store, RecordKey key, TaskScheduler turns, TimeProvider time, RecordType<Tally>? type = null)
     {
         _turns = turns;
         _cell = new RecordCell<Tally>(
-            key, store, new RecordType<Tally>(_ => Facets.None), time, () => Deactivations++, () => Blocks++);
+            key, store, type ?? new RecordType<Tally>(_ => Facets.None), time, () => Deactivations++, () => Blocks++);
     }
 
     internal int Deactivations { get; private set; }
