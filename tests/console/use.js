@@ -203,10 +203,24 @@ test('Data appears at once, and changes within half a second', async t => {
   const stopClock = () => {
     window.now = Date.now();
     Date.now = () => window.now;
+    window.unanswered = 0;
+    const send = window.fetch;
+    window.fetch = async (address, options) => {
+      if (address.includes('/v1/events')) return send(address, options);
+      window.unanswered++;
+      try {
+        const response = await send(address, options);
+        const text = await response.text();
+        return Object.assign(response, { text: async () => text });
+      } finally {
+        window.unanswered--;
+      }
+    };
   };
   const page = await open(t, '/locks/watched', { before: page => page.addInitScript(stopClock) });
   const seesInHalfASecond = async (selector, text) => {
-    await page.evaluate(() => { window.now += 500; });
+    // A request from before the change would otherwise use up the half second, and the page would never ask again.
+    await page.waitForFunction(() => window.unanswered === 0 && (window.now += 500));
     await sees(page, selector, text);
   };
 

@@ -21,23 +21,22 @@ internal sealed class OtherForms
     /// <summary>The spellings of each member and enum value, the current one first. Null leaves a member out.</summary>
     private readonly OrderedDictionary<(JsonShape Owner, string Name), List<string?>> _spellings = [];
 
-    private OtherForms(string current, Type type)
+    private OtherForms(JsonNode current, Type type)
     {
-        _current = JsonNode.Parse(current, documentOptions: new JsonDocumentOptions { MaxDepth = ActorsJson.DepthMax })!;
+        _current = current;
         _shape = JsonShape.Of(type);
     }
 
     /// <summary>
     /// Returns a request's text as this build writes it, without the marks of secrets. Null if it does not fit the type, or if writing
-    /// would lose or change a value.
+    /// would lose a member.
     /// </summary>
     internal static string? Normalize(string json, Type type)
     {
         try
         {
             var written = SecretJson.Reveal(JsonSerializer.Serialize(ActorsJson.ReadSent(json, type), type, ActorsJson.Stored));
-            var sent = SecretJson.Reveal(StoredJson.Modernize(json, type));
-            return IsPartOf(JsonNode.Parse(sent), JsonNode.Parse(written)) ? written : null;
+            return IsPartOf(ParseSent(json, type), Parse(written)) ? written : null;
         }
         catch (Exception)
         {
@@ -48,15 +47,33 @@ internal sealed class OtherForms
 
     /// <summary>Returns texts that this build reads as the same value; none if it cannot read this one.</summary>
     internal static IEnumerable<string> Of(string json, Type type)
-        => Normalize(json, type) is { } current
-            ? new OtherForms(current, type).Find(Math.Min(FormsMax, TotalLengthMax / current.Length))
-            : [];
+    {
+        if (Normalize(json, type) is not { } written) return [];
 
+        var current = Respell(Parse(written), ParseSent(json, type))!;
+        return new OtherForms(current, type).Find(Math.Min(FormsMax, TotalLengthMax / written.Length));
+    }
+
+    private static JsonNode? Parse(string json)
+        => JsonNode.Parse(json, documentOptions: new JsonDocumentOptions { MaxDepth = ActorsJson.DepthMax });
+
+    private static JsonNode? ParseSent(string json, Type type) => Parse(SecretJson.Reveal(StoredJson.Modernize(json, type)));
+
+    // Single values are not compared: times and ids have several spellings, and converters are trusted.
     private static bool IsPartOf(JsonNode? part, JsonNode? whole) => (part, whole) switch
     {
-        (JsonObject some, JsonObject all) => some.All(member => IsPartOf(member.Value, all[member.Key])),
+        (JsonObject some, JsonObject all) => some.All(member => all.ContainsKey(member.Key) && IsPartOf(member.Value, all[member.Key])),
         (JsonArray some, JsonArray all) => some.Count == all.Count && some.Zip(all).All(items => IsPartOf(items.First, items.Second)),
-        _ => JsonNode.DeepEquals(part, whole),
+        _ => true,
+    };
+
+    /// <summary>Returns the written text with the caller's own spelling of each single value, because that is what was hashed.</summary>
+    private static JsonNode? Respell(JsonNode? written, JsonNode? sent) => (written, sent) switch
+    {
+        (JsonObject all, JsonObject some) => new JsonObject(all.Select(member => KeyValuePair.Create(
+            member.Key, Respell(member.Value, some.ContainsKey(member.Key) ? some[member.Key] : member.Value)))),
+        (JsonArray all, JsonArray some) => new JsonArray([.. all.Zip(some, Respell)]),
+        _ => sent?.DeepClone(),
     };
 
     private IEnumerable<string> Find(int formsMax)

@@ -7,7 +7,8 @@ namespace Actors.Contracts;
 /// <param name="Method">The method that is called.</param>
 /// <param name="LastArgument">The type of its last argument, as far as the instruction before the call shows it.</param>
 /// <param name="LastText">Its last argument, if that is a constant text.</param>
-internal sealed record MethodCall(MethodBase Method, Type? LastArgument, string? LastText);
+/// <param name="OtherArguments">The types that its last argument has in the other arms of a conditional expression.</param>
+internal sealed record MethodCall(MethodBase Method, Type? LastArgument, string? LastText, IEnumerable<Type?> OtherArguments);
 
 /// <summary>Finds the calls in the methods of a type, by reading their intermediate language.</summary>
 internal static class MethodCalls
@@ -28,24 +29,33 @@ internal static class MethodCalls
     internal static IEnumerable<MethodCall> In(MethodBase method)
     {
         (Type? Type, string? Text) last = default;
-        foreach (var (code, operand) in Instructions(method.GetMethodBody()?.GetILAsByteArray() ?? []))
+        List<(int Target, Type? Type)> jumps = [];
+        foreach (var (start, code, operand) in Instructions(method.GetMethodBody()?.GetILAsByteArray() ?? []))
         {
             // Only debug builds have these, and both builds must find the same.
             if (code == OpCodes.Nop) continue;
 
             var hasMember = code.OperandType is OperandType.InlineMethod or OperandType.InlineField or OperandType.InlineType;
             var member = hasMember ? Resolve(method, operand) : null;
-            if (member is MethodBase called) yield return new MethodCall(called, last.Type, last.Text);
+            if (code == OpCodes.Br) jumps.Add((start + code.Size + sizeof(int) + operand, last.Type));
+            if (code == OpCodes.Br_S) jumps.Add((start + code.Size + sizeof(sbyte) + (sbyte)operand, last.Type));
+            if (member is MethodBase called)
+            {
+                var others = jumps.Where(jump => jump.Target == start).Select(jump => jump.Type);
+                yield return new MethodCall(called, last.Type, last.Text, [.. others]);
+            }
+
             last = code == OpCodes.Ldstr
                 ? (typeof(string), method.Module.ResolveString(operand))
                 : (TypeOf(member) ?? TypeOf(method, code, operand), null);
         }
     }
 
-    private static IEnumerable<(OpCode Code, int Operand)> Instructions(byte[] body)
+    private static IEnumerable<(int Start, OpCode Code, int Operand)> Instructions(byte[] body)
     {
         for (var at = 0; at < body.Length;)
         {
+            var start = at;
             var code = Codes[body[at] == OpCodes.Prefix1.Value ? (short)((body[at] << 8) | body[at + 1]) : body[at]];
             at += code.Size;
             var size = code.OperandType switch
@@ -59,7 +69,7 @@ internal static class MethodCalls
             };
             var operand = 0;
             for (var i = Math.Min(size, 4) - 1; i >= 0; i--) operand = (operand << 8) | body[at + i];
-            yield return (code, operand);
+            yield return (start, code, operand);
             at += size;
         }
     }

@@ -69,14 +69,17 @@ internal sealed class EmittedEvents
     private void AddEmitted(MethodCall call)
     {
         var hasOwnName = call.Method.GetParameters().Length > 1;
-        if (!hasOwnName && call.LastArgument is { IsAbstract: false, IsGenericParameter: false } record && record != typeof(object))
+        foreach (var argument in call.OtherArguments.Append(call.LastArgument))
         {
-            _emitted.Add(record);
-            _types.Add(record);
-        }
-        else
-        {
-            _isComplete = false;
+            if (!hasOwnName && argument is { IsAbstract: false, IsGenericParameter: false } record && record != typeof(object))
+            {
+                _emitted.Add(record);
+                _types.Add(record);
+            }
+            else
+            {
+                _isComplete = false;
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.Text.Json;
 using Actors.Commands;
 using Actors.Contracts;
 using Actors.Feed;
@@ -42,18 +43,34 @@ internal sealed class EntityRegistry : ICommandTargets, IRenamedEvents
         if (body is null && found.FindCommand(command) is not null) return null;
         try
         {
-            found.Read(command, body ?? "{}", out var refusal);
+            var value = found.Read(command, body ?? "{}", out var refusal)?.Value;
+
+            // Its secrets are marked by writing it. Otherwise they would be stored and shown as they are.
+            if (value is not null && found.HasSecrets(command)) JsonSerializer.Serialize(value, value.GetType(), ActorsJson.Stored);
             return refusal;
         }
         catch (Exception exception)
         {
-            // The command's own constructor or setter has thrown.
-            return HandlerFailures.Refuse(command, exception, found.HasSecrets(command));
+            return HandlerFailures.Refuse(command, exception, found.HasSecrets(command)) with
+            {
+                Detail = $"The constructor or a property of the command '{command}' has thrown {exception.GetType().Name}. "
+                    + "Nothing was changed. Correct the body.",
+            };
         }
     }
 
     public string MarkSecrets(string type, string command, string body)
-        => SecretJson.MarkAs(Find(type)?.FindCommand(command)?.CommandType, body);
+    {
+        try
+        {
+            return SecretJson.MarkAs(Find(type)?.FindCommand(command)?.CommandType, body);
+        }
+        catch (Exception)
+        {
+            // Another build has stored the body, and the command's own code now refuses it. Its execution reports that.
+            return body;
+        }
+    }
 
     public Type? ReplyTypeOf(string type, string command) => Find(type)?.FindCommand(command)?.ReplyType;
 

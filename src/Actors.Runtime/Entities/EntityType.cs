@@ -108,5 +108,16 @@ internal sealed class EntityCommandReader<TEntity, TState, TCommand, TReply> : E
 
     private static TCommand ReadSent(string body) => (TCommand)ActorsJson.ReadSent(body, typeof(TCommand));
 
-    private static TCommand ReadStored(string body) => StoredJson.Default.Read<TCommand>(body);
+    // A schedule's body was checked as a caller's text, which can have members that the command says to skip.
+    private static TCommand ReadStored(string body)
+    {
+        try
+        {
+            return ReadSent(body);
+        }
+        catch (JsonException)
+        {
+            return StoredJson.Default.Read<TCommand>(body);
+        }
+    }
 }

@@ -6,6 +6,7 @@ using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using Actors.Commands;
 using Actors.Compatibility;
+using Actors.Contracts;
 using Actors.Entities;
 
 namespace Actors.Upgrades;
@@ -25,7 +26,15 @@ internal static partial class LegacyReceipts
     internal static bool Matches(Guid hash, CommandCall call, EntityType? type)
     {
         var undoes = call.Undoes is null ? "" : $"\0{call.Undoes}";
-        return Spellings(call, type).Any(request => HashOf($"{request.Command}{undoes}\0{request.Body}") == hash);
+        try
+        {
+            return Spellings(call, type).Any(request => HashOf($"{request.Command}{undoes}\0{request.Body}") == hash);
+        }
+        catch (Exception)
+        {
+            // The command's own code refuses this body, so it has no further spellings.
+            return false;
+        }
     }
 
     private static IEnumerable<(string Command, string Body)> Spellings(CommandCall call, EntityType? type)
@@ -39,6 +48,9 @@ internal static partial class LegacyReceipts
         // A caller may serialize its request again. JSON libraries write a space after separators, or none.
         yield return (name, Respace(call.Body, ""));
         yield return (name, Respace(call.Body, " "));
+
+        // Written without one of its members, it would be another request.
+        if (OtherForms.Normalize(call.Body, command.GetType()) is null) yield break;
 
         // The .NET client of 0.1.0 spelled enum values differently, and did not mark secrets.
         yield return (name, JsonSerializer.Serialize(command, command.GetType(), ClientJson));

@@ -15,7 +15,8 @@ public sealed class OddCommandHost : SharedHost
     protected override Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(actors => actors.AddEntity<Purse>());
 
     [Entity("purse")]
-    internal sealed class Purse : Entity<PurseState>, IHandle<Split, long>, IHandle<Tip, long>, IHandle<Label, long>, IHandle<Legacy, long>
+    internal sealed class Purse : Entity<PurseState>, IHandle<Split, long>, IHandle<Tip, long>, IHandle<Label, long>, IHandle<Legacy, long>,
+        IHandle<Cap, long>, IHandle<Loose, long>, IHandle<Pay, long>, IHandle<Shut, long>
     {
         public HandlerResult<long> Handle(Split command) => Add(command.Each);
 
@@ -24,6 +25,14 @@ public sealed class OddCommandHost : SharedHost
         public HandlerResult<long> Handle(Label command) => Add(0);
 
         public HandlerResult<long> Handle(Legacy command) => Add(0);
+
+        public HandlerResult<long> Handle(Cap command) => Add(command.Sum());
+
+        public HandlerResult<long> Handle(Loose command) => Add(command.Cents);
+
+        public HandlerResult<long> Handle(Pay command) => Add(command.Amount);
+
+        public HandlerResult<long> Handle(Shut command) => Add(command.Cents);
 
         private HandlerResult<long> Add(long cents)
         {
@@ -61,12 +70,46 @@ public sealed class OddCommandHost : SharedHost
         public int Length { get; init; } = Text == "!" ? throw new ArgumentException("No shouting.") : 0;
     }
 
+    internal sealed record Cap : ICommand<Purse, long>
+    {
+        public long? Limit { private get; init; } = 5;
+
+        internal long Sum() => Limit ?? 1000;
+    }
+
+    [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]
+    internal sealed record Loose(long Cents, string Note = "") : ICommand<Purse, long>;
+
+    internal sealed record Pay([WasNamed("cents")] long Amount, DateTimeOffset At, Guid Order) : ICommand<Purse, long>;
+
+    internal sealed record Shut(long Cents, int Parts, [Secret] string Pin) : ICommand<Purse, long>
+    {
+        public long Each => Cents / Parts;
+    }
+
 #nullable disable
     internal sealed record Legacy(string Text) : ICommand<Purse, long>;
 #nullable restore
 
     [WasNamed("paid")]
     internal sealed record Filled;
+
+    internal sealed class Door : Entity<PurseState>, IHandle<Turn, long>
+    {
+        public HandlerResult<long> Handle(Turn command) => Update(State, 0L).Emit(command.Opens ? Unlocked.Instance : Locked.Instance);
+    }
+
+    internal sealed record Turn(bool Opens) : ICommand<Door, long>;
+
+    internal sealed record Unlocked
+    {
+        internal static readonly Unlocked Instance = new();
+    }
+
+    internal sealed record Locked
+    {
+        internal static Locked Instance { get; } = new();
+    }
 }
 
 public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddCommandHost>
@@ -77,6 +120,8 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
     [InlineData("split", """{"cents":10,"parts":2}""", """{"cents":20,"parts":2}""")]
     [InlineData("tip", """{"cents":5}""", """{"cents":5,"extra":50}""")]
     [InlineData("tip", """{"cents":5}""", """{"cents":5,"bonus":50}""")]
+    [InlineData("cap", "{}", """{"limit":null}""")]
+    [InlineData("split", """{"cents":10,"parts":2}""", """{"cents":10,"parts":0}""")]
     public async Task Another_request_with_the_same_id_is_refused_and_leaves_nothing(string command, string first, string second)
     {
         var id = $"{Guid.NewGuid()}";
@@ -96,19 +141,61 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
         Assert.Contains("lacks 'text'", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_schedule_whose_command_cannot_be_constructed_is_refused()
+    [Theory]
+    [InlineData("label", """{"text":"!"}""")]
+    [InlineData("shut", """{"cents":1,"parts":0,"pin":"1234"}""")]
+    public async Task A_schedule_whose_command_cannot_be_constructed_or_have_its_secrets_marked_is_refused(string command, string body)
     {
-        var target = new ScheduleTarget { EntityType = "purse", EntityId = "a", Command = "label", Body = """{"text":"!"}""" };
-        var put = node.Host.Client.Schedules.PutAsync("shout", new Schedule(target) { Cron = "@yearly" }, Cancel);
-        Assert.Equal(ActorsErrorCode.HandlerFailed, (await Assert.ThrowsAsync<ActorsException>(() => put)).Code);
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => ScheduleAsync(command, body));
+        Assert.Equal(ActorsErrorCode.HandlerFailed, refused.Code);
+        Assert.DoesNotContain("log", refused.Message, StringComparison.Ordinal);
     }
+
+    // Otherwise it would stop the list of all subscriptions, and so their deliveries.
+    [Fact]
+    public void A_stored_command_that_this_build_cannot_construct_can_still_be_shown()
+    {
+        const string body = """{"text":"!"}""";
+        Assert.Equal(body, node.Host.Services.GetRequiredService<ICommandTargets>().MarkSecrets("purse", "label", body));
+    }
+
+    [Fact]
+    public async Task A_schedule_runs_every_body_that_a_caller_could_send()
+    {
+        await ScheduleAsync("loose", """{"cents":7,"source":"x"}""");
+        var ran = await node.Host.Client.Schedules.ActAsync("loose", new ActOnSchedule(ScheduleVerb.Run), Cancel);
+        Assert.Equal(ScheduleRunStatus.Done, Assert.Single(ran.Runs).Status);
+    }
+
+    [Fact]
+    public async Task A_rename_is_recognized_however_the_other_values_are_spelled()
+    {
+        const string rest = """ "at":"2026-01-01T00:00:00Z","order":"AAAAAAAA-0000-0000-0000-000000000000"} """;
+        var (former, current) = ("""{"cents":5,""" + rest, """{"amount":5,""" + rest);
+        await SendAsync("spelled", "pay", former, "once");
+        Assert.True((await SendAsync("spelled", "pay", current, "once")).Replayed);
+
+        var targets = node.Host.Services.GetRequiredService<ICommandTargets>();
+        Assert.NotNull(targets.Normalize("purse", "pay", former));
+        Assert.Equal(targets.Normalize("purse", "pay", former), targets.Normalize("purse", "pay", current));
+    }
+
+    [Fact]
+    public void Both_events_of_a_conditional_expression_are_found() => Assert.Superset(
+        new HashSet<Type> { typeof(OddCommandHost.Unlocked), typeof(OddCommandHost.Locked) },
+        new EmittedEvents(typeof(OddCommandHost.Door)).Records.ToHashSet());
 
     [Fact]
     public void A_rename_is_known_before_its_first_event_however_that_is_chosen()
     {
         var renames = node.Host.Services.GetRequiredService<IRenamedEvents>().FindRenames();
         Assert.Equal([new EventRename("entity/purse", "filled", "paid")], renames);
+    }
+
+    private Task ScheduleAsync(string command, string body)
+    {
+        var target = new ScheduleTarget { EntityType = "purse", EntityId = "a", Command = command, Body = body };
+        return node.Host.Client.Schedules.PutAsync(command, new Schedule(target) { Cron = "@yearly" }, Cancel);
     }
 
     private Task<Executed> SendAsync(string id, string command, string json, string requestId)
