@@ -14,16 +14,17 @@ internal static class TestSuite
     /// How many tests of the first tier run at once. They mostly wait. testconfig.json has the number for the others, each of which can keep
     /// several cores busy.
     /// </param>
-    internal static Task<int> RunAsync(string[] arguments, string firstTierThreads = "1x")
+    internal static async Task<int> RunAsync(string[] arguments, string firstTierThreads = "1x")
     {
         ShortLivedProcesses.OptimizeOnlyHotCode();
         HeapBallast.Add();
         SuiteHosts.Configure();
-        if (arguments.Any(argument => argument is "-automated" or "@@")) return ConsoleRunner.Run(arguments);
+        if (arguments.Any(argument => argument is "-automated" or "@@")) return await ConsoleRunner.Run(arguments);
 
         arguments = Tier.Select(arguments);
         var namesThreads = arguments.Any(argument => argument.StartsWith(Threads, StringComparison.Ordinal));
         if (Tier.IsFirst && !namesThreads) arguments = [.. arguments, Threads, firstTierThreads];
-        return TestPlatformTestFramework.RunAsync(arguments, SelfRegisteredExtensions.AddSelfRegisteredExtensions);
+        await OneSuiteAtATime.WaitForTurnAsync(arguments);
+        return await TestPlatformTestFramework.RunAsync(arguments, SelfRegisteredExtensions.AddSelfRegisteredExtensions);
     }
 }

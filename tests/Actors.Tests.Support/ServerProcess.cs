@@ -59,7 +59,8 @@ public abstract class ServerProcess : IAsyncDisposable
                 throw new InvalidOperationException($"The server did not start:\n{Output}");
             }
 
-            await Task.Delay(20, cancellationToken);
+            // Each try costs the starting server and this process some processor time.
+            await Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(started.ElapsedMilliseconds / 10, 20, 100)), cancellationToken);
         }
     }
 

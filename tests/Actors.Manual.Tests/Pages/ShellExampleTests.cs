@@ -18,8 +18,8 @@ public sealed partial class ShellExampleTests
     public async Task The_commands_of_a_page_print_what_it_shows(string name)
     {
         Requires.Linux("bash", "curl", "jq", "openssl");
-        await using var node = await NodeProcess.StartSiloAsync(null, TestContext.Current.CancellationToken);
-        using var terminal = new Terminal(new Uri(node.Url));
+        await using var node = await ShopNode.StartAsync();
+        using var terminal = new Terminal(node.Http.BaseAddress!);
         var blocks = new MarkdownPage(name).Blocks;
 
         var findings = new List<string>();

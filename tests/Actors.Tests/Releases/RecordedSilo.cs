@@ -11,46 +11,55 @@ internal static class RecordedSilo
 
     /// <summary>Returns a silo on these databases. It is not started yet.</summary>
     internal static NodeProcess Create(IReadOnlyList<StoreCopy> databases, Recording recording)
+        => NodeProcess.Silo(SettingsOf(databases, recording));
+
+    /// <summary>Checks the stories on a node in this process.</summary>
+    internal static async Task PlayAsync(IReadOnlyList<StoreCopy> databases, Recording recording)
     {
-        var folder = Path.GetDirectoryName(databases[0].SqlitePath)!;
-        var silo = NodeProcess.Silo(recording.Settings);
-        silo.Set("Actors:Data", folder);
-
-        // On a busy machine, the silo would send a call again, and answer it as a repeat.
-        silo.Set("Actors:Client:AttemptTimeout", "00:01:00");
-        silo.Set("Actors:Client:CallTimeout", "00:01:00");
-        foreach (var (index, address) in databases.Select(database => database.Postgres).OfType<string>().Index())
-        {
-            silo.Set("Actors:Storage:Provider", "Postgres");
-            silo.Set($"Actors:Storage:Databases:{index}", address);
-        }
-
-        if (recording.OwnerToken is { } token)
-        {
-            var file = Path.Combine(folder, "owner.token");
-            File.WriteAllText(file, token);
-            silo.Set("Actors:Security:OwnerTokenFile", file);
-        }
-
-        return silo;
+        await using var node = await ShopNode.StartAsync(SettingsOf(databases, recording));
+        await CheckAsync(node.Http, databases, recording);
     }
 
-    /// <summary>Starts a silo, checks the stories, and kills the silo.</summary>
-    internal static async Task PlayAsync(IReadOnlyList<StoreCopy> databases, Recording recording, bool isOfFirstTier = false)
+    /// <summary>Checks the stories on a node that runs on these databases.</summary>
+    internal static async Task CheckAsync(HttpClient http, IReadOnlyList<StoreCopy> databases, Recording recording)
     {
-        await using var silo = Create(databases, recording);
-        silo.IsOfFirstTier = isOfFirstTier;
-        await silo.StartAsync(Cancel);
-        await new StoryPlayer(silo.Http, recording.OwnerToken).PlayAsync(recording.Stories);
+        await new StoryPlayer(http, recording.OwnerToken).PlayAsync(recording.Stories);
 
-        var sagas = await ListSagasAsync(silo.Http, recording, "");
-        var newestFirst = await ListSagasAsync(silo.Http, recording, "&order=started-last");
+        var sagas = await ListSagasAsync(http, recording, "");
+        var newestFirst = await ListSagasAsync(http, recording, "&order=started-last");
         Assert.NotEmpty(sagas);
         Assert.Equal(sagas.OrderDescending(), newestFirst);
         foreach (var database in databases)
         {
             Assert.Empty(await database.QueryAsync("select key from record where kind like 'saga/%' and start = 0 and status = 'completed'"));
         }
+    }
+
+    private static Dictionary<string, string> SettingsOf(IReadOnlyList<StoreCopy> databases, Recording recording)
+    {
+        var folder = Path.GetDirectoryName(databases[0].SqlitePath)!;
+        var settings = new Dictionary<string, string>(recording.Settings)
+        {
+            ["Actors:Data"] = folder,
+
+            // On a busy machine, the silo would send a call again, and answer it as a repeat.
+            ["Actors:Client:AttemptTimeout"] = "00:01:00",
+            ["Actors:Client:CallTimeout"] = "00:01:00",
+        };
+        foreach (var (index, address) in databases.Select(database => database.Postgres).OfType<string>().Index())
+        {
+            settings["Actors:Storage:Provider"] = "Postgres";
+            settings[$"Actors:Storage:Databases:{index}"] = address;
+        }
+
+        if (recording.OwnerToken is { } token)
+        {
+            var file = Path.Combine(folder, "owner.token");
+            File.WriteAllText(file, token);
+            settings["Actors:Security:OwnerTokenFile"] = file;
+        }
+
+        return settings;
     }
 
     private static async Task<List<(DateTimeOffset StartedAt, string Id)>> ListSagasAsync(

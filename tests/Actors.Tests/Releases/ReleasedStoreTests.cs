@@ -21,8 +21,11 @@ public sealed class ReleasedStoreTests(SharedPostgres postgres)
     public async Task The_silo_program_continues_the_store_of_the_last_release()
     {
         using var copy = await StoreCopy.OfAsync(Latest, postgres);
+        await using var silo = RecordedSilo.Create([copy], Recording.Of(Latest));
+        silo.IsOfFirstTier = true;
+        await silo.StartAsync(TestContext.Current.CancellationToken);
 
-        await RecordedSilo.PlayAsync([copy], Recording.Of(Latest), isOfFirstTier: true);
+        await RecordedSilo.CheckAsync(silo.Http, [copy], Recording.Of(Latest));
     }
 
     [Theory]
