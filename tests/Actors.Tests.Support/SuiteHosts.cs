@@ -1,3 +1,4 @@
+using Actors.Memory;
 using Actors.Testing;
 
 namespace Actors.Tests.Support;
@@ -12,5 +13,8 @@ public static class SuiteHosts
 
         // A call that is slow on a busy machine would be sent again after a second, and some replies say that they are repeats.
         ActorsTestHost.SuiteSettings["Actors:Client:AttemptTimeout"] = "00:00:10";
+
+        // Orleans allocates a million entries twice in each silo, and the collection at every later start would read them all.
+        MemoryServices.DirectoryEntriesMax = 10_000;
     }
 }

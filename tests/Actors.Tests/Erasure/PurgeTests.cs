@@ -95,7 +95,8 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
             var purge = PurgeAsync(id);
             await Task.WhenAll(Enumerable.Range(0, 8).Select(async _ =>
             {
-                while (!purge.IsCompleted) await Host.SendAsync(id, "hello", $"{Interlocked.Increment(ref sent)}");
+                // All are repeated at once below, and an entity lets only 2,048 commands wait.
+                while (!purge.IsCompleted && sent < 1000) await Host.SendAsync(id, "hello", $"{Interlocked.Increment(ref sent)}");
             }));
             await purge;
 
