@@ -92,6 +92,13 @@ internal sealed class JsonShape
     internal static IEnumerable<string> SpellingsOf(string? name)
         => string.IsNullOrEmpty(name) ? [""] : new[] { name, JsonNamingPolicy.CamelCase.ConvertName(name) }.Distinct();
 
+    /// <summary>The derived type that an object names, or this one.</summary>
+    internal JsonShape ShapeOf(JsonObject members)
+    {
+        var typeName = Discriminator is { } discriminator ? members[discriminator]?.ToString() : null;
+        return Derived.FirstOrDefault(derived => derived.Name == typeName).Shape ?? this;
+    }
+
     internal MemberShape? Find(string name)
     {
         foreach (var member in Members)

@@ -18,12 +18,16 @@ internal sealed class OtherForms
     private readonly JsonNode _current;
     private readonly JsonShape _shape;
 
+    /// <summary>Whether members may be left out. A former name is the same request in any case.</summary>
+    private readonly bool _mayOmit;
+
     /// <summary>The spellings of each member and enum value, the current one first. Null leaves a member out.</summary>
     private readonly OrderedDictionary<(JsonShape Owner, string Name), List<string?>> _spellings = [];
 
-    private OtherForms(JsonNode current, Type type)
+    private OtherForms(JsonNode current, Type type, bool mayOmit)
     {
         _current = current;
+        _mayOmit = mayOmit;
         _shape = JsonShape.Of(type);
     }
 
@@ -45,17 +49,34 @@ internal sealed class OtherForms
         }
     }
 
-    /// <summary>Returns texts that this build reads as the same value; none if it cannot read this one.</summary>
+    /// <summary>Returns texts that this build reads as the same value; none if this one is not valid.</summary>
     internal static IEnumerable<string> Of(string json, Type type)
     {
-        if (Normalize(json, type) is not { } written) return [];
+        if (TryParseSent(json, type) is not { } sent) return [];
 
-        var current = Respell(Parse(written), ParseSent(json, type))!;
-        return new OtherForms(current, type).Find(Math.Min(FormsMax, TotalLengthMax / written.Length));
+        // Items are paired by their places, which a set changes. So the result must still be the same value.
+        var written = Normalize(json, type);
+        var whole = written is null ? null : Respell(Parse(written), sent);
+        var isSame = whole is not null && Normalize(whole.ToJsonString(), type) == written;
+        var formsMax = Math.Min(FormsMax, TotalLengthMax / (written ?? json).Length);
+        return new OtherForms(isSame ? whole! : sent, type, mayOmit: isSame).Find(formsMax);
+    }
+
+    private static JsonNode? TryParseSent(string json, Type type)
+    {
+        try
+        {
+            // Half of a surrogate pair is only found by writing it.
+            return Parse(ParseSent(json, type)?.ToJsonString() ?? "null");
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException or ArgumentException)
+        {
+            return null;
+        }
     }
 
     private static JsonNode? Parse(string json)
-        => JsonNode.Parse(json, documentOptions: new JsonDocumentOptions { MaxDepth = ActorsJson.DepthMax });
+        => JsonNode.Parse(json, documentOptions: new() { AllowDuplicateProperties = false, MaxDepth = ActorsJson.DepthMax });
 
     private static JsonNode? ParseSent(string json, Type type) => Parse(SecretJson.Reveal(StoredJson.Modernize(json, type)));
 
@@ -80,7 +101,6 @@ internal sealed class OtherForms
     {
         var current = Write([]);
         var expected = Normalize(current, _shape.Type);
-        if (expected is null) yield break;
 
         // Renames come first, and then the last members, because new ones are usually appended.
         var places = _spellings.Reverse().OrderByDescending(place => place.Value.Skip(1).Any(name => name is not null));
@@ -89,7 +109,7 @@ internal sealed class OtherForms
         foreach (var (place, spellings) in places.Where(place => place.Value.Count > 1).Take(formsMax).ToList())
         {
             var earlier = forms.ToList();
-            foreach (var spelling in spellings.Skip(1).Where(one => Normalize(Write(new() { [place] = one }), _shape.Type) == expected))
+            foreach (var spelling in spellings.Skip(1).Where(one => IsSame(place, one)))
             {
                 foreach (var form in earlier)
                 {
@@ -99,6 +119,9 @@ internal sealed class OtherForms
                 }
             }
         }
+
+        bool IsSame((JsonShape, string) place, string? spelling)
+            => !_mayOmit || Normalize(Write(new() { [place] = spelling }), _shape.Type) == expected;
     }
 
     private string Write(Dictionary<(JsonShape, string), string?> form) => Rewrite(_current, _shape, form)!.ToJsonString();
@@ -116,8 +139,7 @@ internal sealed class OtherForms
 
     private JsonObject RewriteObject(JsonObject members, JsonShape declared, Dictionary<(JsonShape, string), string?> form)
     {
-        var typeName = declared.Discriminator is { } discriminator ? members[discriminator]?.ToString() : null;
-        var shape = declared.Derived.FirstOrDefault(derived => derived.Name == typeName).Shape ?? declared;
+        var shape = declared.ShapeOf(members);
         var written = new JsonObject();
         foreach (var (name, value) in members)
         {
@@ -137,6 +159,6 @@ internal sealed class OtherForms
         return JsonValue.Create(form.GetValueOrDefault((shape, value), value));
     }
 
-    private static List<string?> SpellingsOf(MemberShape member)
-        => member.IsRequired ? [member.Name, .. member.FormerNames] : [member.Name, .. member.FormerNames, null];
+    private List<string?> SpellingsOf(MemberShape member)
+        => member.IsRequired || !_mayOmit ? [member.Name, .. member.FormerNames] : [member.Name, .. member.FormerNames, null];
 }

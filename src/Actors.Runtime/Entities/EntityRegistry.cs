@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
-using System.Text.Json;
 using Actors.Commands;
 using Actors.Contracts;
 using Actors.Feed;
@@ -43,17 +42,14 @@ internal sealed class EntityRegistry : ICommandTargets, IRenamedEvents
         if (body is null && found.FindCommand(command) is not null) return null;
         try
         {
-            var value = found.Read(command, body ?? "{}", out var refusal)?.Value;
-
-            // Its secrets are marked by writing it. Otherwise they would be stored and shown as they are.
-            if (value is not null && found.HasSecrets(command)) JsonSerializer.Serialize(value, value.GetType(), ActorsJson.Stored);
+            found.Read(command, body ?? "{}", out var refusal);
             return refusal;
         }
         catch (Exception exception)
         {
             return HandlerFailures.Refuse(command, exception, found.HasSecrets(command)) with
             {
-                Detail = $"The constructor or a property of the command '{command}' has thrown {exception.GetType().Name}. "
+                Detail = $"The constructor or a setter of the command '{command}' has thrown {exception.GetType().Name}. "
                     + "Nothing was changed. Correct the body.",
             };
         }
@@ -61,15 +57,10 @@ internal sealed class EntityRegistry : ICommandTargets, IRenamedEvents
 
     public string MarkSecrets(string type, string command, string body)
     {
-        try
-        {
-            return SecretJson.MarkAs(Find(type)?.FindCommand(command)?.CommandType, body);
-        }
-        catch (Exception)
-        {
-            // Another build has stored the body, and the command's own code now refuses it. Its execution reports that.
-            return body;
-        }
+        if (Find(type)?.FindCommand(command) is not { CommandType: var known }) return body;
+
+        var survivesWriting = OtherForms.Normalize(body, known) is not null;
+        return survivesWriting ? SecretJson.MarkAs(known, body) : SecretMarks.Add(body, known);
     }
 
     public Type? ReplyTypeOf(string type, string command) => Find(type)?.FindCommand(command)?.ReplyType;

@@ -198,6 +198,12 @@ internal sealed partial class LockGrain(
             Fail(fault, decided);
             throw;
         }
+        catch (Exception exception)
+        {
+            // They have left the queue, so nothing else would ever answer them.
+            foreach (var (entry, _) in decided) entry.Fail(exception);
+            throw;
+        }
     }
 
     private protected override void OnEnded()

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Encodings.Web;
 
 namespace Actors.Locks;
 
@@ -56,12 +57,22 @@ internal static class LockModes
         var characters = 0;
         foreach (var holder in holders)
         {
-            characters += 400 + holder.Owner.Length;
-            foreach (var (key, value) in holder.Metadata) characters += key.Length + value.Length;
+            characters += 400 + WeightOf(holder.Owner);
+            foreach (var (key, value) in holder.Metadata) characters += WeightOf(key) + WeightOf(value);
         }
 
         return holders.Length < HoldersMax && characters < HoldersCharactersMax;
     }
+
+    /// <summary>A character takes up to three bytes of the row, and six if it is escaped, as both halves of an emoji are.</summary>
+    private static int WeightOf(string text)
+    {
+        var isPlain = !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
+        return isPlain ? text.Length : text.Length + text.Count(IsEscaped);
+    }
+
+    private static bool IsEscaped(char character)
+        => char.IsSurrogate(character) || JavaScriptEncoder.UnsafeRelaxedJsonEscaping.WillEncode(character);
 
     private static LockReply.Refused Conflict(string detail, LockMode used, int? permits)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Actors.Commands;
 using Actors.Entities;
@@ -16,7 +17,7 @@ public sealed class OddCommandHost : SharedHost
 
     [Entity("purse")]
     internal sealed class Purse : Entity<PurseState>, IHandle<Split, long>, IHandle<Tip, long>, IHandle<Label, long>, IHandle<Legacy, long>,
-        IHandle<Cap, long>, IHandle<Loose, long>, IHandle<Pay, long>, IHandle<Shut, long>
+        IHandle<Cap, long>, IHandle<Loose, long>, IHandle<Pay, long>, IHandle<Shut, long>, IHandle<Buy, long>
     {
         public HandlerResult<long> Handle(Split command) => Add(command.Each);
 
@@ -33,6 +34,8 @@ public sealed class OddCommandHost : SharedHost
         public HandlerResult<long> Handle(Pay command) => Add(command.Amount);
 
         public HandlerResult<long> Handle(Shut command) => Add(command.Cents);
+
+        public HandlerResult<long> Handle(Buy command) => Add(command.Lines.Sum(line => line.Count));
 
         private HandlerResult<long> Add(long cents)
         {
@@ -85,7 +88,14 @@ public sealed class OddCommandHost : SharedHost
     internal sealed record Shut(long Cents, int Parts, [Secret] string Pin) : ICommand<Purse, long>
     {
         public long Each => Cents / Parts;
+
+        [Secret]
+        public string Code { private get; init; } = "";
     }
+
+    internal sealed record Buy([WasNamed("items")] ImmutableHashSet<Line> Lines) : ICommand<Purse, long>;
+
+    internal sealed record Line(int Sku, int Count = 1);
 
 #nullable disable
     internal sealed record Legacy(string Text) : ICommand<Purse, long>;
@@ -120,6 +130,8 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
     [InlineData("split", """{"cents":10,"parts":2}""", """{"cents":20,"parts":2}""")]
     [InlineData("tip", """{"cents":5}""", """{"cents":5,"extra":50}""")]
     [InlineData("tip", """{"cents":5}""", """{"cents":5,"bonus":50}""")]
+    [InlineData("tip", """{"cents":5}""", """{"cents":5,"cents":6}""")]
+    [InlineData("tip", """{"cents":5}""", """{"cents":"\ud800"}""")]
     [InlineData("cap", "{}", """{"limit":null}""")]
     [InlineData("split", """{"cents":10,"parts":2}""", """{"cents":10,"parts":0}""")]
     public async Task Another_request_with_the_same_id_is_refused_and_leaves_nothing(string command, string first, string second)
@@ -141,12 +153,10 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
         Assert.Contains("lacks 'text'", refused.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("label", """{"text":"!"}""")]
-    [InlineData("shut", """{"cents":1,"parts":0,"pin":"1234"}""")]
-    public async Task A_schedule_whose_command_cannot_be_constructed_or_have_its_secrets_marked_is_refused(string command, string body)
+    [Fact]
+    public async Task A_schedule_whose_command_cannot_be_constructed_is_refused()
     {
-        var refused = await Assert.ThrowsAsync<ActorsException>(() => ScheduleAsync(command, body));
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => ScheduleAsync("label", """{"text":"!"}"""));
         Assert.Equal(ActorsErrorCode.HandlerFailed, refused.Code);
         Assert.DoesNotContain("log", refused.Message, StringComparison.Ordinal);
     }
@@ -157,6 +167,38 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
     {
         const string body = """{"text":"!"}""";
         Assert.Equal(body, node.Host.Services.GetRequiredService<ICommandTargets>().MarkSecrets("purse", "label", body));
+    }
+
+    [Theory]
+    [InlineData("""{"cents":1,"parts":0,"pin":"1234"}""")]
+    [InlineData("""{"cents":1,"parts":1,"pin":"1234","code":"1234"}""")]
+    public void Secrets_are_marked_and_nothing_is_lost_if_the_command_cannot_be_written(string body)
+    {
+        var targets = node.Host.Services.GetRequiredService<ICommandTargets>();
+        var marked = targets.MarkSecrets("purse", "shut", body);
+
+        Assert.Equal(body.Replace("1234", "***", StringComparison.Ordinal), SecretJson.Hide(marked));
+        Assert.Equal(body, SecretJson.Reveal(marked));
+        Assert.Equal(marked, targets.MarkSecrets("purse", "shut", marked));
+    }
+
+    [Fact]
+    public async Task The_items_of_a_set_are_not_mistaken_for_one_another()
+    {
+        // In one of the two orders, the set swaps them.
+        foreach (var (one, other) in new[] { (1, 2), (2, 1) })
+        {
+            await SendAsync($"set-{one}", "buy", $$"""{"lines":[{"sku":{{one}},"count":5},{"sku":{{other}},"count":5}]}""", "once");
+            var fewer = SendAsync($"set-{one}", "buy", $$"""{"lines":[{"sku":{{one}} },{"sku":{{other}},"count":5}]}""", "once");
+            Assert.Equal(ActorsErrorCode.RequestIdReused, (await Assert.ThrowsAsync<EntityRefusedException>(() => fewer)).Code);
+        }
+    }
+
+    [Fact]
+    public async Task A_rename_is_recognized_in_a_text_that_the_command_would_write_differently()
+    {
+        await SendAsync("twice", "buy", """{"items":[{"sku":1},{"sku":1}]}""", "once");
+        Assert.True((await SendAsync("twice", "buy", """{"lines":[{"sku":1},{"sku":1}]}""", "once")).Replayed);
     }
 
     [Fact]

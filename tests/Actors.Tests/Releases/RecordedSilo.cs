@@ -31,7 +31,8 @@ internal static class RecordedSilo
         Assert.Equal(sagas.OrderDescending(), newestFirst);
         foreach (var database in databases)
         {
-            Assert.Empty(await database.QueryAsync("select key from record where kind like 'saga/%' and start = 0 and status = 'completed'"));
+            const string unsorted = "select key from record where kind like 'saga/%' and start = 0 and status = 'completed'";
+            Assert.Empty(await database.QueryAsync(unsorted));
         }
     }
 
