@@ -4,11 +4,32 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Actors.Contracts;
 
-/// <summary>Marks secrets by the declarations of their type alone, for a text that its type cannot read and write again without loss.</summary>
+/// <summary>Marks the secrets in a command that is stored for later, without losing a member of it.</summary>
 internal static class SecretMarks
 {
-    /// <summary>Returns the text as it is if it has no unmarked secret, or is not valid.</summary>
+    /// <summary>Returns the text as it is if it has no secret, or is not valid.</summary>
     internal static string Add(string json, Type type)
+    {
+        if (MayLoseMember(json, type)) return AddByDeclarations(json, type);
+        try
+        {
+            // Only writing finds the secrets behind a converter, and gives the text that earlier releases stored.
+            return SecretJson.MarkAs(type, json);
+        }
+        catch (Exception)
+        {
+            // The type's constructor and properties can throw anything. The code that uses the value reports that.
+            return AddByDeclarations(json, type);
+        }
+    }
+
+    private static bool MayLoseMember(string json, Type type)
+    {
+        var members = JsonShape.Of(type).Reachable().SelectMany(shape => shape.Members);
+        return members.Any(member => member.IsRead && !member.IsAlwaysWritten) && OtherForms.Normalize(json, type) is null;
+    }
+
+    private static string AddByDeclarations(string json, Type type)
     {
         try
         {

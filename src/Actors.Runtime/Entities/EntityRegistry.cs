@@ -56,12 +56,7 @@ internal sealed class EntityRegistry : ICommandTargets, IRenamedEvents
     }
 
     public string MarkSecrets(string type, string command, string body)
-    {
-        if (Find(type)?.FindCommand(command) is not { CommandType: var known }) return body;
-
-        var survivesWriting = OtherForms.Normalize(body, known) is not null;
-        return survivesWriting ? SecretJson.MarkAs(known, body) : SecretMarks.Add(body, known);
-    }
+        => Find(type)?.FindCommand(command) is { } found ? SecretMarks.Add(body, found.CommandType) : body;
 
     public Type? ReplyTypeOf(string type, string command) => Find(type)?.FindCommand(command)?.ReplyType;
 

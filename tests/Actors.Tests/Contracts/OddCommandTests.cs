@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using Actors.Commands;
 using Actors.Entities;
@@ -17,7 +18,8 @@ public sealed class OddCommandHost : SharedHost
 
     [Entity("purse")]
     internal sealed class Purse : Entity<PurseState>, IHandle<Split, long>, IHandle<Tip, long>, IHandle<Label, long>, IHandle<Legacy, long>,
-        IHandle<Cap, long>, IHandle<Loose, long>, IHandle<Pay, long>, IHandle<Shut, long>, IHandle<Buy, long>
+        IHandle<Cap, long>, IHandle<Loose, long>, IHandle<Pay, long>, IHandle<Shut, long>, IHandle<Buy, long>,
+        IHandle<Enrol, long>
     {
         public HandlerResult<long> Handle(Split command) => Add(command.Each);
 
@@ -36,6 +38,8 @@ public sealed class OddCommandHost : SharedHost
         public HandlerResult<long> Handle(Shut command) => Add(command.Cents);
 
         public HandlerResult<long> Handle(Buy command) => Add(command.Lines.Sum(line => line.Count));
+
+        public HandlerResult<long> Handle(Enrol command) => Add(command.Logins.Count);
 
         private HandlerResult<long> Add(long cents)
         {
@@ -91,6 +95,25 @@ public sealed class OddCommandHost : SharedHost
 
         [Secret]
         public string Code { private get; init; } = "";
+    }
+
+    internal sealed record Enrol : ICommand<Purse, long>
+    {
+        public HashSet<string> Tags { get; init; } = [];
+
+        [JsonConverter(typeof(LoginsConverter))]
+        public List<Login> Logins { get; init; } = [];
+    }
+
+    internal sealed record Login([Secret] string Password);
+
+    private sealed class LoginsConverter : JsonConverter<List<Login>>
+    {
+        public override List<Login> Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+            => JsonSerializer.Deserialize<List<Login>>(ref reader, options)!;
+
+        public override void Write(Utf8JsonWriter writer, List<Login> value, JsonSerializerOptions options)
+            => JsonSerializer.Serialize(writer, value, options);
     }
 
     internal sealed record Buy([WasNamed("items")] ImmutableHashSet<Line> Lines) : ICommand<Purse, long>;
@@ -180,6 +203,16 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
         Assert.Equal(body.Replace("1234", "***", StringComparison.Ordinal), SecretJson.Hide(marked));
         Assert.Equal(body, SecretJson.Reveal(marked));
         Assert.Equal(marked, targets.MarkSecrets("purse", "shut", marked));
+    }
+
+    // Otherwise a schedule that 0.3.0 stored would count as changed when it is put again.
+    [Fact]
+    public void A_command_with_secrets_is_stored_as_its_type_writes_it_if_that_loses_no_member()
+    {
+        var marked = node.Host.Services.GetRequiredService<ICommandTargets>()
+            .MarkSecrets("purse", "enrol", """{"tags":["a","a"],"logins":[{"password":"1234"}]}""");
+
+        Assert.Equal("""{"tags":["a"],"logins":[{"password":"***"}]}""", SecretJson.Hide(marked));
     }
 
     [Fact]
