@@ -23,6 +23,9 @@ internal sealed record MemberShape
 
     internal required bool IsWritten { get; init; }
 
+    /// <summary>Whether it is left out of every text, whatever its value.</summary>
+    internal required bool IsNeverWritten { get; init; }
+
     /// <summary>Whether this build writes it with every value, so that a text without it comes from another build.</summary>
     internal required bool IsAlwaysWritten { get; init; }
 
@@ -50,6 +53,7 @@ internal sealed record MemberShape
             FormerNames = [.. FormerNamesOf(member, declared)],
             IsRead = member.Set is not null || (member.AssociatedParameter is not null && condition != JsonIgnoreCondition.Always),
             IsWritten = member.Get is not null,
+            IsNeverWritten = member.Get is null || condition == JsonIgnoreCondition.WhenWriting,
             IsAlwaysWritten = isAlwaysWritten,
             IsRequired = member.IsRequired && isAlwaysWritten && !mayBeNull,
             IsSecret = SecretJson.IsSecret(member),

@@ -91,28 +91,37 @@ public sealed class OddCommandHost : SharedHost
 
     internal sealed record Shut(long Cents, int Parts, [Secret] string Pin) : ICommand<Purse, long>
     {
-        public long Each => Cents / Parts;
+        public long Each => Parts < 0 ? throw new NotSupportedException() : Cents / Parts;
 
         [Secret]
         public string Code { private get; init; } = "";
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public int Fee { get; init; } = 5;
+
+        [JsonConverter(typeof(Delegating<Tip>))]
+        public Tip Tip { get; init; } = new(0);
     }
 
     internal sealed record Enrol : ICommand<Purse, long>
     {
         public HashSet<string> Tags { get; init; } = [];
 
-        [JsonConverter(typeof(LoginsConverter))]
+        [JsonConverter(typeof(Delegating<List<Login>>))]
         public List<Login> Logins { get; init; } = [];
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? Note { get; init; }
     }
 
     internal sealed record Login([Secret] string Password);
 
-    private sealed class LoginsConverter : JsonConverter<List<Login>>
+    private sealed class Delegating<T> : JsonConverter<T>
     {
-        public override List<Login> Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
-            => JsonSerializer.Deserialize<List<Login>>(ref reader, options)!;
+        public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+            => JsonSerializer.Deserialize<T>(ref reader, options)!;
 
-        public override void Write(Utf8JsonWriter writer, List<Login> value, JsonSerializerOptions options)
+        public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
             => JsonSerializer.Serialize(writer, value, options);
     }
 
@@ -195,6 +204,10 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
     [Theory]
     [InlineData("""{"cents":1,"parts":0,"pin":"1234"}""")]
     [InlineData("""{"cents":1,"parts":1,"pin":"1234","code":"1234"}""")]
+    [InlineData("""{"cents":1,"parts":-1,"pin":"1234"}""")]
+    [InlineData("""{"cents":1,"parts":1,"pin":"1234","fee":0}""")]
+    [InlineData("""{"cents":1,"parts":1,"pin":"1234","tip":{"cents":1,"extra":2}}""")]
+    [InlineData("""{"cents":1,"parts":1,"pin":"1234","tip":{"cents":1,"bonus":2}}""")]
     public void Secrets_are_marked_and_nothing_is_lost_if_the_command_cannot_be_written(string body)
     {
         var targets = node.Host.Services.GetRequiredService<ICommandTargets>();
@@ -210,7 +223,7 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
     public void A_command_with_secrets_is_stored_as_its_type_writes_it_if_that_loses_no_member()
     {
         var marked = node.Host.Services.GetRequiredService<ICommandTargets>()
-            .MarkSecrets("purse", "enrol", """{"tags":["a","a"],"logins":[{"password":"1234"}]}""");
+            .MarkSecrets("purse", "enrol", """{"tags":["a","a"],"logins":[{"password":"1234"}],"note":null}""");
 
         Assert.Equal("""{"tags":["a"],"logins":[{"password":"***"}]}""", SecretJson.Hide(marked));
     }
