@@ -16,15 +16,17 @@ internal static class ModelCommand
         var minutes = new Option<double>("--minutes") { Description = "How long to start histories. With 0, only the first one runs." };
         var seed = new Option<int?>("--seed") { Description = "The seed of the first history. [default: random]" };
         var postgres = new Option<bool>("--postgres") { Description = "Uses a PostgreSQL server of its own instead of memory." };
-        var command = new RootCommand("Runs random histories over all features.") { minutes, seed, postgres };
+        var repeat = new Option<bool>("--repeat") { Description = "Runs the first history again and again, to meet a race in it." };
+        var command = new RootCommand("Runs random histories over all features.") { minutes, seed, repeat, postgres };
         command.SetAction((parsed, _) => SearchAsync(
             TimeSpan.FromMinutes(parsed.GetValue(minutes)),
             parsed.GetValue(seed) ?? Random.Shared.Next(1_000_000_000),
+            parsed.GetValue(repeat),
             parsed.GetValue(postgres)));
         return command.Parse(arguments).InvokeAsync();
     }
 
-    private static async Task<int> SearchAsync(TimeSpan duration, int firstSeed, bool usesPostgres)
+    private static async Task<int> SearchAsync(TimeSpan duration, int firstSeed, bool repeats, bool usesPostgres)
     {
         if (usesPostgres && ServerBinaries.FindPostgres() is null)
         {
@@ -38,7 +40,7 @@ internal static class ModelCommand
         var model = new ProductModel(server);
         var broken = new ConcurrentDictionary<string, (int Seed, Violation Violation)>();
         var running = Stopwatch.StartNew();
-        var seeds = Enumerable.InfiniteSequence(firstSeed, 1).TakeWhile(seed => seed == firstSeed || running.Elapsed < duration);
+        var seeds = Enumerable.InfiniteSequence(firstSeed, repeats ? 0 : 1).TakeWhile((_, index) => index == 0 || running.Elapsed < duration);
         var count = 0;
         Console.WriteLine($"The first seed is {firstSeed}.");
         if (duration == TimeSpan.Zero) Console.WriteLine(string.Join('\n', ProductModel.HistoryOf(firstSeed).AsEnumerable()));

@@ -45,8 +45,9 @@ internal sealed class Sagas : Feature
             if (saga.IsFinal) continue;
             isUnderWay = true;
 
-            // A purge has removed the reply to its pivot.
-            if (saga.Status == SagaStatus.Stuck && order.MetPurge) await Handle(order).TerminateAsync();
+            // A purge has removed the reply to a step in doubt.
+            var lacksReply = saga.Status == SagaStatus.Stuck && order.MetPurge && $"{saga.Error?.Detail}".Contains("purged");
+            if (lacksReply) await Handle(order).TerminateAsync();
             else await ApproveAsync(order, choice: 1);
         }
 
@@ -65,10 +66,13 @@ internal sealed class Sagas : Feature
 
             foreach (var ((account, hold), (_, release)) in order.Tokens("hold").Zip(order.Tokens("release")))
             {
-                var isUndone = saga.Status == SagaStatus.Compensated && (await World.TokensAsync(account)).Contains(hold);
-                var held = saga.Status != SagaStatus.Compensated || isUndone ? 1 : 0;
-                account.Ask(hold, Claim).End(held);
-                account.Ask(release, Claim).End(isUndone ? 1 : 0);
+                var tokens = await World.TokensAsync(account);
+                var isHeld = saga.Direction == SagaDirection.Forward || tokens.Contains(hold);
+
+                // An operator can end a saga between two undos.
+                var isUndone = saga.Status == SagaStatus.Compensated || (order.IsCancelled && tokens.Contains(release));
+                account.Ask(hold, Claim).End(isHeld ? 1 : 0);
+                account.Ask(release, Claim).End(isHeld && isUndone ? 1 : 0);
             }
 
             var payment = order.Accounts[0].Ask($"{order.Id}-pay", Claim);

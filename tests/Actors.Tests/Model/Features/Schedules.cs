@@ -47,7 +47,7 @@ internal sealed class Schedules : Feature
         {
             var runs = (await Client.Schedules.DescribeAsync(name))!.Runs;
             var done = runs.Count(run => run.Status == ScheduleRunStatus.Done);
-            var givenUp = runs.Count(run => run.Status == ScheduleRunStatus.Failed && $"{run.Detail}".Contains("given up"));
+            var givenUp = runs.Count(run => run.Status == ScheduleRunStatus.Failed && run.Code == "outcome-unknown");
             var isDue = World.Now - createdAt > TimeSpan.FromHours(25);
             var isExplained = done + givenUp == runs.Length && (runs.Length > 0 || !isDue);
             World.Require(isExplained, "A schedule runs, or gives up after a day", $"{name}: {string.Join(' ', runs)}");

@@ -25,14 +25,19 @@ internal sealed class Timers : Feature
         return accounts.SelectMany(account => account?.Timers ?? []).Any(timer => timer.DueAt <= World.Now);
     }
 
-    internal override Task CheckAsync()
+    internal override async Task CheckAsync()
     {
+        foreach (var account in World.Customers)
+        {
+            var found = await Client.Entities.DescribeAsync("account", account.Id);
+            var late = found?.Timers.Where(timer => timer.DueAt < World.Now - TimeSpan.FromMinutes(2)).ToList() ?? [];
+            World.Require(late.Count == 0, "No timer stays due", $"At {World.Now}: {string.Join(' ', late)}");
+        }
+
         var margin = TimeSpan.FromMinutes(2);
         foreach (var (effect, earliest, latest) in _timers)
         {
             effect.Expect(World.Now > latest + margin ? 1 : 0, World.Now > earliest - margin ? 1 : 0);
         }
-
-        return Task.CompletedTask;
     }
 }
