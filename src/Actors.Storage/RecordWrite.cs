@@ -100,10 +100,14 @@ public readonly record struct NewReceipt(string RequestId, Guid BodyHash, string
 /// </summary>
 public readonly record struct DueChange
 {
-    private DueChange(bool keeps, TimeSpan? after)
+    private readonly TimeSpan? _after;
+    private readonly Func<TimeSpan>? _passed;
+
+    private DueChange(bool keeps, TimeSpan? after, Func<TimeSpan>? passed = null)
     {
         Changes = !keeps;
-        After = after;
+        _after = after;
+        _passed = passed;
     }
 
     public static DueChange Keep => default;
@@ -113,11 +117,16 @@ public readonly record struct DueChange
     /// <summary>Whether the due time is written.</summary>
     public bool Changes { get; }
 
-    /// <summary>The time from the commit until the record is due; null for never.</summary>
-    public TimeSpan? After { get; }
+    /// <summary>The time from the commit until the record is due; null for never. It gets shorter if the write is delayed.</summary>
+    public TimeSpan? After => _passed is not null && _after is { } after ? NotNegative(after - _passed()) : _after;
 
     /// <summary>Makes the record due <paramref name="after"/> the commit, by the database's clock.</summary>
-    public static DueChange In(TimeSpan after) => new(keeps: false, after < TimeSpan.Zero ? TimeSpan.Zero : after);
+    public static DueChange In(TimeSpan after) => new(keeps: false, NotNegative(after));
+
+    /// <summary>Takes the time that has passed since the decision off <see cref="After"/>, whenever a database reads that.</summary>
+    internal DueChange Less(Func<TimeSpan> passed) => new(!Changes, _after, passed);
+
+    private static TimeSpan NotNegative(TimeSpan time) => time < TimeSpan.Zero ? TimeSpan.Zero : time;
 }
 
 /// <summary>The definite result of a write. An unknown outcome is an exception instead.</summary>

@@ -21,6 +21,9 @@ internal abstract class PendingCommand<TState>
     /// <summary>The image after this command.</summary>
     internal RecordImage<TState> After { get; private protected set; }
 
+    /// <summary>The <see cref="Moment.Elapsed"/> of its decision.</summary>
+    internal TimeSpan DecidedAt { get; private protected set; }
+
     /// <summary>The span of the wait for the commit, in the trace of the request.</summary>
     internal CommitSpan Span { get; set; }
 
@@ -77,6 +80,7 @@ internal sealed class PendingCommand<TState, TReply>(
         CommitsAlone = Writes && _decision.CommitsAlone;
         if (Writes) image = image.After(_decision.Next, _decision.Tokens);
         After = image;
+        DecidedAt = now.Elapsed;
         return true;
     }
 

@@ -14,8 +14,11 @@ internal sealed class RecordCell<TState>
 {
     private const int LargeStateLength = 32 * 1024;
 
+    private static readonly TimeSpan SnapshotAgeMax = TimeSpan.FromSeconds(1);
+
     private readonly RecordKey _key;
     private readonly IRecordStore _store;
+    private readonly TimeProvider _time;
     private readonly RecordCommits<TState> _commits;
     private readonly Dictionary<string, (Guid BodyHash, Task Reply)> _requests = [];
     private long _readVersion;
@@ -23,7 +26,7 @@ internal sealed class RecordCell<TState>
     /// <param name="key">The key of the record.</param>
     /// <param name="store">The store.</param>
     /// <param name="type">How the record's facets follow from its state.</param>
-    /// <param name="time">The process's clock. Only its monotonic side matters.</param>
+    /// <param name="time">The process's clock. No decision sees its wall time.</param>
     /// <param name="deactivate">Called once when the state in memory can no longer be trusted: the activation must end.</param>
     /// <param name="blocked">Called when a commit starts to wait for a user's transaction.</param>
     public RecordCell(
@@ -31,6 +34,7 @@ internal sealed class RecordCell<TState>
     {
         _key = key;
         _store = store;
+        _time = time;
         _commits = new RecordCommits<TState>(key, store, type, time, deactivate, blocked);
     }
 
@@ -49,7 +53,13 @@ internal sealed class RecordCell<TState>
     /// <summary>Reads the row. Call this once, before anything else.</summary>
     public async Task LoadAsync(CancellationToken cancellationToken)
     {
+        var asked = _time.GetTimestamp();
         var snapshot = await _store.AskAsync(store => store.ReadAsync(_key, cancellationToken));
+
+        // The activation's clock starts at the snapshot's time, so after a freeze it would lag, and its due work with it. A slow database
+        // alone, or a wrong wall clock alone, is no reason to read twice.
+        var isOld = _time.GetElapsedTime(asked) > SnapshotAgeMax && _time.GetUtcNow() - snapshot.Now > SnapshotAgeMax;
+        if (isOld) snapshot = await _store.AskAsync(store => store.ReadAsync(_key, cancellationToken));
         _commits.Start(snapshot);
         LoadedUpdatedAt = snapshot.Record?.UpdatedAt;
         _readVersion = _commits.Committed.Version;

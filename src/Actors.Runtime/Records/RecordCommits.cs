@@ -137,7 +137,24 @@ internal sealed class RecordCommits<TState>(
             }
 
             if (!write.Events.IsEmpty && !await DeclareEventsAsync(batch)) continue;
-            if (!await CommitAsync(batch, write, next)) return;
+            if (!await CommitAsync(batch, CountDown(write, batch), next)) return;
+        }
+    }
+
+    /// <summary>
+    /// A database counts a due time from the commit. So a frozen process, a held row or a test that moves the clock would make it late.
+    /// The usual delay stays: without it, a sweeper could come just too early, and the work would wait for its next round.
+    /// </summary>
+    private RecordWrite CountDown(RecordWrite write, List<PendingCommand<TState>> batch)
+    {
+        if (write.Due.After is null) return write;
+        var decidedAt = batch.FindLast(static command => command.Due.Changes)!.DecidedAt;
+        return write with { Due = write.Due.Less(Delay) };
+
+        TimeSpan Delay()
+        {
+            var passed = time.GetElapsedTime(_readTimestamp) - decidedAt;
+            return passed > ClockErrorMax ? passed : TimeSpan.Zero;
         }
     }
 

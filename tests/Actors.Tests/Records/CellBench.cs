@@ -9,12 +9,13 @@ namespace Actors.Tests.Records;
 internal sealed class CellBench : IAsyncDisposable
 {
     private readonly RecordStore _store;
-    private readonly Rows _rows = new();
+    private readonly Rows _rows;
     private readonly TaskScheduler _turns = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
     private int _commits;
 
-    internal CellBench(TimeSpan? busyRetryMax = null)
+    internal CellBench(TimeSpan? busyRetryMax = null, TimeProvider? databaseTime = null)
     {
+        _rows = new Rows(databaseTime ?? TimeProvider.System);
         Database = new FaultyDatabase(_rows, TimeProvider.System);
         _store = new RecordStore([Database], new RecordStoreOptions { BusyRetryMax = busyRetryMax ?? TimeSpan.FromMinutes(1) }, TimeProvider.System);
         Fault(_ => CommitFault.None);
@@ -31,6 +32,9 @@ internal sealed class CellBench : IAsyncDisposable
 
     /// <summary>Decides the fate of the commits from now on; the argument counts them all from 1.</summary>
     internal void Fault(Func<int, CommitFault> decide) => Database.OnCommit = _ => decide(Interlocked.Increment(ref _commits));
+
+    /// <summary>Calls an action before each read of the row with false, and after it with true.</summary>
+    internal void OnRead(Action<bool> act) => _rows.OnRead = act;
 
     /// <summary>Activates a cell, as a grain would; the clock is the cell's own.</summary>
     internal async Task<TallyCell> ActivateAsync(TimeProvider? time = null, RecordType<Tally>? type = null)
@@ -58,12 +62,19 @@ internal sealed class CellBench : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _store.DisposeAsync();
 
-    private sealed class Rows() : DatabaseDecorator(new MemoryDatabase(TimeProvider.System))
+    private sealed class Rows(TimeProvider time) : DatabaseDecorator(new MemoryDatabase(time))
     {
         /// <summary>What is read in place of the newest row.</summary>
         internal RecordSnapshot? Restored { get; set; }
 
+        internal Action<bool>? OnRead { get; set; }
+
         public override async Task<IReadOnlyList<RecordSnapshot>> ReadAsync(IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
-            => Restored is { } restored ? [.. keys.Select(_ => restored)] : await Inner.ReadAsync(keys, cancellationToken);
+        {
+            OnRead?.Invoke(false);
+            var read = Restored is { } restored ? [.. keys.Select(_ => restored)] : await Inner.ReadAsync(keys, cancellationToken);
+            OnRead?.Invoke(true);
+            return read;
+        }
     }
 }

@@ -49,6 +49,9 @@ internal sealed class TallyCell
     /// <summary>Writes an event of something that was due.</summary>
     internal Task<long> SettleAsync() => Turn(() => _cell.ExecuteAsync((image, _) => Decide.Write(image.State!, 0L, [new RecordEvent("expired", "due", IsDue: true)])));
 
+    internal Task<long> WakeInAsync(TimeSpan time)
+        => Turn(() => _cell.ExecuteAsync((_, _) => Decide.Write(new Tally(0), 0L, due: DueChange.In(time))));
+
     internal Task<bool> RemoveAsync() => Turn(() => _cell.ExecuteAsync((_, _) => Decide.Remove<Tally, bool>(true)));
 
     internal Task<long> ThrowAsync() => Turn(() => _cell.ExecuteAsync<long>((_, _) => throw new InvalidOperationException("A handler's own fault.")));

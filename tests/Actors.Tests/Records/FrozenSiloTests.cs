@@ -1,0 +1,56 @@
+using Actors.Testing.Storage;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Actors.Tests.Records;
+
+/// <summary>Time passes while a cell waits for its database: the process is frozen, or a test moves the clock. Nothing gets late.</summary>
+public sealed class FrozenSiloTests : IAsyncLifetime
+{
+    private readonly FakeTimeProvider _time = new();
+    private readonly CellBench _bench;
+
+    public FrozenSiloTests() => _bench = new CellBench(databaseTime: _time);
+
+    public async ValueTask InitializeAsync() => await _bench.StartAsync();
+
+    public ValueTask DisposeAsync() => _bench.DisposeAsync();
+
+    [Theory]
+    [InlineData(0, 10)]
+    [InlineData(4, 10)]
+    [InlineData(48, 48)]
+    public async Task A_due_time_counts_from_the_decision(int hoursOfCommit, int dueAfterHours)
+    {
+        var cell = await _bench.ActivateAsync(_time);
+        _time.Advance(TimeSpan.FromHours(1));
+        var decidedAt = _time.GetUtcNow();
+        _bench.Fault(_ =>
+        {
+            _time.Advance(TimeSpan.FromHours(hoursOfCommit));
+            return CommitFault.None;
+        });
+
+        await cell.WakeInAsync(TimeSpan.FromHours(10));
+
+        var snapshot = await _bench.Store.ReadAsync(CellBench.Key, TestContext.Current.CancellationToken);
+        Assert.Equal(decidedAt.AddHours(dueAfterHours), snapshot.Record!.DueAt);
+    }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public async Task A_cell_knows_the_time_and_reads_again_only_if_its_answer_was_old(bool freezesAfterRead, int expectedReads)
+    {
+        var reads = 0;
+        _bench.OnRead(hasRead =>
+        {
+            if (!hasRead) reads++;
+            if (reads == 1 && hasRead == freezesAfterRead) _time.Advance(TimeSpan.FromDays(2));
+        });
+
+        var cell = await _bench.ActivateAsync(_time);
+
+        Assert.Equal(_time.GetUtcNow(), await cell.UtcAsync());
+        Assert.Equal(expectedReads, reads);
+    }
+}
