@@ -126,8 +126,17 @@ public sealed class HandlerFailureTests(TillHost node) : IClassFixture<TillHost>
         var same = await SendBatchAsync("batch", """{"cents":100}""", """{"cents":0}""", """{"cents":5}""");
         Assert.True((bool)same[0]!["replayed"]!);
         Assert.Equal(105, await RingAsync("batch", 5, $"{first[2]!["idempotencyKey"]}"));
+    }
 
-        static string CodeOf(JsonNode? outcome) => $"{outcome!["problem"]?["code"]}";
+    [Fact]
+    public async Task A_batch_in_another_order_executes_nothing_twice()
+    {
+        await SendBatchAsync("order", """{"cents":100}""", """{"cents":0}""", """{"cents":5}""");
+        await RingAsync("order", 1, "between");
+
+        var reordered = await SendBatchAsync("order", """{"cents":5}""", """{"cents":100}""", """{"cents":0}""");
+        Assert.Equal(103, await RingAsync("order", 2, "after"));
+        Assert.All(reordered, outcome => Assert.Equal(("request-id-reused", null), (CodeOf(outcome), outcome!["idempotencyKey"])));
     }
 
     [Fact]
@@ -165,6 +174,8 @@ public sealed class HandlerFailureTests(TillHost node) : IClassFixture<TillHost>
             await saga.ResultAsync(Cancel).WaitAsync(Eventually.DefaultTimeout, Cancel);
         }
     }
+
+    private static string CodeOf(JsonNode? outcome) => $"{outcome!["problem"]?["code"]}";
 
     private Task<int> RingAsync(string id, int cents, string requestId)
         => Client.Entities.Get<TillHost.Till>(id)

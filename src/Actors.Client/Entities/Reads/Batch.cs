@@ -42,6 +42,9 @@ internal sealed class Batch<T>(Func<int, CancellationToken, Task<T>> run, Func<T
     private readonly long _began = time.GetTimestamp();
     private long _resultLength;
 
+    /// <summary>Whether the request id of the item with this index follows from its position in the batch.</summary>
+    internal Func<int, bool> HasDerivedId { get; init; } = _ => false;
+
     /// <summary>Runs sequences side by side, and the items of each in order. Each index is in one sequence.</summary>
     internal async Task<BatchOutcome<T>[]> RunAsync(IReadOnlyList<int[]> sequences, CancellationToken cancellationToken)
     {
@@ -52,14 +55,15 @@ internal sealed class Batch<T>(Func<int, CancellationToken, Task<T>> run, Func<T
 
         async ValueTask RunSequenceAsync(int[] sequence, CancellationToken cancel)
         {
-            string? obstacle = null;
+            Refusal? obstacle = null;
             foreach (var index in sequence)
             {
                 cancel.ThrowIfCancellationRequested();
                 obstacle ??= FindReachedLimit();
-                var outcome = obstacle is null ? await AttemptAsync(index, cancel).ConfigureAwait(false) : NotAttempted(obstacle);
-                outcomes[index] = outcome;
-                if (IsUnsettled(outcome)) obstacle ??= $"Item {index}, an earlier command to the same entity, has to be repeated first.";
+                outcomes[index] = obstacle is null
+                    ? await AttemptAsync(index, cancel).ConfigureAwait(false)
+                    : new BatchOutcome<T>(new ActorsException(obstacle));
+                obstacle ??= FindObstacle(index, outcomes[index].Error);
             }
         }
     }
@@ -84,21 +88,30 @@ internal sealed class Batch<T>(Func<int, CancellationToken, Task<T>> run, Func<T
         }
     }
 
-    private string? FindReachedLimit()
+    private Refusal? FindReachedLimit()
     {
-        if (Volatile.Read(ref _resultLength) >= Batch.ResultLengthMax) return "The results of the batch have reached 8 MiB.";
+        if (Volatile.Read(ref _resultLength) >= Batch.ResultLengthMax) return NotAttempted("The results of the batch have reached 8 MiB.");
         if (time.GetElapsedTime(_began) < timeLimit) return null;
-        return FormattableString.Invariant($"The batch has reached its time limit of {timeLimit.TotalSeconds} s.");
+        return NotAttempted(FormattableString.Invariant($"The batch has reached its time limit of {timeLimit.TotalSeconds} s."));
     }
 
-    // A repeat can still execute such a command, and must find it before the later ones.
-    private static bool IsUnsettled(BatchOutcome<T> outcome) => outcome.Error is { } error && !error.Code.Decides();
-
-    private static BatchOutcome<T> NotAttempted(string obstacle)
+    /// <summary>Returns why the items after this one must not be sent, or null.</summary>
+    private Refusal? FindObstacle(int index, ActorsException? error)
     {
-        var refusal = new Refusal(ActorsErrorCode.NotAttempted, $"{obstacle} Send this item again, without those that are done.");
-        return new BatchOutcome<T>(new ActorsException(refusal));
+        if (error is null) return null;
+
+        // A repeat can still execute such a command, and must find it before the later ones.
+        if (!error.Code.Decides()) return NotAttempted($"Item {index}, an earlier command to the same entity, has to be repeated first.");
+        if (error.Code != ActorsErrorCode.RequestIdReused || !HasDerivedId(index)) return null;
+
+        return new Refusal(
+            ActorsErrorCode.RequestIdReused,
+            $"The key was used for a batch with other items for this entity, or another order: see item {index}. This item was not sent, "
+            + "because that batch may have executed it. Send that batch again to get its outcomes.");
     }
+
+    private static Refusal NotAttempted(string obstacle)
+        => new(ActorsErrorCode.NotAttempted, $"{obstacle} Send this item again, without those that are done.");
 }
 
 /// <summary>An item of a batch has failed with an exception that is not ours. That is the inner one.</summary>

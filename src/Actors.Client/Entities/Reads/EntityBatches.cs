@@ -19,7 +19,10 @@ internal sealed class EntityBatches(TimeSpan callTimeout, TimeProvider time)
             .GroupBy(index => (items[index].Type, items[index].Id), (_, indexes) => indexes.ToArray())
             .ToList();
         var lastOnes = sequences.Select(sequence => sequence[^1]).ToHashSet();
-        var batch = new Batch<Executed>(SendAsync, reply => reply.Body.Length, _timeLimit, time);
+        var batch = new Batch<Executed>(SendAsync, reply => reply.Body.Length, _timeLimit, time)
+        {
+            HasDerivedId = index => items[index].Options?.BatchKey is not null,
+        };
         return batch.RunAsync(sequences, cancellationToken);
 
         Task<Executed> SendAsync(int index, CancellationToken cancel)

@@ -10,7 +10,7 @@ internal sealed class Batches : Feature
     private const string Claim = "An item of a batch happens once";
 
     private (string Key, List<Item> Items, DateTimeOffset At)? _last;
-    private bool _wasShortened;
+    private bool _wasChanged;
 
     [Step(2)]
     internal Task Send(ModelAccount account, int choice)
@@ -22,7 +22,7 @@ internal sealed class Batches : Feature
             items.Add(new Item(target, index == choice % 5 ? Bugs.Poison : World.NewName("item")));
         }
 
-        _wasShortened = false;
+        _wasChanged = false;
         _last = (World.NewName("batch"), items, World.Now);
         return PostAsync(_last.Value.Key, items, World.CallerOf(choice), withOwnKeys: false);
     }
@@ -33,13 +33,23 @@ internal sealed class Batches : Feature
         if (_last is not var (key, items, at) || World.Now - at > TimeSpan.FromHours(20)) return Task.CompletedTask;
         var caller = World.CallerOf(choice / 3);
         var healthy = items.FindAll(item => item.Token != Bugs.Poison);
-        _wasShortened |= choice % 3 == 1 && healthy.Count < items.Count;
+        _wasChanged |= choice % 3 == 1 && healthy.Count < items.Count;
         return (choice % 3) switch
         {
             0 => PostAsync(key, items, caller, withOwnKeys: false),
             1 => PostAsync(key, healthy, caller, withOwnKeys: false),
             _ => PostAsync(key, healthy.FindAll(item => item.OwnKey is not null), caller, withOwnKeys: true),
         };
+    }
+
+    /// <summary>As a caller that takes its items from a set.</summary>
+    [Step]
+    internal async Task SendInTwoOrders(ModelAccount account, int choice)
+    {
+        await Send(account, choice);
+        var (key, items, _) = _last!.Value;
+        (_last, _wasChanged) = (null, true);
+        await PostAsync(key, [.. Enumerable.Reverse(items)], World.CallerOf(choice / 3), withOwnKeys: false);
     }
 
     private static JsonObject BodyOf(Item item, Build caller, bool withOwnKey)
@@ -72,7 +82,7 @@ internal sealed class Batches : Feature
                 "handler-failed" => hasBug && effect.Least == 0,
                 "not-attempted" => ownItems[0] != item,
                 "purged" => item.Account.Purges > 0,
-                "request-id-reused" => _wasShortened && !withOwnKeys,
+                "request-id-reused" => _wasChanged && !withOwnKeys,
                 _ => problem is null || (bool)problem["retryable"]!,
             };
             World.Require(hasReason, "An item of a batch is refused only for a reason", $"{item.Token}: {problem}");
