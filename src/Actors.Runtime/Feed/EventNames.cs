@@ -41,6 +41,20 @@ internal sealed class EventNames(IRecordStore store, IRenamedEvents declared, Ti
         return AreDurable(renames) ? Task.CompletedTask : WriteAsync(renames);
     }
 
+    /// <summary>Stores the known renames if an earlier build could need them for these types. Call it before they are selected.</summary>
+    /// <exception cref="RecordFaultException">They may not be stored.</exception>
+    internal Task DeclareSelectedAsync(IReadOnlyCollection<string> types)
+    {
+        var known = Known;
+        return known.All.Any(IsNeeded) ? WriteAsync([.. known.All]) : Task.CompletedTask;
+
+        bool IsNeeded(EventRename rename)
+        {
+            var mayHaveEarlierName = known.OtherNamesOf(rename.Kind, rename.Former)!.Count > 1;
+            return types.Contains(rename.Type) || (mayHaveEarlierName && types.Contains(rename.Former));
+        }
+    }
+
     /// <summary>Returns all renames that were stored before this call. Callers share the next read of the store.</summary>
     /// <exception cref="RecordFaultException">The store could not be read.</exception>
     internal Task<EventRenames> ReadAsync()

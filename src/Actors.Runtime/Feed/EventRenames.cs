@@ -30,10 +30,12 @@ internal sealed class EventRenames
     internal EventRenames(IEnumerable<EventRename> renames)
     {
         All = [.. renames];
-        var earlier = All.ToLookup(rename => (rename.Kind, rename.Type), rename => rename.Former);
-        var later = All.ToLookup(rename => (rename.Kind, Type: rename.Former), rename => rename.Type);
-        _others = earlier.Concat(later).Select(group => group.Key).Distinct().ToFrozenDictionary(
-            name => name, name => Follow(earlier, name).Union(Follow(later, name)).Order(StringComparer.Ordinal).ToImmutableList());
+
+        // In both directions, because two former names meet only through the current one.
+        var reversed = All.Select(rename => new EventRename(rename.Kind, rename.Former, rename.Type));
+        var steps = All.Concat(reversed).ToLookup(rename => (rename.Kind, rename.Type), rename => rename.Former);
+        _others = steps.ToFrozenDictionary(
+            name => name.Key, name => Follow(steps, name.Key).Order(StringComparer.Ordinal).ToImmutableList());
     }
 
     internal ImmutableHashSet<EventRename> All { get; }

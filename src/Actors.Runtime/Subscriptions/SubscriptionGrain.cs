@@ -16,6 +16,7 @@ internal sealed class SubscriptionGrain(
     RecordType<SubscriptionState> type,
     DestinationCheck destinations,
     SelectionCheck selections,
+    EventNames names,
     SubscriptionStarts starts)
     : RecordGrain<SubscriptionState>(store, time, type), ISubscriptionGrain, IRereadingGrain, IPassingGrain, IVersionedGrain
 {
@@ -30,6 +31,7 @@ internal sealed class SubscriptionGrain(
         if (start.Refusal is { } refusal) return new SubscriptionReply.Refused(refusal);
 
         var selected = new SubscriptionConfiguration { Events = command.Events, Filters = command.Filters };
+        await names.DeclareSelectedAsync([.. (selected.Filters ?? [selected.Events]).SelectMany(filter => filter.Types)]);
         var warning = await selections.FindWarningAsync(selected, cancellationToken);
         if (start.GapUntil is { } keptSince) warning ??= SubscriptionStarts.ExplainGap(keptSince);
 

@@ -84,6 +84,18 @@ public sealed class DeploymentTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_subscription_to_a_new_name_keeps_its_events_in_a_rollback_before_the_first_new_one()
+    {
+        await _build.DepositAsync(Client, _id, "before", new());
+        await DeployAsync(Build.Second);
+        var events = new EventSelection("entity/account", ["payment-made"]);
+        await Client.Subscriptions.OpenAsync("new-name", new OpenSubscription(events, From: ""), Cancel);
+
+        await DeployAsync(Build.First);
+        Assert.Equal(["payment-made"], await ReadTypesAsync("payment-made"));
+    }
+
+    [Fact]
     public async Task A_step_in_doubt_is_recognized_under_its_new_name()
     {
         _host.LoseReply(_id);
