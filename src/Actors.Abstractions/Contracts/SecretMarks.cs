@@ -38,7 +38,10 @@ internal static class SecretMarks
         {
             // A member that is left out when it is 0 or null can have another default.
             var written = Write(json);
-            return Write(written) == written ? written : null;
+            if (Write(written) == written) return written;
+
+            // If a computed member varies, such as the time, the difference shows no loss.
+            return Write(json) == written ? null : written;
         }
         catch (Exception)
         {

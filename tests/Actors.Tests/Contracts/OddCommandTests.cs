@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.Entities;
 using Actors.Feed;
 using Actors.Schedules;
@@ -115,6 +116,11 @@ public sealed class OddCommandHost : SharedHost
     }
 
     internal sealed record Login([Secret] string Password);
+
+    internal sealed record Stamp([property: JsonConverter(typeof(Delegating<Login>))] Login Login)
+    {
+        public Guid Nonce { get; } = Guid.NewGuid();
+    }
 
     private sealed class Delegating<T> : JsonConverter<T>
     {
@@ -278,6 +284,27 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
     {
         var renames = node.Host.Services.GetRequiredService<IRenamedEvents>().FindRenames();
         Assert.Equal([new EventRename("entity/purse", "filled", "paid")], renames);
+    }
+
+    [Fact]
+    public void The_former_names_of_one_event_select_each_other()
+    {
+        var renames = new EventRenames([new("entity/purse", "settled", "paid"), new("entity/purse", "settled", "filled")]);
+        Assert.Equal(["filled", "settled"], renames.OtherNamesOf("entity/purse", "paid")!);
+    }
+
+    [Fact]
+    public void A_secret_behind_a_converter_is_marked_although_each_writing_differs()
+    {
+        var marked = SecretMarks.Add("""{"login":{"password":"sesame"}}""", typeof(OddCommandHost.Stamp));
+        Assert.DoesNotContain("sesame", SecretJson.Hide(marked), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_handler_can_get_a_secret_from_behind_a_converter()
+    {
+        var purse = node.Host.Services.GetRequiredService<EntityRegistry>().Find("purse")!;
+        Assert.Equal((true, false), (purse.HasSecrets("enrol"), purse.HasSecrets("tip")));
     }
 
     private Task ScheduleAsync(string command, string body)
