@@ -116,8 +116,8 @@ public static class ActorsEndpointRouteBuilderExtensions
 
     /// <summary>
     /// Returns refusals as problem documents if the application's own endpoints do not catch them: an <see cref="ActorsException"/> becomes the
-    /// response that the API itself would give, with the same status and <c>code</c>. The timeout of a lock and a
-    /// <see cref="SagaFailedException"/> get 409.
+    /// response that the API itself would give, with the same status and <c>code</c>. The timeout of a lock gets 503, and a
+    /// <see cref="SagaFailedException"/> gets 409.
     /// </summary>
     /// <param name="application">The application. Call this after its own exception handler, if it has one.</param>
     /// <example>
@@ -142,7 +142,10 @@ public static class ActorsEndpointRouteBuilderExtensions
     private static Refusal? RefusalOf(Exception exception) => exception switch
     {
         ActorsException refused => refused.Refusal,
-        TimeoutException { InnerException: ActorsException { Code: ActorsErrorCode.LockHeld } held } => held.Refusal,
+
+        // The caller has not asked for the lock, and a saga would take 409 for a final refusal of its step.
+        TimeoutException { InnerException: ActorsException { Code: ActorsErrorCode.LockHeld } held }
+            => held.Refusal with { Code = ActorsErrorCode.Unavailable, Reason = WireNames.Of(held.Code) },
         SagaFailedException failed => RefusalOf(failed.Saga),
         _ => null,
     };

@@ -150,9 +150,9 @@ public sealed class HandlerFailureTests(TillHost node) : IClassFixture<TillHost>
     }
 
     [Theory]
-    [InlineData("lock", "lock-held")]
-    [InlineData("saga", "saga-failed")]
-    public async Task An_endpoint_of_the_application_answers_for_a_lock_timeout_and_a_failed_saga(string work, string code)
+    [InlineData("lock", 503, "lock-held")]
+    [InlineData("saga", 409, "saga-failed")]
+    public async Task An_endpoint_of_the_application_answers_for_a_lock_timeout_and_a_failed_saga(string work, int status, string code)
     {
         var application = new ApplicationBuilder(node.Host.Services);
         application.UseActorsProblems().Run(_ => work == "lock" ? WaitForLockAsync() : WaitForSagaAsync());
@@ -160,7 +160,7 @@ public sealed class HandlerFailureTests(TillHost node) : IClassFixture<TillHost>
         var context = new DefaultHttpContext { RequestServices = node.Host.Services, Response = { Body = body } };
 
         await application.Build()(context);
-        Assert.Equal((409, code), (context.Response.StatusCode, $"{JsonNode.Parse(body.ToArray())!["code"]}"));
+        Assert.Equal((status, code), (context.Response.StatusCode, $"{JsonNode.Parse(body.ToArray())!["code"]}"));
 
         async Task WaitForLockAsync()
         {
