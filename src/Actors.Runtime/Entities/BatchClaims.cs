@@ -1,6 +1,7 @@
 using Actors.Commands;
 using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 
 namespace Actors.Entities;
 
@@ -30,19 +31,27 @@ internal sealed class BatchClaims(RecordCell<EntityState> cell)
         var id = $"batch\n{key}";
         if (await cell.FindReceiptAsync(id) is not { } receipt)
         {
+            if (await LegacyBatches.HadOneMoreAsync(cell, call)) return (null, Refuse(call, call.BatchCount + 1));
             return (new NewReceipt(id, RequestIdentity.AnyBody, StateJson.Write(new[] { call.BatchCount }), retention), null);
         }
 
         var count = StateJson.Read<int[]>(receipt.Reply)[0];
         _found = (key, count, cell.Now.Elapsed);
-        if (count == call.BatchCount) return default;
-        return (null, new Refusal(
-            ActorsErrorCode.RequestIdReused,
-            $"The key '{key}' was used for a batch with {count} items for this entity, and this one has {call.BatchCount}. "
-            + "Nothing was changed. Send the same batch again, or its unfinished items with the 'idempotencyKey' of their outcomes."));
+        return count == call.BatchCount ? default : (null, Refuse(call, count));
     }
 
-    /// <summary>Writes a claim whose command has written nothing.</summary>
-    internal Task WriteAsync(NewReceipt claim, CommandReply reply) => cell.ExecuteAsync(
-        (image, now) => EntityMachine.WriteReceipt(image, reply, claim.Retention, now) with { Bars = [claim], CommitsAlone = true });
+    /// <summary>Writes the claim, unless its command has. Returns the command's reply, or a refusal if another batch was faster.</summary>
+    internal async Task<CommandReply> EnsureAsync(CommandCall call, CommandReply reply, TimeSpan retention)
+    {
+        var (unwritten, refusal) = await CheckAsync(call, retention);
+        if (refusal is not null) return new CommandReply.Refused(refusal);
+        if (unwritten is not { } claim) return reply;
+        return await cell.ExecuteAsync(
+            (image, now) => EntityMachine.WriteReceipt(image, reply, retention, now) with { Bars = [claim], CommitsAlone = true });
+    }
+
+    private static Refusal Refuse(CommandCall call, int count) => new(
+        ActorsErrorCode.RequestIdReused,
+        $"The key '{call.BatchKey}' was used for a batch with {count} items for this entity, and this one has {call.BatchCount}. "
+        + "Nothing was changed. Send the same batch again, or its unfinished items with the 'idempotencyKey' of their outcomes.");
 }

@@ -182,8 +182,9 @@ internal sealed partial class EntityGrain(
             },
             CommandIdentities.Of(call, registry.Find(TypeName), RetentionOf(call)));
 
-        // The batch reports the ids of this item and the later ones, so its key must be bound although the item has no receipt.
-        if (!writes && claim is { } unwritten && reply is CommandReply.Refused) await _batches!.WriteAsync(unwritten, reply);
+        // The batch reports the ids of this item and the later ones, so its key must be bound also if the item has written nothing.
+        var mayLackClaim = claim is not null && reply is not CommandReply.Done { Replayed: false };
+        if (mayLackClaim) return await _batches!.EnsureAsync(call, reply, RetentionOf(call));
 
         // A command that changes nothing is a linearizable read. With a request id the cell has already asked the store for the receipt.
         if (!writes && call.RequestId is null) await Cell.ConfirmAsync();

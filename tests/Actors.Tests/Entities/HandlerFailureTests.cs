@@ -139,6 +139,34 @@ public sealed class HandlerFailureTests(TillHost node) : IClassFixture<TillHost>
         Assert.All(reordered, outcome => Assert.Equal(("request-id-reused", null), (CodeOf(outcome), outcome!["idempotencyKey"])));
     }
 
+    // 0.3.0 derived the same ids, and stored no claim.
+    [Fact]
+    public async Task A_batch_that_0_3_0_began_executes_nothing_twice_without_its_failed_item()
+    {
+        await RingAsync("old", 100, "import-8#1/3");
+        await RingAsync("old", 1, "between");
+
+        var shortened = await SendBatchAsync("old", """{"cents":100}""", """{"cents":5}""");
+        Assert.Equal(103, await RingAsync("old", 2, "after"));
+        Assert.Equal(["request-id-reused", "request-id-reused"], shortened.Select(CodeOf));
+    }
+
+    [Theory]
+    [InlineData("import-8#1/2")]
+    [InlineData("between")]
+    public async Task A_batch_that_0_3_0_executed_is_replayed_and_then_has_its_key(string otherRequestId)
+    {
+        var id = $"{Guid.NewGuid()}";
+        await RingAsync(id, 100, "import-8#1/1");
+        await RingAsync(id, 1, otherRequestId);
+
+        var repeats = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => SendBatchAsync(id, """{"cents":100}""")));
+        Assert.All(repeats, same => Assert.True((bool?)same[0]!["replayed"], same.ToJsonString()));
+
+        await SendBatchAsync(id, """{"cents":100}""", """{"cents":5}""", """{"cents":6}""");
+        Assert.Equal(103, await RingAsync(id, 2, "after"));
+    }
+
     [Fact]
     public async Task A_batch_has_its_key_also_if_its_first_item_has_failed()
     {
