@@ -76,8 +76,14 @@ internal sealed class JsonShape
     /// <summary>Whether a text can need changes although the strict serializer reads it.</summary>
     internal bool NeedsWalk => _needsWalk.Value;
 
+    /// <summary>Whether a value can contain a secret. A converter can hide one.</summary>
+    internal bool MayHaveSecrets
+        => Reachable().Any(shape => shape.IsOpaque || shape.Members.Any(member => member.IsSecret || member.HasConverter));
+
     /// <summary>Whether the last text differed from the type. It only saves the next reader an exception.</summary>
     internal bool DifferedLast { get; set; }
+
+    private bool IsOpaque => !Type.IsEnum && Type.IsDefined(typeof(JsonConverterAttribute), inherit: false);
 
     private bool Declares
         => Upgrade is not null || !Removed.IsEmpty || Values?.HasFormerNames is true || Members.Any(member => !member.FormerNames.IsEmpty);

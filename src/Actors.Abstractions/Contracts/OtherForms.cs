@@ -129,8 +129,7 @@ internal sealed class OtherForms
     private JsonNode? Rewrite(JsonNode? node, JsonShape? shape, Dictionary<(JsonShape, string), string?> form) => (node, shape) switch
     {
         (JsonObject members, { Kind: JsonTypeInfoKind.Object }) => RewriteObject(members, shape, form),
-        (JsonObject entries, { Kind: JsonTypeInfoKind.Dictionary })
-            => new JsonObject(entries.Select(entry => KeyValuePair.Create(entry.Key, Rewrite(entry.Value, shape.Item, form)))),
+        (JsonObject entries, { Kind: JsonTypeInfoKind.Dictionary }) => RewriteDictionary(entries, shape, form),
         (JsonArray items, { Kind: JsonTypeInfoKind.Enumerable })
             => new JsonArray([.. items.Select(item => Rewrite(item, shape.Item, form))]),
         (JsonValue value, { Values.HasFormerNames: true }) => RewriteEnum(value.ToString(), shape, form),
@@ -151,12 +150,23 @@ internal sealed class OtherForms
         return written;
     }
 
-    private JsonValue? RewriteEnum(string value, JsonShape shape, Dictionary<(JsonShape, string), string?> form)
+    private JsonObject RewriteDictionary(JsonObject entries, JsonShape shape, Dictionary<(JsonShape, string), string?> form)
+    {
+        return new JsonObject(entries.Select(entry => KeyValuePair.Create(KeyOf(entry.Key), Rewrite(entry.Value, shape.Item, form))));
+
+        string KeyOf(string key) => shape.Key.Values is { HasFormerNames: true } ? RewriteEnum(key, shape.Key, form) : key;
+    }
+
+    // A value of flags has several names.
+    private string RewriteEnum(string value, JsonShape shape, Dictionary<(JsonShape, string), string?> form)
+        => string.Join(", ", value.Split(", ").Select(name => RewriteEnumName(name, shape, form)));
+
+    private string? RewriteEnumName(string value, JsonShape shape, Dictionary<(JsonShape, string), string?> form)
     {
         var former = shape.Values!.FormerNames.Where(pair => pair.Current == value)
             .Select(pair => WireNames.Policy.ConvertName(pair.Former));
         _spellings.TryAdd((shape, value), [value, .. former]);
-        return JsonValue.Create(form.GetValueOrDefault((shape, value), value));
+        return form.GetValueOrDefault((shape, value), value);
     }
 
     private List<string?> SpellingsOf(MemberShape member)

@@ -29,10 +29,9 @@ internal sealed class EntityType(string name, Type entity, Type state, EntityLif
         => _commands.GetValueOrDefault(command) ?? _commands.Values.FirstOrDefault(known => known.LegacyName == command)
             ?? _commands.Values.FirstOrDefault(known => known.Names.Contains(command));
 
-    /// <summary>Whether a command's handler can get a secret. A member's converter can hide one.</summary>
-    internal bool HasSecrets(string command) => new[] { state, FindCommand(command)?.CommandType ?? state }
-        .SelectMany(type => JsonShape.Of(type).Reachable())
-        .Any(shape => shape.Members.Any(member => member.IsSecret || member.HasConverter));
+    /// <summary>Whether a command's handler can get a secret.</summary>
+    internal bool HasSecrets(string command)
+        => JsonShape.Of(state).MayHaveSecrets || (FindCommand(command) is { } found && JsonShape.Of(found.CommandType).MayHaveSecrets);
 
     /// <summary>Reads a command. Returns null and a refusal if the command is unknown or invalid.</summary>
     /// <param name="command">The command's name.</param>

@@ -20,7 +20,7 @@ public sealed class OddCommandHost : SharedHost
     [Entity("purse")]
     internal sealed class Purse : Entity<PurseState>, IHandle<Split, long>, IHandle<Tip, long>, IHandle<Label, long>, IHandle<Legacy, long>,
         IHandle<Cap, long>, IHandle<Loose, long>, IHandle<Pay, long>, IHandle<Shut, long>, IHandle<Buy, long>,
-        IHandle<Enrol, long>
+        IHandle<Enrol, long>, IHandle<Sort, long>, IHandle<Show, long>
     {
         public HandlerResult<long> Handle(Split command) => Add(command.Each);
 
@@ -41,6 +41,10 @@ public sealed class OddCommandHost : SharedHost
         public HandlerResult<long> Handle(Buy command) => Add(command.Lines.Sum(line => line.Count));
 
         public HandlerResult<long> Handle(Enrol command) => Add(command.Logins.Count);
+
+        public HandlerResult<long> Handle(Sort command) => Add(5);
+
+        public HandlerResult<long> Handle(Show command) => Add(0);
 
         private HandlerResult<long> Add(long cents)
         {
@@ -122,6 +126,31 @@ public sealed class OddCommandHost : SharedHost
         public Guid Nonce { get; } = Guid.NewGuid();
     }
 
+    internal sealed record Show(Badge Badge) : ICommand<Purse, long>;
+
+    [JsonConverter(typeof(BadgeConverter))]
+    internal sealed record Badge(Login Login);
+
+    internal sealed record Sort(Dictionary<Coins, int>? Counts, Coins Kinds = Coins.Gold) : ICommand<Purse, long>;
+
+    [Flags]
+    internal enum Coins
+    {
+        Gold = 1,
+
+        [WasNamed("OldPenny")]
+        Copper = 2,
+    }
+
+    private sealed class BadgeConverter : JsonConverter<Badge>
+    {
+        public override Badge Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+            => new(JsonSerializer.Deserialize<Login>(ref reader, options)!);
+
+        public override void Write(Utf8JsonWriter writer, Badge value, JsonSerializerOptions options)
+            => JsonSerializer.Serialize(writer, value.Login, options);
+    }
+
     private sealed class Delegating<T> : JsonConverter<T>
     {
         public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
@@ -170,6 +199,7 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
     [InlineData("tip", """{"cents":5}""", """{"cents":5,"bonus":50}""")]
     [InlineData("tip", """{"cents":5}""", """{"cents":5,"cents":6}""")]
     [InlineData("tip", """{"cents":5}""", """{"cents":"\ud800"}""")]
+    [InlineData("sort", "{}", """{"counts":{"copper":1,"old-penny":2}}""")]
     [InlineData("cap", "{}", """{"limit":null}""")]
     [InlineData("split", """{"cents":10,"parts":2}""", """{"cents":10,"parts":0}""")]
     public async Task Another_request_with_the_same_id_is_refused_and_leaves_nothing(string command, string first, string second)
@@ -253,6 +283,16 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
         Assert.True((await SendAsync("twice", "buy", """{"lines":[{"sku":1},{"sku":1}]}""", "once")).Replayed);
     }
 
+    [Theory]
+    [InlineData("""{"counts":{"gold":1,"old-penny":2}}""", """{"counts":{"gold":1,"copper":2}}""")]
+    [InlineData("""{"kinds":"gold, old-penny"}""", """{"kinds":"gold, copper"}""")]
+    public async Task A_renamed_enum_value_is_recognized_as_a_key_and_among_flags(string former, string current)
+    {
+        var id = $"{Guid.NewGuid()}";
+        await SendAsync(id, "sort", former, "once");
+        Assert.True((await SendAsync(id, "sort", current, "once")).Replayed);
+    }
+
     [Fact]
     public async Task A_schedule_runs_every_body_that_a_caller_could_send()
     {
@@ -304,7 +344,7 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
     public void A_handler_can_get_a_secret_from_behind_a_converter()
     {
         var purse = node.Host.Services.GetRequiredService<EntityRegistry>().Find("purse")!;
-        Assert.Equal((true, false), (purse.HasSecrets("enrol"), purse.HasSecrets("tip")));
+        Assert.Equal((true, true, false), (purse.HasSecrets("enrol"), purse.HasSecrets("show"), purse.HasSecrets("tip")));
     }
 
     private Task ScheduleAsync(string command, string body)
