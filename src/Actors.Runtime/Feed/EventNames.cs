@@ -46,7 +46,7 @@ internal sealed class EventNames(IRecordStore store, IRenamedEvents declared, Ti
     internal Task DeclareSelectedAsync(IReadOnlyCollection<string> types)
     {
         var known = Known;
-        return known.All.Any(IsNeeded) ? WriteAsync([.. known.All]) : Task.CompletedTask;
+        return known.All.Any(IsNeeded) && !AreDurable(known.All) ? WriteAsync([.. known.All]) : Task.CompletedTask;
 
         bool IsNeeded(EventRename rename)
         {
@@ -63,7 +63,7 @@ internal sealed class EventNames(IRecordStore store, IRenamedEvents declared, Ti
     }
 
     // A restore can have lost the record.
-    private bool AreDurable(ImmutableArray<EventRename> renames)
+    private bool AreDurable(IEnumerable<EventRename> renames)
         => _durable is var (epoch, stored) && epoch == store.EpochOf(Key) && stored.IsSupersetOf(renames);
 
     private async Task WriteAsync(ImmutableArray<EventRename> renames)

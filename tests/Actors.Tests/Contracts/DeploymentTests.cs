@@ -58,6 +58,22 @@ public sealed class DeploymentTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_subscriber_that_needs_a_purged_reply_learns_the_remedy_and_has_no_second_effect()
+    {
+        await Client.Entities.ExecuteAsync("counter", "visits", "add", """{"amount":1}""", cancellationToken: Cancel);
+        await _host.SettleAsync(cancellationToken: Cancel);
+        await Client.Entities.Get<FirstBuild.Account>(_id).PurgeAsync(cancellationToken: Cancel);
+
+        await DeployAsync(Build.Second);
+        await Client.Subscriptions.ActAsync("reward", new() { Verb = SubscriptionVerb.Seek, To = "" }, Cancel);
+        await _host.SettleAsync(cancellationToken: Cancel);
+
+        var failed = Assert.Single((await Client.Subscriptions.DescribeAsync("reward", Cancel))!.Failed);
+        Assert.Contains("Use SendWithoutReplyAsync, or skip the event", failed.Error, StringComparison.Ordinal);
+        Assert.Null(await Client.Entities.DescribeAsync("account", _id, Cancel));
+    }
+
+    [Fact]
     public async Task An_event_is_selected_by_each_of_its_names_also_on_a_silo_that_knows_only_one()
     {
         await _build.DepositAsync(Client, _id, "before", new());
@@ -83,13 +99,16 @@ public sealed class DeploymentTests : IAsyncLifetime
         Assert.Equal(["paid"], await ReadTypesAsync("paid"));
     }
 
-    [Fact]
-    public async Task A_subscription_to_a_new_name_keeps_its_events_in_a_rollback_before_the_first_new_one()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_reader_of_a_new_name_keeps_its_events_in_a_rollback_before_the_first_new_one(bool isSubscription)
     {
         await _build.DepositAsync(Client, _id, "before", new());
         await DeployAsync(Build.Second);
         var events = new EventSelection("entity/account", ["payment-made"]);
-        await Client.Subscriptions.OpenAsync("new-name", new OpenSubscription(events, From: ""), Cancel);
+        if (isSubscription) await Client.Subscriptions.OpenAsync("new-name", new OpenSubscription(events, From: ""), Cancel);
+        else await ReadTypesAsync("payment-made");
 
         await DeployAsync(Build.First);
         Assert.Equal(["payment-made"], await ReadTypesAsync("payment-made"));
