@@ -33,11 +33,11 @@ internal sealed class SubscriptionGrain(
         var selected = new SubscriptionConfiguration { Events = command.Events, Filters = command.Filters };
         await names.DeclareSelectedAsync([.. (selected.Filters ?? [selected.Events]).SelectMany(filter => filter.Types)]);
         var warning = await selections.FindWarningAsync(selected, cancellationToken);
-        if (start.GapUntil is { } keptSince) warning ??= SubscriptionStarts.ExplainGap(keptSince);
 
         var marked = command with { To = destinations.MarkSecrets(command.To) };
         var salt = command.To is null ? null : destinations.NewKeySalt();
-        var reply = await Cell.ExecuteAsync((image, now) => SubscriptionMachine.Open(image, marked, start.Cursor, now, Describe, salt));
+        var reply = await Cell.ExecuteAsync(
+            (image, now) => SubscriptionMachine.Open(image, marked, start.Cursor, now, Describe, salt, start.GapUntil));
 
         // That nothing had to change is known from memory alone.
         if (reply is SubscriptionReply.Done { Created: false }) await Cell.ConfirmAsync();

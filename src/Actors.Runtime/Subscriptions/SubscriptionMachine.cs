@@ -13,19 +13,21 @@ internal static class SubscriptionMachine
     /// <param name="now">The current time.</param>
     /// <param name="describe">Describes the new state.</param>
     /// <param name="keySalt">The salt of a new subscription's signing key.</param>
+    /// <param name="gapUntil">The time of the oldest event, if a new subscription asks for earlier ones that were deleted.</param>
     internal static Decision<SubscriptionState, SubscriptionReply> Open(
         RecordImage<SubscriptionState> image,
         OpenSubscription command,
         string start,
         Moment now,
         Func<SubscriptionState, SubscriptionDescription> describe,
-        string? keySalt = null)
+        string? keySalt = null,
+        DateTimeOffset? gapUntil = null)
     {
         if (SubscriptionRules.Validate(command) is { } invalid) return Refuse(invalid);
         if (image.State is not { } state)
         {
             if (command.IfVersion is { } missing) return Refuse(OtherVersion(missing, 0));
-            var created = New(command, start, image, now) with { KeySalt = keySalt };
+            var created = New(command, start, image, now) with { KeySalt = keySalt, GapUntil = gapUntil };
             return Decide.Write<SubscriptionState, SubscriptionReply>(created, new SubscriptionReply.Done(describe(created), Created: true), EventOf(SubscriptionEvents.Created));
         }
 

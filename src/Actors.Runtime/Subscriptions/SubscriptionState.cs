@@ -33,7 +33,7 @@ internal sealed record SubscriptionState
     /// <summary>The request id of the last action that release 0.2.0 has carried out. Later actions have receipts.</summary>
     public string? LastAction { get; init; }
 
-    /// <summary>The time of the oldest event at the last seek, if that has asked for earlier ones that were deleted.</summary>
+    /// <summary>The time of the oldest event at the start or the last seek, if that has asked for deleted ones.</summary>
     public DateTimeOffset? GapUntil { get; init; }
 
     public required ImmutableArray<LaneState> Lanes { get; init; }

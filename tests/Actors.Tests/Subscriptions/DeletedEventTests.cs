@@ -97,7 +97,7 @@ public sealed class DeletedEventTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_seek_to_deleted_events_is_refused_or_shows_the_gap()
+    public async Task A_seek_or_a_start_at_deleted_events_is_refused_or_shows_the_gap()
     {
         var beginning = $"{DateTimeOffset.UtcNow.AddDays(-10):O}";
         Assert.Null((await SeekAsync(beginning)).Body!["warning"]);
@@ -112,6 +112,10 @@ public sealed class DeletedEventTests : IAsyncLifetime
         var (_, subscription) = await HttpNode.SendAsync(_host, HttpMethod.Get, "/v1/subscriptions/record", json: null);
         Assert.Contains("are deleted", $"{subscription!["warning"]}", StringComparison.Ordinal);
         Assert.Null((await SeekAsync($"{subscription["eventsKeptSince"]}")).Body!["warning"]);
+
+        // The reply to the request that creates it can be lost.
+        await _host.Client.Subscriptions.OpenAsync("new", new OpenSubscription(new("entity/counter", []), From: beginning), Cancel);
+        Assert.Contains("are deleted", (await _host.Client.Subscriptions.DescribeAsync("new", Cancel))!.Warning, StringComparison.Ordinal);
     }
 
     private Task<CounterValue> AddAsync() => _host.Client.Entities.Get<Counter>("visits").ExecuteAsync(new Counter.Add(1), null, Cancel);
