@@ -12,17 +12,18 @@ internal static class SecretMarks
     {
         try
         {
-            var options = new JsonDocumentOptions { AllowDuplicateProperties = false, MaxDepth = ActorsJson.DepthMax };
-            var tree = JsonNode.Parse(StoredJson.Modernize(json, type), documentOptions: options);
+            var tree = Parse(StoredJson.Modernize(json, type));
             var shape = JsonShape.Of(type);
 
             // Only writing finds the secrets behind a converter, and gives the text that earlier releases stored.
-            if (!HasUnwrittenMember(tree, shape) && TryWrite(json, type) is { } written)
+            var written = TryWrite(json, type);
+            if (written is not null && !HasUnwrittenMember(tree, shape) && ReadsBack(written, json, type))
             {
                 return written.Contains(SecretJson.Member, StringComparison.Ordinal) ? written : json;
             }
 
-            return Mark(tree, shape) > 0 ? tree!.ToJsonString(ActorsJson.Stored) : json;
+            var marks = Mark(tree, shape) + (written is null ? 0 : CopyMarks(Parse(written), tree));
+            return marks > 0 ? tree!.ToJsonString(ActorsJson.Stored) : json;
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or ArgumentException)
         {
@@ -31,26 +32,48 @@ internal static class SecretMarks
         }
     }
 
-    /// <summary>Returns null if the value cannot be written, or would be read as another one.</summary>
+    private static JsonNode? Parse(string json)
+        => JsonNode.Parse(json, documentOptions: new() { AllowDuplicateProperties = false, MaxDepth = ActorsJson.DepthMax });
+
     private static string? TryWrite(string json, Type type)
     {
         try
         {
-            // A member that is left out when it is 0 or null can have another default.
-            var written = Write(json);
-            if (Write(written) == written) return written;
-
-            // If a computed member varies, such as the time, the difference shows no loss.
-            return Write(json) == written ? null : written;
+            return JsonSerializer.Serialize(SecretJson.Read(json, type, ActorsJson.Stored), type, ActorsJson.Stored);
         }
         catch (Exception)
         {
             // The type's constructor and properties can throw anything. The declarations still tell its secrets.
             return null;
         }
-
-        string Write(string text) => JsonSerializer.Serialize(SecretJson.Read(text, type, ActorsJson.Stored), type, ActorsJson.Stored);
     }
+
+    /// <summary>Whether the written text is read as the same value. A member that is left out as 0 can have another default.</summary>
+    private static bool ReadsBack(string written, string sent, Type type)
+    {
+        if (TryWrite(written, type) is not { } again) return false;
+        if (again == written) return true;
+
+        // If a computed member varies, such as the time, only a member that has appeared shows a loss.
+        var varies = TryWrite(sent, type) != written;
+        return varies && MembersOf(Parse(again)).Count() == MembersOf(Parse(written)).Count();
+    }
+
+    /// <summary>Marks the members that are marked in the written text, and returns the number of new marks.</summary>
+    private static int CopyMarks(JsonNode? written, JsonNode? sent)
+    {
+        var secrets = MembersOf(written).Where(member => IsMark(member.Owner[member.Name])).Select(member => member.Path).ToHashSet();
+        return MembersOf(sent).Where(member => secrets.Contains(member.Path)).ToList().Sum(member => Mark(member.Owner, member.Name));
+    }
+
+    // The items of a list share one path, because a set changes their order.
+    private static IEnumerable<(string Path, JsonObject Owner, string Name)> MembersOf(JsonNode? node, string path = "") => node switch
+    {
+        JsonObject members => members.SelectMany(
+            member => MembersOf(member.Value, $"{path}\0{member.Key}").Append(($"{path}\0{member.Key}", members, member.Key))),
+        JsonArray items => items.SelectMany(item => MembersOf(item, path)),
+        _ => [],
+    };
 
     private static bool HasUnwrittenMember(JsonNode? node, JsonShape shape) => (node, shape.Kind) switch
     {
@@ -78,14 +101,14 @@ internal static class SecretMarks
     };
 
     private static int Mark(JsonObject members, MemberShape member)
-    {
-        if (members[member.Name] is not { } value) return 0;
-        if (!member.IsSecret) return Mark(value, member.Shape);
-        if (value is JsonObject marked && IsMark(marked)) return 0;
+        => member.IsSecret ? Mark(members, member.Name) : Mark(members[member.Name], member.Shape);
 
-        members[member.Name] = new JsonObject { [SecretJson.Member] = value.DeepClone() };
+    private static int Mark(JsonObject members, string name)
+    {
+        if (members[name] is not { } value || IsMark(value)) return 0;
+        members[name] = new JsonObject { [SecretJson.Member] = value.DeepClone() };
         return 1;
     }
 
-    private static bool IsMark(JsonObject value) => value.Count == 1 && value.ContainsKey(SecretJson.Member);
+    private static bool IsMark(JsonNode? value) => value is JsonObject { Count: 1 } members && members.ContainsKey(SecretJson.Member);
 }

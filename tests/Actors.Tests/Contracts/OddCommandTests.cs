@@ -117,6 +117,11 @@ public sealed class OddCommandHost : SharedHost
 
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? Note { get; init; }
+
+        public Tip? Tip { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public int Fee { get; init; } = 5;
     }
 
     internal sealed record Login([Secret] string Password);
@@ -124,6 +129,9 @@ public sealed class OddCommandHost : SharedHost
     internal sealed record Stamp([property: JsonConverter(typeof(Delegating<Login>))] Login Login)
     {
         public Guid Nonce { get; } = Guid.NewGuid();
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public int Fee { get; init; } = 5;
     }
 
     internal sealed record Show(Badge Badge) : ICommand<Purse, long>;
@@ -261,7 +269,7 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
         var marked = node.Host.Services.GetRequiredService<ICommandTargets>()
             .MarkSecrets("purse", "enrol", """{"tags":["a","a"],"logins":[{"password":"1234"}],"note":null}""");
 
-        Assert.Equal("""{"tags":["a"],"logins":[{"password":"***"}]}""", SecretJson.Hide(marked));
+        Assert.Equal("""{"tags":["a"],"logins":[{"password":"***"}],"tip":null,"fee":5}""", SecretJson.Hide(marked));
     }
 
     [Fact]
@@ -338,6 +346,19 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
     {
         var marked = SecretMarks.Add("""{"login":{"password":"sesame"}}""", typeof(OddCommandHost.Stamp));
         Assert.DoesNotContain("sesame", SecretJson.Hide(marked), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(typeof(OddCommandHost.Stamp), """{"login":{"password":"1234"},"fee":0}""")]
+    [InlineData(typeof(OddCommandHost.Enrol), """{"logins":[{"password":"1234"}],"fee":0}""")]
+    [InlineData(typeof(OddCommandHost.Enrol), """{"logins":[{"password":"1234"}],"tip":{"cents":1,"extra":2}}""")]
+    public void A_secret_behind_a_converter_is_marked_also_if_writing_would_lose_a_member(Type type, string body)
+    {
+        var marked = SecretMarks.Add(body, type);
+
+        Assert.Equal(body, SecretJson.Reveal(marked));
+        Assert.Equal(body.Replace("1234", "***", StringComparison.Ordinal), SecretJson.Hide(marked));
+        Assert.Equal(marked, SecretMarks.Add(marked, type));
     }
 
     [Fact]
