@@ -21,6 +21,7 @@ internal static class EntityServices
         services.AddHostedService<IndexService>();
         services.TryAddSingleton(CreateRecordType);
         services.TryAddSingleton<EventNames>();
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, EventNamesStartup>();
         services.TryAddSingleton<EntityRegistry>();
         services.TryAddSingleton<ICommandTargets>(provider => provider.GetRequiredService<EntityRegistry>());
         services.TryAddSingleton<IRenamedEvents>(provider => provider.GetRequiredService<EntityRegistry>());

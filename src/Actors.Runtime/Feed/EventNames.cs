@@ -41,19 +41,9 @@ internal sealed class EventNames(IRecordStore store, IRenamedEvents declared, Ti
         return AreDurable(renames) ? Task.CompletedTask : WriteAsync(renames);
     }
 
-    /// <summary>Stores the known renames if an earlier build could need them for these types. Call it before they are selected.</summary>
+    /// <summary>Stores the renames that this silo knows, if there are any.</summary>
     /// <exception cref="RecordFaultException">They may not be stored.</exception>
-    internal Task DeclareSelectedAsync(IReadOnlyCollection<string> types)
-    {
-        var known = Known;
-        return known.All.Any(IsNeeded) && !AreDurable(known.All) ? WriteAsync([.. known.All]) : Task.CompletedTask;
-
-        bool IsNeeded(EventRename rename)
-        {
-            var mayHaveEarlierName = known.OtherNamesOf(rename.Kind, rename.Former)!.Count > 1;
-            return types.Contains(rename.Type) || (mayHaveEarlierName && types.Contains(rename.Former));
-        }
-    }
+    internal Task DeclareKnownAsync() => Known.All.IsEmpty ? Task.CompletedTask : WriteAsync([.. Known.All]);
 
     /// <summary>Returns all renames that were stored before this call. Callers share the next read of the store.</summary>
     /// <exception cref="RecordFaultException">The store could not be read.</exception>
@@ -63,7 +53,7 @@ internal sealed class EventNames(IRecordStore store, IRenamedEvents declared, Ti
     }
 
     // A restore can have lost the record.
-    private bool AreDurable(IEnumerable<EventRename> renames)
+    private bool AreDurable(ImmutableArray<EventRename> renames)
         => _durable is var (epoch, stored) && epoch == store.EpochOf(Key) && stored.IsSupersetOf(renames);
 
     private async Task WriteAsync(ImmutableArray<EventRename> renames)

@@ -22,7 +22,6 @@ internal sealed class FeedGrain(IRecordStore store, TimeProvider time, SiloEndin
 
         if (!DependsOnNames(request)) return await ReadAsync(request, cursor, cancellationToken);
 
-        await names.DeclareSelectedAsync(request.Types).WaitAsync(cancellationToken);
         var renames = names.Known;
         var wait = request.Wait;
         while (true)

@@ -16,7 +16,6 @@ internal sealed class SubscriptionGrain(
     RecordType<SubscriptionState> type,
     DestinationCheck destinations,
     SelectionCheck selections,
-    EventNames names,
     SubscriptionStarts starts)
     : RecordGrain<SubscriptionState>(store, time, type), ISubscriptionGrain, IRereadingGrain, IPassingGrain, IVersionedGrain
 {
@@ -31,7 +30,6 @@ internal sealed class SubscriptionGrain(
         if (start.Refusal is { } refusal) return new SubscriptionReply.Refused(refusal);
 
         var selected = new SubscriptionConfiguration { Events = command.Events, Filters = command.Filters };
-        await names.DeclareSelectedAsync([.. (selected.Filters ?? [selected.Events]).SelectMany(filter => filter.Types)]);
         var warning = await selections.FindWarningAsync(selected, cancellationToken);
 
         var marked = command with { To = destinations.MarkSecrets(command.To) };

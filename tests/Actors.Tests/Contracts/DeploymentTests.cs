@@ -99,17 +99,11 @@ public sealed class DeploymentTests : IAsyncLifetime
         Assert.Equal(["paid"], await ReadTypesAsync("paid"));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_reader_of_a_new_name_keeps_its_events_in_a_rollback_before_the_first_new_one(bool isSubscription)
+    [Fact]
+    public async Task An_earlier_build_knows_a_new_name_once_the_later_one_has_started()
     {
         await _build.DepositAsync(Client, _id, "before", new());
         await DeployAsync(Build.Second);
-        var events = new EventSelection("entity/account", ["payment-made"]);
-        if (isSubscription) await Client.Subscriptions.OpenAsync("new-name", new OpenSubscription(events, From: ""), Cancel);
-        else await ReadTypesAsync("payment-made");
-
         await DeployAsync(Build.First);
         Assert.Equal(["payment-made"], await ReadTypesAsync("payment-made"));
     }
