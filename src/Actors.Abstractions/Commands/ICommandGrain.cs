@@ -96,14 +96,6 @@ public sealed record CommandCall
     [Id(11)]
     public ImmutableArray<string> FormerRequestIds { get => field.IsDefault ? [] : field; init; } = [];
 
-    /// <summary>The key of the batch from which the request id was derived; null if there is none.</summary>
-    [Id(12)]
-    internal string? BatchKey { get; init; }
-
-    /// <summary>How many items that batch has for this target.</summary>
-    [Id(13)]
-    internal int BatchCount { get; init; }
-
     /// <summary>
     /// Whether the caller knows <see cref="ActorsErrorCode.HandlerFailed"/>. Those of earlier releases would take it for a final refusal,
     /// so they get the handler's exception.
@@ -116,6 +108,10 @@ public sealed record CommandCall
     /// </summary>
     [Id(15)]
     internal bool IsStored { get; init; }
+
+    /// <summary>The batch from whose key the request id was derived; null if there is none.</summary>
+    [Id(16)]
+    internal BatchLayout? Batch { get; init; }
 
     /// <summary>Whether the caller retries the request under the same id after this refusal.</summary>
     public bool Retries(Refusal refusal)

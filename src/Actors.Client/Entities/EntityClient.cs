@@ -69,8 +69,7 @@ public sealed class EntityClient
             Fence = options.Fence,
             KnowsHandlerFailures = true,
             KeepsReply = options.KeepsReply,
-            BatchKey = options.BatchKey,
-            BatchCount = options.BatchCount,
+            Batch = options.Batch,
         };
         var reply = await _calls.InvokeAsync(
             attempt => Grain(type, id).ExecuteAsync(call, attempt), repeatable: call.RequestId is not null, cancellationToken).ConfigureAwait(false);

@@ -32,9 +32,6 @@ public sealed record ExecuteOptions
     /// <inheritdoc cref="CommandCall.KeepsReply"/>
     internal bool KeepsReply { get; init; }
 
-    /// <inheritdoc cref="CommandCall.BatchKey"/>
-    internal string? BatchKey { get; init; }
-
-    /// <inheritdoc cref="CommandCall.BatchCount"/>
-    internal int BatchCount { get; init; }
+    /// <inheritdoc cref="CommandCall.Batch"/>
+    internal BatchLayout? Batch { get; init; }
 }

@@ -6,8 +6,8 @@ using Actors.Upgrades;
 namespace Actors.Entities;
 
 /// <summary>
-/// Binds the key of a batch to the number of its items for one entity. Their request ids are derived from both, so the same key with an
-/// item more or less would execute all of them again.
+/// Binds the key of a batch to its layout for one entity. Request ids are derived from both, so the same key with an item more or less
+/// would execute all of them again.
 /// </summary>
 internal sealed class BatchClaims(RecordCell<EntityState> cell)
 {
@@ -15,29 +15,22 @@ internal sealed class BatchClaims(RecordCell<EntityState> cell)
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(10);
 
     /// <summary>The last claim that was found in the store. It saves the further items of its batch a read.</summary>
-    private (string Key, int Count, TimeSpan At)? _found;
+    private (string Key, BatchLayout Layout, TimeSpan At)? _found;
 
-    /// <summary>
-    /// Returns the receipt to write with the command, or why the command is refused. With neither, the key is claimed already.
-    /// </summary>
+    /// <summary>Returns the receipt to write with the command, or why the command is refused, or neither.</summary>
     internal async ValueTask<(NewReceipt? Claim, Refusal? Refusal)> CheckAsync(CommandCall call, TimeSpan retention)
     {
-        if (call.BatchKey is not { } key) return default;
-        var isRemembered = _found is { } found && (found.Key, found.Count) == (key, call.BatchCount)
-            && cell.Now.Elapsed - found.At < Memory;
-        if (isRemembered) return default;
+        if (BatchItemId.Parse(call.RequestId) is not { } item) return default;
+        if (await FindAsync(item.Key) is { } claimed) return (null, await CompareAsync(item, call.Batch ?? new(item.Count), claimed));
 
-        // No caller's id has a line break. An array gets no mark, so a purge leaves it.
-        var id = $"batch\n{key}";
-        if (await cell.FindReceiptAsync(id) is not { } receipt)
-        {
-            if (await LegacyBatches.HadOneMoreAsync(cell, call)) return (null, Refuse(call, call.BatchCount + 1));
-            return (new NewReceipt(id, RequestIdentity.AnyBody, StateJson.Write(new[] { call.BatchCount }), retention), null);
-        }
+        // A caller's own id can have this form by chance, so it claims nothing.
+        if (call.Batch is not { } layout) return default;
+        var earlier = await LegacyBatches.FindAsync(cell, item);
+        if (earlier is not null && await CompareAsync(item, layout, earlier) is { } refusal) return (null, refusal);
 
-        var count = StateJson.Read<int[]>(receipt.Reply)[0];
-        _found = (key, count, cell.Now.Elapsed);
-        return count == call.BatchCount ? default : (null, Refuse(call, count));
+        // An array gets no mark, so a purge leaves it.
+        var numbers = StateJson.Write(new[] { layout.Count, layout.Gaps, layout.GapsHash });
+        return (new NewReceipt(IdOf(item.Key), RequestIdentity.AnyBody, numbers, retention), null);
     }
 
     /// <summary>Writes the claim, unless its command has. Returns the command's reply, or a refusal if another batch was faster.</summary>
@@ -50,8 +43,28 @@ internal sealed class BatchClaims(RecordCell<EntityState> cell)
             (image, now) => EntityMachine.WriteReceipt(image, reply, retention, now) with { Bars = [claim], CommitsAlone = true });
     }
 
-    private static Refusal Refuse(CommandCall call, int count) => new(
-        ActorsErrorCode.RequestIdReused,
-        $"The key '{call.BatchKey}' was used for a batch with {count} items for this entity, and this one has {call.BatchCount}. "
-        + "Nothing was changed. Send the same batch again, or its unfinished items with the 'idempotencyKey' of their outcomes.");
+    // No caller's id has a line break.
+    private static string IdOf(string key) => $"batch\n{key}";
+
+    private async ValueTask<BatchLayout?> FindAsync(string key)
+    {
+        if (_found is { } found && found.Key == key && cell.Now.Elapsed - found.At < Memory) return found.Layout;
+        if (await cell.FindReceiptAsync(IdOf(key)) is not { } receipt) return null;
+
+        var numbers = StateJson.Read<int[]>(receipt.Reply);
+        var layout = new BatchLayout(numbers[0], numbers.ElementAtOrDefault(1), numbers.ElementAtOrDefault(2));
+        _found = (key, layout, cell.Now.Elapsed);
+        return layout;
+    }
+
+    /// <summary>Refuses an item of a changed batch, unless its own receipt can answer it.</summary>
+    private async ValueTask<Refusal?> CompareAsync(BatchItemId item, BatchLayout layout, BatchLayout first)
+    {
+        if (layout.CanRepeat(first) || await cell.FindReceiptAsync(item.ToString()) is not null) return null;
+        var difference = layout.Count == first.Count ? "another order" : $"{layout.Count}";
+        return new Refusal(
+            ActorsErrorCode.RequestIdReused,
+            $"The key '{item.Key}' was used for a batch with {first.Count} items for this entity, and this one has {difference}. "
+            + "Nothing was changed. Send the first batch again, or its unfinished items with the 'idempotencyKey' of their outcomes.");
+    }
 }

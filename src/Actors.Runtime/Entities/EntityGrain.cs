@@ -157,7 +157,7 @@ internal sealed partial class EntityGrain(
     /// <summary>Makes a decision durable, with a receipt of the reply if the call has a request id.</summary>
     private async Task<CommandReply> CommitAsync(CommandCall call, Func<RecordImage<EntityState>, Moment, Decision<EntityState, CommandReply>> decide)
     {
-        var (claim, reused) = call.BatchKey is null
+        var (claim, reused) = BatchItemId.Parse(call.RequestId) is null
             ? default
             : await (_batches ??= new BatchClaims(Cell)).CheckAsync(call, RetentionOf(call));
         if (reused is not null) return new CommandReply.Refused(reused);

@@ -10,11 +10,10 @@ namespace Actors.Upgrades;
 /// </summary>
 internal static class LegacyBatches
 {
-    /// <summary>Whether an item has a receipt under the id that it had in a batch with one item more, and none under its own.</summary>
-    internal static async Task<bool> HadOneMoreAsync(RecordCell<EntityState> cell, CommandCall item)
+    /// <summary>Returns the layout with one item more, if the item has a receipt under the id that it had there.</summary>
+    internal static async Task<BatchLayout?> FindAsync(RecordCell<EntityState> cell, BatchItemId item)
     {
-        var id = item.RequestId!;
-        var earlierId = FormattableString.Invariant($"{id[..id.LastIndexOf('/')]}/{item.BatchCount + 1}");
-        return await cell.FindReceiptAsync(earlierId) is not null && await cell.FindReceiptAsync(id) is null;
+        var earlier = item with { Count = item.Count + 1 };
+        return await cell.FindReceiptAsync(earlier.ToString()) is null ? null : new BatchLayout(earlier.Count);
     }
 }

@@ -168,6 +168,55 @@ public sealed class HandlerFailureTests(TillHost node) : IClassFixture<TillHost>
     }
 
     [Fact]
+    public async Task Both_batches_that_0_3_0_executed_under_one_key_are_replayed()
+    {
+        await RingAsync("both", 100, "import-8#1/2");
+        await RingAsync("both", 5, "import-8#1/1");
+
+        await SendBatchAsync("both", """{"cents":100}""", """{"cents":0}""");
+        Assert.True((bool?)(await SendBatchAsync("both", """{"cents":5}"""))[0]!["replayed"]);
+    }
+
+    [Theory]
+    [InlineData("""{"cents":1},"idempotencyKey":"own" """, 106)]
+    [InlineData("""{"cents":1},"ifVersion":-1""", 105)]
+    [InlineData("""{"cents":1},"fence":{"token":0}""", 105)]
+    public async Task An_item_is_not_executed_again_in_the_place_of_one_without_a_receipt(string other, int sum)
+    {
+        string[] items = [other, """{"cents":100}"""];
+        foreach (var order in new[] { items, [.. Enumerable.Reverse(items)] })
+        {
+            var id = $"{Guid.NewGuid()}";
+            await SendBatchAsync(id, order);
+            await RingAsync(id, 2, "between");
+
+            var reordered = await SendBatchAsync(id, [.. Enumerable.Reverse(order)]);
+            Assert.Equal(sum, await RingAsync(id, 3, "after"));
+            Assert.Contains("request-id-reused", reordered.Select(CodeOf));
+        }
+    }
+
+    [Fact]
+    public async Task An_invalid_item_can_be_corrected_in_its_place()
+    {
+        await SendBatchAsync("corrected", """{"cents":1},"ifVersion":-1""", """{"cents":100}""");
+        await SendBatchAsync("corrected", """{"cents":1}""", """{"cents":100}""");
+        Assert.Equal(103, await RingAsync("corrected", 2, "after"));
+    }
+
+    // A shortened batch that does not reach its entity reports such keys. A front end of 0.3.0 sends them too.
+    [Fact]
+    public async Task The_key_of_a_changed_batchs_item_is_refused_on_its_own_but_similar_keys_of_a_caller_are_not()
+    {
+        await SendBatchAsync("alone", """{"cents":100}""", """{"cents":0}""", """{"cents":5}""");
+        await RingAsync("alone", 1, "mine#1/3");
+        Assert.Equal(103, await RingAsync("alone", 2, "mine#1/2"));
+
+        var refused = await Assert.ThrowsAsync<EntityRefusedException>(() => RingAsync("alone", 100, "import-8#1/2"));
+        Assert.Equal(ActorsErrorCode.RequestIdReused, refused.Code);
+    }
+
+    [Fact]
     public async Task A_batch_has_its_key_also_if_its_first_item_has_failed()
     {
         var first = await SendBatchAsync("failed", """{"cents":0}""", """{"cents":5}""");

@@ -21,7 +21,7 @@ internal sealed class EntityBatches(TimeSpan callTimeout, TimeProvider time)
         var lastOnes = sequences.Select(sequence => sequence[^1]).ToHashSet();
         var batch = new Batch<Executed>(SendAsync, reply => reply.Body.Length, _timeLimit, time)
         {
-            HasDerivedId = index => items[index].Options?.BatchKey is not null,
+            HasDerivedId = index => items[index].Options?.Batch is not null,
         };
         return batch.RunAsync(sequences, cancellationToken);
 

@@ -75,7 +75,7 @@ internal static class BatchEndpoints
                 var problem = guard.Report(error);
 
                 // The id of an item in a changed batch is new, so a repeat with it could be a second effect.
-                var isMisplaced = error.Code == ActorsErrorCode.RequestIdReused && command.Options?.BatchKey is not null;
+                var isMisplaced = error.Code == ActorsErrorCode.RequestIdReused && command.Options?.Batch is not null;
                 return new(
                     problem.Status, Reply: null, Version: null, Replayed: null, problem, isMisplaced ? null : command.Options?.RequestId);
             }
@@ -88,25 +88,40 @@ internal static class BatchEndpoints
 
     private static BatchCommand[] CommandsOf(CommandItemBody[] items, string? batchKey)
     {
-        var counts = items.CountBy(item => (item.Type, item.Id)).ToDictionary();
-        var positions = new Dictionary<(string Type, string Id), int>();
-        return Array.ConvertAll(items, item =>
+        var commands = new BatchCommand[items.Length];
+        foreach (var ofEntity in items.Index().GroupBy(one => (one.Item.Type, one.Item.Id)))
         {
-            var entity = (item.Type, item.Id);
-            positions[entity] = positions.GetValueOrDefault(entity) + 1;
-            var derivedKey = batchKey is null ? null : FormattableString.Invariant($"{batchKey}#{positions[entity]}/{counts[entity]}");
-            var requestId = item.IdempotencyKey ?? derivedKey;
-            var options = new ExecuteOptions
+            var options = OptionsOf([.. ofEntity.Select(one => one.Item)], batchKey);
+            foreach (var ((index, item), own) in ofEntity.Zip(options))
             {
-                RequestId = requestId,
-                AtMostOnce = requestId is null,
-                BatchKey = item.IdempotencyKey is null ? batchKey : null,
-                BatchCount = counts[entity],
-                IfVersion = item.IfVersion,
-                IfExists = item.IfExists is true,
-                Fence = item.Fence is { } fence ? new Fence(fence.Lock ?? "", fence.Token) : null,
-            };
-            return new BatchCommand(item.Type, item.Id, item.Command, item.Body.GetRawText(), options);
+                commands[index] = new BatchCommand(item.Type, item.Id, item.Command, item.Body.GetRawText(), own);
+            }
+        }
+
+        return commands;
+    }
+
+    private static IEnumerable<ExecuteOptions> OptionsOf(CommandItemBody[] ofEntity, string? batchKey)
+    {
+        var options = Array.ConvertAll(ofEntity, item => new ExecuteOptions
+        {
+            RequestId = item.IdempotencyKey,
+            AtMostOnce = (item.IdempotencyKey ?? batchKey) is null,
+            IfVersion = item.IfVersion,
+            IfExists = item.IfExists is true,
+            Fence = item.Fence is { } fence ? new Fence(fence.Lock ?? "", fence.Token) : null,
         });
+        if (batchKey is null) return options;
+
+        var layout = new BatchLayout(options.Length);
+        foreach (var (index, item) in options.Index())
+        {
+            var hasOtherId = item.RequestId is { } own && own != IdAt(index);
+            if (hasOtherId || !EntityRules.AreValid(item.IfVersion, item.Fence)) layout = layout.WithGap(index + 1);
+        }
+
+        return options.Select((item, index) => item.RequestId is null ? item with { RequestId = IdAt(index), Batch = layout } : item);
+
+        string IdAt(int index) => new BatchItemId(batchKey, index + 1, options.Length).ToString();
     }
 }
