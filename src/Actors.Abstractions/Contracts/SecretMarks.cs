@@ -63,7 +63,19 @@ internal static class SecretMarks
     private static int CopyMarks(JsonNode? written, JsonNode? sent)
     {
         var secrets = MembersOf(written).Where(member => IsMark(member.Owner[member.Name])).Select(member => member.Path).ToHashSet();
-        return MembersOf(sent).Where(member => secrets.Contains(member.Path)).ToList().Sum(member => Mark(member.Owner, member.Name));
+        var marks = MembersOf(sent).Where(member => secrets.Contains(member.Path)).ToList().Sum(member => Mark(member.Owner, member.Name));
+        return marks + ExpandShortForms(written, sent);
+    }
+
+    /// <summary>A converter can read a single value and write an object with a secret. Only that object has a place for the mark.</summary>
+    private static int ExpandShortForms(JsonNode? written, JsonNode? sent)
+    {
+        if (written is not JsonObject all || sent is not JsonObject some) return 0;
+        var shortOnes = some.Where(member => !MembersOf(member.Value).Any() && HasMark(all[member.Key])).ToList();
+        foreach (var (name, _) in shortOnes) some[name] = all[name]!.DeepClone();
+        return shortOnes.Count + some.Sum(member => ExpandShortForms(all[member.Key], member.Value));
+
+        static bool HasMark(JsonNode? value) => MembersOf(value).Any(member => member.Name == SecretJson.Member);
     }
 
     // The items of a list share one path, because a set changes their order.

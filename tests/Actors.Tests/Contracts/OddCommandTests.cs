@@ -134,7 +134,7 @@ public sealed class OddCommandHost : SharedHost
         public int Fee { get; init; } = 5;
     }
 
-    internal sealed record Show(Badge Badge) : ICommand<Purse, long>;
+    internal sealed record Show(Badge Badge, Tip? Tip) : ICommand<Purse, long>;
 
     [JsonConverter(typeof(BadgeConverter))]
     internal sealed record Badge(Login Login);
@@ -153,7 +153,9 @@ public sealed class OddCommandHost : SharedHost
     private sealed class BadgeConverter : JsonConverter<Badge>
     {
         public override Badge Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
-            => new(JsonSerializer.Deserialize<Login>(ref reader, options)!);
+            => reader.TokenType == JsonTokenType.String
+                ? new(new Login(reader.GetString()!))
+                : new(JsonSerializer.Deserialize<Login>(ref reader, options)!);
 
         public override void Write(Utf8JsonWriter writer, Badge value, JsonSerializerOptions options)
             => JsonSerializer.Serialize(writer, value.Login, options);
@@ -359,6 +361,13 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
         Assert.Equal(body, SecretJson.Reveal(marked));
         Assert.Equal(body.Replace("1234", "***", StringComparison.Ordinal), SecretJson.Hide(marked));
         Assert.Equal(marked, SecretMarks.Add(marked, type));
+    }
+
+    [Fact]
+    public void A_secret_is_marked_if_its_converter_reads_a_short_form()
+    {
+        var marked = SecretMarks.Add("""{"badge":"1234","tip":{"cents":1,"extra":2}}""", typeof(OddCommandHost.Show));
+        Assert.Equal("""{"badge":{"password":"***"},"tip":{"cents":1,"extra":2}}""", SecretJson.Hide(marked));
     }
 
     [Fact]
