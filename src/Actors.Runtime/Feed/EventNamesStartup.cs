@@ -9,38 +9,43 @@ internal sealed partial class EventNamesStartup(EventNames names, ILogger<EventN
     /// <summary>A store that cannot be written must not keep the silo from serving reads.</summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
-    private readonly PeriodicTimer _retries = new(TimeSpan.FromSeconds(2), TimeProvider.System);
+    private readonly PeriodicTimer _rounds = new(TimeSpan.FromSeconds(2), TimeProvider.System);
+    private readonly TaskCompletionSource _stored = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // After SameStoreCheck, so that nothing is written to a wrong store.
     public void Participate(ISiloLifecycle lifecycle)
         => lifecycle.Subscribe(nameof(EventNamesStartup), ServiceLifecycleStage.ValidateInitialConnectivity + 2, StartAsync, StopAsync);
 
-    public void Dispose() => _retries.Dispose();
+    public void Dispose() => _rounds.Dispose();
 
     private Task StartAsync(CancellationToken cancellationToken)
-        => Task.WhenAny(Task.Run(StoreAsync, cancellationToken), Task.Delay(WaitMax, TimeProvider.System, cancellationToken));
+    {
+        _ = Task.Run(KeepStoredAsync, cancellationToken);
+        return Task.WhenAny(_stored.Task, Task.Delay(WaitMax, TimeProvider.System, cancellationToken));
+    }
 
     private Task StopAsync(CancellationToken cancellationToken)
     {
-        _retries.Dispose();
+        _rounds.Dispose();
         return Task.CompletedTask;
     }
 
-    private async Task StoreAsync()
+    // A recovery can lose the record. Until one happens, a further round does not call the store.
+    private async Task KeepStoredAsync()
     {
         do
         {
             try
             {
                 await names.DeclareKnownAsync();
-                return;
+                _stored.TrySetResult();
             }
             catch (Exception exception)
             {
                 LogNotStored(exception);
             }
         }
-        while (await _retries.WaitForNextTickAsync());
+        while (await _rounds.WaitForNextTickAsync());
     }
 
     [LoggerMessage(
