@@ -61,7 +61,7 @@ internal sealed class BatchClaims(RecordCell<EntityState> cell)
     private async ValueTask<Refusal?> CompareAsync(BatchItemId item, BatchLayout layout, BatchLayout first)
     {
         if (layout.CanRepeat(first) || await cell.FindReceiptAsync(item.ToString()) is not null) return null;
-        var difference = layout.Count == first.Count ? "another order" : $"{layout.Count}";
+        var difference = layout.Count == first.Count ? "its own keys or invalid items in other places" : $"{layout.Count}";
         return new Refusal(
             ActorsErrorCode.RequestIdReused,
             $"The key '{item.Key}' was used for a batch with {first.Count} items for this entity, and this one has {difference}. "

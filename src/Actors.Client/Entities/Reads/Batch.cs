@@ -42,7 +42,7 @@ internal sealed class Batch<T>(Func<int, CancellationToken, Task<T>> run, Func<T
     private readonly long _began = time.GetTimestamp();
     private long _resultLength;
 
-    /// <summary>Whether the request id of the item with this index follows from its position in the batch.</summary>
+    /// <summary>Whether the request id of the item with this index follows from its position in this batch or an earlier one.</summary>
     internal Func<int, bool> HasDerivedId { get; init; } = _ => false;
 
     /// <summary>Runs sequences side by side, and the items of each in order. Each index is in one sequence.</summary>

@@ -1,3 +1,5 @@
+using Actors.Commands;
+
 namespace Actors.Entities.Reads;
 
 /// <summary>Runs batches of reads and commands. The HTTP API sends their items with checks of its own.</summary>
@@ -21,7 +23,7 @@ internal sealed class EntityBatches(TimeSpan callTimeout, TimeProvider time)
         var lastOnes = sequences.Select(sequence => sequence[^1]).ToHashSet();
         var batch = new Batch<Executed>(SendAsync, reply => reply.Body.Length, _timeLimit, time)
         {
-            HasDerivedId = index => items[index].Options?.Batch is not null,
+            HasDerivedId = index => BatchItemId.Parse(items[index].Options?.RequestId) is not null,
         };
         return batch.RunAsync(sequences, cancellationToken);
 

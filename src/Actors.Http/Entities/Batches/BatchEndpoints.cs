@@ -111,7 +111,7 @@ internal static class BatchEndpoints
             IfExists = item.IfExists is true,
             Fence = item.Fence is { } fence ? new Fence(fence.Lock ?? "", fence.Token) : null,
         });
-        if (batchKey is null) return options;
+        if (batchKey is null || options.All(item => item.RequestId is not null)) return options;
 
         var layout = new BatchLayout(options.Length);
         foreach (var (index, item) in options.Index())
@@ -120,7 +120,10 @@ internal static class BatchEndpoints
             if (hasOtherId || !EntityRules.AreValid(item.IfVersion, item.Fence)) layout = layout.WithGap(index + 1);
         }
 
-        return options.Select((item, index) => item.RequestId is null ? item with { RequestId = IdAt(index), Batch = layout } : item);
+        // An own key that looks like one of this batch must not be taken for that of a changed one.
+        return options
+            .Select((item, index) => item with { RequestId = item.RequestId ?? IdAt(index) })
+            .Select(item => BatchItemId.Parse(item.RequestId)?.Key == batchKey ? item with { Batch = layout } : item);
 
         string IdAt(int index) => new BatchItemId(batchKey, index + 1, options.Length).ToString();
     }
