@@ -14,6 +14,7 @@ internal static class ReadLines
 {
     private const int Rounds = 3;
     private const int BatchSize = 100;
+    private const int CallersMax = 64;
 
     internal static async Task RunAsync(TimeSpan length, CancellationToken cancellationToken)
     {
@@ -24,8 +25,11 @@ internal static class ReadLines
         await using var cluster = await ClusterSide.StartAsync(silos: 1, redis, postgres, cancellationToken);
         var cached = new ReadOptions { MaxAge = TimeSpan.FromSeconds(1) };
 
+        // One at a time: a silo that still compiles its code cannot activate all counters within a call's timeout.
+        for (var caller = 0; caller < CallersMax; caller++) await BatchAsync(caller, call: 0);
+
         Console.WriteLine("| comparison | callers | per second | against | ratio |\n|---|---:|---:|---:|---:|");
-        foreach (var callers in (int[])[64, 1])
+        foreach (var callers in (int[])[CallersMax, 1])
         {
             await CompareAsync("commands in batches / single", callers, length, BatchAsync, SingleAsync);
             await CompareAsync("cached / linearizable reads", callers, length, Read(cached), Read(null));
