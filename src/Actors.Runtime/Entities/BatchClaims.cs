@@ -1,7 +1,6 @@
 using Actors.Commands;
 using Actors.Records;
 using Actors.Storage;
-using Actors.Upgrades;
 
 namespace Actors.Entities;
 
@@ -9,62 +8,96 @@ namespace Actors.Entities;
 /// Binds the key of a batch to its layout for one entity. Request ids are derived from both, so the same key with an item more or less
 /// would execute all of them again.
 /// </summary>
-internal sealed class BatchClaims(RecordCell<EntityState> cell)
+internal sealed class BatchClaims(RecordCell<EntityState> cell, TimeSpan retention)
 {
+    private const int RecentMax = 16;
+
     /// <summary>Far shorter than a claim is kept.</summary>
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(10);
 
-    /// <summary>The last claim that was found in the store. It saves the further items of its batch a read.</summary>
-    private (string Key, BatchLayout Layout, TimeSpan At)? _found;
+    /// <summary>Recent claims by their keys. They save the further items of a batch a read.</summary>
+    private readonly Dictionary<string, (BatchLayout Layout, TimeSpan At)> _recent = [];
 
-    /// <summary>Returns the receipt to write with the command, or why the command is refused, or neither.</summary>
-    internal async ValueTask<(NewReceipt? Claim, Refusal? Refusal)> CheckAsync(CommandCall call, TimeSpan retention)
+    /// <summary>Executes an item, and stores the claim with it if it writes.</summary>
+    internal delegate Task<(CommandReply Reply, bool Writes)> Commit(NewReceipt? claim);
+
+    /// <summary>Executes an item, unless its key belongs to another batch. The layout is null if its id has arrived on its own.</summary>
+    internal async Task<CommandReply> CommitAsync(BatchItemId item, BatchLayout? layout, Commit commit)
     {
-        if (BatchItemId.Parse(call.RequestId) is not { } item) return default;
-        if (await FindAsync(item.Key) is { } claimed) return (null, await CompareAsync(item, call.Batch ?? new(item.Count), claimed));
+        // Nearly every batch is new, so its first write asks the store instead of a read.
+        var seemsNew = item.Position == 1 && layout is not null;
+        while (true)
+        {
+            var claimed = seemsNew ? null : await FindAsync(item.Key);
+            if (claimed is not null && await CompareAsync(item, layout ?? new(item.Count), claimed) is { } refused) return refused;
 
-        // A caller's own id can have this form by chance, so it claims nothing.
-        if (call.Batch is not { } layout) return default;
-        var earlier = await LegacyBatches.FindAsync(cell, item);
-        if (earlier is not null && await CompareAsync(item, layout, earlier) is { } refusal) return (null, refusal);
+            try
+            {
+                // A caller's own id can have this form by chance, so it claims nothing.
+                if (claimed is not null || layout is null) return (await commit(claim: null)).Reply;
 
-        // An array gets no mark, so a purge leaves it.
-        var numbers = StateJson.Write(new[] { layout.Count, layout.Gaps, layout.GapsHash });
-        return (new NewReceipt(IdOf(item.Key), RequestIdentity.AnyBody, numbers, retention), null);
-    }
-
-    /// <summary>Writes the claim, unless its command has. Returns the command's reply, or a refusal if another batch was faster.</summary>
-    internal async Task<CommandReply> EnsureAsync(CommandCall call, CommandReply reply, TimeSpan retention)
-    {
-        var (unwritten, refusal) = await CheckAsync(call, retention);
-        if (refusal is not null) return new CommandReply.Refused(refusal);
-        if (unwritten is not { } claim) return reply;
-        return await cell.ExecuteAsync(
-            (image, now) => EntityMachine.WriteReceipt(image, reply, retention, now) with { Bars = [claim], CommitsAlone = true });
+                var (reply, writes) = await commit(ClaimOf(item, layout));
+                return await FinishAsync(item, layout, reply, writes);
+            }
+            catch (BarExistsException)
+            {
+                // Attempts with one id share their outcome. So this can happen again, and the cell must first forget the failed one.
+                seemsNew = false;
+                await Task.Yield();
+            }
+        }
     }
 
     // No caller's id has a line break.
     private static string IdOf(string key) => $"batch\n{key}";
 
+    // An array gets no mark, so a purge leaves it.
+    private NewReceipt ClaimOf(BatchItemId item, BatchLayout layout)
+        => new(IdOf(item.Key), RequestIdentity.AnyBody, StateJson.Write(new[] { layout.Count, layout.Gaps, layout.GapsHash }), retention);
+
+    /// <summary>Writes the claim if its item has not, because the batch reports the ids of this item and the later ones.</summary>
+    private async ValueTask<CommandReply> FinishAsync(BatchItemId item, BatchLayout layout, CommandReply reply, bool writes)
+    {
+        if (reply is CommandReply.Done { Replayed: false })
+        {
+            if (writes && layout.Count > 1) Remember(item.Key, layout);
+            return reply;
+        }
+
+        // A stored refusal was written with the claim. If 0.3.0 stored it, the next item claims the key.
+        if (writes && reply is CommandReply.Refused) return reply;
+
+        if (await FindAsync(item.Key) is { } claimed) return await CompareAsync(item, layout, claimed) ?? reply;
+        var claim = ClaimOf(item, layout);
+        return await cell.ExecuteAsync(
+            (image, now) => EntityMachine.WriteReceipt(image, reply, retention, now) with { Bars = [claim], CommitsAlone = true });
+    }
+
     private async ValueTask<BatchLayout?> FindAsync(string key)
     {
-        if (_found is { } found && found.Key == key && cell.Now.Elapsed - found.At < Memory) return found.Layout;
+        if (_recent.TryGetValue(key, out var known) && cell.Now.Elapsed - known.At < Memory) return known.Layout;
         if (await cell.FindReceiptAsync(IdOf(key)) is not { } receipt) return null;
 
         var numbers = StateJson.Read<int[]>(receipt.Reply);
         var layout = new BatchLayout(numbers[0], numbers.ElementAtOrDefault(1), numbers.ElementAtOrDefault(2));
-        _found = (key, layout, cell.Now.Elapsed);
+        Remember(key, layout);
         return layout;
     }
 
+    private void Remember(string key, BatchLayout layout)
+    {
+        if (_recent.Count >= RecentMax) _recent.Clear();
+        _recent[key] = (layout, cell.Now.Elapsed);
+    }
+
     /// <summary>Refuses an item of a changed batch, unless its own receipt can answer it.</summary>
-    private async ValueTask<Refusal?> CompareAsync(BatchItemId item, BatchLayout layout, BatchLayout first)
+    private async ValueTask<CommandReply?> CompareAsync(BatchItemId item, BatchLayout layout, BatchLayout first)
     {
         if (layout.CanRepeat(first) || await cell.FindReceiptAsync(item.ToString()) is not null) return null;
         var difference = layout.Count == first.Count ? "its own keys or invalid items in other places" : $"{layout.Count}";
-        return new Refusal(
+        return new CommandReply.Refused(new Refusal(
             ActorsErrorCode.RequestIdReused,
             $"The key '{item.Key}' was used for a batch with {first.Count} items for this entity, and this one has {difference}. "
-            + "Nothing was changed. Send the first batch again, or its unfinished items with the 'idempotencyKey' of their outcomes.");
+            + "Nothing was changed. Send the first batch again, or its unfinished items with the 'idempotencyKey' of their outcomes."));
     }
 }

@@ -157,10 +157,18 @@ internal sealed partial class EntityGrain(
     /// <summary>Makes a decision durable, with a receipt of the reply if the call has a request id.</summary>
     private async Task<CommandReply> CommitAsync(CommandCall call, Func<RecordImage<EntityState>, Moment, Decision<EntityState, CommandReply>> decide)
     {
-        var (claim, reused) = BatchItemId.Parse(call.RequestId) is null
-            ? default
-            : await (_batches ??= new BatchClaims(Cell)).CheckAsync(call, RetentionOf(call));
-        if (reused is not null) return new CommandReply.Refused(reused);
+        return BatchItemId.Parse(call.RequestId) is { } item
+            ? await (_batches ??= new BatchClaims(Cell, _options.RequestRetention)).CommitAsync(item, call.Batch, CommitWith)
+            : (await CommitWith(claim: null)).Reply;
+
+        Task<(CommandReply Reply, bool Writes)> CommitWith(NewReceipt? claim) => CommitAsync(call, claim, decide);
+    }
+
+    private async Task<(CommandReply Reply, bool Writes)> CommitAsync(
+        CommandCall call, NewReceipt? claim, Func<RecordImage<EntityState>, Moment, Decision<EntityState, CommandReply>> decide)
+    {
+        var identity = CommandIdentities.Of(call, registry.Find(TypeName), RetentionOf(call));
+        if (claim is { } guard) identity = identity! with { Guard = guard.RequestId };
 
         var writes = false;
         var reply = await Cell.ExecuteAsync(
@@ -180,15 +188,11 @@ internal sealed partial class EntityGrain(
                 // Alone, because two batches with one key must not write it in the same commit.
                 return claim is { } bar ? decision with { Bars = decision.Bars.Add(bar), CommitsAlone = true } : decision;
             },
-            CommandIdentities.Of(call, registry.Find(TypeName), RetentionOf(call)));
-
-        // The batch reports the ids of this item and the later ones, so its key must be bound also if the item has written nothing.
-        var mayLackClaim = claim is not null && reply is not CommandReply.Done { Replayed: false };
-        if (mayLackClaim) return await _batches!.EnsureAsync(call, reply, RetentionOf(call));
+            identity);
 
         // A command that changes nothing is a linearizable read. With a request id the cell has already asked the store for the receipt.
         if (!writes && call.RequestId is null) await Cell.ConfirmAsync();
-        return reply;
+        return (reply, writes);
     }
 
     /// <summary>

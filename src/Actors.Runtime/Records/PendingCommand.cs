@@ -57,7 +57,7 @@ internal sealed class PendingCommand<TState, TReply>(
     /// <summary>Whether the reply comes from an earlier attempt.</summary>
     internal bool Replayed { get; private set; }
 
-    internal override IEnumerable<string> RequestIds => request?.Ids ?? [];
+    internal override IEnumerable<string> RequestIds => request?.Guard is { } guard ? request.Ids.Append(guard) : request?.Ids ?? [];
 
     internal override ImmutableArray<RecordEvent> Events => Writes ? _decision.Events : [];
 
@@ -103,11 +103,17 @@ internal sealed class PendingCommand<TState, TReply>(
 
     internal override void CompleteFrom(StoredReceipt receipt)
     {
+        if (receipt.RequestId == request!.Guard)
+        {
+            Fail(new BarExistsException());
+            return;
+        }
+
         Replayed = true;
         Span.End("replayed");
         try
         {
-            _reply.TrySetResult(request!.Fits(receipt) ? request.Read(receipt) : throw new RequestIdReusedException(request.Id));
+            _reply.TrySetResult(request.Fits(receipt) ? request.Read(receipt) : throw new RequestIdReusedException(request.Id));
         }
         catch (Exception exception)
         {

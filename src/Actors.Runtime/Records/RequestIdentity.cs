@@ -43,6 +43,12 @@ internal sealed record RequestIdentity<TReply>(
     /// </summary>
     internal ImmutableArray<(string Id, Guid BodyHash)> Others { get; init; } = [];
 
+    /// <summary>
+    /// The id of a bar of the decision that may exist. If it does, and the request has no receipt, nothing is written and the caller gets
+    /// a <see cref="BarExistsException"/>.
+    /// </summary>
+    internal string? Guard { get; init; }
+
     internal IEnumerable<string> Ids => Others.Select(other => other.Id).Prepend(Id);
 
     /// <summary>Whether an earlier release or another build had this hash for the request. Null if none had another one.</summary>
@@ -60,3 +66,6 @@ internal sealed class RequestIdReusedException(string requestId)
 {
     public string RequestId { get; } = requestId;
 }
+
+/// <summary>A request's <see cref="RequestIdentity{TReply}.Guard"/> exists. Nothing was carried out.</summary>
+internal sealed class BarExistsException() : Exception("A receipt that the request must write exists already.");

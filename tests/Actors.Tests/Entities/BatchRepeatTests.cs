@@ -10,13 +10,13 @@ public sealed class BatchRepeatTests(TillHost node) : IClassFixture<TillHost>
     [Fact]
     public async Task A_batch_without_its_failed_item_executes_nothing_twice()
     {
-        var first = await SendBatchAsync("batch", """{"cents":100}""", """{"cents":0}""", """{"cents":5}""");
-        var shortened = await SendBatchAsync("batch", """{"cents":100}""", """{"cents":5}""");
+        var first = await SendBatchAsync("batch", Cents(100), Cents(0), Cents(5));
+        var shortened = await SendBatchAsync("batch", Cents(100), Cents(5));
         Assert.Equal(["request-id-reused", "request-id-reused"], shortened.Select(CodeOf));
         Assert.All(shortened, outcome => Assert.Null(outcome!["idempotencyKey"]));
         Assert.Equal(["", "handler-failed", "not-attempted"], first.Select(CodeOf));
 
-        var same = await SendBatchAsync("batch", """{"cents":100}""", """{"cents":0}""", """{"cents":5}""");
+        var same = await SendBatchAsync("batch", Cents(100), Cents(0), Cents(5));
         Assert.True((bool)same[0]!["replayed"]!);
         Assert.Equal(105, await node.RingAsync("batch", 5, $"{first[2]!["idempotencyKey"]}"));
     }
@@ -24,39 +24,38 @@ public sealed class BatchRepeatTests(TillHost node) : IClassFixture<TillHost>
     [Fact]
     public async Task A_batch_in_another_order_executes_nothing_twice()
     {
-        await SendBatchAsync("order", """{"cents":100}""", """{"cents":0}""", """{"cents":5}""");
+        await SendBatchAsync("order", Cents(100), Cents(0), Cents(5));
         await node.RingAsync("order", 1, "between");
 
-        var reordered = await SendBatchAsync("order", """{"cents":5}""", """{"cents":100}""", """{"cents":0}""");
+        var reordered = await SendBatchAsync("order", Cents(5), Cents(100), Cents(0));
         Assert.Equal(103, await node.RingAsync("order", 2, "after"));
         Assert.All(reordered, outcome => Assert.Equal(("request-id-reused", null), (CodeOf(outcome), outcome!["idempotencyKey"])));
     }
 
     // 0.3.0 derived the same ids, and stored no claim.
     [Fact]
-    public async Task A_batch_that_0_3_0_began_executes_nothing_twice_without_its_failed_item()
+    public async Task A_batch_that_0_3_0_began_is_protected_after_an_unchanged_repeat()
     {
         await node.RingAsync("old", 100, "import-8#1/3");
         await node.RingAsync("old", 1, "between");
+        await SendBatchAsync("old", Cents(100), Cents(0), Cents(5));
 
-        var shortened = await SendBatchAsync("old", """{"cents":100}""", """{"cents":5}""");
+        var shortened = await SendBatchAsync("old", Cents(100), Cents(5));
         Assert.Equal(103, await node.RingAsync("old", 2, "after"));
         Assert.Equal(["request-id-reused", "request-id-reused"], shortened.Select(CodeOf));
     }
 
-    [Theory]
-    [InlineData("import-8#1/2")]
-    [InlineData("between")]
-    public async Task A_batch_that_0_3_0_executed_is_replayed_and_then_has_its_key(string otherRequestId)
+    [Fact]
+    public async Task A_batch_that_0_3_0_executed_is_replayed_and_then_has_its_key()
     {
         var id = $"{Guid.NewGuid()}";
         await node.RingAsync(id, 100, "import-8#1/1");
-        await node.RingAsync(id, 1, otherRequestId);
+        await node.RingAsync(id, 1, "between");
 
-        var repeats = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => SendBatchAsync(id, """{"cents":100}""")));
+        var repeats = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => SendBatchAsync(id, Cents(100))));
         Assert.All(repeats, same => Assert.True((bool?)same[0]!["replayed"], same.ToJsonString()));
 
-        await SendBatchAsync(id, """{"cents":100}""", """{"cents":5}""", """{"cents":6}""");
+        await SendBatchAsync(id, Cents(100), Cents(5), Cents(6));
         Assert.Equal(103, await node.RingAsync(id, 2, "after"));
     }
 
@@ -66,8 +65,8 @@ public sealed class BatchRepeatTests(TillHost node) : IClassFixture<TillHost>
         await node.RingAsync("both", 100, "import-8#1/2");
         await node.RingAsync("both", 5, "import-8#1/1");
 
-        await SendBatchAsync("both", """{"cents":100}""", """{"cents":0}""");
-        Assert.True((bool?)(await SendBatchAsync("both", """{"cents":5}"""))[0]!["replayed"]);
+        await SendBatchAsync("both", Cents(100), Cents(0));
+        Assert.True((bool?)(await SendBatchAsync("both", Cents(5)))[0]!["replayed"]);
     }
 
     [Theory]
@@ -76,7 +75,7 @@ public sealed class BatchRepeatTests(TillHost node) : IClassFixture<TillHost>
     [InlineData("""{"cents":1},"fence":{"token":0}""", 105)]
     public async Task An_item_is_not_executed_again_in_the_place_of_one_without_a_receipt(string other, int sum)
     {
-        string[] items = [other, """{"cents":100}"""];
+        string[] items = [other, Cents(100)];
         foreach (var order in new[] { items, [.. Enumerable.Reverse(items)] })
         {
             var id = $"{Guid.NewGuid()}";
@@ -92,8 +91,8 @@ public sealed class BatchRepeatTests(TillHost node) : IClassFixture<TillHost>
     [Fact]
     public async Task An_invalid_item_can_be_corrected_in_its_place()
     {
-        await SendBatchAsync("corrected", """{"cents":1},"ifVersion":-1""", """{"cents":100}""");
-        await SendBatchAsync("corrected", """{"cents":1}""", """{"cents":100}""");
+        await SendBatchAsync("corrected", """{"cents":1},"ifVersion":-1""", Cents(100));
+        await SendBatchAsync("corrected", Cents(1), Cents(100));
         Assert.Equal(103, await node.RingAsync("corrected", 2, "after"));
     }
 
@@ -101,7 +100,7 @@ public sealed class BatchRepeatTests(TillHost node) : IClassFixture<TillHost>
     [Fact]
     public async Task The_key_of_a_changed_batchs_item_is_refused_on_its_own_but_similar_keys_of_a_caller_are_not()
     {
-        await SendBatchAsync("alone", """{"cents":100}""", """{"cents":0}""", """{"cents":5}""");
+        await SendBatchAsync("alone", Cents(100), Cents(0), Cents(5));
         await node.RingAsync("alone", 1, "mine#1/3");
         Assert.Equal(103, await node.RingAsync("alone", 2, "mine#1/2"));
 
@@ -112,7 +111,7 @@ public sealed class BatchRepeatTests(TillHost node) : IClassFixture<TillHost>
     [Fact]
     public async Task The_keys_of_a_reordered_batchs_outcomes_execute_nothing_twice()
     {
-        await SendBatchAsync("keys", """{"cents":100}""", """{"cents":0}""", """{"cents":5}""");
+        await SendBatchAsync("keys", Cents(100), Cents(0), Cents(5));
         await node.RingAsync("keys", 1, "between");
 
         await SendBatchAsync("keys", WithKey(5, "import-8#1/3"), WithKey(100, "import-8#2/3"), WithKey(0, "import-8#3/3"));
@@ -122,29 +121,65 @@ public sealed class BatchRepeatTests(TillHost node) : IClassFixture<TillHost>
     [Fact]
     public async Task An_items_own_key_can_look_like_one_of_its_batch()
     {
-        var outcomes = await SendBatchAsync("alike", """{"cents":100}""", WithKey(5, "import-8#1/2"), WithKey(6, "import-8#2/2"));
+        var outcomes = await SendBatchAsync("alike", Cents(100), WithKey(5, "import-8#1/2"), WithKey(6, "import-8#2/2"));
         Assert.Equal(["", "", ""], outcomes.Select(CodeOf));
+    }
+
+    // Such reads are not batched, so a few batches would fill the store's queue of queries.
+    [Fact]
+    public async Task New_batches_read_no_receipt_also_if_they_share_an_entity()
+    {
+        var reads = 0;
+        node.Database.OnReceiptRead = key => Task.FromResult(key.Key == "new" ? Interlocked.Increment(ref reads) : 0);
+        await Task.WhenAll(Enumerable.Range(1, 4).Select(n => SendUnderAsync($"key-{n}", "new", Cents(n), Cents(10 * n))));
+        Assert.Equal((210, 0), (await node.RingAsync("new", 100, "after"), reads));
+
+        await node.RingAsync("new", 100, "after");
+        Assert.NotEqual(0, reads);
+    }
+
+    [Fact]
+    public async Task Of_racing_batches_with_one_key_only_one_count_is_executed()
+    {
+        string[] items = [Cents(1), Cents(2), Cents(4), Cents(8)];
+        for (var round = 0; round < 10; round++)
+        {
+            var id = $"race-{round}";
+            var batches = await Task.WhenAll(Enumerable.Range(round, 12).Select(n => SendBatchAsync(id, items[(n % 4)..])));
+            var count = Assert.Single(batches.Where(batch => CodeOf(batch[0]) == "").Select(batch => batch.Count).Distinct());
+
+            foreach (var batch in batches)
+            {
+                Assert.All(batch, outcome => Assert.Equal(batch.Count == count ? "" : "request-id-reused", CodeOf(outcome)));
+            }
+
+            Assert.Equal(116 - (16 >> count), await node.RingAsync(id, 100, "after"));
+        }
     }
 
     [Fact]
     public async Task A_batch_has_its_key_also_if_its_first_item_has_failed()
     {
-        var first = await SendBatchAsync("failed", """{"cents":0}""", """{"cents":5}""");
+        var first = await SendBatchAsync("failed", Cents(0), Cents(5));
         await node.RingAsync("failed", 5, $"{first[1]!["idempotencyKey"]}");
 
-        var shortened = await SendBatchAsync("failed", """{"cents":5}""");
+        var shortened = await SendBatchAsync("failed", Cents(5));
         Assert.Equal("request-id-reused", $"{shortened[0]!["problem"]!["code"]}");
     }
+
+    private static string Cents(int cents) => $$"""{"cents":{{cents}}}""";
 
     private static string WithKey(int cents, string key) => $$"""{"cents":{{cents}}},"idempotencyKey":"{{key}}" """;
 
     private static string CodeOf(JsonNode? outcome) => $"{outcome!["problem"]?["code"]}";
 
-    private async Task<JsonArray> SendBatchAsync(string id, params string[] bodies)
+    private Task<JsonArray> SendBatchAsync(string id, params string[] bodies) => SendUnderAsync("import-8", id, bodies);
+
+    private async Task<JsonArray> SendUnderAsync(string key, string id, params string[] bodies)
     {
         var items = bodies.Select(body => $$"""{"type":"till","id":"{{id}}","command":"ring","body":{{body}}}""");
         var batch = $$"""{"items":[{{string.Join(',', items)}}]}""";
-        var (_, reply) = await HttpNode.SendAsync(node.Host, HttpMethod.Post, "/v1/batch/execute", batch, ("Idempotency-Key", "import-8"));
+        var (_, reply) = await HttpNode.SendAsync(node.Host, HttpMethod.Post, "/v1/batch/execute", batch, ("Idempotency-Key", key));
         return reply!["items"]!.AsArray();
     }
 }

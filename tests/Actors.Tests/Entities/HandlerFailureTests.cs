@@ -3,22 +3,28 @@ using Actors.Commands;
 using Actors.Entities;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Storage;
+using Actors.Storage.Memory;
 using Actors.Testing;
+using Actors.Testing.Storage;
 using Actors.Tests.Requests;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Entities;
 
 /// <summary>A node with an entity whose handler throws, and a saga that calls it.</summary>
 public sealed class TillHost : SharedHost
 {
+    internal FaultyDatabase Database { get; } = new(new MemoryDatabase(TimeProvider.System), TimeProvider.System);
+
     internal Task<int> RingAsync(string id, int cents, string requestId) => Host.Client.Entities.Get<Till>(id)
         .ExecuteAsync(new Ring(cents), new ExecuteOptions { RequestId = requestId }, TestContext.Current.CancellationToken);
 
-    protected override Task<ActorsTestHost> StartAsync()
-        => ActorsTestHost.StartAsync(actors => actors.AddEntity<Till>().AddEntity<Safe>().AddSaga<Sale>());
+    protected override Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(
+        actors => actors.AddEntity<Till>().AddEntity<Safe>().AddSaga<Sale>().Services.AddSingleton<IRecordDatabase>(Database));
 
     /// <summary>Throws for 0, and for an amount that it has had before.</summary>
     [Entity("till")]
