@@ -34,7 +34,7 @@ internal abstract class PendingCommand<TState>
     internal abstract DueChange Due { get; }
 
     /// <summary>Applies the command to an image. If its own code throws, only its caller gets the exception.</summary>
-    internal abstract bool TryApply(ref RecordImage<TState> image, Moment now);
+    internal abstract void Apply(ref RecordImage<TState> image, Moment now);
 
     internal abstract ImmutableArray<NewReceipt> Receipts();
 
@@ -51,6 +51,7 @@ internal sealed class PendingCommand<TState, TReply>(
 {
     private readonly TaskCompletionSource<TReply> _reply = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Decision<TState, TReply> _decision;
+    private Exception? _thrown;
 
     internal Task<TReply> Reply => _reply.Task;
 
@@ -63,16 +64,16 @@ internal sealed class PendingCommand<TState, TReply>(
 
     internal override DueChange Due => Writes ? _decision.Due : DueChange.Keep;
 
-    internal override bool TryApply(ref RecordImage<TState> image, Moment now)
+    internal override void Apply(ref RecordImage<TState> image, Moment now)
     {
         try
         {
-            _decision = decide(image, now);
+            (_decision, _thrown) = (decide(image, now), null);
         }
         catch (Exception exception)
         {
-            Fail(exception);
-            return false;
+            // It waits like a refusal, because the image can have changes that will be dropped.
+            (_decision, _thrown) = (Decide.Keep<TState, TReply>(default!), exception);
         }
 
         // Removing a record that does not exist is not a write.
@@ -81,7 +82,6 @@ internal sealed class PendingCommand<TState, TReply>(
         if (Writes) image = image.After(_decision.Next, _decision.Tokens);
         After = image;
         DecidedAt = now.Elapsed;
-        return true;
     }
 
     internal override ImmutableArray<NewReceipt> Receipts()
@@ -97,6 +97,12 @@ internal sealed class PendingCommand<TState, TReply>(
 
     internal override void Complete()
     {
+        if (_thrown is not null)
+        {
+            Fail(_thrown);
+            return;
+        }
+
         Span.End("committed");
         _reply.TrySetResult(_decision.Reply);
     }

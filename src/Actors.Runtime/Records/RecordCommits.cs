@@ -93,7 +93,8 @@ internal sealed class RecordCommits<TState>(
         EndIfRecovered();
         if (HasEnded) return Task.FromException<TReply>(RecordFaults.Fenced(key, "the activation has ended"));
         if (pending.ReadsOnly && BlockedSince is not null) ReplyFromCommitted(pending);
-        if (pending.Reply.IsCompleted || !pending.TryApply(ref _newest, Now)) return pending.Reply;
+        if (pending.Reply.IsCompleted) return pending.Reply;
+        pending.Apply(ref _newest, Now);
         if (pending.Writes) pending.Span = CommitSpan.Start(key.Kind);
         if (!pending.Writes && _waiting.Count == 0 && Running.IsCompleted)
         {
@@ -308,7 +309,7 @@ internal sealed class RecordCommits<TState>(
         bool Applies(PendingCommand<TState> command)
         {
             var before = image;
-            if (!command.TryApply(ref image, moment)) return false;
+            command.Apply(ref image, moment);
             if (!oneByOne || !command.Writes || RecordWrites.FindUnwritable(type, command) is not { } fault) return true;
             image = before;
             command.Fail(fault);
@@ -319,7 +320,8 @@ internal sealed class RecordCommits<TState>(
     private void ReplyFromCommitted(PendingCommand<TState> read)
     {
         var image = Committed;
-        if (read.TryApply(ref image, Now)) read.Complete();
+        read.Apply(ref image, Now);
+        read.Complete();
     }
 
     private void End(List<PendingCommand<TState>> batch, RecordFaultException sent, RecordFaultException unsent)

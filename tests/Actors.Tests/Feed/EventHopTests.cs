@@ -48,7 +48,7 @@ public sealed class EventHopTests
         {
             new CalledBy("caller") { Hops = hops }.Enter();
             commands.Add(new PendingCommand<Tally, bool>((_, _) => Decide.Write(new Tally(1), true, [emitted]), request: null));
-            commands[^1].TryApply(ref image, default);
+            commands[^1].Apply(ref image, default);
         }
 
         var write = RecordWrites.TryBuild(CellBench.Key, new RecordType<Tally>(_ => Facets.None), default, image, commands);

@@ -240,6 +240,22 @@ public sealed class RecordCellTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_exception_does_not_depend_on_a_repeat_that_is_dropped()
+    {
+        var cell = await _bench.ActivateAsync();
+        await cell.AddAsync(7, "once");
+        var receiptArrives = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _bench.Database.OnReceiptRead = _ => receiptArrives.Task;
+
+        var (repeat, valid, invalid) = (cell.AddAsync(7, "once"), cell.ThrowAboveAsync(7), cell.ThrowAboveAsync(6));
+        await cell.VersionAsync();
+        receiptArrives.SetResult();
+
+        Assert.Equal((7, 7), (await repeat, await valid));
+        await Assert.ThrowsAsync<OverflowException>(() => invalid);
+    }
+
+    [Fact]
     public async Task A_repeat_that_would_now_be_refused_still_gets_its_stored_reply()
     {
         var cell = await _bench.ActivateAsync();
