@@ -77,7 +77,9 @@ internal sealed class RecordCell<TState>
         if (request is not null && _requests.TryGetValue(request.Id, out var running))
         {
             // The same request shares the reply of the one in progress. Another body must wait until it is known who owns the id.
-            return running.BodyHash == request.BodyHash ? (Task<TReply>)running.Reply : AfterAsync(running.Reply, decide, request);
+            return running.BodyHash == request.BodyHash
+                ? ShareAsync((Task<TReply>)running.Reply, decide, request)
+                : AfterAsync(running.Reply, decide, request);
         }
 
         if (_commits.WaitingCount >= _store.WaitingCommandsMax)
@@ -180,6 +182,21 @@ internal sealed class RecordCell<TState>
         }
 
         return reply;
+    }
+
+    private async Task<TReply> ShareAsync<TReply>(
+        Task<TReply> other, Func<RecordImage<TState>, Moment, Decision<TState, TReply>> decide, RequestIdentity<TReply> request)
+    {
+        try
+        {
+            return await other;
+        }
+        catch (Exception exception) when (exception is not RecordFaultException)
+        {
+            // It belongs to the other attempt's decision, and nothing was written. That attempt must be forgotten first.
+            await Task.Yield();
+            return await ExecuteAsync(decide, request);
+        }
     }
 
     private async Task<TReply> AfterAsync<TReply>(

@@ -240,18 +240,19 @@ public sealed class RecordCellTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_exception_does_not_depend_on_a_repeat_that_is_dropped()
+    public async Task An_exception_comes_only_from_the_callers_own_decision_on_a_stored_state()
     {
         var cell = await _bench.ActivateAsync();
         await cell.AddAsync(7, "once");
         var receiptArrives = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _bench.Database.OnReceiptRead = _ => receiptArrives.Task;
 
-        var (repeat, valid, invalid) = (cell.AddAsync(7, "once"), cell.ThrowAboveAsync(7), cell.ThrowAboveAsync(6));
+        var (repeat, valid, invalid) = (cell.AddAsync(7, "once"), cell.ThrowAboveAsync(7), cell.ThrowAboveAsync(6, "id"));
+        var sameId = cell.ThrowAboveAsync(7, "id");
         await cell.VersionAsync();
         receiptArrives.SetResult();
 
-        Assert.Equal((7, 7), (await repeat, await valid));
+        Assert.Equal((7, 7, 7), (await repeat, await valid, await sameId));
         await Assert.ThrowsAsync<OverflowException>(() => invalid);
     }
 

@@ -56,8 +56,9 @@ internal sealed class TallyCell
 
     internal Task<long> ThrowAsync() => Turn(() => _cell.ExecuteAsync<long>((_, _) => throw new InvalidOperationException("A handler's own fault.")));
 
-    internal Task<long> ThrowAboveAsync(long sum) => Turn(() => _cell.ExecuteAsync(
-        (image, _) => image.State!.Sum > sum ? throw new OverflowException() : Decide.Keep<Tally, long>(image.State.Sum)));
+    internal Task<long> ThrowAboveAsync(long sum, string? requestId = null) => Turn(() => _cell.ExecuteAsync(
+        (image, _) => image.State!.Sum > sum ? throw new OverflowException() : Decide.Keep<Tally, long>(image.State.Sum),
+        Identity(requestId, 0)));
 
     internal Task<long> ReadAsync() => Turn(() => _cell.ExecuteAsync((image, _) => Decide.Keep<Tally, long>(image.State?.Sum ?? 0)));
 
