@@ -19,7 +19,7 @@ internal sealed class BatchClaims(RecordCell<EntityState> cell, TimeSpan retenti
     private readonly Dictionary<string, (BatchLayout Layout, TimeSpan At)> _recent = [];
 
     /// <summary>Executes an item, and stores the claim with it if it writes.</summary>
-    internal delegate Task<(CommandReply Reply, bool Writes)> Commit(NewReceipt? claim);
+    internal delegate Task<(CommandReply Reply, bool IsWritten)> Commit(NewReceipt? claim);
 
     /// <summary>Executes an item, unless its key belongs to another batch. The layout is null if its id has arrived on its own.</summary>
     internal async Task<CommandReply> CommitAsync(BatchItemId item, BatchLayout? layout, Commit commit)
@@ -36,14 +36,15 @@ internal sealed class BatchClaims(RecordCell<EntityState> cell, TimeSpan retenti
                 // A caller's own id can have this form by chance, so it claims nothing.
                 if (claimed is not null || layout is null) return (await commit(claim: null)).Reply;
 
-                var (reply, writes) = await commit(ClaimOf(item, layout));
-                return await FinishAsync(item, layout, reply, writes);
+                var (reply, isWritten) = await commit(ClaimOf(item, layout));
+                if (!isWritten) return await FinishAsync(item, layout, reply);
+                if (layout.Count > 1) Remember(item.Key, layout);
+                return reply;
             }
             catch (BarExistsException)
             {
-                // Attempts with one id share their outcome. So this can happen again, and the cell must first forget the failed one.
+                // Nothing was written. The next round reads the claim.
                 seemsNew = false;
-                await Task.Yield();
             }
         }
     }
@@ -56,18 +57,12 @@ internal sealed class BatchClaims(RecordCell<EntityState> cell, TimeSpan retenti
         => new(IdOf(item.Key), RequestIdentity.AnyBody, StateJson.Write(new[] { layout.Count, layout.Gaps, layout.GapsHash }), retention);
 
     /// <summary>Writes the claim if its item has not, because the batch reports the ids of this item and the later ones.</summary>
-    private async ValueTask<CommandReply> FinishAsync(BatchItemId item, BatchLayout layout, CommandReply reply, bool writes)
+    private async ValueTask<CommandReply> FinishAsync(BatchItemId item, BatchLayout layout, CommandReply reply)
     {
-        if (reply is CommandReply.Done { Replayed: false })
-        {
-            if (writes && layout.Count > 1) Remember(item.Key, layout);
-            return reply;
-        }
-
-        // A stored refusal was written with the claim. If 0.3.0 stored it, the next item claims the key.
-        if (writes && reply is CommandReply.Refused) return reply;
-
         if (await FindAsync(item.Key) is { } claimed) return await CompareAsync(item, layout, claimed) ?? reply;
+
+        // Only a last item succeeds without a receipt, and then no id is reported.
+        if (reply is CommandReply.Done { Replayed: false }) return reply;
         var claim = ClaimOf(item, layout);
         return await cell.ExecuteAsync(
             (image, now) => EntityMachine.WriteReceipt(image, reply, retention, now) with { Bars = [claim], CommitsAlone = true });

@@ -161,16 +161,16 @@ internal sealed partial class EntityGrain(
             ? await (_batches ??= new BatchClaims(Cell, _options.RequestRetention)).CommitAsync(item, call.Batch, CommitWith)
             : (await CommitWith(claim: null)).Reply;
 
-        Task<(CommandReply Reply, bool Writes)> CommitWith(NewReceipt? claim) => CommitAsync(call, claim, decide);
+        Task<(CommandReply Reply, bool IsWritten)> CommitWith(NewReceipt? claim) => CommitAsync(call, claim, decide);
     }
 
-    private async Task<(CommandReply Reply, bool Writes)> CommitAsync(
+    private async Task<(CommandReply Reply, bool IsWritten)> CommitAsync(
         CommandCall call, NewReceipt? claim, Func<RecordImage<EntityState>, Moment, Decision<EntityState, CommandReply>> decide)
     {
         var identity = CommandIdentities.Of(call, registry.Find(TypeName), RetentionOf(call));
         if (claim is { } guard) identity = identity! with { Guard = guard.RequestId };
 
-        var writes = false;
+        CommandReply? written = null;
         var reply = await Cell.ExecuteAsync(
             (image, now) =>
             {
@@ -183,7 +183,7 @@ internal sealed partial class EntityGrain(
                     decision = EntityMachine.WriteReceipt(image, decision.Reply, RetentionOf(call), now);
                 }
 
-                writes = decision.Writes;
+                written = decision.Writes ? decision.Reply : null;
 
                 // Alone, because two batches with one key must not write it in the same commit.
                 return claim is { } bar ? decision with { Bars = decision.Bars.Add(bar), CommitsAlone = true } : decision;
@@ -191,8 +191,10 @@ internal sealed partial class EntityGrain(
             identity);
 
         // A command that changes nothing is a linearizable read. With a request id the cell has already asked the store for the receipt.
-        if (!writes && call.RequestId is null) await Cell.ConfirmAsync();
-        return (reply, writes);
+        if (written is null && call.RequestId is null) await Cell.ConfirmAsync();
+
+        // If a receipt has answered, the write was dropped.
+        return (reply, ReferenceEquals(reply, written));
     }
 
     /// <summary>

@@ -60,6 +60,24 @@ public sealed class BatchRepeatTests(TillHost node) : IClassFixture<TillHost>
     }
 
     [Fact]
+    public async Task A_batch_of_0_3_0_gets_its_key_also_if_the_repeat_has_only_refusals()
+    {
+        await node.RingAsync("purged", 100, "import-8#1/2");
+        await node.RingAsync("purged", 5, "import-8#2/2");
+        await node.Host.Client.Entities.Get<TillHost.Till>("purged").PurgeAsync(cancellationToken: TestContext.Current.CancellationToken);
+
+        Assert.Equal(["purged", "purged"], (await SendBatchAsync("purged", Cents(100), Cents(5))).Select(CodeOf));
+        Assert.Equal(["request-id-reused"], (await SendBatchAsync("purged", Cents(100))).Select(CodeOf));
+    }
+
+    [Fact]
+    public async Task A_batch_that_is_cut_to_an_item_without_a_change_is_refused()
+    {
+        await SendBatchAsync("read", Cents(-1), Cents(5));
+        Assert.Equal(["request-id-reused"], (await SendBatchAsync("read", Cents(-1))).Select(CodeOf));
+    }
+
+    [Fact]
     public async Task Both_batches_that_0_3_0_executed_under_one_key_are_replayed()
     {
         await node.RingAsync("both", 100, "import-8#1/2");

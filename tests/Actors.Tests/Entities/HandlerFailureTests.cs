@@ -26,13 +26,17 @@ public sealed class TillHost : SharedHost
     protected override Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(
         actors => actors.AddEntity<Till>().AddEntity<Safe>().AddSaga<Sale>().Services.AddSingleton<IRecordDatabase>(Database));
 
-    /// <summary>Throws for 0, and for an amount that it has had before.</summary>
+    /// <summary>Throws for 0, and for an amount that it has had before. A negative one only reads.</summary>
     [Entity("till")]
     internal sealed class Till : Entity<TillState>, IHandle<Ring, int>
     {
-        public HandlerResult<int> Handle(Ring command) => command.Cents == 0 || command.Cents == State.Last
-            ? throw new InvalidOperationException("Ada's drawer is stuck.")
-            : Update(new TillState { Sum = State.Sum + command.Cents, Last = command.Cents }, State.Sum + command.Cents).Emit(new Rung());
+        public HandlerResult<int> Handle(Ring command)
+        {
+            if (command.Cents < 0) return Reply(State.Sum);
+            if (command.Cents == 0 || command.Cents == State.Last) throw new InvalidOperationException("Ada's drawer is stuck.");
+            var sum = State.Sum + command.Cents;
+            return Update(new TillState { Sum = sum, Last = command.Cents }, sum).Emit(new Rung());
+        }
     }
 
     [Entity("safe")]
