@@ -55,9 +55,9 @@ internal sealed partial class LockGrain
     /// <summary>Acquires the lock without waiting.</summary>
     private async Task<LockReply> TryAsync(AcquireLock command, LockSessionRef session, CancellationToken cancellationToken)
     {
-        var once = DecideInQueueAsync(command, session);
+        // Before the decision, which starts a watch that can end a lease at once.
         var holders = Cell.Image.State?.Holders;
-        var reply = await once;
+        var reply = await DecideInQueueAsync(command, session);
         if (reply is LockReply.Refused { Refusal.Code: ActorsErrorCode.LockHeld })
         {
             // A running watch may have ended the leases already. So compare the holders, not the result of this call.
