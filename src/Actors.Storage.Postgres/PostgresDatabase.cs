@@ -10,7 +10,7 @@ namespace Actors.Storage.Postgres;
 /// <summary>
 /// Stores records in the schema "actors" of one PostgreSQL database, which many nodes may share. The clock is that of the server.
 /// </summary>
-public sealed class PostgresDatabase : IRecordDatabase
+public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver
 {
     private readonly PostgresSources _sources;
     private readonly PostgresMember _member;
@@ -47,18 +47,21 @@ public sealed class PostgresDatabase : IRecordDatabase
 
     public int Lanes { get; }
 
-    public string Id => _member.Id;
+    public string Id => WrapperProbe.Report(_member, _member.Id);
 
-    IDatabaseEraser IRecordDatabase.Eraser => new PostgresEraser(_lists);
+    IDatabaseEraser IStoreDriver.Eraser => new PostgresEraser(_lists);
 
-    IStoreMember IRecordDatabase.Member => _member;
+    string? IStoreDriver.Limits => null;
 
-    IEntryIndex IRecordDatabase.Entries => field ??= new PostgresEntryIndex(_member.Reads, _lists, _indexes, _options);
+    IStoreMember IStoreDriver.Member => _member;
 
-    IStartIndex? IRecordDatabase.Starts => _indexes.IsComplete ? new PostgresStartIndex(_lists) : null;
+    IEntryIndex IStoreDriver.Entries => field ??= new PostgresEntryIndex(_member.Reads, _lists, _indexes, _options);
+
+    IStartIndex? IStoreDriver.Starts => _indexes.IsComplete ? new PostgresStartIndex(_lists) : null;
 
     public async Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
     {
+        WrapperProbe.Report(_member, slots);
         await _start.RunAsync(MigrateAsync, cancellationToken).ConfigureAwait(false);
         await _indexes.StartAsync(cancellationToken).ConfigureAwait(false);
 
@@ -72,6 +75,7 @@ public sealed class PostgresDatabase : IRecordDatabase
     public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
     {
         ArgumentNullException.ThrowIfNull(writes);
+        WrapperProbe.Report(_member, writes);
         return _commits.CommitAsync(_indexes.HasColumn ? writes : [.. writes.Select(write => write with { Start = StartQuery.Unknown })]);
     }
 

@@ -10,31 +10,34 @@ namespace Actors.Storage.Sqlite;
 /// Stores records in one SQLite file. One thread writes, with one transaction per batch. Two threads read: one for single records and
 /// one for listings, so that a long listing does not delay activations. The clock is that of the machine, without its jumps.
 /// </summary>
-public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider time) : IRecordDatabase
+public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider time) : IRecordDatabase, IStoreDriver
 {
     private readonly SlewingTimeProvider _clock = new(time);
     private readonly SemaphoreSlim _opening = new(1, 1);
     private FileStream? _owner;
     private Threads? _threads;
     private SqliteMember? _member;
+    private string _id = "";
     private bool _closed;
 
     public int Lanes => 1;
 
-    public string Id { get; private set; } = "";
+    public string Id => WrapperProbe.Report(Member, _id);
 
-    IStartIndex IRecordDatabase.Starts => new SqliteStartIndex(Open.Lister, Open.Writer);
+    IStartIndex IStoreDriver.Starts => new SqliteStartIndex(Open.Lister, Open.Writer);
 
-    IEntryIndex IRecordDatabase.Entries => new SqliteEntryIndex(Open.Lister, Open.Writer, _clock);
+    IEntryIndex IStoreDriver.Entries => new SqliteEntryIndex(Open.Lister, Open.Writer, _clock);
 
-    IDatabaseEraser IRecordDatabase.Eraser => new SqliteEraser(Open.Lister, Open.Writer);
+    IDatabaseEraser IStoreDriver.Eraser => new SqliteEraser(Open.Lister, Open.Writer);
 
-    IStoreMember IRecordDatabase.Member => Member;
+    string? IStoreDriver.Limits => null;
+
+    IStoreMember IStoreDriver.Member => Member;
 
     /// <summary>The full path of the file.</summary>
     internal string FilePath => Path.GetFullPath(options.Path);
 
-    private SqliteMember Member => LazyInitializer.EnsureInitialized(ref _member, () => new SqliteMember(this, _clock));
+    private SqliteMember Member => _member ?? LazyInitializer.EnsureInitialized(ref _member, () => new SqliteMember(this, _clock));
 
     internal SqliteThread Reader => Open.Reader;
 
@@ -42,13 +45,17 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
 
     public async Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
     {
-        Id = await OpenAsync((session, path) => SqliteSchema.Migrate(session, path, slots), cancellationToken).ConfigureAwait(false);
+        WrapperProbe.Report(Member, slots);
+        _id = await OpenAsync((session, path) => SqliteSchema.Migrate(session, path, slots), cancellationToken).ConfigureAwait(false);
         await OpenAsync((session, _) => Member.Open(session), cancellationToken).ConfigureAwait(false);
     }
 
     // The next batch is collected on the writer's own thread: switching to the thread pool and back would cost more.
     public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
-        => Open.Writer.RunThroughAsync(session => SqliteWriter.Commit(session, writes, _member!.Epoch!.Number, _clock.GetUtcNow()));
+    {
+        WrapperProbe.Report(Member, writes);
+        return Open.Writer.RunThroughAsync(session => SqliteWriter.Commit(session, writes, _member!.Epoch!.Number, _clock.GetUtcNow()));
+    }
 
     public Task<IReadOnlyList<RecordSnapshot>> ReadAsync(IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
         => Open.Reader.RunAsync(session => SqliteReader.Read(session, keys, _clock.GetUtcNow()), cancellationToken);

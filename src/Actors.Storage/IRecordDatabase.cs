@@ -1,5 +1,3 @@
-using Actors.Storage.Queries;
-
 namespace Actors.Storage;
 
 /// <summary>
@@ -15,18 +13,6 @@ public interface IRecordDatabase : IAsyncDisposable
     /// The id that the database got when it was created, and keeps in backups: 8 hexadecimal digits. Known after <see cref="MigrateAsync"/>.
     /// </summary>
     string Id { get; }
-
-    /// <summary>The index of start times; null while the database has none.</summary>
-    internal IStartIndex? Starts => null;
-
-    /// <summary>The entries of entities' indexes; null for other drivers than ours.</summary>
-    internal IEntryIndex? Entries => null;
-
-    /// <summary>Removes the contents of events and receipts; null for other drivers than ours.</summary>
-    internal IDatabaseEraser? Eraser => null;
-
-    /// <summary>What the database knows about its store; null for other drivers than ours.</summary>
-    internal IStoreMember? Member => null;
 
     /// <summary>
     /// Creates or updates the schema; safe if many processes do so at once. Verifies that the slot hash and <paramref name="slots"/>

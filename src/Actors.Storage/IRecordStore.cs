@@ -1,5 +1,3 @@
-using Actors.Storage.Queries;
-
 namespace Actors.Storage;
 
 /// <summary>The record store over all databases, with group commit and batched reads.</summary>
@@ -10,35 +8,6 @@ public interface IRecordStore
 
     /// <summary>The maximum number of commands that wait for the commit of one record.</summary>
     int WaitingCommandsMax { get; }
-
-    /// <summary>The index of start times; null unless every database has one.</summary>
-    internal IStartIndex? Starts => null;
-
-    /// <summary>The databases, for the indexes of entities.</summary>
-    internal IReadOnlyList<IndexedDatabase> Indexed => [];
-
-    /// <summary>The positions in <see cref="Indexed"/> of the databases that have slots.</summary>
-    internal IReadOnlyList<int> IndexedOwners => [];
-
-    /// <summary>Adds, drains and removes databases; null for other stores than ours.</summary>
-    internal StoreGrowth? Growth => null;
-
-    /// <summary>Reads an index in every database. Each record is in one of the results.</summary>
-    internal Task<EntrySnapshot[]> ReadEntriesAsync(EntryQuery query, CancellationToken cancellationToken)
-        => throw new NotSupportedException("The store has no indexes.");
-
-    /// <summary>Removes the contents of events and receipts; null unless every database can.</summary>
-    internal StoreEraser? Eraser => null;
-
-    /// <summary>Returns the epoch of a record's database. Take it after the record was read, and set it in the record's writes.</summary>
-    internal long EpochOf(RecordKey key) => 0;
-
-    /// <summary>Returns zero if leases may be granted in this epoch, and otherwise an estimate of how long they may not.</summary>
-    internal TimeSpan HoldLeft(long epoch) => TimeSpan.Zero;
-
-    /// <summary>Asks every database for its state. One that fails or is slow is reported, and does not fail the call.</summary>
-    internal Task<StoreStatus> DescribeAsync(CancellationToken cancellationToken)
-        => Task.FromResult(new StoreStatus([], Epoch: 0, TimeSpan.Zero, BackupAt: null, BackupAge: null));
 
     /// <summary>
     /// Adds the write to the next batch and commits it; <see cref="WriteResult"/> has the definite results. Continuations without a
@@ -64,12 +33,6 @@ public interface IRecordStore
     /// <summary>Returns one page of committed records over all databases, in byte order of kind and key.</summary>
     Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken);
 
-    /// <summary>
-    /// As <see cref="ListAsync"/>, and says whether more may follow: <see cref="RecordQuery.BytesMax"/> can end a page early.
-    /// </summary>
-    internal async Task<RecordPage> PageAsync(RecordQuery query, CancellationToken cancellationToken)
-        => RecordPage.Take(await ListAsync(query with { BytesMax = null }, cancellationToken).ConfigureAwait(false), query);
-
     Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken);
 
     /// <summary>Counts the matching records of each kind and status. Records without a status are left out.</summary>
@@ -82,10 +45,6 @@ public interface IRecordStore
     /// Waits until there may be events that <see cref="ReadFeedAsync"/> did not find after this cursor. Returns false if there were none in time.
     /// </summary>
     Task<bool> WaitForEventsAsync(FeedCursor after, TimeSpan limit, CancellationToken cancellationToken);
-
-    /// <summary>As <see cref="WaitForEventsAsync"/>, but events that the filter leaves out need not end the wait.</summary>
-    internal Task<bool> WaitForMatchAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
-        => WaitForEventsAsync(after, limit, cancellationToken);
 
     /// <summary>
     /// Returns a cursor for the current end of the feed. All events that are committed later come after it; recent ones, committed

@@ -5,9 +5,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Actors.Storage;
 
 /// <summary>The record store over one or more databases. A new store divides the slots evenly among them, in the given order.</summary>
-public sealed class RecordStore : IRecordStore, IAsyncDisposable
+public sealed class RecordStore : IRecordStore, IStoreServices, IAsyncDisposable
 {
-    private readonly IReadOnlyList<IRecordDatabase> _databases;
+    private readonly IReadOnlyList<IStoreDriver> _databases;
     private readonly SlotRouter _router;
     private readonly IReadOnlyList<CommitQueue> _commits;
     private readonly IReadOnlyList<ReadLane> _readers;
@@ -24,18 +24,18 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(databases);
         ArgumentNullException.ThrowIfNull(options);
-        _databases = databases;
+        _databases = [.. databases.Select(ForeignDriver.Of)];
         BusyRetryMax = options.BusyRetryMax;
         WaitingCommandsMax = options.WaitingCommandsMax;
         logger ??= NullLogger<RecordStore>.Instance;
-        _router = new SlotRouter(databases, logger);
-        _readers = [.. databases.Select(database => new ReadLane(database, options.WaitingReadsMax))];
-        _queries = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
+        _router = new SlotRouter(_databases, logger);
+        _readers = [.. _databases.Select(database => new ReadLane(database, options.WaitingReadsMax))];
+        _queries = [.. _databases.Select(_ => new QueryRoom(options.QueriesMax))];
         _cipher = new SecretCipher(options.SecretKeys, logger);
-        _feed = new StoreFeed(databases, _queries, _router, _cipher, time);
-        _commits = [.. databases.Zip(_feed.Tails, NewQueue)];
-        _members = new StoreMembers(databases, _router, options, time, logger);
-        Growth = new StoreGrowth(databases, _router, logger);
+        _feed = new StoreFeed(_databases, _queries, _router, _cipher, time);
+        _commits = [.. _databases.Zip(_feed.Tails, NewQueue)];
+        _members = new StoreMembers(_databases, _router, options, time, logger);
+        Growth = new StoreGrowth(_databases, _router, logger);
 
         CommitQueue NewQueue(IRecordDatabase database, FeedTail tail)
             => new(database, options, time, logger) { OnAnswered = tail.OnCommitted, OnMoved = CommitLaterAsync };
@@ -51,31 +51,26 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     internal StoreGrowth Growth { get; }
 
-    StoreGrowth IRecordStore.Growth => Growth;
+    StoreGrowth IStoreAdministration.Growth => Growth;
 
     /// <summary>Identifies the store, if several silos can use it; otherwise null. Known after <see cref="MigrateAsync"/>.</summary>
-    internal string? SharedIds => _databases[0].Member is { IsShared: true } ? string.Join(',', Map.Founders) : null;
+    internal string? SharedIds => FirstMember.Server is not null ? string.Join(',', Map.Founders) : null;
 
-    /// <inheritdoc cref="IStoreMember.CreatedAt"/>
-    internal DateTimeOffset? CreatedAt => Members.Where(one => Map.Founders.Contains(one.Id)).Max(one => one.Member?.CreatedAt);
+    /// <inheritdoc cref="IDatabaseServer.CreatedAt"/>
+    internal DateTimeOffset? CreatedAt => Members.Where(one => Map.Founders.Contains(one.Id)).Max(one => one.Member.Server?.CreatedAt);
 
-    /// <summary>Names the first database as the subject of a sentence.</summary>
-    internal string? Place => _databases[0].Member?.Place;
+    internal IStoreMember FirstMember => _databases[0].Member;
 
-    IReadOnlyList<IndexedDatabase> IRecordStore.Indexed
-        => field ??= [.. _databases.Zip(_queries, (database, room) => new IndexedDatabase(database, room, _cipher))];
+    StoreEntries? IListings.Entries => HasLimits
+        ? null
+        : field ??= new([.. _databases.Zip(_queries, (database, room) => new IndexedDatabase(database, room, _cipher))], _router);
 
-    IReadOnlyList<int> IRecordStore.IndexedOwners => [.. Map.Shares.Select(share => share.Database)];
-
-    Task<EntrySnapshot[]> IRecordStore.ReadEntriesAsync(EntryQuery query, CancellationToken cancellationToken) => _router.AskSharesAsync(
-        (map, i, held) => ((IRecordStore)this).Indexed[i].ReadAsync(
-            query with { BytesMax = query.BytesMax / map.Shares.Length, Share = held }, cancellationToken),
-        cancellationToken);
-
-    IStartIndex? IRecordStore.Starts
+    IStartIndex? IListings.Starts
         => Members.All(database => database.Starts is not null) ? new StoreStartIndex(_databases, _queries, _router, _cipher) : null;
 
-    private IEnumerable<IRecordDatabase> Members => Map.Members.Select(database => _databases[database]);
+    private bool HasLimits => _databases.Any(database => database.Limits is not null);
+
+    private IEnumerable<IStoreDriver> Members => Map.Members.Select(database => _databases[database]);
 
     /// <summary>
     /// Checks that the databases are one store, and creates or updates their schemas. Call this once, before anything else. If one of
@@ -83,16 +78,13 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     /// </summary>
     public Task MigrateAsync(CancellationToken cancellationToken) => _members.OpenAsync(cancellationToken);
 
-    StoreEraser? IRecordStore.Eraser
-        => _databases.All(database => database.Eraser is not null)
-            ? new StoreEraser([.. Members], _cipher, _feed.ForgetRecentEvents)
-            : null;
+    StoreEraser? IStoreAdministration.Eraser => HasLimits ? null : new StoreEraser([.. Members], _cipher, _feed.ForgetRecentEvents);
 
-    long IRecordStore.EpochOf(RecordKey key) => _members.EpochOf(key);
+    long IRecords.EpochOf(RecordKey key) => _members.EpochOf(key);
 
-    TimeSpan IRecordStore.HoldLeft(long epoch) => _members.Recovery.HoldLeft(epoch);
+    TimeSpan IRecords.HoldLeft(long epoch) => _members.Recovery.HoldLeft(epoch);
 
-    Task<StoreStatus> IRecordStore.DescribeAsync(CancellationToken cancellationToken) => _members.DescribeAsync(cancellationToken);
+    Task<StoreStatus> IStoreAdministration.DescribeAsync(CancellationToken cancellationToken) => _members.DescribeAsync(cancellationToken);
 
     /// <summary>
     /// Recovers all databases after a restore, and returns the new epoch. Without <see cref="MigrateAsync"/> before it, it also works if
@@ -107,6 +99,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     public Task<WriteResult> CommitAsync(RecordWrite write)
     {
         ArgumentNullException.ThrowIfNull(write);
+        WrapperProbe.Report(FirstMember, write);
         WriteRules.Check(write);
         write = _cipher.Encrypt(ReceiptMarks.Add(write));
         var database = _router.Map.WriterOf(write.Key);
@@ -145,9 +138,9 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     }
 
     public async Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken)
-        => (await ((IRecordStore)this).PageAsync(query, cancellationToken).ConfigureAwait(false)).Records;
+        => (await ((IListings)this).PageAsync(query, cancellationToken).ConfigureAwait(false)).Records;
 
-    async Task<RecordPage> IRecordStore.PageAsync(RecordQuery query, CancellationToken cancellationToken)
+    async Task<RecordPage> IListings.PageAsync(RecordQuery query, CancellationToken cancellationToken)
     {
         QueryRules.Check(query);
         if (!QueryRules.CanMatch(query)) return new RecordPage([], HasMore: false);
@@ -210,9 +203,9 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     }
 
     public Task<bool> WaitForEventsAsync(FeedCursor after, TimeSpan limit, CancellationToken cancellationToken)
-        => ((IRecordStore)this).WaitForMatchAsync(after, new FeedFilter(), limit, cancellationToken);
+        => ((IFeed)this).WaitForMatchAsync(after, new FeedFilter(), limit, cancellationToken);
 
-    async Task<bool> IRecordStore.WaitForMatchAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
+    async Task<bool> IFeed.WaitForMatchAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(after);
         return await _feed.WaitAsync(after, filter, limit, cancellationToken).ConfigureAwait(false);

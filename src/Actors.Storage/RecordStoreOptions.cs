@@ -68,6 +68,6 @@ public sealed class RecordStoreOptions
     /// </summary>
     public IReadOnlyList<string> SecretKeys { get; set; } = [];
 
-    /// <summary>Runs if all databases are empty, before the store is created in them. It throws to prevent that. Default: none.</summary>
+    /// <summary>Runs before a store is created in empty databases on servers. It throws to prevent that. Default: none.</summary>
     internal Action? BeforeCreate { get; set; }
 }

@@ -10,13 +10,13 @@ internal sealed class StoreFeed
 
     private static readonly FeedStart Oldest = new(DateTimeOffset.UnixEpoch);
 
-    private readonly IReadOnlyList<IRecordDatabase> _databases;
+    private readonly IReadOnlyList<IStoreDriver> _databases;
     private readonly IReadOnlyList<QueryRoom> _queries;
     private readonly SlotRouter _router;
     private readonly SecretCipher _cipher;
 
     internal StoreFeed(
-        IReadOnlyList<IRecordDatabase> databases,
+        IReadOnlyList<IStoreDriver> databases,
         IReadOnlyList<QueryRoom> queries,
         SlotRouter router,
         SecretCipher cipher,
@@ -99,7 +99,7 @@ internal sealed class StoreFeed
     }
 
     /// <summary>Returns a cursor with the position that each database answers.</summary>
-    internal async Task<FeedCursor> CursorAsync(Func<IRecordDatabase, Task<FeedPosition>> query)
+    internal async Task<FeedCursor> CursorAsync(Func<IStoreDriver, Task<FeedPosition>> query)
     {
         while (true)
         {
@@ -124,7 +124,7 @@ internal sealed class StoreFeed
     private static FeedPosition OrOrigin(FeedPosition position) => position == default ? FeedPosition.Origin : position;
 
     private FeedPosition? BarrierOf(int database, FeedCursor cursor)
-        => Handovers.BarrierOf(_databases[database].Member?.Host?.Layout, cursor);
+        => Handovers.BarrierOf(_databases[database].Member.Server?.Host.Layout, cursor);
 
     private bool NamesStranger(SlotMap map, FeedCursor cursor)
     {
@@ -135,7 +135,7 @@ internal sealed class StoreFeed
     // A failure must not look like a foreign cursor, which would stop a subscription.
     private async Task<SlotMap> RequireLayoutsAsync(SlotMap map, CancellationToken cancellationToken)
     {
-        var members = map.Feeds.Select(i => _databases[i].Member).OfType<IStoreMember>().Where(member => member.Host is not null);
+        var members = map.Feeds.Select(i => _databases[i].Member).Where(member => member.Server is not null);
         await Task.WhenAll(members.Select(member => member.RefreshAsync(cancellationToken))).ConfigureAwait(false);
         return _router.Map;
     }

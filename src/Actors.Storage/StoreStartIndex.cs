@@ -2,7 +2,7 @@ namespace Actors.Storage;
 
 /// <summary>The start indexes of all databases as one.</summary>
 internal sealed class StoreStartIndex(
-    IReadOnlyList<IRecordDatabase> databases, IReadOnlyList<QueryRoom> rooms, SlotRouter router, SecretCipher cipher) : IStartIndex
+    IReadOnlyList<IStoreDriver> databases, IReadOnlyList<QueryRoom> rooms, SlotRouter router, SecretCipher cipher) : IStartIndex
 {
     public async Task<RecordPage> ListAsync(StartQuery query, CancellationToken cancellationToken)
     {

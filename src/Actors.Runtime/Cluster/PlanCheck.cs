@@ -9,7 +9,7 @@ namespace Actors.Cluster;
 /// of a slot. But it would fail the requests for that slot.
 /// </summary>
 internal sealed class PlanCheck(
-    IRecordStore store,
+    IStoreAdministration store,
     ClusterRelease release,
     SiloCalls<IStoreIdService> calls,
     IClusterMembershipService membership,
@@ -21,7 +21,7 @@ internal sealed class PlanCheck(
     internal async Task<Refusal?> FindObstacleAsync(string target, CancellationToken cancellationToken)
     {
         // The store has the better reason.
-        if (store.Growth is not { CanGrow: true }) return null;
+        if (!store.Growth.CanGrow) return null;
         if (!release.Supports(ClusterFeature.Growth))
         {
             return Refuse("A silo of release 0.2.0 is running, or one is just starting.", "Repeat the request when all are upgraded.");

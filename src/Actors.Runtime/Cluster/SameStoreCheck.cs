@@ -48,8 +48,8 @@ internal sealed class SameStoreCheck(IServiceProvider services, RecordStore stor
     }
 
     private ActorsSetupException Refuse(string reason) => new(
-        $"{store.Place} is not the database of this cluster: {reason}. Locks would be granted twice. Give all silos the same addresses "
-        + "of PostgreSQL. To change the store, stop all silos first.");
+        $"{store.FirstMember.Place} is not the database of this cluster: {reason}. Locks would be granted twice. "
+        + "Give all silos the same addresses of PostgreSQL. To change the store, stop all silos first.");
 
     /// <summary>Returns the other active silos with their metadata, which arrives in the background.</summary>
     private async Task<Dictionary<SiloAddress, SiloMetadata>> ReadOthersAsync(CancellationToken cancellationToken)

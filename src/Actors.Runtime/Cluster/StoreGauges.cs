@@ -5,7 +5,7 @@ using Microsoft.Extensions.Hosting;
 namespace Actors.Cluster;
 
 /// <summary>The gauges for backups, recoveries and plans. The databases are asked at intervals, and never for a scrape.</summary>
-internal sealed class StoreGauges(IRecordStore store, TimeProvider time) : BackgroundService
+internal sealed class StoreGauges(IStoreAdministration store, IRecords records, TimeProvider time) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(15);
 
@@ -19,7 +19,7 @@ internal sealed class StoreGauges(IRecordStore store, TimeProvider time) : Backg
 
     internal IEnumerable<double> HoldLeft()
     {
-        if (_last is { } last) yield return store.HoldLeft(last.Status.Epoch).TotalSeconds;
+        if (_last is { } last) yield return records.HoldLeft(last.Status.Epoch).TotalSeconds;
     }
 
     internal IEnumerable<double> SlotsLeft()

@@ -14,7 +14,7 @@ namespace Actors.Entities;
 /// <summary>Owns one entity: executes its commands, and replies when their changes are durable.</summary>
 [Reentrant, GrainType(GrainTypes.Entity)]
 internal sealed partial class EntityGrain(
-    IRecordStore store,
+    IRecords store,
     RecordType<EntityState> recordType,
     EntityRegistry registry,
     IOptions<EntityOptions> options,

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Erasure;
 
 /// <summary>Removes the contents of some records from the whole store. README.md has the steps, and why they can be repeated.</summary>
-internal sealed partial class PurgeBatch(IRecordStore store, IGrainFactory grains, TimeProvider time, ILogger logger)
+internal sealed partial class PurgeBatch(IStoreServices store, IGrainFactory grains, TimeProvider time, ILogger logger)
 {
     private const int CallsMax = 50;
 
@@ -29,7 +29,7 @@ internal sealed partial class PurgeBatch(IRecordStore store, IGrainFactory grain
 
         // A move could copy what is about to be erased to a place that was already searched.
         var rest = await FindRestAsync(cancellationToken);
-        var eraser = store.Eraser!;
+        var eraser = store.Eraser ?? throw new NotSupportedException("The database driver of this silo cannot purge.");
         await EraseEventsAsync(eraser, records, cancellationToken);
         var steps = clearings.Values.SelectMany(clearing => clearing.Steps);
         await eraser.EraseReceiptsAsync(records, steps, PurgedReceipts.Clean, PurgedReceipts.Undecryptable, cancellationToken);
@@ -42,7 +42,7 @@ internal sealed partial class PurgeBatch(IRecordStore store, IGrainFactory grain
         => new(ActorsErrorCode.Overloaded, "Slots are moving between databases. The purge continues when their plan has ended.");
 
     private async Task<string> FindRestAsync(CancellationToken cancellationToken)
-        => store.Growth is { } growth ? await growth.FindRestAsync(cancellationToken) ?? throw SlotsMove() : "";
+        => await store.Growth.FindRestAsync(cancellationToken) ?? throw SlotsMove();
 
     private async Task EraseEventsAsync(StoreEraser eraser, Dictionary<RecordKey, long> records, CancellationToken cancellationToken)
     {

@@ -8,12 +8,13 @@ using Actors.Upgrades;
 namespace Actors.Erasure;
 
 /// <summary>Decides whether a purge can begin. Once it has, it cannot be refused.</summary>
-internal sealed class PurgeCheck(IRecordStore store, EntityRegistry entities, ClusterRelease release, IGrainFactory grains)
+internal sealed class PurgeCheck(
+    IListings store, IStoreAdministration administration, EntityRegistry entities, ClusterRelease release, IGrainFactory grains)
 {
     internal async Task<Refusal?> ValidateAsync(PurgeRequest request, CancellationToken cancellationToken)
     {
         if (PurgeRules.Validate(request) is { } invalid) return invalid;
-        if (store.Eraser is null)
+        if (administration.Eraser is null)
         {
             return new Refusal(
                 ActorsErrorCode.NotSupported, "This database driver cannot purge. Nothing was changed. Use SQLite or PostgreSQL.");
@@ -26,7 +27,7 @@ internal sealed class PurgeCheck(IRecordStore store, EntityRegistry entities, Cl
                 "A silo of release 0.2.0 is running, or one is just starting. Nothing was changed. Purge when all silos are upgraded.");
         }
 
-        if (store.Growth is { } growth && await store.AskAsync(_ => growth.FindRestAsync(cancellationToken)) is null)
+        if (await administration.AskAsync(one => one.Growth.FindRestAsync(cancellationToken)) is null)
         {
             return new Refusal(
                 ActorsErrorCode.StoreChangeRefused,
@@ -55,7 +56,7 @@ internal sealed class PurgeCheck(IRecordStore store, EntityRegistry entities, Cl
     {
         // The key itself is the first with this prefix.
         var query = new RecordQuery { Kind = saga.Kind, KeyPrefix = saga.Key, Limit = 1, EmptiesUndecryptable = true };
-        if (await store.AskAsync(one => one.ListAsync(query, cancellationToken)) is not [var row] || row.Key.Key != saga.Key)
+        if (await store.AskAsync(one => one.PageAsync(query, cancellationToken)) is not { Records: [var row] } || row.Key.Key != saga.Key)
         {
             return new Refusal(ActorsErrorCode.NotFound, "The saga does not exist. Nothing was purged.");
         }

@@ -13,7 +13,7 @@ namespace Actors.Erasure;
 /// Owns one purge, and drives it batch by batch. Its record is due until it has ended; after that a receipt has the result.
 /// </summary>
 [Reentrant, GrainType(PurgeRequest.Kind)]
-internal sealed partial class PurgeGrain(IRecordStore store, TimeProvider time, ILogger<PurgeGrain> logger)
+internal sealed partial class PurgeGrain(IStoreServices store, TimeProvider time, ILogger<PurgeGrain> logger)
     : RecordGrain<PurgeState>(store, time, new RecordType<PurgeState>(_ => Facets.None)), IPurgeGrain
 {
     private const int BatchSize = 500;
@@ -31,7 +31,7 @@ internal sealed partial class PurgeGrain(IRecordStore store, TimeProvider time, 
         Write: StateJson.Write,
         Read: receipt => StateJson.Read<PurgeResult>(receipt.Reply));
 
-    private readonly IRecordStore _store = store;
+    private readonly IStoreServices _store = store;
 
     // Null if the run has failed.
     private Task<PurgeResult?>? _run;

@@ -12,7 +12,7 @@ internal static class PurgedRuns
 {
     /// <summary>Returns the schedules that have such a message.</summary>
     internal static async Task<List<string>> FindAsync(
-        IRecordStore store, ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken)
+        IListings store, ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken)
     {
         List<string> names = [];
         await foreach (var row in RecordScans.Decryptable(store, GrainTypes.Schedule, cancellationToken))

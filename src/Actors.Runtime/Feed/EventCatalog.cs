@@ -34,7 +34,7 @@ internal static class EventCatalog
     ];
 
     /// <summary>Returns why no event can ever match a selection, or null if one can.</summary>
-    internal static async Task<Refusal?> ValidateAsync(EventSelection events, IRecordStore store, CancellationToken cancellationToken)
+    internal static async Task<Refusal?> ValidateAsync(EventSelection events, IListings store, CancellationToken cancellationToken)
     {
         // Without a kind, every type can match: entities choose their own.
         if (events.Kind is not { } kind) return null;
@@ -50,7 +50,7 @@ internal static class EventCatalog
         return exists ? null : UnknownKind(kind);
 
         async Task<bool> HasRecordsAsync(RecordQuery query)
-            => (await store.AskAsync(one => one.ListAsync(query with { Limit = 1 }, cancellationToken))).Count > 0;
+            => (await store.AskAsync(one => one.PageAsync(query with { Limit = 1 }, cancellationToken))).Records.Count > 0;
     }
 
     private static Refusal? ValidateTypes(EventKind kind, ImmutableArray<string> types)

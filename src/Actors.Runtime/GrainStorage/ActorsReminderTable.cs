@@ -11,7 +11,7 @@ namespace Actors.GrainStorage;
 /// Keeps Orleans' reminders in the record store: one record per reminder, whose version is the ETag. Each silo reads the reminders of a
 /// range of grain hashes, so a key starts with the grain's hash.
 /// </summary>
-internal sealed class ActorsReminderTable(IRecordStore store, GrainRecords records) : IReminderTable
+internal sealed class ActorsReminderTable(IListings store, GrainRecords records) : IReminderTable
 {
     private const string Kind = "reminder";
 
@@ -88,15 +88,9 @@ internal sealed class ActorsReminderTable(IRecordStore store, GrainRecords recor
 
     private async Task<List<ReminderEntry>> ListAsync(RecordQuery query)
     {
-        var entries = new List<ReminderEntry>();
-        query = query with { Limit = RecordQuery.LimitMax };
-        while (true)
-        {
-            var page = await store.AskAsync(one => one.ListAsync(query, CancellationToken.None)).ConfigureAwait(false);
-            entries.AddRange(page.Select(Entry));
-            if (page.Count < query.Limit) return entries;
-            query = query with { After = page[^1].Key };
-        }
+        var rows = RecordScans.Scan(RecordQuery.LimitMax, (last, limit) => store.AskAsync(
+            one => one.PageAsync(query with { After = last?.Key ?? query.After, Limit = limit }, CancellationToken.None)));
+        return await rows.Select(Entry).ToListAsync().ConfigureAwait(false);
     }
 
     private Task<StoredRecord?> ReadAsync(RecordKey key) => store.AskAsync(_ => records.ReadAsync(key));

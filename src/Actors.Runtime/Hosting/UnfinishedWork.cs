@@ -15,7 +15,8 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
     /// <summary>Retries that come sooner are waited for. A saga does not store shorter delays, so they look like a running step.</summary>
     private static readonly TimeSpan RetryHorizon = TimeSpan.FromSeconds(4);
 
-    private readonly IRecordStore _store = silos[0].GetRequiredService<IRecordStore>();
+    private readonly IListings _store = silos[0].GetRequiredService<IListings>();
+    private readonly IFeed _feed = silos[0].GetRequiredService<IFeed>();
     private readonly TimeProvider _time = silos[0].GetRequiredService<TimeProvider>();
     private readonly SubscriptionLagReader _lag = new(silos[0].GetRequiredService<IGrainFactory>());
 
@@ -28,9 +29,9 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
     internal async Task<string?> FindAsync(CancellationToken cancellationToken)
     {
         // Work can move from one kind to another between two looks. It then leaves an event, or the second round finds it.
-        var before = await _store.FeedEndAsync(cancellationToken).ConfigureAwait(false);
+        var before = await _feed.FeedEndAsync(cancellationToken).ConfigureAwait(false);
         var found = await LookAsync(cancellationToken).ConfigureAwait(false) ?? await LookAsync(cancellationToken).ConfigureAwait(false);
-        var after = await _store.FeedEndAsync(cancellationToken).ConfigureAwait(false);
+        var after = await _feed.FeedEndAsync(cancellationToken).ConfigureAwait(false);
         return found ?? (before.ToString() == after.ToString() ? null : "New events keep coming.");
     }
 

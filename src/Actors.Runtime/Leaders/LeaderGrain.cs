@@ -11,7 +11,7 @@ namespace Actors.Leaders;
 /// <summary>Runs <see cref="LeaderMachine"/>. The leaders are in the record; candidates and observers are in memory.</summary>
 [Reentrant, GrainType(GrainTypes.Role)]
 internal sealed partial class LeaderGrain(
-    IRecordStore store, TimeProvider time, RecordType<LeaderState> type, IOptions<LeaderOptions> options, ILogger<LeaderGrain> logger)
+    IRecords store, TimeProvider time, RecordType<LeaderState> type, IOptions<LeaderOptions> options, ILogger<LeaderGrain> logger)
     : WatchedGrain<LeaderState>(store, time, type), ILeaderGrain
 {
     private readonly LeaderOptions _options = options.Value;

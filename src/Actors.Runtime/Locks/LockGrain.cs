@@ -14,7 +14,7 @@ namespace Actors.Locks;
 /// <summary>The grain of a lock. <see cref="LockMachine"/> decides, the record's cell commits, and the queue holds the polls of the waiters.</summary>
 [Reentrant, GrainType(GrainTypes.Lock)]
 internal sealed partial class LockGrain(
-    IRecordStore store,
+    IRecords store,
     TimeProvider time,
     RecordType<LockState> type,
     IOptions<LockOptions> options,

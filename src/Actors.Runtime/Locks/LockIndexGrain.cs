@@ -10,7 +10,8 @@ namespace Actors.Locks;
 
 /// <summary>Lists locks from the store. The queues are not stored, so every silo is asked for those of its locks.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.LockIndex)]
-internal sealed class LockIndexGrain(IRecordStore store, SiloCalls<ILockQueueService> silos) : WorkerGrain, ILockIndexGrain
+internal sealed class LockIndexGrain(IListings store, IRecords records, SiloCalls<ILockQueueService> silos)
+    : WorkerGrain, ILockIndexGrain
 {
     // The cursor of a page by wait is that of a listing whose kinds end with the time.
     private const string ByWait = $"{GrainTypes.Lock}/";
@@ -49,7 +50,7 @@ internal sealed class LockIndexGrain(IRecordStore store, SiloCalls<ILockQueueSer
         var bytes = 0;
         foreach (var some in found.Chunk(LocksPerRead))
         {
-            var reads = await store.AskAsync(
+            var reads = await records.AskAsync(
                 one => Task.WhenAll(some.Select(contended => one.ReadAsync(KeyOf(contended), cancellationToken))));
             foreach (var (contended, read) in some.Zip(reads))
             {

@@ -13,7 +13,7 @@ namespace Actors.Overview;
 
 /// <summary>Determines the overview from the store, and from the memory of all silos for what is not stored.</summary>
 internal sealed class OverviewReader(
-    IRecordStore store,
+    IListings store,
     IGrainFactory grains,
     SiloCalls<ILockQueueService> silos,
     IClusterMembershipService membership,

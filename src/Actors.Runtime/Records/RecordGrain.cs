@@ -13,7 +13,7 @@ namespace Actors.Records;
 /// serves silos of an older version in the same cluster.
 /// </summary>
 [HashBasedPlacement]
-internal abstract partial class RecordGrain<TState>(IRecordStore store, TimeProvider time, RecordType<TState> type) : Grain, IRecordGrain
+internal abstract partial class RecordGrain<TState>(IRecords store, TimeProvider time, RecordType<TState> type) : Grain, IRecordGrain
     where TState : class
 {
     // Long enough for the calls that usually follow, such as the request for a saga's result.

@@ -10,7 +10,8 @@ internal static class StoreReads
     /// <see cref="ActorsErrorCode.Fenced"/>: the store could not be read. <see cref="ActorsErrorCode.Overloaded"/>: too many reads are
     /// waiting.
     /// </exception>
-    internal static async Task<T> AskAsync<T>(this IRecordStore store, Func<IRecordStore, Task<T>> read)
+    internal static async Task<T> AskAsync<TService, T>(this TService store, Func<TService, Task<T>> read)
+        where TService : IStoreService
     {
         try
         {

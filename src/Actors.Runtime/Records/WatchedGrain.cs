@@ -7,7 +7,7 @@ namespace Actors.Records;
 /// A grain whose record also changes with time, and that callers can observe. Its timer does what is due without a call, and observers
 /// are notified of changes. The timer only makes changes happen sooner; every call checks what is due.
 /// </summary>
-internal abstract partial class WatchedGrain<TState>(IRecordStore store, TimeProvider time, RecordType<TState> type) : RecordGrain<TState>(store, time, type)
+internal abstract partial class WatchedGrain<TState>(IRecords store, TimeProvider time, RecordType<TState> type) : RecordGrain<TState>(store, time, type)
     where TState : class
 {
     // An activation that is deactivated before something is due would start all leases again.

@@ -15,7 +15,7 @@ namespace Actors.Sagas;
 /// <summary>Owns one saga: answers its callers, and executes its steps through a <see cref="SagaDriver"/>.</summary>
 [Reentrant, GrainType(GrainTypes.Saga)]
 internal sealed class SagaGrain(
-    IRecordStore store,
+    IRecords store,
     TimeProvider time,
     RecordType<SagaState> type,
     SagaRegistry registry,

@@ -10,7 +10,7 @@ namespace Actors.Schedules;
 /// <summary>Owns one schedule: decides each run, and sends it when that decision is durable.</summary>
 [Reentrant, GrainType(GrainTypes.Schedule)]
 internal sealed partial class ScheduleGrain(
-    IRecordStore store, TimeProvider time, RecordType<ScheduleState> type, ScheduleTargets targets, ILogger<ScheduleGrain> logger)
+    IRecords store, TimeProvider time, RecordType<ScheduleState> type, ScheduleTargets targets, ILogger<ScheduleGrain> logger)
     : RecordGrain<ScheduleState>(store, time, type), IScheduleGrain, IRereadingGrain, IVersionedGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);

@@ -11,7 +11,7 @@ namespace Actors.Sessions;
 /// <summary>The grain around <see cref="SessionMachine"/>. The session is stored; its leases and the callers that wait for it are in memory.</summary>
 [Reentrant, GrainType(GrainTypes.Session)]
 internal sealed partial class SessionGrain(
-    IRecordStore store,
+    IRecords store,
     TimeProvider time,
     RecordType<SessionState> type,
     IOptions<SessionOptions> options,

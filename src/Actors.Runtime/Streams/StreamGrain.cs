@@ -9,7 +9,7 @@ namespace Actors.Streams;
 
 /// <summary>Runs <see cref="StreamMachine"/>.</summary>
 [Reentrant, GrainType(GrainTypes.Stream)]
-internal sealed class StreamGrain(IRecordStore store, TimeProvider time, RecordType<StreamState> type, IOptions<SweepOptions> sweeping)
+internal sealed class StreamGrain(IRecords store, TimeProvider time, RecordType<StreamState> type, IOptions<SweepOptions> sweeping)
     : RecordGrain<StreamState>(store, time, type), IStreamGrain
 {
     /// <summary>Longer than any caller repeats a request.</summary>

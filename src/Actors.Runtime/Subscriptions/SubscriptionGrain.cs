@@ -11,7 +11,7 @@ namespace Actors.Subscriptions;
 /// <summary>Runs <see cref="SubscriptionMachine"/>. It reads and handles no events itself.</summary>
 [Reentrant, GrainType(GrainTypes.Subscription)]
 internal sealed class SubscriptionGrain(
-    IRecordStore store,
+    IRecords store,
     TimeProvider time,
     RecordType<SubscriptionState> type,
     DestinationCheck destinations,
@@ -86,7 +86,7 @@ internal sealed class SubscriptionGrain(
         {
             Lag = new SubscriptionMeasure(Key.Key, state, unread, now).Lag,
             Warning = await selections.FindWarningAsync(state.Configuration, cancellationToken) ?? described.Warning,
-            EventsKeptSince = await KeptEvents.SinceAsync(ServiceProvider.GetRequiredService<IRecordStore>(), now, cancellationToken),
+            EventsKeptSince = await KeptEvents.SinceAsync(ServiceProvider.GetRequiredService<IFeed>(), now, cancellationToken),
         };
     }
 
@@ -107,7 +107,7 @@ internal sealed class SubscriptionGrain(
     private async Task<Refusal?> CheckAsync(EventSelection events, CancellationToken cancellationToken)
     {
         if (events == Cell.Image.State?.Events) return null;
-        return await EventCatalog.ValidateAsync(events, ServiceProvider.GetRequiredService<IRecordStore>(), cancellationToken);
+        return await EventCatalog.ValidateAsync(events, ServiceProvider.GetRequiredService<IListings>(), cancellationToken);
     }
 
     /// <summary>A repeat is answered with the current state. Receipts of a deleted subscription do not apply to its successor.</summary>

@@ -8,7 +8,7 @@ namespace Actors.Subscriptions;
 
 /// <summary>Lists subscriptions from committed state, on the silo that received the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.SubscriptionIndex)]
-internal sealed class SubscriptionIndexGrain(IRecordStore store, DestinationCheck destinations) : WorkerGrain, ISubscriptionIndexGrain
+internal sealed class SubscriptionIndexGrain(IListings store, DestinationCheck destinations) : WorkerGrain, ISubscriptionIndexGrain
 {
     public async Task<Page<SubscriptionDescription>> ListAsync(ListSubscriptions request, CancellationToken cancellationToken)
     {

@@ -12,7 +12,8 @@ namespace Actors.Subscriptions;
 /// Measures how far all subscriptions are behind, also those that nobody handles, and keeps the events that they need. Every silo reports
 /// all of them, and <see cref="SubscriptionLagGrain"/> reads the feed once for all silos.
 /// </summary>
-internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFactory grains, TimeProvider time, ILogger<SubscriptionMonitor> logger)
+internal sealed partial class SubscriptionMonitor(
+    IListings store, IFeed feed, IGrainFactory grains, TimeProvider time, ILogger<SubscriptionMonitor> logger)
     : BackgroundService, IEventConsumer
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(15);
@@ -124,7 +125,7 @@ internal sealed partial class SubscriptionMonitor(IRecordStore store, IGrainFact
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
-            await store.AskAsync(one => one.FeedEndAsync(stopping)).ConfigureAwait(false);
+            await feed.AskAsync(one => one.FeedEndAsync(stopping)).ConfigureAwait(false);
             LogOneUnmeasured(exception, name);
             return null;
         }

@@ -10,7 +10,7 @@ namespace Actors.Sweeping;
 /// none waits for rows that another one is removing.
 /// </summary>
 internal sealed partial class PurgeService(
-    IRecordStore store, IEnumerable<IEventConsumer> consumers, IOptions<SweepOptions> options, TimeProvider time, ILogger<PurgeService> logger)
+    IStoreAdministration store, IEnumerable<IEventConsumer> consumers, IOptions<SweepOptions> options, TimeProvider time, ILogger<PurgeService> logger)
     : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);

@@ -15,7 +15,7 @@ namespace Actors.Sweeping;
 /// </summary>
 [Reentrant, GrainType(GrainTypes.Sweeper)]
 internal sealed partial class SweeperGrain(
-    IRecordStore store, IOptions<SweepOptions> options, TimeProvider time, SiloEnding ending, ILogger<SweeperGrain> logger)
+    IListings store, IOptions<SweepOptions> options, TimeProvider time, SiloEnding ending, ILogger<SweeperGrain> logger)
     : Grain, ISweeperGrain, IDisposable
 {
     private readonly SweepOptions _options = options.Value;

@@ -17,7 +17,6 @@ internal static partial class ForgottenFileCheck
     internal static void Add(IServiceCollection services, IConfiguration configuration)
         => services.AddOptions<RecordStoreOptions>().Configure<IServiceProvider>((options, provider) => options.BeforeCreate = () =>
         {
-            if (!provider.GetServices<IRecordDatabase>().OfType<PostgresDatabase>().Any()) return;
             var folder = configuration["Actors:Data"] ?? new StorageOptions().Data;
             var path = Path.GetFullPath(Path.Combine(folder, "actors.db"));
             if (FindRecords(path) is { } state) LogForgotten(provider.GetRequiredService<ILogger<RecordStore>>(), path, state);

@@ -88,6 +88,8 @@ internal sealed class PostgresEraser(GuardedSource source) : IDatabaseEraser
             .ToDictionary();
     }
 
+    public Task<bool> CompactAsync(CancellationToken cancellationToken) => Task.FromResult(true);
+
     public Task ReplaceReceiptsAsync(IReadOnlyList<(FoundReceipt Found, StoredReceipt Next)> receipts, CancellationToken cancellationToken)
         => WriteAsync(
             Sql.Command(

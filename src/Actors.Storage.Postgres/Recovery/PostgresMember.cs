@@ -5,7 +5,7 @@ using Npgsql;
 namespace Actors.Storage.Postgres;
 
 /// <summary>A PostgreSQL database as a member of its store. See src/Actors.Storage/Recovery/README.md.</summary>
-internal sealed class PostgresMember : IStoreMember
+internal sealed class PostgresMember : IStoreMember, IDatabaseServer
 {
     private const string Location = "select concat(extract(epoch from pg_postmaster_start_time()), '/', current_database())";
     private const string IsUsed = "select exists (select from actors.record) or exists (select from actors.slot_floor)";
@@ -37,7 +37,7 @@ internal sealed class PostgresMember : IStoreMember
 
     public string Place { get; }
 
-    public bool IsShared => true;
+    public IDatabaseServer Server => this;
 
     public ISlotHost Host { get; }
 

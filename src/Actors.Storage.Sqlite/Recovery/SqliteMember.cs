@@ -10,6 +10,8 @@ internal sealed class SqliteMember(SqliteDatabase database, TimeProvider clock) 
 
     public string Place => $"The file '{database.FilePath}'";
 
+    public IDatabaseServer? Server => null;
+
     public DatabaseEpoch? Epoch => _epoch;
 
     /// <summary>Reads the epoch of a file that was just migrated, and recovers it if it is a backup.</summary>

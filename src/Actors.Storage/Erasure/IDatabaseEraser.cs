@@ -29,7 +29,7 @@ internal interface IDatabaseEraser
     Task ReplaceReceiptsAsync(IReadOnlyList<(FoundReceipt Found, StoredReceipt Next)> receipts, CancellationToken cancellationToken);
 
     /// <summary>Removes replaced contents from the free space of the files. Returns false if they are too large for that.</summary>
-    Task<bool> CompactAsync(CancellationToken cancellationToken) => Task.FromResult(true);
+    Task<bool> CompactAsync(CancellationToken cancellationToken);
 }
 
 /// <summary>An event in a scan. <paramref name="Data"/> is empty unless its type was asked for.</summary>

@@ -57,6 +57,8 @@ internal sealed class MemoryEraser(MemoryTables tables, Lock gate) : IDatabaseEr
         }
     }
 
+    public Task<bool> CompactAsync(CancellationToken cancellationToken) => Task.FromResult(true);
+
     public Task ReplaceReceiptsAsync(IReadOnlyList<(FoundReceipt Found, StoredReceipt Next)> receipts, CancellationToken cancellationToken)
     {
         lock (gate)

@@ -1,7 +1,7 @@
 namespace Actors.Storage;
 
 /// <summary>Removes the contents of records' events and receipts from all databases. Every method can be repeated.</summary>
-internal sealed class StoreEraser(IReadOnlyList<IRecordDatabase> databases, SecretCipher cipher, Action forgetRecentEvents)
+internal sealed class StoreEraser(IReadOnlyList<IStoreDriver> databases, SecretCipher cipher, Action forgetRecentEvents)
 {
     /// <summary>The type of an event whose content was removed. No user can give an event this type.</summary>
     internal const string PurgedType = "$purged";
@@ -24,7 +24,7 @@ internal sealed class StoreEraser(IReadOnlyList<IRecordDatabase> databases, Secr
         List<string> names = [.. records.Keys.Select(key => key.ToString())];
         foreach (var database in databases)
         {
-            await foreach (var found in database.Eraser!.FindEventsAsync(names, copies.Type, cancellationToken).ConfigureAwait(false))
+            await foreach (var found in database.Eraser.FindEventsAsync(names, copies.Type, cancellationToken).ConfigureAwait(false))
             {
                 foreach (var own in found.Where(IsErased)) last[(own.Key, database.Id)] = own.Position;
                 foreach (var some in found.Select(Replace).OfType<FoundEvent>().Chunk(RowsPerWrite))
@@ -65,7 +65,7 @@ internal sealed class StoreEraser(IReadOnlyList<IRecordDatabase> databases, Secr
     {
         var owners = records.Keys.ToDictionary(ReceiptMarks.Of);
         List<string> marks = [.. owners.Keys, .. sagas];
-        foreach (var eraser in databases.Select(database => database.Eraser!))
+        foreach (var eraser in databases.Select(database => database.Eraser))
         {
             await foreach (var found in eraser.FindReceiptsAsync(marks, cancellationToken).ConfigureAwait(false))
             {
@@ -95,7 +95,7 @@ internal sealed class StoreEraser(IReadOnlyList<IRecordDatabase> databases, Secr
 
     /// <inheritdoc cref="IDatabaseEraser.CompactAsync"/>
     internal async Task<bool> CompactAsync(CancellationToken cancellationToken)
-        => (await Task.WhenAll(databases.Select(database => database.Eraser!.CompactAsync(cancellationToken))).ConfigureAwait(false)).All(
+        => (await Task.WhenAll(databases.Select(database => database.Eraser.CompactAsync(cancellationToken))).ConfigureAwait(false)).All(
             done => done);
 }
 

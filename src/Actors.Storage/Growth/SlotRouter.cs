@@ -14,7 +14,7 @@ internal sealed partial class SlotRouter
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan RefreshMax = TimeSpan.FromSeconds(2);
 
-    private readonly IReadOnlyList<IRecordDatabase> _databases;
+    private readonly IReadOnlyList<IStoreDriver> _databases;
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
     private readonly SlotRange[] _slots;
@@ -24,13 +24,13 @@ internal sealed partial class SlotRouter
     private volatile TaskCompletionSource _changed = NewSignal();
     private Task _poll = Task.CompletedTask;
 
-    internal SlotRouter(IReadOnlyList<IRecordDatabase> databases, ILogger logger)
+    internal SlotRouter(IReadOnlyList<IStoreDriver> databases, ILogger logger)
     {
         (_databases, _logger) = (databases, logger);
         _slots = [.. SlotRange.Split(databases.Count)];
         _refreshes = [.. databases.Select(_ => Task.CompletedTask)];
         _map = new SlotMap([.. _slots.Select(slots => new Seat("", slots, Layout: null))], _founders);
-        foreach (var database in databases) database.Member?.Host?.Watch(Update);
+        foreach (var database in databases) database.Member.Server?.Host.Watch(Update);
     }
 
     internal SlotMap Map => _map;
@@ -54,7 +54,7 @@ internal sealed partial class SlotRouter
     {
         lock (_gate)
         {
-            var seats = _databases.Zip(_slots, (database, slots) => new Seat(database.Id, slots, database.Member?.Host?.Layout));
+            var seats = _databases.Zip(_slots, (database, slots) => new Seat(database.Id, slots, database.Member.Server?.Host.Layout));
             _map = new SlotMap([.. seats], _founders);
             var changed = _changed;
             _changed = NewSignal();
@@ -162,7 +162,7 @@ internal sealed partial class SlotRouter
     {
         try
         {
-            if (_databases[database].Member is not { Host: not null } member) return;
+            if (_databases[database].Member is not { Server: not null } member) return;
             await member.RefreshAsync(CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception exception)

@@ -9,13 +9,13 @@ internal sealed partial class StoreGrowth
 {
     private const int AttemptsMax = 50;
 
-    private readonly IReadOnlyList<IRecordDatabase> _databases;
+    private readonly IReadOnlyList<IStoreDriver> _databases;
     private readonly SlotRouter _router;
     private readonly StoreViews _views;
     private readonly SlotMover _mover;
     private readonly ILogger _logger;
 
-    internal StoreGrowth(IReadOnlyList<IRecordDatabase> databases, SlotRouter router, ILogger logger)
+    internal StoreGrowth(IReadOnlyList<IStoreDriver> databases, SlotRouter router, ILogger logger)
     {
         (_databases, _router, _logger) = (databases, router, logger);
         _views = new StoreViews(databases, router);
@@ -23,10 +23,10 @@ internal sealed partial class StoreGrowth
         Worker = new MoveWorker(router, _views, _mover, logger);
     }
 
-    internal bool CanGrow => _databases.All(database => database.Member?.Host is not null);
+    internal bool CanGrow => _databases.All(database => database.Member.Server is not null);
 
     /// <summary>The ids of the configured databases that this silo has opened.</summary>
-    internal IReadOnlyList<string> OpenIds => [.. _databases.Where(one => one.Member?.Epoch is not null).Select(one => one.Id)];
+    internal IReadOnlyList<string> OpenIds => [.. _databases.Where(one => one.Member.Epoch is not null).Select(one => one.Id)];
 
     internal StoreViews Views => _views;
 
@@ -114,6 +114,8 @@ internal sealed partial class StoreGrowth
             return Summarize(all, running, seals: false);
         }
 
+        var isWrapped = _databases.Any(database => database.Limits is not null);
+        if (isWrapped) throw GrowthRules.Conflict("A silo with its own IRecordDatabase starts no plan. Run the silos without it for this.");
         GrowthRules.CheckNoPlan(view);
         GrowthRules.CheckWhole(view);
         GrowthRules.CheckStore(view, all, readIn);
@@ -160,7 +162,7 @@ internal sealed partial class StoreGrowth
     /// <summary>Gives a spare the store's epoch and roster, so that no other store can add it.</summary>
     private async Task ClaimAsync(StoreView view, MemberView spare, CancellationToken cancellationToken)
     {
-        var (member, epoch) = (_views.Find(spare.Id)!.Member!, view.Home.Epoch.Number);
+        var (member, epoch) = (_views.Find(spare.Id)!.Member, view.Home.Epoch.Number);
         if (spare.Epoch.Number < epoch || spare.Epoch.IsHeld)
         {
             // It has had no leases, so it need not hold any.

@@ -1,7 +1,7 @@
 namespace Actors.Storage;
 
 /// <summary>Reads the layouts of a store's databases.</summary>
-internal sealed class StoreViews(IReadOnlyList<IRecordDatabase> databases, SlotRouter router)
+internal sealed class StoreViews(IReadOnlyList<IStoreDriver> databases, SlotRouter router)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
@@ -9,9 +9,9 @@ internal sealed class StoreViews(IReadOnlyList<IRecordDatabase> databases, SlotR
     // A pause must end in time also if its target hangs.
     private static readonly TimeSpan TargetTimeout = TimeSpan.FromMilliseconds(300);
 
-    internal IRecordDatabase? Find(string id) => databases.FirstOrDefault(database => id.Length > 0 && database.Id == id);
+    internal IStoreDriver? Find(string id) => databases.FirstOrDefault(database => id.Length > 0 && database.Id == id);
 
-    internal ISlotHost HostOf(string id) => Find(id)?.Member?.Host ?? throw new GrowthRefusedException(
+    internal ISlotHost HostOf(string id) => Find(id)?.Member.Server?.Host ?? throw new GrowthRefusedException(
         GrowthFault.Conflict,
         $"The database {id} is a member of the store, but this silo has not opened it. Check that all silos have its address, and that "
         + "it is running.");

@@ -6,9 +6,10 @@ namespace Actors.Storage.Memory;
 /// Keeps records in memory. It behaves like the durable databases, except that everything is lost when the process ends. For tests, and
 /// for nodes whose state may be lost.
 /// </summary>
-public sealed class MemoryDatabase : IRecordDatabase
+public sealed class MemoryDatabase : IRecordDatabase, IStoreDriver
 {
     private readonly SlewingTimeProvider _clock;
+    private readonly string _id = Guid.NewGuid().ToString("N")[..8];
     private readonly Lock _gate = new();
     private readonly MemoryTables _tables = new();
     private readonly MemoryMember _member;
@@ -24,21 +25,24 @@ public sealed class MemoryDatabase : IRecordDatabase
 
     public int Lanes => 1;
 
-    public string Id { get; } = Guid.NewGuid().ToString("N")[..8];
+    public string Id => WrapperProbe.Report(_member, _id);
 
-    IStartIndex IRecordDatabase.Starts => new MemoryStartIndex(_tables, _gate);
+    IStartIndex IStoreDriver.Starts => new MemoryStartIndex(_tables, _gate);
 
-    IEntryIndex IRecordDatabase.Entries => _entries;
+    IEntryIndex IStoreDriver.Entries => _entries;
 
-    IDatabaseEraser IRecordDatabase.Eraser => new MemoryEraser(_tables, _gate);
+    IDatabaseEraser IStoreDriver.Eraser => new MemoryEraser(_tables, _gate);
 
-    IStoreMember IRecordDatabase.Member => _member;
+    string? IStoreDriver.Limits => null;
+
+    IStoreMember IStoreDriver.Member => _member;
 
     public Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
     {
         ArgumentNullException.ThrowIfNull(writes);
+        WrapperProbe.Report(_member, writes);
         var results = new WriteResult[writes.Count];
         lock (_gate)
         {

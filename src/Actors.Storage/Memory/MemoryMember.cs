@@ -7,10 +7,16 @@ internal sealed class MemoryMember(MemoryTables tables, Lock gate, TimeProvider 
 
     public string Place => "The database in memory";
 
+    public IDatabaseServer? Server => null;
+
     public DatabaseEpoch Epoch => _epoch;
 
     // It has no slots of its own, so it fits into any store.
     public Task<DatabaseFacts> InspectAsync(CancellationToken cancellationToken) => Task.FromResult(new DatabaseFacts($"{Guid.NewGuid()}"));
+
+    public void DeferRecovery()
+    {
+    }
 
     public Task JoinAsync(string members, CancellationToken cancellationToken) => Task.CompletedTask;
 

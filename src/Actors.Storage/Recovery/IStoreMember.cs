@@ -8,35 +8,19 @@ internal interface IStoreMember
     /// <summary>Names the database as the subject of a sentence, without secrets.</summary>
     string Place { get; }
 
-    /// <summary>Whether it is on a server, which all silos of a cluster must share.</summary>
-    bool IsShared => false;
-
-    /// <summary>When a shared database was created; null if an earlier release did that.</summary>
-    DateTimeOffset? CreatedAt => null;
+    /// <summary>Null unless it is on a server, which all silos of a cluster must share.</summary>
+    IDatabaseServer? Server { get; }
 
     /// <summary>The epoch that this process last saw; null until the database is open.</summary>
     DatabaseEpoch? Epoch { get; }
 
-    /// <summary>Moves its slots; null if it cannot.</summary>
-    ISlotHost? Host => null;
-
     /// <summary>Reads what the database is, before it is migrated. Writes nothing, and throws if its format is unknown.</summary>
     Task<DatabaseFacts> InspectAsync(CancellationToken cancellationToken);
-
-    /// <summary>Whether an exception of <see cref="InspectAsync"/> only means that the database cannot be reached now.</summary>
-    bool IsOutage(Exception exception) => false;
-
-    /// <summary>Sets the id of a database that is not open yet. Otherwise cursors that name it would count as foreign.</summary>
-    void Expect(string id)
-    {
-    }
 
     /// <summary>
     /// Makes the database open without a recovery by its clock, because <see cref="RecoverAsync"/> follows with a number of the operator.
     /// </summary>
-    void DeferRecovery()
-    {
-    }
+    void DeferRecovery();
 
     /// <summary>Records <see cref="MetaKeys.Members"/>, unless the database has them.</summary>
     Task JoinAsync(string members, CancellationToken cancellationToken);
@@ -55,6 +39,21 @@ internal interface IStoreMember
 
     /// <summary>Creates the exception that hosts show without a stack trace. This assembly does not know its type.</summary>
     Exception Refuse(string message);
+}
+
+/// <summary>What only a database on a server has.</summary>
+internal interface IDatabaseServer
+{
+    /// <summary>When the database was created; null if an earlier release did that.</summary>
+    DateTimeOffset? CreatedAt { get; }
+
+    ISlotHost Host { get; }
+
+    /// <summary>Whether an exception of <see cref="IStoreMember.InspectAsync"/> only means that it cannot be reached now.</summary>
+    bool IsOutage(Exception exception);
+
+    /// <summary>Sets the id of a database that is not open yet. Otherwise cursors that name it would count as foreign.</summary>
+    void Expect(string id);
 }
 
 /// <summary>What a database is, before it is migrated.</summary>

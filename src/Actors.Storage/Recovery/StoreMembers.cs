@@ -7,7 +7,7 @@ internal sealed class StoreMembers : IAsyncDisposable
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly IReadOnlyList<IRecordDatabase> _databases;
+    private readonly IReadOnlyList<IStoreDriver> _databases;
     private readonly IStoreMember[] _members;
     private readonly SlotRouter _router;
     private readonly StoreOpening _opening;
@@ -15,11 +15,11 @@ internal sealed class StoreMembers : IAsyncDisposable
     private Task? _watching;
 
     internal StoreMembers(
-        IReadOnlyList<IRecordDatabase> databases, SlotRouter router, RecordStoreOptions options, TimeProvider time, ILogger logger)
+        IReadOnlyList<IStoreDriver> databases, SlotRouter router, RecordStoreOptions options, TimeProvider time, ILogger logger)
     {
         _router = router;
         _databases = databases;
-        _members = [.. databases.Select(database => database.Member ?? new PlainMember(time))];
+        _members = [.. databases.Select(database => database.Member)];
         _opening = new StoreOpening(databases, _members, router, logger) { BeforeCreate = options.BeforeCreate };
         Recovery = new StoreRecovery(_members, router, options.RestoreHold, time, logger);
     }

@@ -5,11 +5,11 @@ namespace Actors.Storage;
 
 /// <summary>Opens the databases of a store, after it has checked all of them. One that is down is opened later.</summary>
 internal sealed partial class StoreOpening(
-    IReadOnlyList<IRecordDatabase> databases, IReadOnlyList<IStoreMember> members, SlotRouter router, ILogger logger)
+    IReadOnlyList<IStoreDriver> databases, IReadOnlyList<IStoreMember> members, SlotRouter router, ILogger logger)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    private readonly bool _canGrow = members.All(member => member.Host is not null);
+    private readonly bool _canGrow = members.All(member => member.Server is not null);
     private Lineup _lineup = null!;
     private string[] _founders = [];
 
@@ -19,7 +19,7 @@ internal sealed partial class StoreOpening(
     internal async Task<IReadOnlyList<int>> OpenAsync(CancellationToken cancellationToken)
     {
         var found = await CheckAsync(cancellationToken).ConfigureAwait(false);
-        if (found.All(database => database.Facts is { IsEmpty: true })) BeforeCreate?.Invoke();
+        if (_canGrow && found.All(database => database.Facts is { IsEmpty: true })) BeforeCreate?.Invoke();
         var isMemberMissing = _lineup.Roster?.Members.Except(found.Select(database => database.Facts?.Id)).Any() is true;
         List<int> down = [];
         foreach (var (index, database) in found.Index())
@@ -29,11 +29,11 @@ internal sealed partial class StoreOpening(
             // An empty database may be at the address of the missing member, and must then stay empty for its restore.
             if (database.Facts is { } facts && !(facts.IsEmpty && isMemberMissing))
             {
-                await databases[index].MigrateAsync(_lineup.Slots[index], cancellationToken).ConfigureAwait(false);
+                await MigrateAsync(index, _lineup.Slots[index], cancellationToken).ConfigureAwait(false);
                 continue;
             }
 
-            members[index].Expect(IsPlacedFounder(index) ? _lineup.Founders![index] : "");
+            members[index].Server?.Expect(IsPlacedFounder(index) ? _lineup.Founders![index] : "");
             if (database.Outage is { } outage) LogDown(outage.Message);
             down.Add(index);
         }
@@ -98,7 +98,7 @@ internal sealed partial class StoreOpening(
         {
             return new Inspected(member.Place, await member.InspectAsync(cancellationToken).ConfigureAwait(false));
         }
-        catch (Exception exception) when (member.IsOutage(exception))
+        catch (Exception exception) when (member.Server?.IsOutage(exception) is true)
         {
             return new Inspected(member.Place, Facts: null, exception);
         }
@@ -110,9 +110,15 @@ internal sealed partial class StoreOpening(
         if (ExplainLate(index, facts) is { } fault) throw members[index].Refuse(fault);
         var slots = IsPlacedFounder(index) ? _lineup.Slots[index] : SlotRange.Parse(facts.Slots);
         router.SetSlots(index, slots);
-        await databases[index].MigrateAsync(slots, cancellationToken).ConfigureAwait(false);
+        await MigrateAsync(index, slots, cancellationToken).ConfigureAwait(false);
         router.Update();
         if (facts.Members is null && IsPlacedFounder(index)) await JoinAsync(index, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task MigrateAsync(int index, SlotRange slots, CancellationToken cancellationToken)
+    {
+        await databases[index].MigrateAsync(slots, cancellationToken).ConfigureAwait(false);
+        if (databases[index].Limits is { } limits) LogLimits(limits);
     }
 
     private string? ExplainLate(int index, DatabaseFacts facts)
@@ -137,4 +143,7 @@ internal sealed partial class StoreOpening(
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Place} is available now.")]
     private partial void LogOpened(string place);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Limits}")]
+    private partial void LogLimits(string limits);
 }

@@ -100,7 +100,7 @@ internal sealed partial class StoreRecovery(
         {
             return member.Epoch is null ? null : (member, await member.RefreshAsync(cancellationToken).ConfigureAwait(false));
         }
-        catch (Exception exception) when (member.IsOutage(exception))
+        catch (Exception exception) when (member.Server?.IsOutage(exception) is true)
         {
             // The others are recovered without it. The countdown waits until it has their epoch.
             return null;

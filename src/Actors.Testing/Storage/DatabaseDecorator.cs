@@ -4,8 +4,10 @@ using Actors.Storage.Queries;
 namespace Actors.Testing.Storage;
 
 /// <summary>Forwards all calls to another database. Derive from it to change some of them.</summary>
-public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase
+public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase, IStoreDriver
 {
+    private readonly IStoreDriver _driver = ForeignDriver.Of(inner);
+
     /// <summary>The wrapped database.</summary>
     protected IRecordDatabase Inner { get; } = inner;
 
@@ -13,15 +15,18 @@ public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase
 
     public string Id => Inner.Id;
 
-    IStartIndex? IRecordDatabase.Starts => Inner.Starts;
+    IStartIndex? IStoreDriver.Starts => _driver.Starts;
 
-    IEntryIndex? IRecordDatabase.Entries => Inner.Entries;
+    IEntryIndex IStoreDriver.Entries => _driver.Entries;
 
-    IDatabaseEraser? IRecordDatabase.Eraser => Inner.Eraser;
+    IDatabaseEraser IStoreDriver.Eraser => _driver.Eraser;
 
-    IStoreMember? IRecordDatabase.Member => Inner.Member;
+    string? IStoreDriver.Limits => _driver.Limits;
 
-    public virtual Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken) => Inner.MigrateAsync(slots, cancellationToken);
+    IStoreMember IStoreDriver.Member => _driver.Member;
+
+    public virtual Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
+        => _driver.MigrateAsync(slots, cancellationToken);
 
     public virtual Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes) => Inner.CommitAsync(writes);
 

@@ -90,8 +90,8 @@ public sealed class PurgeCanaryTests(SharedPostgres postgres) : IDisposable
             Assert.Equal(WriteResult.Committed, await store.CommitAsync(write));
         }
 
-        var events = await database.Eraser!.FindEventsAsync([$"{key}"], "none", Cancel).ToListAsync(Cancel);
-        var receipts = await database.Eraser.FindReceiptsAsync([ReceiptMarks.Of(key)], Cancel).ToListAsync(Cancel);
+        var events = await ((IStoreDriver)database).Eraser.FindEventsAsync([$"{key}"], "none", Cancel).ToListAsync(Cancel);
+        var receipts = await ((IStoreDriver)database).Eraser.FindReceiptsAsync([ReceiptMarks.Of(key)], Cancel).ToListAsync(Cancel);
 
         Assert.Equal((2, Writes * PerWrite), (events.Count, events.SelectMany(chunk => chunk).Distinct().Count()));
         Assert.Equal((2, Writes * PerWrite), (receipts.Count, receipts.SelectMany(chunk => chunk).Distinct().Count()));

@@ -276,24 +276,26 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
     private async Task<int?> CountAsync(string id) => (await Host.Client.Entities.Get<Echo>(id).DescribeAsync(Cancel))?.State.Count;
 
     /// <summary>Fails in the middle of each purge until it is repaired.</summary>
-    private sealed class WithoutErasure(IRecordDatabase inner) : DatabaseDecorator(inner), IRecordDatabase, IDatabaseEraser
+    private sealed class WithoutErasure(IRecordDatabase inner) : DatabaseDecorator(inner), IStoreDriver, IDatabaseEraser
     {
         internal bool IsRepaired { get; set; }
 
-        IDatabaseEraser IRecordDatabase.Eraser => IsRepaired ? Inner.Eraser! : this;
+        IDatabaseEraser IStoreDriver.Eraser => IsRepaired ? ((IStoreDriver)Inner).Eraser : this;
 
         public IAsyncEnumerable<IReadOnlyList<FoundEvent>> FindEventsAsync(
             IReadOnlyCollection<string> records, string type, CancellationToken cancel)
-            => Inner.Eraser!.FindEventsAsync(records, type, cancel);
+            => ((IStoreDriver)Inner).Eraser.FindEventsAsync(records, type, cancel);
 
         public Task ReplaceEventsAsync(IReadOnlyList<FoundEvent> events, CancellationToken cancel)
-            => Inner.Eraser!.ReplaceEventsAsync(events, cancel);
+            => ((IStoreDriver)Inner).Eraser.ReplaceEventsAsync(events, cancel);
 
         public IAsyncEnumerable<IReadOnlyList<FoundReceipt>> FindReceiptsAsync(IReadOnlyCollection<string> marks, CancellationToken cancel)
             => throw new IOException("Injected.");
 
         public Task<Dictionary<Guid, string>> ReadRepliesAsync(IReadOnlyList<FoundReceipt> receipts, CancellationToken cancel)
             => throw new IOException("Injected.");
+
+        public Task<bool> CompactAsync(CancellationToken cancellationToken) => Task.FromResult(true);
 
         public Task ReplaceReceiptsAsync(IReadOnlyList<(FoundReceipt Found, StoredReceipt Next)> receipts, CancellationToken cancel)
             => throw new IOException("Injected.");

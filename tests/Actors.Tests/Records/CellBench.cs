@@ -25,7 +25,7 @@ internal sealed class CellBench : IAsyncDisposable
 
     internal FaultyDatabase Database { get; }
 
-    internal IRecordStore Store => _store;
+    internal RecordStore Store => _store;
 
     /// <summary>How many commits have been sent.</summary>
     internal int Commits => _commits;

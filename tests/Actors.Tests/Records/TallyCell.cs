@@ -10,7 +10,7 @@ internal sealed class TallyCell
     private readonly RecordCell<Tally> _cell;
     private readonly TaskScheduler _turns;
 
-    internal TallyCell(IRecordStore store, RecordKey key, TaskScheduler turns, TimeProvider time, RecordType<Tally>? type = null)
+    internal TallyCell(IRecords store, RecordKey key, TaskScheduler turns, TimeProvider time, RecordType<Tally>? type = null)
     {
         _turns = turns;
         _cell = new RecordCell<Tally>(

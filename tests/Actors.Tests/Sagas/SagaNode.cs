@@ -97,7 +97,7 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     private Task<T> Turn<T>(Func<Task<T>> work)
         => Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _turns).Unwrap();
 
-    private sealed class CrashingStore(SagaNode node, SagaWorld world) : IRecordStore
+    private sealed class CrashingStore(SagaNode node, SagaWorld world) : IRecords
     {
         public TimeSpan BusyRetryMax => world.Store.BusyRetryMax;
 
@@ -116,24 +116,8 @@ internal sealed class SagaNode : ISagaHost, IDisposable
         public Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
             => world.Store.ReadReceiptAsync(key, requestId, cancellationToken);
 
-        public IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanDue(SlotRange slots, int limit, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public long EpochOf(RecordKey key) => 0;
 
-        public Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken) => throw new NotSupportedException();
-
-        public Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken) => throw new NotSupportedException();
-
-        public Task<IReadOnlyList<StatusCount>> CountByStatusAsync(RecordQuery query, CancellationToken cancellationToken) => throw new NotSupportedException();
-
-        public Task<FeedRead> ReadFeedAsync(FeedCursor after, FeedFilter filter, int limit, CancellationToken cancellationToken) => throw new NotSupportedException();
-
-        public Task<bool> WaitForEventsAsync(FeedCursor after, TimeSpan limit, CancellationToken cancellationToken) => throw new NotSupportedException();
-
-        public Task<FeedCursor> FeedEndAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
-
-        public Task<FeedCursor> FeedStartAsync(FeedStart start, CancellationToken cancellationToken) => throw new NotSupportedException();
-
-        public Task PurgeAsync(TimeSpan eventRetention, CancellationToken cancellationToken) => throw new NotSupportedException();
-
-        public Task PingAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+        public TimeSpan HoldLeft(long epoch) => TimeSpan.Zero;
     }
 }

@@ -10,7 +10,7 @@ internal sealed partial class IndexBuilder(
 {
     internal const int RowsPerStep = 250;
 
-    private readonly IEntryIndex _entries = database.Entries!;
+    private readonly IEntryIndex _entries = database.Entries;
 
     // This build may be able to read what an earlier one could not. So it tries each of those rows once. Null when that is done.
     private EntryQuery? _unreadable = new(type.Kind, index.Id, EntryTags.Unreadable(index.Id), EntryTags.Of(index.Id) + EntryTags.Top)

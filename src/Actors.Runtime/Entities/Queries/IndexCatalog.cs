@@ -11,10 +11,10 @@ internal sealed class IndexCatalog
     private readonly FrozenDictionary<string, IndexedType> _kinds;
     private readonly FrozenDictionary<string, RecordType<EntityState>> _recordTypes;
     private readonly ConcurrentDictionary<(int Database, string Index), bool> _ready = new();
-    private readonly IRecordStore _store;
+    private readonly IListings _store;
 
     // The store has validated all entity classes before it was created.
-    public IndexCatalog(IEnumerable<EntityRegistration> registrations, IRecordStore store)
+    public IndexCatalog(IEnumerable<EntityRegistration> registrations, IListings store)
     {
         _store = store;
         _kinds = registrations.Select(registration => registration.Entity).Distinct()
@@ -42,5 +42,5 @@ internal sealed class IndexCatalog
 
     private EntityIndexDescription Describe(IndexDefinition index) => new(
         [.. index.Members.Select(member => member.Name)],
-        _store.IndexedOwners.All(database => _ready.GetValueOrDefault((database, index.Id))));
+        _store.Entries?.Owners.All(database => _ready.GetValueOrDefault((database, index.Id))) is true);
 }

@@ -13,7 +13,7 @@ internal sealed class IndexRemover(IndexedDatabase database, IndexCatalog catalo
 
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
-    private readonly IEntryIndex _entries = database.Entries!;
+    private readonly IEntryIndex _entries = database.Entries;
     private long? _idleSince;
 
     /// <summary>Does a bounded part of the work. Returns whether the next part can follow at once.</summary>

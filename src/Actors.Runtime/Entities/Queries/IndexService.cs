@@ -5,7 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Entities.Queries;
 
 /// <summary>Builds, repairs and removes indexes in the background. Every silo does this for every database.</summary>
-internal sealed partial class IndexService(IRecordStore store, IndexCatalog catalog, TimeProvider time, ILogger<IndexService> logger)
+internal sealed partial class IndexService(
+    IListings listings, IRecords store, IndexCatalog catalog, TimeProvider time, ILogger<IndexService> logger)
     : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
@@ -16,7 +17,7 @@ internal sealed partial class IndexService(IRecordStore store, IndexCatalog cata
     private static readonly TimeProvider Pauses = TimeProvider.System;
 
     private readonly TaskCompletionSource[] _firstRounds =
-        [.. store.Indexed.Select(_ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))];
+        [.. (listings.Entries?.Databases ?? []).Select(_ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))];
 
     /// <summary>Waits for the first steps, so that a small store has its indexes when its silo is ready.</summary>
     public override async Task StartAsync(CancellationToken cancellationToken)
@@ -28,7 +29,7 @@ internal sealed partial class IndexService(IRecordStore store, IndexCatalog cata
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
-        => Task.WhenAll(Enumerable.Range(0, store.Indexed.Count).Select(database => RunAsync(database, stoppingToken)));
+        => Task.WhenAll(Enumerable.Range(0, _firstRounds.Length).Select(database => RunAsync(database, stoppingToken)));
 
     private async Task RunAsync(int number, CancellationToken stopping)
     {
@@ -48,9 +49,7 @@ internal sealed partial class IndexService(IRecordStore store, IndexCatalog cata
 
     private List<Job> JobsOf(int number)
     {
-        var database = store.Indexed[number];
-        if (database.Entries is null) return [];
-
+        var database = listings.Entries!.Databases[number];
         var writer = new EntryWriter(store, logger);
         var builds = from type in catalog.Indexed
                      from index in type.Indexes

@@ -15,16 +15,16 @@ internal sealed record QueryMatches(RecordPage Page, long Count, ImmutableArray<
 {
     /// <exception cref="QueryRefusedException">An entity could be missing from the result.</exception>
     internal static async Task<QueryMatches> ReadAsync(
-        IRecordStore store, IndexedType type, QueryPlan plan, CancellationToken cancellationToken)
+        IListings store, IndexedType type, QueryPlan plan, CancellationToken cancellationToken)
     {
-        var (query, databases) = (plan.Entries, store.Indexed);
-        if (databases.Count == 0 || databases.Any(database => database.Entries is null))
+        var query = plan.Entries;
+        if (store.Entries is not { } indexes)
         {
             throw new QueryRefusedException(
                 new Refusal(ActorsErrorCode.NotSupported, "The store has no indexes. Use SQLite or PostgreSQL."));
         }
 
-        var reads = await store.AskAsync(one => one.ReadEntriesAsync(query, cancellationToken));
+        var reads = await store.AskAsync(_ => indexes.ReadAsync(query, cancellationToken));
         if (reads.Any(read => read.Registration is not { IsUsable: true })) throw Incomplete(type, plan, "is being built");
         if (reads.Any(read => read.Marked.HasMore))
         {

@@ -8,7 +8,8 @@ using Microsoft.Extensions.Options;
 namespace Actors.Sagas.Definitions;
 
 /// <summary>Finds saga definitions: among the classes of this build, and else in the store. Documents never change, so each is read once.</summary>
-internal sealed partial class SagaCatalog(SagaRegistry registry, IRecordStore store, IOptions<SagaOptions> options, ILogger<SagaCatalog> logger)
+internal sealed partial class SagaCatalog(
+    SagaRegistry registry, IRecords store, IListings listings, IOptions<SagaOptions> options, ILogger<SagaCatalog> logger)
 {
     /// <summary>The record with the document that has a hash.</summary>
     internal static RecordKey KeyOf(string hash) => RecordKey.Create("saga-document", hash);
@@ -44,7 +45,7 @@ internal sealed partial class SagaCatalog(SagaRegistry registry, IRecordStore st
     internal async Task<long> CountUnfinishedAsync(string definition, int version, CancellationToken cancellationToken)
     {
         var query = new RecordQuery { Kind = SagaKeys.Kind(definition), Tag = SagaDescriptions.TagOfVersion(version) };
-        var counts = await store.AskAsync(one => one.CountByStatusAsync(query, cancellationToken));
+        var counts = await listings.AskAsync(one => one.CountByStatusAsync(query, cancellationToken));
         return counts.Where(count => !SagaDescriptions.IsFinal(count.Status)).Sum(count => count.Count);
     }
 
@@ -72,15 +73,10 @@ internal sealed partial class SagaCatalog(SagaRegistry registry, IRecordStore st
 
     private async Task<List<SagaVersion>> ListStoredAsync(CancellationToken cancellationToken)
     {
-        List<SagaVersion> newest = [];
         var query = new RecordQuery { Kind = GrainTypes.SagaDefinition };
-        while (true)
-        {
-            var records = await store.AskAsync(one => one.ListAsync(query, cancellationToken));
-            newest.AddRange(records.Where(record => !registry.Names.Contains(record.Key.Key)).Select(NewestOf));
-            if (records.Count < query.Limit) return newest;
-            query = query with { After = records[^1].Key };
-        }
+        var records = RecordScans.Scan(
+            query.Limit, (last, _) => listings.AskAsync(one => one.PageAsync(query with { After = last?.Key }, cancellationToken)));
+        return await records.Where(record => !registry.Names.Contains(record.Key.Key)).Select(NewestOf).ToListAsync(cancellationToken);
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "This build cannot read version {Version} of the saga definition '{Definition}'. Deploy the build that has stored it. {Detail}")]

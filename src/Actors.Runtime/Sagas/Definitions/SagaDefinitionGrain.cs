@@ -10,7 +10,7 @@ namespace Actors.Sagas.Definitions;
 /// <summary>Owns the versions of one definition in JSON.</summary>
 [Reentrant, GrainType(GrainTypes.SagaDefinition)]
 internal sealed class SagaDefinitionGrain(
-    IRecordStore store, TimeProvider time, SagaRegistry registry, SagaCatalog catalog, ICommandTargets targets, OutboundCaller caller)
+    IRecords store, TimeProvider time, SagaRegistry registry, SagaCatalog catalog, ICommandTargets targets, OutboundCaller caller)
     : RecordGrain<SagaDefinitionState>(store, time, new RecordType<SagaDefinitionState>(_ => Facets.None)), ISagaDefinitionGrain
 {
     public async Task<SagaDefinitionReply> DefineAsync(int version, string document, CancellationToken cancellationToken)
@@ -70,7 +70,7 @@ internal sealed class SagaDefinitionGrain(
     private async Task StoreAsync(JsonBlueprint blueprint, CancellationToken cancellationToken)
     {
         var cell = new RecordCell<SagaDocument>(
-            SagaCatalog.KeyOf(blueprint.Plan.Hash), ServiceProvider.GetRequiredService<IRecordStore>(), new RecordType<SagaDocument>(_ => Facets.None), Time, deactivate: () => { });
+            SagaCatalog.KeyOf(blueprint.Plan.Hash), ServiceProvider.GetRequiredService<IRecords>(), new RecordType<SagaDocument>(_ => Facets.None), Time, deactivate: () => { });
         await cell.LoadAsync(cancellationToken);
         if (!cell.Image.Exists) await cell.ExecuteAsync((_, _) => Decide.Write(new SagaDocument(blueprint.Document), true));
     }

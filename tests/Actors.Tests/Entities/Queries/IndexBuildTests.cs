@@ -169,7 +169,7 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
         await PutAsync(host, "a", new ShowState { Price = 1 }, tags: ["own"]);
         var old = await store.StartAsync<PlainShow>();
         await PutAsync(old, "b", new ShowState { Price = 2 });
-        var entries = store.Database.Entries!;
+        var entries = ((IStoreDriver)store.Database).Entries;
         await Eventually.ReadAsync(() => entries.ListRegistrationsAsync(Cancel), all => all is [{ UnusedSince: not null }]);
         Assert.Equal(["a", "b"], await FindAsync(host, "price > 0"));
 
@@ -259,10 +259,10 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
 
     private static IndexBuilder Builder(ActorsTestHost host, IndexedDatabase? database = null, IndexDefinition? index = null)
     {
-        var store = host.Services.GetRequiredService<IRecordStore>();
+        var store = host.Services.GetRequiredService<IStoreServices>();
         var type = host.Services.GetRequiredService<IndexCatalog>().Find("show")!;
         var writer = new EntryWriter(store, NullLogger.Instance);
-        return new IndexBuilder(database ?? store.Indexed[0], type, index ?? PriceIndex(host), writer, NullLogger.Instance);
+        return new IndexBuilder(database ?? store.Entries!.Databases[0], type, index ?? PriceIndex(host), writer, NullLogger.Instance);
     }
 
     private static async Task InsertAsync(ActorsTestHost host, string id, string state, int version = 1)

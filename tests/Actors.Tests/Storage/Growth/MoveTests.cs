@@ -115,9 +115,9 @@ public sealed class MoveTests(SharedPostgres postgres)
         const string index = "0123456789abcdef";
         await using var store = await GrowingStore.CreateAsync(postgres);
         var reader = await store.StartSiloAsync();
-        foreach (var database in store.Silo.Port.Indexed)
+        foreach (var database in store.Silo.Port.Entries!.Databases)
         {
-            await Eventually.HoldsAsync(() => database.Entries!.TryRegisterAsync(IndexRegistration.Create("saga/thing", index), Cancel));
+            await Eventually.HoldsAsync(() => database.Entries.TryRegisterAsync(IndexRegistration.Create("saga/thing", index), Cancel));
         }
 
         await Task.WhenAll(Enumerable.Range(0, count).Select(n => store.Silo.Store.CommitAsync(new RecordWrite
@@ -142,7 +142,7 @@ public sealed class MoveTests(SharedPostgres postgres)
 
             // Between its two owners, a slot makes lists wait.
             if (!(await store.ViewAsync()).IsWhole) continue;
-            var indexed = await reader.Port.ReadEntriesAsync(entries, Cancel);
+            var indexed = await reader.Port.Entries!.ReadAsync(entries, Cancel);
             long[] found =
             [
                 (await reader.Store.ListAsync(all, Cancel)).Count,

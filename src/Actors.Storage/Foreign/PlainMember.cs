@@ -1,18 +1,22 @@
 namespace Actors.Storage;
 
 /// <summary>A database of another driver. It records nothing about its store, and so cannot be checked or recovered.</summary>
-internal sealed class PlainMember(TimeProvider time) : IStoreMember
+internal sealed class PlainMember : IStoreMember
 {
     public string Place => "The database";
+
+    public IDatabaseServer? Server => null;
 
     public DatabaseEpoch Epoch => DatabaseEpoch.First;
 
     public Task<DatabaseFacts> InspectAsync(CancellationToken cancellationToken) => Task.FromResult(new DatabaseFacts($"{Guid.NewGuid()}"));
 
+    public void DeferRecovery() => throw Unsupported();
+
     public Task JoinAsync(string members, CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task<DatabaseReport> RefreshAsync(CancellationToken cancellationToken)
-        => Task.FromResult(new DatabaseReport(Epoch, time.GetUtcNow(), LastEventAt: null, BackupAt: null));
+        => Task.FromResult(new DatabaseReport(Epoch, TimeProvider.System.GetUtcNow(), LastEventAt: null, BackupAt: null));
 
     public Task<long> HighestVersionAsync(CancellationToken cancellationToken) => throw Unsupported();
 

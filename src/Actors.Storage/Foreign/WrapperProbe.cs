@@ -1,0 +1,76 @@
+using System.Collections.Concurrent;
+using Actors.Storage.Memory;
+
+namespace Actors.Storage;
+
+/// <summary>
+/// Finds our databases behind a user's wrapper, which cannot forward internal members. They report the calls that reach them in the
+/// probe's flow of execution.
+/// </summary>
+internal sealed class WrapperProbe
+{
+    private static readonly AsyncLocal<WrapperProbe?> Current = new();
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
+
+    // No record has this version, so every database refuses the write.
+    private static readonly RecordWrite Conflicting = new()
+    {
+        Key = RecordKey.Create("probe", "wrapper"),
+        Action = WriteAction.Update,
+        ExpectedVersion = 1L << 53,
+        Epoch = -1,
+        State = "{}",
+    };
+
+    private readonly ConcurrentDictionary<IStoreMember, bool> _reached = new();
+    private volatile RecordWrite? _arrived;
+
+    /// <summary>The probe lasts until the calling async method returns.</summary>
+    internal static WrapperProbe Begin() => Current.Value = new WrapperProbe();
+
+    /// <summary>Reports a call that has reached a database, and returns the value that the call takes or gives.</summary>
+    internal static T Report<T>(IStoreMember reached, T value)
+    {
+        if (Current.Value is not { } probe) return value;
+        probe._reached[reached] = true;
+        var writes = value is RecordWrite one ? [one] : value as IEnumerable<RecordWrite>;
+        probe._arrived ??= writes?.FirstOrDefault(write => write.ExpectedVersion == Conflicting.ExpectedVersion);
+        return value;
+    }
+
+    /// <summary>Returns the database whose id a wrapper forwards, or null.</summary>
+    internal static IStoreMember? FindBehind(IRecordDatabase wrapper)
+    {
+        var (outer, probe) = (Current.Value, Begin());
+        try
+        {
+            _ = wrapper.Id;
+        }
+        catch (Exception)
+        {
+            // An id need not be known before the migration. CheckAsync finds a database that is missed here.
+        }
+
+        Current.Value = outer;
+        return probe._reached.Keys.FirstOrDefault();
+    }
+
+    /// <summary>Refuses a wrapper that would lose the epoch of one of our databases. Returns what it lacks otherwise.</summary>
+    internal async Task<string> CheckAsync(Type wrapper, IStoreMember expected, Func<RecordWrite, Task> commit, string remedy)
+    {
+        // Only what arrives counts. A failed or slow commit is no reason for a silo to stay down, and leads to the warning below.
+        await Task.Run(() => commit(Conflicting)).WaitAsync(AnswerTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (var restorable in _reached.Keys.Where(member => member is not (MemoryMember or PlainMember)))
+        {
+            var danger = $"{restorable.Place} could not be recovered after a restore, because {wrapper}";
+            if (restorable != expected) throw restorable.Refuse($"{danger} hides it. {remedy}");
+            if (_arrived is { Epoch: null }) throw restorable.Refuse($"{danger} rebuilds its writes. Copy a RecordWrite with 'with'.");
+        }
+
+        var limits = $"{wrapper} is no part of Actors, so purges and queries by index are refused, and sagas are sorted without an index.";
+        var isVerified = _arrived is not null && expected is not PlainMember && _reached.ContainsKey(expected);
+        return isVerified
+            ? limits
+            : $"{limits} Its test write was not seen in a database of Actors. Without one, tokens and versions can repeat after a restore.";
+    }
+}

@@ -1,0 +1,109 @@
+using Actors.Hosting;
+using Actors.Storage;
+using Actors.Storage.Memory;
+using Actors.Storage.Sqlite;
+using Actors.Testing;
+using Actors.Tests.Storage;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Testing;
+
+namespace Actors.Tests.Restores;
+
+/// <summary>Users' own databases and stores keep the safeguards of ours that they wrap, or are refused at the start.</summary>
+public sealed class WrapperTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-wrapper-");
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData(true)]
+    [SecondTierData(false)]
+    public async Task A_node_with_a_wrapper_writes_and_holds_grants_after_a_restore(bool wrapsDatabase)
+    {
+        await using var node = await RestoredNode.StartAsync(wrapsDatabase ? WrapDatabase : WrapStore(store => new StoreWrapper(store)));
+        node.BackUp();
+        var lost = await AcquireAsync();
+        await node.RestoreAsync();
+
+        Assert.Equal("recovering", (await AcquireAsync()).Code);
+        Assert.Equal(201, (await node.SendAsync(HttpMethod.Put, "entities/document/d", new { n = 1 })).Status);
+        await node.EndHoldAsync();
+        Assert.True((await AcquireAsync()).Number("fencingToken") > lost.Number("fencingToken"));
+
+        var purge = await Assert.ThrowsAsync<ActorsException>(() => node.Client.Entities.PurgeAsync("document", "d", null, Cancel));
+        Assert.Equal(ActorsErrorCode.NotSupported, purge.Code);
+
+        Task<RestoredNode.Answer> AcquireAsync() => node.SendAsync(HttpMethod.Post, "locks/l/leases", new { owner = "a", ttlSeconds = 60 });
+    }
+
+    [Fact]
+    public async Task A_write_from_before_a_recovery_conflicts_through_a_wrapper()
+    {
+        await using var silo = await OpenStore.OfAsync(TimeProvider.System, new DatabaseWrapper(new DatabaseWrapper(Sqlite())));
+        var outdated = await silo.DecideAsync("k");
+        var epoch = await silo.Store.RecoverAsync(hold: null, above: null, Cancel);
+
+        Assert.Equal(WriteResult.Conflict, await silo.Store.CommitAsync(outdated));
+        Assert.Equal(epoch + 1, await silo.WriteAsync("k"));
+    }
+
+    [Fact]
+    public async Task A_wrapper_that_hides_our_database_is_refused() => await AssertRefusedAsync(new OwnId(Sqlite()), "its Id");
+
+    [Fact]
+    public async Task A_wrapper_that_rebuilds_writes_is_refused() => await AssertRefusedAsync(new Rebuilding(Sqlite()), "'with'");
+
+    [Fact]
+    public async Task A_store_that_wraps_another_than_the_registered_one_is_refused()
+    {
+        await using var other = await OpenStore.OfAsync(TimeProvider.System, Sqlite());
+        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(
+            () => ActorsTestHost.StartAsync(silo: WrapStore(_ => new StoreWrapper(other.Store))));
+        Assert.Contains("GetRequiredService<RecordStore>()", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_driver_of_its_own_works_and_the_log_says_what_it_lacks()
+    {
+        var log = new FakeLogger<RecordStore>();
+        var database = new OwnId(new MemoryDatabase(TimeProvider.System));
+        await using var silo = new OpenStore(new RecordStore([database], new RecordStoreOptions(), TimeProvider.System, log));
+        await silo.Store.MigrateAsync(Cancel);
+
+        Assert.Empty(await database.ListKindsAsync("", Cancel));
+        Assert.Equal(1, await silo.WriteAsync("k"));
+        Assert.Contains("can repeat after a restore", Assert.Single(log.Collector.GetSnapshot()).Message, StringComparison.Ordinal);
+    }
+
+    private static async Task AssertRefusedAsync(IRecordDatabase wrapper, string remedy)
+    {
+        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => OpenStore.OfAsync(TimeProvider.System, wrapper));
+        Assert.Contains(remedy, refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static void WrapDatabase(ISiloBuilder silo)
+    {
+        var ours = silo.Services.Single(service => service.ServiceType == typeof(IRecordDatabase));
+        silo.Services.Remove(ours);
+        silo.Services.AddSingleton<IRecordDatabase>(provider => new DatabaseWrapper((IRecordDatabase)ours.ImplementationFactory!(provider)));
+    }
+
+    private static Action<ISiloBuilder> WrapStore(Func<IRecordStore, IRecordStore> wrap)
+        => silo => silo.Services.AddSingleton(provider => wrap(provider.GetRequiredService<RecordStore>()));
+
+    private SqliteDatabase Sqlite() => new(new SqliteStorageOptions { Path = Path.Combine(_folder.FullName, "a.db") }, TimeProvider.System);
+
+    private sealed class OwnId(IRecordDatabase inner) : DatabaseWrapper(inner)
+    {
+        public override string Id => "0000000a";
+    }
+
+    private sealed class Rebuilding(IRecordDatabase inner) : DatabaseWrapper(inner)
+    {
+        public override Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes) => base.CommitAsync(
+            [.. writes.Select(write => new RecordWrite { Key = write.Key, Action = write.Action, ExpectedVersion = write.ExpectedVersion })]);
+    }
+}
