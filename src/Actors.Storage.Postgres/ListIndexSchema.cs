@@ -6,10 +6,10 @@ namespace Actors.Storage.Postgres;
 /// </summary>
 internal static class ListIndexSchema
 {
-    /// <summary>Most sagas have only the tag of their version. No list asks for it, so it does not cost each of them a row.</summary>
-    internal const string UnlistedTag = "version:";
+    private static readonly string UnlistedKind = StoredKind.PartlyListed.Name;
+    private static readonly string UnlistedTag = StoredKind.PartlyListed.UnlistedTag!;
 
-    internal const string Index = $"record_start on actors.record (kind, status, start, key) where {StartQuery.IsIndexed}";
+    internal static readonly string Index = $"record_start on actors.record (kind, status, start, key) where {StartQuery.IsIndexed}";
 
     internal const string MarkComplete = "insert into actors.meta values ('list_indexes', 'complete') on conflict do nothing";
 
@@ -27,7 +27,7 @@ internal static class ListIndexSchema
             end if;
             if tg_op <> 'DELETE' then
                 insert into actors.record_tag select tag, new.kind, new.key from unnest(new.tags) tag
-                where not starts_with(tag, '{UnlistedTag}') or not starts_with(new.kind, 'saga/') on conflict do nothing;
+                where not starts_with(tag, '{UnlistedTag}') or not starts_with(new.kind, '{UnlistedKind}') on conflict do nothing;
             end if;
             return null;
         end
@@ -57,7 +57,7 @@ internal static class ListIndexSchema
         copied as (
             insert into actors.record_tag
             select tag, kind, key from chunk, unnest(tags) tag
-            where not starts_with(tag, chr(1)) and (not starts_with(tag, '{UnlistedTag}') or not starts_with(kind, 'saga/'))
+            where not starts_with(tag, chr(1)) and (not starts_with(tag, '{UnlistedTag}') or not starts_with(kind, '{UnlistedKind}'))
             union all select tag, kind, key from entries, unnest(tags) tag where starts_with(tag, chr(1))
             on conflict do nothing)
         select array[kind, key] from chunk order by kind desc, key desc limit 1
@@ -67,11 +67,11 @@ internal static class ListIndexSchema
     internal static bool Lists(RecordQuery query)
     {
         if (query.Tag is not { } tag) return false;
-        var mayBeSaga = query.KindIsPrefix || query.Kind.StartsWith("saga/", StringComparison.Ordinal);
-        return !(mayBeSaga && tag.StartsWith(UnlistedTag, StringComparison.Ordinal));
+        var mayHaveKind = query.KindIsPrefix || query.Kind.StartsWith(UnlistedKind, StringComparison.Ordinal);
+        return !(mayHaveKind && tag.StartsWith(UnlistedTag, StringComparison.Ordinal));
     }
 
     private static string HasTags(string row)
-        => $"cardinality({row}.tags) > 1 or not (starts_with({row}.tags[1], '{UnlistedTag}') and starts_with({row}.kind, 'saga/'))"
+        => $"cardinality({row}.tags) > 1 or not (starts_with({row}.tags[1], '{UnlistedTag}') and starts_with({row}.kind, '{UnlistedKind}'))"
             + $" and cardinality({row}.tags) = 1";
 }

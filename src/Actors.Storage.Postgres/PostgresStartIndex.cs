@@ -8,7 +8,7 @@ namespace Actors.Storage.Postgres;
 internal sealed class PostgresStartIndex(GuardedSource source) : IStartIndex
 {
     private const string Ranges = "from unnest($1) k (name) cross join unnest($2) s (name) cross join lateral";
-    private const string Range =
+    private static readonly string Range =
         $"select kind, key, start from actors.record where {StartQuery.IsIndexed} and kind = k.name and status = s.name";
 
     public async Task<RecordPage> ListAsync(StartQuery query, CancellationToken cancellationToken)
@@ -82,8 +82,8 @@ internal sealed class PostgresStartIndex(GuardedSource source) : IStartIndex
     /// <summary>Returns which entries of a range can be on the page, and the order of the page.</summary>
     private static (string Entries, string Order) Entries(StartQuery query)
     {
-        const string ascending = "(start, key) >= ($3, $4) and start <= $5";
-        const string isFirstPage = "$6[1] is null";
+        var ascending = "(start, key) >= ($3, $4) and start <= $5";
+        var isFirstPage = "$6[1] is null";
         if (query.Order == RecordOrder.ByKey)
         {
             // The fence keeps the planner from walking the primary key instead.

@@ -44,7 +44,7 @@ internal static class SqliteSchema
     ];
 
     // Not a step: earlier builds can use a file that has this, so its number stays.
-    private const string AddStarts =
+    private static readonly string AddStarts =
         $"""
         alter table record add column start integer not null default 0;
         create index record_start on record (kind, status, start, key) where {StartQuery.IsIndexed};

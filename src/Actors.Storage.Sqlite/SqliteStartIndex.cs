@@ -5,7 +5,8 @@ namespace Actors.Storage.Sqlite;
 /// </summary>
 internal sealed class SqliteStartIndex(SqliteThread lister, SqliteThread writer) : IStartIndex
 {
-    private const string Range = $"from record indexed by record_start where {StartQuery.IsIndexed} and kind = $1 and status = $2";
+    private static readonly string Range =
+        $"from record indexed by record_start where {StartQuery.IsIndexed} and kind = $1 and status = $2";
 
     public Task<RecordPage> ListAsync(StartQuery query, CancellationToken cancellationToken)
         => lister.RunAsync(session => session.Snapshot(() => List(session, query)), cancellationToken);
@@ -31,7 +32,7 @@ internal sealed class SqliteStartIndex(SqliteThread lister, SqliteThread writer)
 
     private static long Count(SqliteSession session, StartQuery query)
     {
-        const string sql = $"select count(*) from (select 1 {Range} and start between $3 and $4 limit $5)";
+        var sql = $"select count(*) from (select 1 {Range} and start between $3 and $4 limit $5)";
         long count = 0;
         foreach (var (kind, status) in Ranges(session, query))
         {

@@ -27,11 +27,8 @@ internal sealed partial class SecretCipher(IReadOnlyList<string> keys, ILogger l
     private readonly (byte[] Id, byte[] Key)[] _keys = [.. keys.Select(Convert.FromBase64String).Select(key => (SHA256.HashData(key)[..IdEnd], key))];
     private int _hasLogged;
 
-    /// <summary>
-    /// Locks have no secrets, and the database reads their states to check fences. All receipts are encrypted, with the hash of their request, from which a
-    /// short secret could be guessed.
-    /// </summary>
-    internal RecordWrite Encrypt(RecordWrite write) => _keys.Length == 0 || write.Key.Kind == "lock" ? write : write with
+    /// <summary>All receipts are encrypted, with the hash of their request, from which a short secret could be guessed.</summary>
+    internal RecordWrite Encrypt(RecordWrite write) => _keys.Length == 0 || !StoredKind.Of(write.Key.Kind).IsEncrypted ? write : write with
     {
         State = EncryptIfSecret(write.Key, write.State),
         Events = [.. write.Events.Select(one => one with { Data = EncryptIfSecret(write.Key, one.Data) })],

@@ -12,7 +12,7 @@ internal sealed record StartQuery(RecordQuery Records, ImmutableArray<string> St
     internal const long Unknown = 0;
 
     /// <summary>The SQL condition of the index. A query must repeat it to use the index.</summary>
-    internal const string IsIndexed = "kind between 'saga/' and 'saga0'";
+    internal static readonly string IsIndexed = $"kind between '{StoredKind.Sorted.Name}' and '{StoredKind.Sorted.Name[..^1]}0'";
 
     /// <summary>The earliest start, in ticks.</summary>
     internal long First { get; init; } = Unknown + 1;

@@ -8,9 +8,6 @@ internal static class WriteRules
 {
     internal const int RequestIdLengthMax = 512;
     private const int FacetLengthMax = 512;
-    /// <summary>Marks an entity that has a failed timer. Like the entries of indexes, it comes in addition to the user's tags.</summary>
-    internal const string FailedTimerTag = "actors:timer-failed";
-
     private const int TagsMax = 32;
 
     // More than any use needs, and within the range of every database's calendar.
@@ -39,7 +36,8 @@ internal static class WriteRules
     private static string? ValidateFacets(RecordWrite write)
     {
         if (write.Due.After > FarthestMax) return $"it is due in {write.Due.After}, but the maximum is {FarthestMax.TotalDays} days";
-        if (write.Tags.Length > TagsMax && write.Tags.Count(tag => !EntryTags.IsEntry(tag) && tag != FailedTimerTag) > TagsMax)
+        var extra = StoredKind.Of(write.Key.Kind).ExtraTag;
+        if (write.Tags.Length > TagsMax && write.Tags.Count(tag => !EntryTags.IsEntry(tag) && tag != extra) > TagsMax)
         {
             return $"it has {write.Tags.Length} tags, but the maximum is {TagsMax}";
         }

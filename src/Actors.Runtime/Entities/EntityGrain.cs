@@ -1,5 +1,6 @@
 using Actors.Commands;
 using Actors.Contracts;
+using Actors.Entities.Queries;
 using Actors.Erasure;
 using Actors.Records;
 using Actors.Security;
@@ -15,12 +16,12 @@ namespace Actors.Entities;
 [Reentrant, GrainType(GrainTypes.Entity)]
 internal sealed partial class EntityGrain(
     IRecords store,
-    RecordType<EntityState> recordType,
+    IndexCatalog indexes,
     EntityRegistry registry,
     IOptions<EntityOptions> options,
     TimeProvider time,
     ILogger<EntityGrain> logger)
-    : RecordGrain<EntityState>(store, time, recordType), IEntityGrain, IClearedGrain, ITimerGrain
+    : RecordGrain<EntityState>(store, time, EntityState.Type), IEntityGrain, IClearedGrain, ITimerGrain
 {
     private readonly EntityOptions _options = options.Value;
 
@@ -31,6 +32,8 @@ internal sealed partial class EntityGrain(
 
     // A caller's token is read before it may renew a lease.
     protected override bool IsEssential => SecurityEntities.Contains(TypeName);
+
+    protected override RecordType<EntityState> RecordType => indexes.RecordTypeOf(Key.Kind);
 
     protected override bool IsSpent => Cell.Image.State?.IsLive(Cell.Now.Utc) is not true;
 

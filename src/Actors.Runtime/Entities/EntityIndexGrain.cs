@@ -42,7 +42,7 @@ internal sealed class EntityIndexGrain(IListings store, EntityRegistry registry,
 
     private static EntityDescription Describe(StoredRecord record, ListEntities request)
     {
-        var entity = EntityDescriptions.Of(record.Key, StoredRows.Read<EntityState>(record));
+        var entity = EntityDescriptions.Of(record.Key, EntityState.Type.Read(record));
         return request.IsSummary ? entity with { State = "", Timers = [] } : entity;
     }
 }

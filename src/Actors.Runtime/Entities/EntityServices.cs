@@ -19,7 +19,6 @@ internal static class EntityServices
         services.AddActorsOptions<EntityOptions, EntityOptionsValidator>("Actors:Entities");
         services.TryAddSingleton<IndexCatalog>();
         services.AddHostedService<IndexService>();
-        services.TryAddSingleton(CreateRecordType);
         services.TryAddSingleton<EventNames>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, EventNamesStartup>();
         services.TryAddSingleton<EntityRegistry>();
@@ -30,13 +29,5 @@ internal static class EntityServices
         services.AddSingleton(new EntityRegistration(typeof(Document)));
         services.AddSingleton(new EntityRegistration(typeof(ServiceKeys)));
         services.AddSingleton(new EntityRegistration(typeof(UsedToken)));
-    }
-
-    private static RecordType<EntityState> CreateRecordType(IServiceProvider services)
-    {
-        var indexes = services.GetRequiredService<IndexCatalog>();
-        var names = services.GetRequiredService<EventNames>();
-        var plain = new RecordType<EntityState>(EntityMachine.Facets) { DeclareEvent = names.DeclareAsync };
-        return plain with { OfKind = kind => indexes.RecordTypeOf(kind) is { } indexed ? plain with { Facets = indexed.Facets } : null };
     }
 }

@@ -6,13 +6,21 @@ using Actors.Upgrades;
 namespace Actors.Entities;
 
 /// <summary>The record of an entity: the user's state and what the grain needs to know.</summary>
-internal sealed record EntityState : ISecondFormat, IReservesRoom
+internal sealed record EntityState
 {
     /// <summary>The status of rows that have an entity.</summary>
     internal const string Present = "present";
 
     /// <summary>The status of rows without an entity, which only keep receipts or fences.</summary>
     internal const string Absent = "absent";
+
+    internal static RecordType<EntityState> Type { get; } = new()
+    {
+        Facets = EntityMachine.Facets,
+        ReservedBytes = entity => entity.Timers?.Count(timer => timer.Failure is null) * StoredTimer.FailureBytes ?? 0,
+        NeedsSecondFormat = entity => entity.Timers is not null || entity.OwnTtl == Timeout.InfiniteTimeSpan,
+        Upgrade = (entity, row, _) => entity is { State: not null, Version: 0 } ? entity with { Version = row.Version } : entity,
+    };
 
     /// <summary>The user's state; null if the entity does not exist and the row only keeps receipts or fences.</summary>
     public EntityValue? State { get; init; }
@@ -46,10 +54,6 @@ internal sealed record EntityState : ISecondFormat, IReservesRoom
 
     /// <inheritdoc cref="TimerList"/>
     public ImmutableList<StoredTimer>? Timers { get; init; }
-
-    bool ISecondFormat.IsNeeded => Timers is not null || OwnTtl == Timeout.InfiniteTimeSpan;
-
-    int IReservesRoom.Bytes => Timers?.Count(timer => timer.Failure is null) * StoredTimer.FailureBytes ?? 0;
 
     /// <summary>When the next timer fires or the entity expires; null if neither will happen.</summary>
     internal DateTimeOffset? NextDueAt => HasTimerBeforeExpiry() ? Timers![0].NextAt : ExpiresAt;

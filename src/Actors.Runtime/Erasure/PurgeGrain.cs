@@ -14,7 +14,7 @@ namespace Actors.Erasure;
 /// </summary>
 [Reentrant, GrainType(PurgeRequest.Kind)]
 internal sealed partial class PurgeGrain(IStoreServices store, TimeProvider time, ILogger<PurgeGrain> logger)
-    : RecordGrain<PurgeState>(store, time, new RecordType<PurgeState>(_ => Facets.None)), IPurgeGrain
+    : RecordGrain<PurgeState>(store, time, PurgeState.Type), IPurgeGrain
 {
     private const int BatchSize = 500;
     private const string ResultId = "result";
@@ -154,7 +154,7 @@ internal sealed partial class PurgeGrain(IStoreServices store, TimeProvider time
     {
         await foreach (var row in RecordScans.ByKey(_store, new RecordQuery { Kind = PurgeRequest.Kind }, SiloEnding))
         {
-            var other = StoredRows.Read<PurgeState>(row);
+            var other = PurgeState.Type.Read(row);
             var clearsSagas = other.Batch.Any(target => target.Kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal));
             if (clearsSagas && other.StartedAt < own.StartedAt) return true;
         }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Records;
 using Actors.Sagas;
 
 namespace Actors.Erasure;
@@ -6,6 +7,8 @@ namespace Actors.Erasure;
 /// <summary>The record of a purge that is under way.</summary>
 internal sealed record PurgeState
 {
+    internal static RecordType<PurgeState> Type { get; } = new();
+
     public required DateTimeOffset StartedAt { get; init; }
 
     public string? By { get; init; }

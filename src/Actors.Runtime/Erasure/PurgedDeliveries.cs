@@ -36,7 +36,7 @@ internal static class PurgedDeliveries
         List<string> names = [];
         await foreach (var row in RecordScans.Decryptable(store, GrainTypes.Subscription, cancellationToken))
         {
-            var state = StoredRows.Read<SubscriptionState>(row);
+            var state = SubscriptionState.Type.Read(row);
             var hasBacklog = state.Lanes.SelectMany(lane => lane.Failed)
                 .Any(backlog => records.Contains(KeyOf(backlog)) || Quotes(backlog.Error, records));
             if (hasBacklog || erased.Any(last => IsBehind(state, last.Key.Key, last.Key.Database, last.Value)))

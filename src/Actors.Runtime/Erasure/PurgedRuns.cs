@@ -17,7 +17,7 @@ internal static class PurgedRuns
         List<string> names = [];
         await foreach (var row in RecordScans.Decryptable(store, GrainTypes.Schedule, cancellationToken))
         {
-            var state = StoredRows.Read<ScheduleState>(row);
+            var state = ScheduleState.Type.Read(row);
             if (state.Runs.Exists(run => Quotes(state, run, records))) names.Add(row.Key.Key);
         }
 

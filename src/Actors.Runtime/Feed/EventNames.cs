@@ -10,7 +10,7 @@ namespace Actors.Feed;
 internal sealed class EventNames(IRecords store, IRenamedEvents declared, TimeProvider time) : IDisposable
 {
     private static readonly RecordKey Key = RecordKey.Create("event-names", "all");
-    private static readonly RecordType<State> Type = new(_ => Facets.None);
+    private static readonly RecordType<State> Type = new();
 
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _writing = new(1);
@@ -81,7 +81,7 @@ internal sealed class EventNames(IRecords store, IRenamedEvents declared, TimePr
         lock (_gate) (_currentRead, _nextRead) = (_nextRead!, null);
 
         var read = await store.AskAsync(one => one.ReadAsync(Key, CancellationToken.None)).ConfigureAwait(false);
-        var stored = read.Record is { } record ? StoredRows.Read<State>(record).Renames : [];
+        var stored = read.Record is { } record ? Type.Read(record).Renames : [];
         lock (_gate) return Known.All.IsSupersetOf(stored) ? Known : _known = new EventRenames(Known.All.Union(stored));
     }
 

@@ -75,7 +75,7 @@ internal sealed class ActorsReminderTable(IListings store, GrainRecords records)
 
     private static ReminderEntry Entry(StoredRecord record)
     {
-        var state = StoredRows.Read<ReminderState>(record);
+        var state = ReminderState.Type.Read(record);
         return new ReminderEntry
         {
             GrainId = GrainId.Parse(state.Grain),
@@ -110,4 +110,7 @@ internal sealed class ActorsReminderTable(IListings store, GrainRecords records)
 }
 
 /// <summary>The record of a reminder.</summary>
-internal sealed record ReminderState(string Grain, string Name, DateTime StartAt, TimeSpan Period);
+internal sealed record ReminderState(string Grain, string Name, DateTime StartAt, TimeSpan Period)
+{
+    internal static RecordType<ReminderState> Type { get; } = new();
+}

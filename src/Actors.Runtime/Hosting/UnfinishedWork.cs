@@ -52,7 +52,7 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         var query = new RecordQuery { Kind = GrainTypes.Schedule, Status = ScheduleState.Failing };
         await foreach (var record in RecordScans.ByKey(_store, query, cancellationToken).ConfigureAwait(false))
         {
-            var state = StoredRows.Read<ScheduleState>(record);
+            var state = ScheduleState.Type.Read(record);
             if (state.Pending is { } pending && !IsLate(pending.AttemptAt)) return $"The run '{state.Runs[0].Id}' is being retried.";
         }
 
@@ -65,7 +65,7 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         var statuses = new[] { SagaStatus.Running, SagaStatus.Compensating }.Select(status => WireNames.Of(status));
         await foreach (var record in RecordScans.ByKey(_store, query, [.. statuses], after: null, cancellationToken).ConfigureAwait(false))
         {
-            var saga = SagaDescriptions.Of(record.Key.Key, StoredRows.Read<SagaState>(record));
+            var saga = SagaDescriptions.Of(record.Key.Key, SagaState.Type.Read(record));
             if (saga.NextAttemptAt is { } retry && IsLate(retry)) continue;
             return $"The saga '{saga.Definition}/{saga.Id}' is at the step '{saga.Step}'. {saga.Error?.Detail}".TrimEnd();
         }
@@ -80,7 +80,7 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         await foreach (var record in RecordScans.ByKey(_store, query, cancellationToken).ConfigureAwait(false))
         {
             missing.Remove(record.Key.Key);
-            var state = StoredRows.Read<SubscriptionState>(record);
+            var state = SubscriptionState.Type.Read(record);
             if (state.Status == SubscriptionStatus.Stopped)
             {
                 throw new InvalidOperationException($"The subscription '{record.Key.Key}' has stopped. {state.Reason}");

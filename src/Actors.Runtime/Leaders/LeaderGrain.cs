@@ -11,8 +11,8 @@ namespace Actors.Leaders;
 /// <summary>Runs <see cref="LeaderMachine"/>. The leaders are in the record; candidates and observers are in memory.</summary>
 [Reentrant, GrainType(GrainTypes.Role)]
 internal sealed partial class LeaderGrain(
-    IRecords store, TimeProvider time, RecordType<LeaderState> type, IOptions<LeaderOptions> options, ILogger<LeaderGrain> logger)
-    : WatchedGrain<LeaderState>(store, time, type), ILeaderGrain
+    IRecords store, TimeProvider time, IOptions<LeaderOptions> options, ILogger<LeaderGrain> logger)
+    : WatchedGrain<LeaderState>(store, time, LeaderState.Type), ILeaderGrain
 {
     private readonly LeaderOptions _options = options.Value;
     private LeaderQueue _queue = LeaderQueue.Empty;

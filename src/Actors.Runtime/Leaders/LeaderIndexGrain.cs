@@ -37,5 +37,5 @@ internal sealed class LeaderIndexGrain(IListings store, TimeProvider time) : Wor
     }
 
     private static LeaderDescription Describe(StoredRecord record)
-        => LeaderDescriptions.Of(record.Key.Key, StoredRows.Read<LeaderState>(record), record.UpdatedAt);
+        => LeaderDescriptions.Of(record.Key.Key, LeaderState.Type.Read(record), record.UpdatedAt);
 }

@@ -19,9 +19,6 @@ internal static class LeaderServices
     internal static void AddLeaders(this IServiceCollection services)
     {
         services.AddActorsOptions<LeaderOptions, LeaderOptionsValidator>(Section);
-        services.AddSingleton(new RecordType<LeaderState>(Facets));
         services.AddPartitions();
     }
-
-    private static Facets Facets(LeaderState state) => new(state.Leaders.IsEmpty ? Free : Held, []);
 }

@@ -13,6 +13,11 @@ internal sealed record LeaderState
     /// <summary>The maximum number of ended terms in the history.</summary>
     internal const int EndedTermsMax = 32;
 
+    internal static RecordType<LeaderState> Type { get; } = new()
+    {
+        Facets = role => new(role.Leaders.IsEmpty ? LeaderServices.Free : LeaderServices.Held, []),
+    };
+
     /// <summary>The highest term so far. Terms are fencing tokens: they only increase, even after the record was removed.</summary>
     public required long LastTerm { get; init; }
 

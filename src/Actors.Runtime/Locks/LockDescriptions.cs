@@ -31,7 +31,7 @@ internal static class LockDescriptions
     /// </summary>
     internal static LockDescription Describe(StoredRecord record)
     {
-        var state = StoredRows.Read<LockState>(record);
+        var state = LockState.Type.Read(record);
         return Describe(record.Key.Key, state, record.Version, state.Holders, lease => record.UpdatedAt + lease.Ttl) with
         {
             Waiting = state is { Holders.IsEmpty: true, Delay: null } ? 0 : null,

@@ -16,12 +16,11 @@ namespace Actors.Locks;
 internal sealed partial class LockGrain(
     IRecords store,
     TimeProvider time,
-    RecordType<LockState> type,
     IOptions<LockOptions> options,
     LocalSessions localSessions,
     LocalLocks localLocks,
     ILogger<LockGrain> logger)
-    : WatchedGrain<LockState>(store, time, type), ILockGrain, ISessionLock
+    : WatchedGrain<LockState>(store, time, LockState.Type), ILockGrain, ISessionLock
 {
     private static readonly TimeSpan NotifyAgain = TimeSpan.FromSeconds(1);
 

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Actors.Leases;
+using Actors.Records;
+using Actors.Upgrades;
 
 namespace Actors.Locks;
 
@@ -9,6 +11,9 @@ internal sealed record LockState
 {
     /// <summary>How many ended leases are stored. Few, because every acquire writes them; the activation remembers many more.</summary>
     internal const int HistoryMax = 4;
+
+    // No facets: a status or tags that changed with every grant would make the writes of a busy lock update an index.
+    internal static RecordType<LockState> Type { get; } = new() { UpgradeJson = LegacyLocks.Upgrade };
 
     /// <summary>The token of the last grant. A new record starts with its slot's floor, so that tokens rise over deletion.</summary>
     public required long LastToken { get; init; }

@@ -63,7 +63,7 @@ internal sealed class OverviewReader(
 
     private static VacantRole Role(StoredRecord record)
     {
-        var state = StoredRows.Read<LeaderState>(record);
+        var state = LeaderState.Type.Read(record);
         return new VacantRole(record.Key.Key, state.Vacated.IsEmpty ? null : state.Vacated[0]);
     }
 
@@ -78,7 +78,7 @@ internal sealed class OverviewReader(
 
     private static VacantGroup Group(StoredRecord record)
     {
-        var state = StoredRows.Read<PartitionState>(record);
+        var state = PartitionState.Type.Read(record);
         return new VacantGroup(record.Key.Key, state.Partitions.Length, state.ChangedAt);
     }
 
@@ -98,7 +98,7 @@ internal sealed class OverviewReader(
     {
         // Whether a lock is held is in no index. The silos know the locks that they have in memory, and one page of the store has the others of a small cluster.
         var stored = Scan(GrainTypes.Lock, status: null, RecordQuery.LimitMax)
-            .CountAsync(record => !StoredRows.Read<LockState>(record).Holders.IsEmpty).AsTask();
+            .CountAsync(record => !LockState.Type.Read(record).Holders.IsEmpty).AsTask();
         var counts = (await silos.AskAsync(silo => silo.CountAsync(), CancellationToken.None)).Answers;
         var held = await stored;
         return new LockCounts(Math.Max(held, counts.Sum(one => one.Held)), counts.Sum(one => one.Contended), counts.Sum(one => one.Waiting));
@@ -108,7 +108,7 @@ internal sealed class OverviewReader(
     private async Task<IEnumerable<SagaProblem>> ListProblemsAsync(StatusCount sagas)
     {
         var records = await Scan(sagas.Kind, sagas.Status, ItemsMax)
-            .Select(record => SagaDescriptions.Of(record.Key.Key, StoredRows.Read<SagaState>(record)) with { Input = "", Result = null })
+            .Select(record => SagaDescriptions.Of(record.Key.Key, SagaState.Type.Read(record)) with { Input = "", Result = null })
             .ToListAsync();
         return records
             .Where(saga => saga.Error is not null)

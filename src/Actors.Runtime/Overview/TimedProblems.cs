@@ -30,7 +30,7 @@ internal static class TimedProblems
     /// <summary>Returns null if a handler has set the tag itself.</summary>
     private static TimerProblem? TimerOf(StoredRecord record)
     {
-        var failed = StoredRows.Read<EntityState>(record).Timers?.Where(timer => timer.Failure is not null);
+        var failed = EntityState.Type.Read(record).Timers?.Where(timer => timer.Failure is not null);
         if (failed?.MinBy(timer => timer.DueAt) is not { } oldest) return null;
         var type = record.Key.Kind[EntityAttribute.KindPrefix.Length..];
         return new TimerProblem(type, record.Key.Key, oldest.Name, oldest.Failure!.Code, oldest.DueAt);
@@ -38,7 +38,7 @@ internal static class TimedProblems
 
     private static ScheduleProblem ScheduleOf(StoredRecord record)
     {
-        var run = StoredRows.Read<ScheduleState>(record).Runs[0];
+        var run = ScheduleState.Type.Read(record).Runs[0];
         return new ScheduleProblem(record.Key.Key, run.Code!, run.DueAt);
     }
 }

@@ -76,7 +76,7 @@ internal sealed class RecordCommits<TState>(
         StoredLength = snapshot.Record?.State.Length ?? 0;
         var epoch = store.EpochOf(key);
         Committed = snapshot.Record is { } record
-            ? new RecordImage<TState>(StoredRows.Read<TState>(record, snapshot.Now), record.Version, epoch)
+            ? new RecordImage<TState>(type.Read(record, snapshot.Now), record.Version, epoch)
             : new RecordImage<TState>(null, snapshot.Floor, epoch);
         _committedFacets = snapshot.Record is { } stored ? new Facets(stored.Status, stored.Tags) : Facets.None;
         _newest = Committed;

@@ -35,6 +35,8 @@ internal abstract partial class RecordGrain<TState>(IRecords store, TimeProvider
     /// <summary>Whether the record is absent or final, so that it is not worth keeping in memory.</summary>
     protected virtual bool IsSpent => false;
 
+    protected virtual RecordType<TState> RecordType => type;
+
     /// <summary>The key of the record.</summary>
     protected RecordKey Key { get; private set; }
 
@@ -110,7 +112,7 @@ internal abstract partial class RecordGrain<TState>(IRecords store, TimeProvider
 
     private async Task LoadAsync(CancellationToken cancellationToken)
     {
-        _cell = new RecordCell<TState>(Key, store, type.OfKind?.Invoke(Key.Kind) ?? type, Time, End, () => LogBlocked(Logger, Key));
+        _cell = new RecordCell<TState>(Key, store, RecordType, Time, End, () => LogBlocked(Logger, Key));
         await _cell.LoadAsync(cancellationToken);
     }
 

@@ -1,16 +1,39 @@
 using System.Collections.Immutable;
+using Actors.Storage;
+using Actors.Upgrades;
 
 namespace Actors.Records;
 
-/// <summary>Describes a type of record to the cell: how its facets follow from its state.</summary>
-internal sealed record RecordType<TState>(Func<TState, Facets> Facets)
+/// <summary>All that the kernel knows about a kind of record. Each state has one, as its static property <c>Type</c>.</summary>
+internal sealed record RecordType<TState>
     where TState : class
 {
-    /// <summary>Returns the type of a kind that has other facets, or null if this one applies.</summary>
-    internal Func<string, RecordType<TState>?>? OfKind { get; init; }
+    internal Func<TState, Facets> Facets { get; init; } = _ => Records.Facets.None;
+
+    /// <summary>The number that lists are ordered by, for a kind with <see cref="StoredKind.HasSortKey"/>. It must never change.</summary>
+    internal Func<TState, long> SortKey { get; init; } = _ => StartQuery.Unknown;
+
+    /// <summary>The bytes to keep free, for a state that grows without a caller who could be told that it is too large.</summary>
+    internal Func<TState, int> ReservedBytes { get; init; } = _ => 0;
+
+    /// <summary>Whether a state has members that 0.2.0 does not know, and must not drop.</summary>
+    internal Func<TState, bool> NeedsSecondFormat { get; init; } = _ => false;
+
+    /// <summary>Rewrites JSON of an earlier release that could not be deserialized otherwise.</summary>
+    internal Func<string, string> UpgradeJson { get; init; } = json => json;
+
+    /// <summary>Completes a state of an earlier release from its row and the database's clock.</summary>
+    internal Func<TState, StoredRecord, DateTimeOffset, TState> Upgrade { get; init; } = (state, _, _) => state;
 
     /// <summary>Called with the record's kind before an event is committed, to store what its readers must know first.</summary>
     internal Func<string, RecordEvent, Task>? DeclareEvent { get; init; }
+
+    /// <summary>Reads a row that any release has written. A reader that never writes it back can leave out the database's clock.</summary>
+    internal TState Read(StoredRecord row, DateTimeOffset? now = null)
+        => Upgrade(StateJson.Read<TState>(UpgradeJson(RowFormats.Unwrap(row))), row, now ?? row.UpdatedAt);
+
+    /// <summary>Returns the text of a row, in the lowest format that keeps all of the state.</summary>
+    internal string Write(TState state) => NeedsSecondFormat(state) ? RowFormats.Wrap(StateJson.Write(state)) : StateJson.Write(state);
 }
 
 /// <summary>

@@ -20,7 +20,7 @@ internal static class RecordWrites
         try
         {
             var write = Build(key, type, from, to, commands);
-            return TooLarge(write.State, to.State) is null ? write : null;
+            return to.State is null || TooLarge(write.State, type.ReservedBytes(to.State)) is null ? write : null;
         }
         catch (Exception)
         {
@@ -39,7 +39,7 @@ internal static class RecordWrites
             _ = command.Receipts();
             if (command.After.State is not { } state) return null;
             _ = type.Facets(state);
-            var large = TooLarge(SecondFormat.Write(state), state);
+            var large = TooLarge(type.Write(state), type.ReservedBytes(state));
             return large is null ? null : new RecordTooLargeException(large.Value, RecordWrite.StateBytesMax);
         }
         catch (Exception exception)
@@ -67,10 +67,10 @@ internal static class RecordWrites
             ExpectedVersion = from.Image.Version,
             VersionStep = checked((int)(to.Version - Math.Max(from.Image.Version, from.Image.Epoch))),
             Epoch = from.Image.Epoch,
-            State = to.State is null ? "" : SecondFormat.Write(to.State),
+            State = to.State is null ? "" : type.Write(to.State),
             Status = facets.Status,
             Tags = facets.Tags,
-            Start = StoredStarts.Of(to.State),
+            Start = to.State is null ? StartQuery.Unknown : type.SortKey(to.State),
             KeepsFacets = from.Image.Exists && Same(from.Facets, facets),
             Due = LastDue(commands),
             Events = Events(commands),
@@ -80,9 +80,8 @@ internal static class RecordWrites
     }
 
     /// <summary>Returns the size of a state that is too large, or null if it fits.</summary>
-    private static int? TooLarge(string text, object? state)
+    private static int? TooLarge(string text, int reserved)
     {
-        var reserved = (state as IReservesRoom)?.Bytes ?? 0;
         if ((text.Length * 3) + reserved <= RecordWrite.StateBytesMax) return null;
         var bytes = Encoding.UTF8.GetByteCount(text) + reserved;
         return bytes > RecordWrite.StateBytesMax ? bytes : null;

@@ -17,7 +17,6 @@ namespace Actors.Sagas;
 internal sealed class SagaGrain(
     IRecords store,
     TimeProvider time,
-    RecordType<SagaState> type,
     SagaRegistry registry,
     SagaCatalog catalog,
     ICommandTargets targets,
@@ -26,7 +25,7 @@ internal sealed class SagaGrain(
     IClusterMembershipService membership,
     ILocalSiloDetails local,
     ILogger<SagaGrain> logger)
-    : RecordGrain<SagaState>(store, time, type), ISagaGrain, IClearedGrain, ISagaHost, IDisposable
+    : RecordGrain<SagaState>(store, time, SagaState.Type), ISagaGrain, IClearedGrain, ISagaHost, IDisposable
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 

@@ -65,7 +65,7 @@ internal sealed class SagaSearch(IListings store, ListSagas request, Cancellatio
     {
         if (!row.Key.Key.StartsWith(request.Prefix, StringComparison.Ordinal)) return null;
         if (UserTag is { } tag && !row.Tags.Contains(tag)) return null;
-        var state = StoredRows.Read<SagaState>(row);
+        var state = SagaState.Type.Read(row);
         if (state.StartedAt < request.StartedFrom || state.StartedAt >= request.StartedBefore) return null;
         if (request.Code is { } code && SagaDescriptions.ErrorOf(state)?.Code != code) return null;
         return (request.Step is null || state.Step == request.Step) && (!request.IsRetrying || state.IsRetrying()) ? state : null;

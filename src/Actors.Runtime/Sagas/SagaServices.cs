@@ -17,7 +17,6 @@ internal static class SagaServices
         services.TryAddSingleton<SagaParticipants>();
         services.TryAddSingleton<SagaTransport>();
         services.AddHostedService<SagaStatusMonitor>();
-        services.TryAddSingleton(new RecordType<SagaState>(SagaDescriptions.Facets));
         return services;
     }
 

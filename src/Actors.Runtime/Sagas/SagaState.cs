@@ -8,9 +8,19 @@ using Actors.Upgrades;
 namespace Actors.Sagas;
 
 /// <summary>The record of a saga.</summary>
-internal sealed record SagaState : ISecondFormat
+internal sealed record SagaState
 {
     private const int HistoryMax = 200;
+
+    internal static RecordType<SagaState> Type { get; } = new()
+    {
+        Facets = SagaDescriptions.Facets,
+        SortKey = saga => StoredStarts.Of(saga.StartedAt),
+        Upgrade = LegacySagas.Upgrade,
+
+        // After these ends nothing depends on the loops. Of a terminated saga, they tell which items were left done.
+        NeedsSecondFormat = saga => saga is { Loops: not null, Status: not (SagaStatus.Completed or SagaStatus.Compensated) },
+    };
 
     // Together these keep the record well below its limit, so that there is always room to say that the saga is stuck, and to cancel it.
     private const int HistoryDetailsMax = 20_000;
@@ -130,9 +140,6 @@ internal sealed record SagaState : ISecondFormat
         get => LegacyPlanHashes.Write(this);
         init => (PlanHash, Renewals) = LegacyPlanHashes.Read(value);
     }
-
-    // After these ends nothing depends on the loops. Of a terminated saga, they tell which items were left done.
-    bool ISecondFormat.IsNeeded => Loops is not null && Status is not (SagaStatus.Completed or SagaStatus.Compensated);
 
     /// <summary>The loop of a step; null if the step is no loop, or has no list yet.</summary>
     internal SagaLoop? LoopOf(string? step) => step is null ? null : Loops?.GetValueOrDefault(step);

@@ -16,5 +16,5 @@ internal sealed class ScheduleIndexGrain(IListings store) : WorkerGrain, ISchedu
         return RecordListing.PageAsync(store, query, request.Cursor, Describe, cancellationToken);
     }
 
-    private static ScheduleDescription Describe(StoredRecord record) => StoredRows.Read<ScheduleState>(record).Describe(record.Key.Key);
+    private static ScheduleDescription Describe(StoredRecord record) => ScheduleState.Type.Read(record).Describe(record.Key.Key);
 }

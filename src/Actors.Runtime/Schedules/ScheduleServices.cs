@@ -11,7 +11,6 @@ internal static class ScheduleServices
 {
     internal static void AddSchedules(this IServiceCollection services)
     {
-        services.TryAddSingleton(new RecordType<ScheduleState>(ScheduleState.Facets));
         services.TryAddSingleton<ScheduleTargets>();
         services.TryAddSingleton<DeclaredSchedules>();
         services.AddHostedService(provider => provider.GetRequiredService<DeclaredSchedules>());

@@ -11,6 +11,8 @@ internal sealed record ScheduleState
 
     private const int NextShown = 5;
 
+    internal static RecordType<ScheduleState> Type { get; } = new() { Facets = Facets };
+
     public required Schedule Schedule { get; init; }
 
     /// <summary>When the times were set. An interval counts from here.</summary>

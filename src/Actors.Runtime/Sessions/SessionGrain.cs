@@ -13,11 +13,10 @@ namespace Actors.Sessions;
 internal sealed partial class SessionGrain(
     IRecords store,
     TimeProvider time,
-    RecordType<SessionState> type,
     IOptions<SessionOptions> options,
     LocalSessions local,
     ILogger<SessionGrain> logger)
-    : WatchedGrain<SessionState>(store, time, type), ISessionGrain
+    : WatchedGrain<SessionState>(store, time, SessionState.Type), ISessionGrain
 {
     private const int ListedLocksMax = 1000;
 

@@ -19,7 +19,7 @@ internal sealed class SessionIndexGrain(IListings store) : WorkerGrain, ISession
     // Every renewal writes the row, so the session was not renewed after that.
     private static SessionDescription Describe(StoredRecord record)
     {
-        var state = StoredRows.Read<SessionState>(record);
+        var state = SessionState.Type.Read(record);
         return new SessionDescription
         {
             SessionId = record.Key.Key,

@@ -1,11 +1,18 @@
 using System.Collections.Immutable;
 using Actors.Leases;
+using Actors.Records;
 
 namespace Actors.Sessions;
 
 /// <summary>The stored state of a session. Its leases are stored with the locks that they are for.</summary>
 internal sealed record SessionState
 {
+    // The status changes only when a session opens and ends, so renewals do not update an index.
+    internal static RecordType<SessionState> Type { get; } = new()
+    {
+        Facets = session => new(session.EndedAt is null ? SessionServices.OpenStatus : "ended", []),
+    };
+
     /// <summary>The lease's id is the session's id. Its token distinguishes the session from earlier ones with the same id.</summary>
     public required Lease Lease { get; init; }
 

@@ -9,7 +9,6 @@ internal static class StreamServices
 {
     internal static void AddStreams(this IServiceCollection services)
     {
-        services.AddSingleton(new RecordType<StreamState>(_ => Facets.None));
         services.AddSingleton<IStreamSilos, StreamSilos>();
     }
 

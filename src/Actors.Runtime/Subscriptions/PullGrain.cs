@@ -107,7 +107,7 @@ internal sealed class PullGrain(IRecords store, TimeProvider time, SiloEnding en
     {
         var key = RecordKey.Create(GrainTypes.Subscription, this.GetPrimaryKeyString());
         var read = await store.AskAsync(one => one.ReadAsync(key, cancellationToken));
-        return read.Record is null ? null : StoredRows.Read<SubscriptionState>(read.Record);
+        return read.Record is null ? null : SubscriptionState.Type.Read(read.Record);
     }
 
     /// <summary>Says why there will never be events here.</summary>

@@ -18,6 +18,4 @@ internal static class SubscriptionDescriptions
         Configuration = state.Configuration,
         Warning = state.GapUntil is { } until ? SubscriptionStarts.ExplainGap(until) : null,
     };
-
-    internal static Facets Facets(SubscriptionState state) => new(WireNames.Of(state.Status), []);
 }

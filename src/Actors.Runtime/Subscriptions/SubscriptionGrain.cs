@@ -13,11 +13,10 @@ namespace Actors.Subscriptions;
 internal sealed class SubscriptionGrain(
     IRecords store,
     TimeProvider time,
-    RecordType<SubscriptionState> type,
     DestinationCheck destinations,
     SelectionCheck selections,
     SubscriptionStarts starts)
-    : RecordGrain<SubscriptionState>(store, time, type), ISubscriptionGrain, IRereadingGrain, IPassingGrain, IVersionedGrain
+    : RecordGrain<SubscriptionState>(store, time, SubscriptionState.Type), ISubscriptionGrain, IRereadingGrain, IPassingGrain, IVersionedGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
 

@@ -17,5 +17,5 @@ internal sealed class SubscriptionIndexGrain(IListings store, DestinationCheck d
     }
 
     private SubscriptionDescription Describe(StoredRecord record)
-        => destinations.Describe(record.Key.Key, StoredRows.Read<SubscriptionState>(record));
+        => destinations.Describe(record.Key.Key, SubscriptionState.Type.Read(record));
 }

@@ -149,7 +149,7 @@ internal sealed partial class SubscriptionMonitor(
     {
         var records = RecordScans.ByKey(
             store, new RecordQuery { Kind = GrainTypes.Subscription, Limit = RecordQuery.LimitMax }, cancellationToken);
-        var found = records.Select(record => (record.Key.Key, StoredRows.Read<SubscriptionState>(record)));
+        var found = records.Select(record => (record.Key.Key, SubscriptionState.Type.Read(record)));
         return await found.ToListAsync(cancellationToken).ConfigureAwait(false);
     }
 

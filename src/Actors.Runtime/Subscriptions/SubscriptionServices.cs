@@ -10,7 +10,6 @@ internal static class SubscriptionServices
 {
     internal static void AddSubscriptions(this IServiceCollection services)
     {
-        services.AddSingleton(new RecordType<SubscriptionState>(SubscriptionDescriptions.Facets));
         services.AddSingleton<DestinationCheck>().AddSingleton<IWebhookSender, WebhookSender>();
         services.AddActorsClient().AddSingleton<DestinationService>();
         services.AddHostedService(provider => provider.GetRequiredService<DestinationService>());

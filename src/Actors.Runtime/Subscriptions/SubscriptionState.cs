@@ -1,10 +1,13 @@
 using System.Collections.Immutable;
+using Actors.Records;
 
 namespace Actors.Subscriptions;
 
 /// <summary>The stored state of a subscription.</summary>
 internal sealed record SubscriptionState
 {
+    internal static RecordType<SubscriptionState> Type { get; } = new() { Facets = state => new(WireNames.Of(state.Status), []) };
+
     /// <summary>The record's version when the subscription was created or its position was last set. Identifies what a report is about.</summary>
     public required long Epoch { get; init; }
 

@@ -7,7 +7,7 @@ internal static class OwnedRows
     internal const string Setting = "actors.units";
 
     internal static string UnitOf(string row)
-        => $"(case when {row}.kind = '{UnitSet.LockKind}' then {row}.slot + {Slots.Count} else {row}.slot end)";
+        => $"(case when {row}.kind = '{StoredKind.Apart.Name}' then {row}.slot + {Slots.Count} else {row}.slot end)";
 
     /// <summary>Returns a further condition for a row of records, or "" if the query needs none.</summary>
     internal static string And(bool filters, string row)

@@ -24,7 +24,7 @@ internal static class ReceiptMarks
     /// <summary>The mark of the saga that has sent a request; null if the id is not that of a step.</summary>
     internal static string? OfSaga(string requestId)
     {
-        if (!requestId.StartsWith("saga", StringComparison.Ordinal)) return null;
+        if (!requestId.StartsWith(StoredKind.Sender.RequestPrefix!, StringComparison.Ordinal)) return null;
         var end = -1;
         for (var part = 0; part < PartsOfSaga; part++)
         {
@@ -37,7 +37,7 @@ internal static class ReceiptMarks
 
     internal static RecordWrite Add(RecordWrite write)
     {
-        if (write.Receipts.IsEmpty || !IsMarked(write.Key)) return write;
+        if (write.Receipts.IsEmpty || !StoredKind.Of(write.Key.Kind).MarksReceipts) return write;
         var own = Of(write.Key);
         var marked = ImmutableArray.CreateBuilder<NewReceipt>(write.Receipts.Length);
         foreach (var receipt in write.Receipts) marked.Add(Mark(receipt));
@@ -53,7 +53,7 @@ internal static class ReceiptMarks
 
     internal static StoredReceipt Remove(RecordKey key, StoredReceipt receipt)
     {
-        if (!IsMarked(key) || Read(receipt.Reply) is not { } member) return receipt;
+        if (!StoredKind.Of(key.Kind).MarksReceipts || Read(receipt.Reply) is not { } member) return receipt;
         var rest = receipt.Reply.AsSpan(Start.Length + member.Length + 1);
         return receipt with { Reply = $"{{{rest.TrimStart(',')}" };
     }
@@ -66,9 +66,6 @@ internal static class ReceiptMarks
         => Read(reply) is { } member && Guid.TryParseExact(member.Split(':')[0].PadRight(2 * Length, '0'), "N", out var id)
             ? id
             : Guid.AllBitsSet;
-
-    private static bool IsMarked(RecordKey key)
-        => key.Kind.StartsWith("entity/", StringComparison.Ordinal) || key.Kind.StartsWith("saga/", StringComparison.Ordinal);
 
     private static string? Read(string reply)
         => reply.StartsWith(Start, StringComparison.Ordinal) && reply.IndexOf('"', Start.Length) is > 0 and var end

@@ -13,8 +13,6 @@ internal sealed class UnitSet : IReadOnlyCollection<int>
     /// <summary>The number of all units.</summary>
     internal const int Size = 2 * Slots.Count;
 
-    internal const string LockKind = "lock";
-
     private const int WordBits = 64;
 
     private readonly ulong[] _words;
@@ -45,7 +43,7 @@ internal sealed class UnitSet : IReadOnlyCollection<int>
     /// <summary>The locks of the slots that are in the set.</summary>
     internal UnitSet LocksOfSlots => Of(WithoutLocks.Select(slot => slot + Slots.Count));
 
-    internal static int UnitOf(RecordKey key) => key.Kind == LockKind ? key.Slot + Slots.Count : key.Slot;
+    internal static int UnitOf(RecordKey key) => key.Kind == StoredKind.Apart.Name ? key.Slot + Slots.Count : key.Slot;
 
     internal static UnitSet Of(IEnumerable<int> units)
     {

@@ -9,6 +9,7 @@ internal static class LegacySagas
 {
     internal static SagaState Upgrade(SagaState saga, StoredRecord row, DateTimeOffset now)
     {
+        if (saga.Start != 0) return saga;
         if (saga.Version == 0) saga = saga with { Version = row.Version };
 
         // 0.2.0 has begun the current call, with its own request id.

@@ -10,12 +10,9 @@ internal static class StoredStarts
     // Their rows are locked together, and writers wait for them.
     private const int RowsPerWrite = 250;
 
-    /// <summary>Returns the start to store with a state.</summary>
-    internal static long Of(object? state) => state is SagaState saga ? Of(saga.StartedAt) : StartQuery.Unknown;
-
     internal static long Of(DateTimeOffset time) => Math.Max(time.UtcTicks, StartQuery.Unknown + 1);
 
-    internal static StoredRecord WithStart(StoredRecord saga) => saga with { Start = Of(StoredRows.Read<SagaState>(saga)) };
+    internal static StoredRecord WithStart(StoredRecord saga) => saga with { Start = Of(SagaState.Type.Read(saga).StartedAt) };
 
     /// <summary>Indexes the sagas of some kinds that have no start yet.</summary>
     /// <returns>

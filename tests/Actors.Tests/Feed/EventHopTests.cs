@@ -51,7 +51,7 @@ public sealed class EventHopTests
             commands[^1].Apply(ref image, default);
         }
 
-        var write = RecordWrites.TryBuild(CellBench.Key, new RecordType<Tally>(_ => Facets.None), default, image, commands);
+        var write = RecordWrites.TryBuild(CellBench.Key, new RecordType<Tally>(), default, image, commands);
         return write!.Events.Select(one => EventIds.HopsOf(one.Id ?? Guid.NewGuid()));
     }
 }

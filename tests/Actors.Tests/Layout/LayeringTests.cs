@@ -1,5 +1,8 @@
+using System.Reflection;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using Actors.Records;
+using Actors.Storage;
 using Actors.Tests.Support;
 
 namespace Actors.Tests.Layout;
@@ -93,6 +96,32 @@ public sealed partial class LayeringTests
     }
 
     [Fact]
+    public void No_type_of_the_kernel_reaches_a_feature_through_other_types()
+    {
+        var paths = Paths(KernelFolders, [.. Pillars, "Schedules", "Streams", "Subscriptions", "RateLimits"]).ToList();
+        Assert.True(paths.Count == 0, string.Join('\n', paths));
+    }
+
+    [Fact]
+    public void Storage_names_kinds_only_in_its_table()
+    {
+        var naming = from path in Sources()
+                     where Repository.Relative(path).Contains("Actors.Storage", StringComparison.Ordinal)
+                     where KindInCode().IsMatch(File.ReadAllText(path))
+                     select Path.GetFileName(path);
+
+        // The function check_fence is the API of locks in SQL.
+        Assert.Equal(["FenceFunction.cs", "StoredKind.cs"], naming.Order());
+    }
+
+    [Fact]
+    public void No_interface_of_storage_has_a_default()
+    {
+        var methods = typeof(RecordStore).Assembly.GetTypes().Where(type => type.IsInterface).SelectMany(type => type.GetRuntimeMethods());
+        Assert.DoesNotContain(methods, method => !method.IsAbstract);
+    }
+
+    [Fact]
     public void Machines_are_pure()
     {
         string[] deciders =
@@ -117,6 +146,30 @@ public sealed partial class LayeringTests
             Assert.InRange(File.ReadAllLines(Path.Combine(Repository.Root, program)).Length, 1, 60);
         }
     }
+
+    /// <summary>Returns how the types of a silo in some folders reach those in others.</summary>
+    private static IEnumerable<string> Paths(string[] from, string[] to)
+    {
+        Assembly[] silo = [typeof(RecordType<>).Assembly, typeof(ActorsClient).Assembly, typeof(Refusal).Assembly];
+        var paths = silo.SelectMany(assembly => assembly.GetTypes())
+            .Where(type => !type.IsNested && IsIn(type, from))
+            .ToDictionary(type => type, type => type.Name);
+        Assert.NotEmpty(paths);
+        for (var open = new Queue<Type>(paths.Keys); open.TryDequeue(out var type);)
+        {
+            foreach (var used in TypeUses.Of(type).Where(used => silo.Contains(used.Assembly)))
+            {
+                if (!paths.TryAdd(used, $"{paths[type]} -> {used.Name}")) continue;
+                if (IsIn(used, to)) yield return paths[used];
+                else open.Enqueue(used);
+            }
+        }
+
+        static bool IsIn(Type type, string[] folders) => type.Namespace?.Split('.') is ["Actors", var name, ..] && folders.Contains(name);
+    }
+
+    [GeneratedRegex("""^(?!\s*//).*["'](lock|role|session|saga|entity|subscription|schedule|stream)[/"']""", RegexOptions.Multiline)]
+    private static partial Regex KindInCode();
 
     private static IEnumerable<string> References(string project)
         => XDocument.Load(Repository.Files("*.csproj").Single(path => Path.GetFileNameWithoutExtension(path) == project))

@@ -9,11 +9,7 @@ public sealed class StoredTypesTests
     [Fact]
     public void The_state_of_every_pillar_comes_back_whole()
     {
-        var builder = Host.CreateApplicationBuilder();
-        builder.UseOrleans(silo => silo.AddActors());
-        var states = (from service in builder.Services
-                      where service.ServiceType.IsGenericType && service.ServiceType.GetGenericTypeDefinition() == typeof(RecordType<>)
-                      select service.ServiceType.GetGenericArguments()[0]).ToList();
+        var states = RecordTypes.All.Keys;
         Assert.True(states.Count >= 6, $"Only {states.Count} were found.");
         Assert.Empty(states.SelectMany(state => JsonRoundTrip.Explain(state, StateJson.Options)));
     }

@@ -14,7 +14,7 @@ internal sealed class TallyCell
     {
         _turns = turns;
         _cell = new RecordCell<Tally>(
-            key, store, type ?? new RecordType<Tally>(_ => Facets.None), time, () => Deactivations++, () => Blocks++);
+            key, store, type ?? new RecordType<Tally>(), time, () => Deactivations++, () => Blocks++);
     }
 
     internal int Deactivations { get; private set; }

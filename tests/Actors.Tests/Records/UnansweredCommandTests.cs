@@ -47,7 +47,7 @@ public sealed class UnansweredCommandTests : IAsyncLifetime
     [Fact]
     public async Task A_command_is_refused_whatever_keeps_its_event_from_being_declared()
     {
-        var type = new RecordType<Tally>(_ => Facets.None) { DeclareEvent = (_, _) => throw new JsonException("The row is damaged.") };
+        var type = new RecordType<Tally> { DeclareEvent = (_, _) => throw new JsonException("The row is damaged.") };
         var cell = await _bench.ActivateAsync(type: type);
 
         Assert.Equal(ActorsErrorCode.Fenced, await FaultOfAsync(cell.AddAsync(1)));

@@ -15,6 +15,7 @@ using Actors.Sessions;
 using Actors.Storage;
 using Actors.Streams;
 using Actors.Subscriptions;
+using Actors.Tests.Records;
 using Actors.Tests.Storage;
 using Actors.Upgrades;
 
@@ -76,7 +77,7 @@ public sealed class StoredRowTests(SharedPostgres postgres)
         Assert.All(pages.SelectMany(rows => rows), row =>
         {
             var type = States[row.Key.Kind.Split('/')[0]];
-            var written = SecondFormat.Write(JsonSerializer.Deserialize(SecondFormat.Unwrap(row.State), type, StateJson.Options));
+            var written = RecordTypes.Write(JsonSerializer.Deserialize(RowFormats.Unwrap(row), type, StateJson.Options)!);
             Assert.Empty(JsonPattern.Differences(JsonNode.Parse(row.State), JsonNode.Parse(written)));
         });
     }

@@ -72,7 +72,7 @@ internal sealed class SagaWorld(CrashMode mode, int at, TimeProvider? clock = nu
     internal async Task<SagaState?> ReadAsync()
     {
         var snapshot = await _store.ReadAsync(Key, TestContext.Current.CancellationToken);
-        return snapshot.Record is { } record ? StoredRows.Read<SagaState>(record) : null;
+        return snapshot.Record is { } record ? SagaState.Type.Read(record) : null;
     }
 
     /// <summary>One boundary. Throws if this is where it happens and the operation is to fail.</summary>

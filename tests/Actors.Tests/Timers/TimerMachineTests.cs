@@ -2,6 +2,7 @@ using System.Text.Json;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Records;
+using Actors.Tests.Records;
 using Actors.Upgrades;
 
 namespace Actors.Tests.Timers;
@@ -219,10 +220,10 @@ public sealed class TimerMachineTests
     {
         var row = new Row();
         row.Execute(new SetAlarm("a", 1, new Ring("a")));
-        Assert.Throws<JsonException>(() => StateJson.Read<EntityState>(SecondFormat.Write(row.Image.State)));
+        Assert.Throws<JsonException>(() => StateJson.Read<EntityState>(EntityState.Type.Write(row.Image.State!)));
 
         row.Pass(1);
-        Assert.Equal(row.Image.State!.Version, StateJson.Read<EntityState>(SecondFormat.Write(row.Image.State)).Version);
+        Assert.Equal(row.Image.State!.Version, StateJson.Read<EntityState>(EntityState.Type.Write(row.Image.State!)).Version);
     }
 
     /// <summary>A row with the due time that the store would have. Each write goes through its stored text.</summary>
@@ -267,6 +268,6 @@ public sealed class TimerMachineTests
             return decision.Reply;
         }
 
-        private static EntityState Reload(EntityState state) => StateJson.Read<EntityState>(SecondFormat.Unwrap(SecondFormat.Write(state)));
+        private static EntityState Reload(EntityState state) => EntityState.Type.Reload(state);
     }
 }

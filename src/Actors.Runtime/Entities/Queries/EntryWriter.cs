@@ -43,9 +43,9 @@ internal sealed partial class EntryWriter(IRecords store, ILogger logger)
     {
         try
         {
-            var state = StoredRows.Read<EntityState>(row);
-            var showsRowVersion = state.Version != StateJson.Read<EntityState>(SecondFormat.Unwrap(row.State)).Version;
-            return showsRowVersion ? SecondFormat.Write(state) : row.State;
+            var state = EntityState.Type.Read(row);
+            var showsRowVersion = state.Version != StateJson.Read<EntityState>(RowFormats.Unwrap(row)).Version;
+            return showsRowVersion ? EntityState.Type.Write(state) : row.State;
         }
         catch (Exception exception) when (exception is JsonException or RecordFaultException)
         {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
+using Actors.Feed;
 using Actors.Records;
 using Actors.Storage;
 
@@ -11,18 +12,20 @@ internal sealed class IndexCatalog
     private readonly FrozenDictionary<string, IndexedType> _kinds;
     private readonly FrozenDictionary<string, RecordType<EntityState>> _recordTypes;
     private readonly ConcurrentDictionary<(int Database, string Index), bool> _ready = new();
+    private readonly RecordType<EntityState> _plain;
     private readonly IListings _store;
 
     // The store has validated all entity classes before it was created.
-    public IndexCatalog(IEnumerable<EntityRegistration> registrations, IListings store)
+    public IndexCatalog(IEnumerable<EntityRegistration> registrations, IListings store, EventNames names)
     {
         _store = store;
         _kinds = registrations.Select(registration => registration.Entity).Distinct()
             .Select(entity => IndexedType.Read(entity, fault => throw new InvalidOperationException($"{entity} {fault}.")))
             .ToFrozenDictionary(type => type.Kind);
         Indexed = [.. _kinds.Values.Where(type => !type.Indexes.IsEmpty)];
+        _plain = EntityState.Type with { DeclareEvent = names.DeclareAsync };
         _recordTypes = Indexed.ToFrozenDictionary(
-            type => type.Kind, type => new RecordType<EntityState>(state => type.AddEntries(EntityMachine.Facets(state), state)));
+            type => type.Kind, type => _plain with { Facets = state => type.AddEntries(_plain.Facets(state), state) });
     }
 
     /// <summary>The types that have indexes.</summary>
@@ -30,8 +33,8 @@ internal sealed class IndexCatalog
 
     internal IndexedType? Find(string type) => _kinds.GetValueOrDefault(EntityAttribute.KindOf(type));
 
-    /// <summary>Returns the record type whose facets include the entries; null for a kind without indexes.</summary>
-    internal RecordType<EntityState>? RecordTypeOf(string kind) => _recordTypes.GetValueOrDefault(kind);
+    /// <summary>Returns the record type of a kind. Its facets include the entries of its indexes.</summary>
+    internal RecordType<EntityState> RecordTypeOf(string kind) => _recordTypes.GetValueOrDefault(kind, _plain);
 
     internal bool Declares(string index) => Indexed.Any(type => type.Indexes.Any(known => known.Id == index));
 

@@ -56,7 +56,7 @@ internal sealed class IndexedType
         => row.State is { } state ? facets with { Tags = facets.Tags.AddRange(EntriesOf(() => state).Tags) } : facets;
 
     /// <summary>Returns the entries of a stored entity, one for each index.</summary>
-    internal StateEntries EntriesOf(StoredRecord row) => EntriesOf(() => StoredRows.Read<EntityState>(row).State!);
+    internal StateEntries EntriesOf(StoredRecord row) => EntriesOf(() => EntityState.Type.Read(row).State!);
 
     private static ImmutableArray<StateMember>? ReadMembers(Type state, IndexedAttribute attribute, Action<string> report)
     {

@@ -48,7 +48,7 @@ internal sealed record QueryMatches(RecordPage Page, long Count, ImmutableArray<
     /// <summary>Describes the entities of the page that have not expired.</summary>
     internal IEnumerable<EntityDescription> Describe()
         => from row in Page.Records
-           let state = StoredRows.Read<EntityState>(row)
+           let state = EntityState.Type.Read(row)
            where state.IsLive(Now)
            select EntityDescriptions.Of(row.Key, state);
 

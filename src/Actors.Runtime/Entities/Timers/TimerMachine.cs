@@ -10,7 +10,7 @@ namespace Actors.Entities;
 internal static class TimerMachine
 {
     /// <summary>The tag by which the store finds entities that have a failed timer.</summary>
-    internal const string FailedTag = WriteRules.FailedTimerTag;
+    internal static readonly string FailedTag = StoredKind.Of(EntityAttribute.KindPrefix).ExtraTag!;
 
     private const int DetailLengthMax = 300;
     private const int ReasonLengthMax = 500;

@@ -10,8 +10,8 @@ namespace Actors.Leaders.Partitions;
 /// <summary>Runs <see cref="PartitionMachine"/>. The plan is in the record; observers are in memory.</summary>
 [Reentrant, GrainType(GrainTypes.PartitionGroup)]
 internal sealed partial class PartitionGrain(
-    IRecords store, TimeProvider time, RecordType<PartitionState> type, IOptions<PartitionOptions> options, ILogger<PartitionGrain> logger)
-    : WatchedGrain<PartitionState>(store, time, type), IPartitionGrain
+    IRecords store, TimeProvider time, IOptions<PartitionOptions> options, ILogger<PartitionGrain> logger)
+    : WatchedGrain<PartitionState>(store, time, PartitionState.Type), IPartitionGrain
 {
     private readonly PartitionOptions _options = options.Value;
 

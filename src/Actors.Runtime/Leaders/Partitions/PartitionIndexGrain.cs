@@ -17,5 +17,5 @@ internal sealed class PartitionIndexGrain(IListings store) : WorkerGrain, IParti
     }
 
     private static GroupDescription Describe(StoredRecord record)
-        => PartitionDescriptions.Of(record.Key.Key, StoredRows.Read<PartitionState>(record));
+        => PartitionDescriptions.Of(record.Key.Key, PartitionState.Type.Read(record));
 }

@@ -15,8 +15,5 @@ internal static class PartitionServices
     internal static void AddPartitions(this IServiceCollection services)
     {
         services.AddActorsOptions<PartitionOptions, PartitionOptionsValidator>(Section);
-        services.AddSingleton(new RecordType<PartitionState>(Facets));
     }
-
-    private static Facets Facets(PartitionState state) => new(state.Members.IsEmpty ? Idle : "active", []);
 }

@@ -1,12 +1,18 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Actors.Leases;
+using Actors.Records;
 
 namespace Actors.Leaders.Partitions;
 
 /// <summary>The stored state of a partition group: the whole plan.</summary>
 internal sealed record PartitionState
 {
+    internal static RecordType<PartitionState> Type { get; } = new()
+    {
+        Facets = group => new(group.Members.IsEmpty ? PartitionServices.Idle : "active", []),
+    };
+
     /// <summary>The highest term of a membership or an ownership so far. Terms only increase, even after the record was removed.</summary>
     public required long LastTerm { get; init; }
 

@@ -29,7 +29,7 @@ internal sealed partial class SagaCatalog(
         if ((await store.AskAsync(one => one.ReadAsync(KeyOf(version.Hash), cancellationToken))).Record is not { } record) return null;
         try
         {
-            return registry.Documents.GetOrAdd(version, Read(version.Definition, version.Number, StoredRows.Read<SagaDocument>(record).Text));
+            return registry.Documents.GetOrAdd(version, Read(version.Definition, version.Number, SagaDocument.Type.Read(record).Text));
         }
         catch (DefinitionException exception)
         {
@@ -67,7 +67,7 @@ internal sealed partial class SagaCatalog(
 
     private static SagaVersion NewestOf(StoredRecord record)
     {
-        var (number, hash) = StoredRows.Read<SagaDefinitionState>(record).Hashes.Last();
+        var (number, hash) = SagaDefinitionState.Type.Read(record).Hashes.Last();
         return new SagaVersion(record.Key.Key, number, hash);
     }
 

@@ -11,7 +11,7 @@ namespace Actors.Sagas.Definitions;
 [Reentrant, GrainType(GrainTypes.SagaDefinition)]
 internal sealed class SagaDefinitionGrain(
     IRecords store, TimeProvider time, SagaRegistry registry, SagaCatalog catalog, ICommandTargets targets, OutboundCaller caller)
-    : RecordGrain<SagaDefinitionState>(store, time, new RecordType<SagaDefinitionState>(_ => Facets.None)), ISagaDefinitionGrain
+    : RecordGrain<SagaDefinitionState>(store, time, SagaDefinitionState.Type), ISagaDefinitionGrain
 {
     public async Task<SagaDefinitionReply> DefineAsync(int version, string document, CancellationToken cancellationToken)
     {
@@ -70,7 +70,7 @@ internal sealed class SagaDefinitionGrain(
     private async Task StoreAsync(JsonBlueprint blueprint, CancellationToken cancellationToken)
     {
         var cell = new RecordCell<SagaDocument>(
-            SagaCatalog.KeyOf(blueprint.Plan.Hash), ServiceProvider.GetRequiredService<IRecords>(), new RecordType<SagaDocument>(_ => Facets.None), Time, deactivate: () => { });
+            SagaCatalog.KeyOf(blueprint.Plan.Hash), ServiceProvider.GetRequiredService<IRecords>(), SagaDocument.Type, Time, deactivate: () => { });
         await cell.LoadAsync(cancellationToken);
         if (!cell.Image.Exists) await cell.ExecuteAsync((_, _) => Decide.Write(new SagaDocument(blueprint.Document), true));
     }

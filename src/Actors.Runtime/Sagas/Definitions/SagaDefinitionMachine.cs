@@ -52,7 +52,13 @@ internal static class SagaDefinitionMachine
 }
 
 /// <summary>The record of a definition in JSON: the hashes of its documents, by version.</summary>
-internal sealed record SagaDefinitionState(ImmutableSortedDictionary<int, string> Hashes);
+internal sealed record SagaDefinitionState(ImmutableSortedDictionary<int, string> Hashes)
+{
+    internal static RecordType<SagaDefinitionState> Type { get; } = new();
+}
 
 /// <summary>The record of a document. Its key is its hash.</summary>
-internal sealed record SagaDocument(string Text);
+internal sealed record SagaDocument(string Text)
+{
+    internal static RecordType<SagaDocument> Type { get; } = new();
+}

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Tests.Records;
 using Actors.Upgrades;
 
 namespace Actors.Tests.Sagas.Loops;
@@ -168,7 +169,7 @@ internal sealed class LoopSimulation
     /// <summary>Only what survives the stored format counts.</summary>
     private SagaAction Apply(Decision<SagaState, SagaOutcome> decision)
     {
-        if (decision.Writes) _image = _image.After(StateJson.Read<SagaState>(SecondFormat.Unwrap(SecondFormat.Write(decision.Next))));
+        if (decision.Writes) _image = _image.After(SagaState.Type.Reload(decision.Next!));
         return decision.Reply.Action;
     }
 

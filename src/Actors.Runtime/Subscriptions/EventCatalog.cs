@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using Actors.Erasure;
+using Actors.Feed;
 using Actors.Records;
 using Actors.Storage;
-using Actors.Subscriptions;
 
-namespace Actors.Feed;
+namespace Actors.Subscriptions;
 
 /// <summary>The kinds of records that have events, and the types of those events. Never remove one: stored events may have it.</summary>
 internal static class EventCatalog
