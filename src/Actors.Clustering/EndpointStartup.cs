@@ -12,7 +12,7 @@ namespace Actors.Clustering;
 /// Checks before a silo joins that no other process uses its endpoints. Orleans would share a port that is in use, and declare the older
 /// silo at the same endpoint dead. Two silos with the same settings would keep ending each other.
 /// </summary>
-internal sealed class EndpointStartup(IOptions<EndpointOptions> options, IServiceProvider services, TimeProvider time) : IHostedLifecycleService
+internal sealed class EndpointStartup(IOptions<EndpointOptions> options, IServiceProvider services, TimeProvider time) : LifecycleService
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
 
@@ -21,7 +21,7 @@ internal sealed class EndpointStartup(IOptions<EndpointOptions> options, IServic
 
     private static readonly DateTime LongAgo = new(2000, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
-    public async Task StartingAsync(CancellationToken cancellationToken)
+    public override async Task StartingAsync(CancellationToken cancellationToken)
     {
         var (silo, gateway) = (options.Value.SiloListeningEndpoint, options.Value.GatewayListeningEndpoint);
         var advertised = new IPEndPoint(options.Value.AdvertisedIPAddress!, options.Value.SiloPort);
@@ -31,16 +31,6 @@ internal sealed class EndpointStartup(IOptions<EndpointOptions> options, IServic
         if (silo is not null && !silo.Equals(advertised)) await CheckAdvertisedAsync(advertised, cancellationToken).ConfigureAwait(false);
         if (services.GetKeyedService<IMembershipTable>(CallersMembershipTable.Provider) is { } table) await ForgetLaterAsync(table, cancellationToken).ConfigureAwait(false);
     }
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private static async Task CheckListeningAsync(IPEndPoint endpoint, string setting, CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -12,7 +13,7 @@ namespace Actors.Clustering;
 /// </summary>
 internal sealed partial class MembershipWatch(
     [FromKeyedServices(CallersMembershipTable.Provider)] IMembershipTable table, ISiloStatusOracle silo, TimeProvider time, ILogger<MembershipWatch> logger)
-    : BackgroundService
+    : PeriodicService("read the membership table", time, logger)
 {
     /// <summary>The exit code of a silo that must be restarted.</summary>
     internal const int StartAgain = 3;
@@ -22,20 +23,22 @@ internal sealed partial class MembershipWatch(
     private readonly MembershipMemory _memory = new();
     private readonly SiloCount _count = new(time);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RepeatAsync(LookAsync, Interval, stoppingToken);
+
+    // A table that cannot be read is not lost. The silos continue with the members that they know, and Orleans logs a warning.
+    protected override LogLevel FailureLevel => LogLevel.Debug;
+
+    private async Task LookAsync(CancellationToken stopping)
     {
-        using var timer = new PeriodicTimer(Interval, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false))
-        {
-            if (silo.CurrentStatus != SiloStatus.Active || await ReadAsync(stoppingToken).ConfigureAwait(false) is not { } data) continue;
-            var active = data.Members.Count(member => member.Item1.Status == SiloStatus.Active);
-            if (_count.IsFewForLong(active)) LogFew(logger, active, SiloCount.Advised);
-            var loss = _memory.Look(data.Version.Version, data.TryGet(silo.SiloAddress) is not null);
-            if (loss is not null && silo.CurrentStatus == SiloStatus.Active) End(loss);
-        }
+        if (silo.CurrentStatus != SiloStatus.Active) return;
+        var data = await ReadAsync(stopping).ConfigureAwait(false);
+        var active = data.Members.Count(member => member.Item1.Status == SiloStatus.Active);
+        if (_count.IsFewForLong(active)) LogFew(Logger, active, SiloCount.Advised);
+        var loss = _memory.Look(data.Version.Version, data.TryGet(silo.SiloAddress) is not null);
+        if (loss is not null && silo.CurrentStatus == SiloStatus.Active) End(loss);
     }
 
-    private async Task<MembershipTableData?> ReadAsync(CancellationToken cancellationToken)
+    private async Task<MembershipTableData> ReadAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -46,17 +49,11 @@ internal sealed partial class MembershipWatch(
             // The table does not exist. It was lost, and no silo has started since and created it again.
             return new MembershipTableData(new TableVersion(0, "0"));
         }
-        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
-        {
-            // A table that cannot be read is not lost. The silos continue with the members that they know, and Orleans logs a warning.
-            LogUnreadable(logger, exception);
-            return null;
-        }
     }
 
     private void End(string loss)
     {
-        LogLost(logger, loss);
+        LogLost(Logger, loss);
         // Another thread writes the log, and may not do so before the process exits.
         Console.Error.WriteLine(
             $"The membership table was lost: {loss}. This silo exits. Its supervisor must restart it to join the new table.");
@@ -73,7 +70,4 @@ internal sealed partial class MembershipWatch(
         Message = "The cluster has {Active} active silos. Run at least {Advised}, so that one silo alone cannot stop the service "
             + "or declare another one dead.")]
     private static partial void LogFew(ILogger logger, int active, int advised);
-
-    [LoggerMessage(Level = LogLevel.Debug, Message = "The membership table cannot be read.")]
-    private static partial void LogUnreadable(ILogger logger, Exception exception);
 }

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Storage.Postgres;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -7,21 +8,11 @@ namespace Actors.Clustering;
 
 /// <summary>Prepares PostgreSQL before a silo joins: waits for it, refuses a server that may lose data, and creates the membership table.</summary>
 internal sealed class PostgresStartup(PostgresMembership membership, IOptions<ClusteringOptions> options, TimeProvider time, ILogger<PostgresStartup> logger)
-    : IHostedLifecycleService
+    : LifecycleService
 {
-    public Task StartingAsync(CancellationToken cancellationToken)
+    public override Task StartingAsync(CancellationToken cancellationToken)
     {
         var rules = new PostgresStartRules("Actors:Clustering", PostgresMembershipSchema.Name, options.Value.StartTimeout, options.Value.AllowUnsafe);
         return new PostgresStart(membership.Source, rules, time, logger).RunAsync(PostgresMembershipSchema.MigrateAsync, cancellationToken);
     }
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

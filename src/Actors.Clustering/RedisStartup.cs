@@ -7,27 +7,17 @@ using StackExchange.Redis;
 namespace Actors.Clustering;
 
 /// <summary>Prepares Redis before a silo joins: waits for it, and refuses a server that may lose the membership table.</summary>
-internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, TimeProvider time, ILogger<RedisStartup> logger) : IHostedLifecycleService
+internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, TimeProvider time, ILogger<RedisStartup> logger) : LifecycleService
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     private readonly ConfigurationOptions _redis = Configure(options.Value.Redis!);
 
-    public async Task StartingAsync(CancellationToken cancellationToken)
+    public override async Task StartingAsync(CancellationToken cancellationToken)
     {
         var redis = await ConnectAsync(cancellationToken).ConfigureAwait(false);
         await using (redis.ConfigureAwait(false)) await CheckAsync(redis).ConfigureAwait(false);
     }
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private async Task<ConnectionMultiplexer> ConnectAsync(CancellationToken cancellationToken)
     {

@@ -75,7 +75,7 @@ internal sealed class OtherForms
         }
     }
 
-    private static JsonNode? Parse(string json)
+    internal static JsonNode? Parse(string json)
         => JsonNode.Parse(json, documentOptions: new() { AllowDuplicateProperties = false, MaxDepth = ActorsJson.DepthMax });
 
     private static JsonNode? ParseSent(string json, Type type) => Parse(SecretJson.Reveal(StoredJson.Modernize(json, type)));

@@ -18,8 +18,7 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     private const string OtherVersion = "The silos use a version of Actors that is incompatible with this process. "
         + "Use the same version of its packages in both. In an upgrade, update the silos first.";
 
-    private static readonly TimeSpan RetryDelayMin = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromMilliseconds(500);
+    private static readonly Backoff Retries = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(500));
 
     private readonly ActorsClientOptions _options = (options ?? throw new ArgumentNullException(nameof(options))).Value;
 
@@ -171,13 +170,9 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     // wait. So repeatable requests are sent again much earlier. The first limits are equal, to recover soon after a failover. Later ones
     // double, to spare silos that are slow because they are busy.
     private TimeSpan AttemptLimit(int attempt)
-        => _options.AttemptTimeout * Math.Pow(2, Math.Clamp(attempt - AttemptsBeforeBackoff, 0, 20));
+        => new Backoff(_options.AttemptTimeout, TimeSpan.MaxValue).After(Math.Min(attempt - AttemptsBeforeBackoff, 20) + 1);
 
-    private static TimeSpan RetryDelay(int attempt)
-    {
-        var delay = RetryDelayMin * Math.Pow(2, Math.Min(attempt, 10));
-        return (delay < RetryDelayMax ? delay : RetryDelayMax) * (0.5 + (Random.Shared.NextDouble() / 2));
-    }
+    private static TimeSpan RetryDelay(int attempt) => Retries.After(attempt + 1, Random.Shared.NextDouble());
 
     // The last failure is the whole truth only if no earlier attempt may have been carried out.
     private static Refusal Explain(Exception last, bool mayHaveHappened) => (last as RecordFaultException)?.Code switch

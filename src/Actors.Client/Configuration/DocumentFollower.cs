@@ -11,7 +11,7 @@ namespace Actors.Configuration;
 /// </summary>
 internal sealed partial class DocumentFollower(
     DocumentConfigurationProvider provider, ActorsClient client, IOptions<HostOptions> host, ILogger<DocumentFollower> logger)
-    : BackgroundService
+    : PeriodicService("follow a document with settings", TimeProvider.System, logger)
 {
     private const int StartAttempts = 3;
 
@@ -45,18 +45,8 @@ internal sealed partial class DocumentFollower(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(PollPeriod);
-        try
-        {
-            while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false))
-            {
-                await PollAsync(stoppingToken).ConfigureAwait(false);
-            }
-        }
-        finally
-        {
-            ConfigurationInstruments.Forget(provider);
-        }
+        await RepeatAsync(PollAsync, PollPeriod, stoppingToken, waitsFirst: true).ConfigureAwait(false);
+        ConfigurationInstruments.Forget(provider);
     }
 
     private async Task RequireAsync(CancellationToken cancellationToken)
@@ -81,19 +71,14 @@ internal sealed partial class DocumentFollower(
         try
         {
             var document = await client.Entities.DescribeAsync("document", provider.Document, cancellationToken).ConfigureAwait(false);
-            if (_unreadable is not null) LogReadable(provider.Document);
+            if (_unreadable is not null) LogReadable(Logger, provider.Document);
             _unreadable = null;
             if (!_hasRead || document?.State != _seen) Take(document);
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            if (_unreadable is null) LogUnreadable(exception, provider.Document);
+            if (_unreadable is null) LogUnreadable(Logger, exception, provider.Document);
             _unreadable = exception;
-        }
-        catch (Exception exception) when (exception is not OperationCanceledException)
-        {
-            // The host is stopping, which is why the call failed.
-            throw new OperationCanceledException(exception.Message, exception, cancellationToken);
         }
 
         ConfigurationInstruments.Report(provider, isStale: _unreadable is not null || _invalid is not null);
@@ -123,13 +108,13 @@ internal sealed partial class DocumentFollower(
 
         if (document.State != _applied) Apply(settings);
         _applied = document.State;
-        LogApplied(provider.Document, document.Version);
+        LogApplied(Logger, provider.Document, document.Version);
     }
 
     private void Refuse(string reason)
     {
         _invalid = reason;
-        LogRefused(provider.Document, reason);
+        LogRefused(Logger, provider.Document, reason);
     }
 
     private void Apply(Dictionary<string, string?> settings)
@@ -143,25 +128,25 @@ internal sealed partial class DocumentFollower(
             // Without the messages: those of the options binder quote the value.
             foreach (var failure in failures.Flatten().InnerExceptions)
             {
-                LogListenerFailed(provider.Document, failure.GetType().FullName, failure.StackTrace);
+                LogListenerFailed(Logger, provider.Document, failure.GetType().FullName, failure.StackTrace);
             }
         }
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The settings are those of the document '{Document}' in version {Version}.")]
-    private partial void LogApplied(string document, long version);
+    private static partial void LogApplied(ILogger logger, string document, long version);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The document '{Document}' is not used, and the settings stay as they are. {Reason}")]
-    private partial void LogRefused(string document, string reason);
+    private static partial void LogRefused(ILogger logger, string document, string reason);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The document '{Document}' cannot be read. The settings stay as they are.")]
-    private partial void LogUnreadable(Exception exception, string document);
+    private static partial void LogUnreadable(ILogger logger, Exception exception, string document);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The document '{Document}' can be read again.")]
-    private partial void LogReadable(string document);
+    private static partial void LogReadable(ILogger logger, string document);
 
     [LoggerMessage(
         Level = LogLevel.Error,
         Message = "A listener threw {ExceptionType} when the document '{Document}' changed. Check the types of its values.\n{Stack}")]
-    private partial void LogListenerFailed(string document, string? exceptionType, string? stack);
+    private static partial void LogListenerFailed(ILogger logger, string document, string? exceptionType, string? stack);
 }

@@ -7,8 +7,7 @@ namespace Actors.Sessions;
 /// </summary>
 internal sealed class ClientSession : IAsyncDisposable
 {
-    private static readonly TimeSpan RetryPauseMin = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan RetryPauseMax = TimeSpan.FromSeconds(5);
+    private static readonly Backoff Retries = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
     private static readonly TimeSpan ListenPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(2);
 
@@ -79,12 +78,10 @@ internal sealed class ClientSession : IAsyncDisposable
     /// </summary>
     internal async Task RetryAsync(Func<Task<bool>> release)
     {
-        var pause = RetryPauseMin;
-        while (true)
+        for (var attempts = 1; ; attempts++)
         {
-            await Task.Delay(pause, _time, _ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Retries.After(attempts), _time, _ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (HasEnded || await release().ConfigureAwait(false)) return;
-            pause = pause * 2 < RetryPauseMax ? pause * 2 : RetryPauseMax;
         }
     }
 

@@ -14,14 +14,10 @@ namespace Actors.Hosting;
 /// Stops the start if tokens would be sent in clear text, or if another endpoint has the address of one of ours. ASP.NET Core would return 500 for every request to it.
 /// </summary>
 internal sealed class AddressCheck(
-    EndpointDataSource endpoints, IServer server, IOptions<ActorsHttpOptions> http, IOptions<SecurityOptions> security, MappedApi api) : IHostedLifecycleService
+    EndpointDataSource endpoints, IServer server, IOptions<ActorsHttpOptions> http, IOptions<SecurityOptions> security, MappedApi api) : LifecycleService
 {
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
     /// <summary>The application's endpoints and the server's addresses are known only after the server has started.</summary>
-    public Task StartedAsync(CancellationToken cancellationToken)
+    public override Task StartedAsync(CancellationToken cancellationToken)
     {
         RequireEncryption();
         var shared = endpoints.Endpoints.OfType<RouteEndpoint>()
@@ -48,12 +44,6 @@ internal sealed class AddressCheck(
 
         static bool IsPlain(BindingAddress address) => address is { Scheme: "http", IsUnixPipe: false, IsNamedPipe: false } && !Loopback.IsName(address.Host.Trim('[', ']'));
     }
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private static bool IsOurs(RouteEndpoint endpoint) => endpoint.Metadata.GetMetadata<MethodInfo>()?.Module == typeof(AddressCheck).Module;
 

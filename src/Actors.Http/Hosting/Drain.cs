@@ -10,7 +10,7 @@ namespace Actors.Hosting;
 /// </summary>
 internal sealed class Drain(
     IOptions<ActorsHttpOptions> http, IOptions<ClusteringOptions> clustering, MappedApi api, IHostApplicationLifetime lifetime, TimeProvider time)
-    : IHostedLifecycleService, IDisposable
+    : LifecycleService, IDisposable
 {
     private readonly CancellationTokenSource _closing = new();
     private volatile bool _told;
@@ -37,13 +37,7 @@ internal sealed class Drain(
         return HasStarted;
     }
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public async Task StoppingAsync(CancellationToken cancellationToken)
+    public override async Task StoppingAsync(CancellationToken cancellationToken)
     {
         _told = true;
 
@@ -55,10 +49,6 @@ internal sealed class Drain(
 
         await _closing.CancelAsync().ConfigureAwait(false);
     }
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public void Dispose() => _closing.Dispose();
 }

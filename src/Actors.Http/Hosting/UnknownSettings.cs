@@ -5,9 +5,9 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Hosting;
 
 /// <summary>Warns about unknown settings, such as misspelt ones, after all settings have been read.</summary>
-internal sealed partial class UnknownSettings(AskedSettings asked, IConfigurationRoot configuration, ILogger<UnknownSettings> logger) : IHostedService
+internal sealed partial class UnknownSettings(AskedSettings asked, IConfigurationRoot configuration, ILogger<UnknownSettings> logger) : LifecycleService
 {
-    public Task StartAsync(CancellationToken cancellationToken)
+    public override Task StartAsync(CancellationToken cancellationToken)
     {
         foreach (var (setting, nearest) in asked.FindUnknown(configuration))
         {
@@ -20,8 +20,6 @@ internal sealed partial class UnknownSettings(AskedSettings asked, IConfiguratio
         foreach (var setting in asked.FindGarbled(configuration)) LogGarbled(setting);
         return Task.CompletedTask;
     }
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Unknown setting {Setting}. It has no effect. Did you mean {Nearest} ({Variable})?")]
     private partial void LogUnknown(string setting, string nearest, string variable);

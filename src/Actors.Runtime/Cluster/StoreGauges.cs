@@ -1,11 +1,14 @@
 using System.Diagnostics.Metrics;
+using Actors.Hosting;
 using Actors.Storage;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Cluster;
 
 /// <summary>The gauges for backups, recoveries and plans. The databases are asked at intervals, and never for a scrape.</summary>
-internal sealed class StoreGauges(IStoreAdministration store, IRecords records, TimeProvider time) : BackgroundService
+internal sealed class StoreGauges(IStoreAdministration store, IRecords records, TimeProvider time, ILogger<StoreGauges> logger)
+    : PeriodicService("read the state of the store", time, logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(15);
 
@@ -14,7 +17,7 @@ internal sealed class StoreGauges(IStoreAdministration store, IRecords records, 
     /// <summary>Has no value if no backup is known.</summary>
     internal IEnumerable<double> BackupAge()
     {
-        if (_last is { Status.BackupAge: { } age } last) yield return (age + time.GetElapsedTime(last.At)).TotalSeconds;
+        if (_last is { Status.BackupAge: { } age } last) yield return (age + Time.GetElapsedTime(last.At)).TotalSeconds;
     }
 
     internal IEnumerable<double> HoldLeft()
@@ -43,20 +46,11 @@ internal sealed class StoreGauges(IStoreAdministration store, IRecords records, 
             "actors.store.plan.slots", () => Measure(SlotsLeft()), "{slot}", "Slots that the plan to add or drain a database has to move.");
         meter.CreateObservableGauge(
             "actors.store.plan.obstacles", () => Measure(Obstacles()), "{obstacle}", "1 while something keeps the plan from completing.");
-        try
-        {
-            while (true)
-            {
-                var status = await store.DescribeAsync(stoppingToken).ConfigureAwait(false);
-                _last = new Reading(status, time.GetTimestamp());
-                await Task.Delay(Period, time, stoppingToken).ConfigureAwait(false);
-            }
-        }
-        catch (Exception) when (stoppingToken.IsCancellationRequested)
-        {
-            // The silo stops.
-        }
+        await RepeatAsync(ReadAsync, Period, stoppingToken).ConfigureAwait(false);
     }
+
+    private async Task ReadAsync(CancellationToken stopping)
+        => _last = new Reading(await store.DescribeAsync(stopping).ConfigureAwait(false), Time.GetTimestamp());
 
     private static IEnumerable<Measurement<double>> Measure(IEnumerable<double> values)
         => values.Select(value => new Measurement<double>(value));

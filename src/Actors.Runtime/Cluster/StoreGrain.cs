@@ -13,7 +13,7 @@ internal sealed class StoreGrain(IStoreAdministration store, StoreChanges change
 
     public async Task<StoreDescription> DescribeAsync(CancellationToken cancellationToken)
     {
-        _status ??= new(() => store.AskAsync(one => one.DescribeAsync(CancellationToken.None)), TimeSpan.Zero, time);
+        _status ??= new(() => store.AskAsync(one => one.DescribeAsync(CancellationToken.None)), _ => TimeSpan.Zero, time);
         var status = await _status.GetAsync(cancellationToken);
         return new StoreDescription
         {

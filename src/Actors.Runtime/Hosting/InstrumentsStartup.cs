@@ -17,9 +17,9 @@ namespace Actors.Hosting;
 /// Starts all counters at 0 when the silo starts. Otherwise a counter would first appear with its first increment, and alerts, which
 /// compare values, would miss that increment.
 /// </summary>
-internal sealed class InstrumentsStartup(EntityRegistry entities) : IHostedService
+internal sealed class InstrumentsStartup(EntityRegistry entities) : LifecycleService
 {
-    public Task StartAsync(CancellationToken cancellationToken)
+    public override Task StartAsync(CancellationToken cancellationToken)
     {
         EntityInstruments.Begin();
         foreach (var type in entities.TypeNamesOfUsers) EntityInstruments.Begin(type);
@@ -35,6 +35,4 @@ internal sealed class InstrumentsStartup(EntityRegistry entities) : IHostedServi
         SweepInstruments.Begin();
         return Task.CompletedTask;
     }
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

@@ -8,29 +8,19 @@ namespace Actors.Hosting;
 /// Creates or updates the schema of the databases before any hosted service starts, including the silo. So a silo without working storage
 /// never joins its cluster.
 /// </summary>
-internal sealed partial class StorageStartup(RecordStore store, IRecordStore registered, ILogger<StorageStartup> logger) : IHostedLifecycleService
+internal sealed partial class StorageStartup(RecordStore store, IRecordStore registered, ILogger<StorageStartup> logger) : LifecycleService
 {
     private const string Remedy = "Let it wrap provider.GetRequiredService<RecordStore>().";
 
     private static readonly TimeSpan LogPeriod = TimeSpan.FromSeconds(10);
 
-    public async Task StartingAsync(CancellationToken cancellationToken)
+    public override async Task StartingAsync(CancellationToken cancellationToken)
     {
         using var reminder = new Timer(_ => LogPreparing(), null, LogPeriod, LogPeriod);
         await store.MigrateAsync(cancellationToken);
         if (registered is RecordStore) return;
         LogLimits(await WrapperProbe.Begin().CheckAsync(registered.GetType(), store.FirstMember, registered.CommitAsync, Remedy));
     }
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Still preparing the store. After an upgrade, a large one can take minutes.")]
     private partial void LogPreparing();

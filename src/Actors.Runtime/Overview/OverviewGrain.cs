@@ -17,21 +17,8 @@ internal sealed class OverviewGrain(OverviewReader reader, TimeProvider time) : 
     // One slow read, such as the first on a busy machine, must not freeze the overview for a minute.
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(10);
 
-    private Task<ClusterOverview>? _latest;
-    private long _nextAt;
+    private readonly Records.SharedReading<ClusterOverview> _overview = new(
+        reader.ReadAsync, took => TimeSpan.FromTicks(Math.Clamp(took.Ticks * Pause, AgeMax.Ticks, PauseMax.Ticks)) - took, time);
 
-    public Task<ClusterOverview> DescribeAsync(CancellationToken cancellationToken)
-    {
-        if (_latest is null or { IsFaulted: true } || (_latest.IsCompleted && time.GetTimestamp() >= _nextAt)) _latest = ReadAsync();
-        return _latest.WaitAsync(cancellationToken);
-    }
-
-    private async Task<ClusterOverview> ReadAsync()
-    {
-        var started = time.GetTimestamp();
-        var overview = await reader.ReadAsync();
-        var seconds = Math.Clamp(time.GetElapsedTime(started).TotalSeconds * Pause, AgeMax.TotalSeconds, PauseMax.TotalSeconds);
-        _nextAt = started + (long)(seconds * time.TimestampFrequency);
-        return overview;
-    }
+    public Task<ClusterOverview> DescribeAsync(CancellationToken cancellationToken) => _overview.GetAsync(cancellationToken);
 }

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -8,8 +9,9 @@ namespace Actors.Placement;
 /// restarted silo receives few new grains unless the others leave some to it. The share is checked every few seconds; in between,
 /// grains follow the clients' gateways and are never all sent to the emptiest silo.
 /// </summary>
-internal sealed partial class GrainShare(
-    IGrainFactory grains, IClusterMembershipService membership, ILocalSiloDetails local, TimeProvider time, ILogger<GrainShare> logger) : BackgroundService
+internal sealed class GrainShare(
+    IGrainFactory grains, IClusterMembershipService membership, ILocalSiloDetails local, TimeProvider time, ILogger<GrainShare> logger)
+    : PeriodicService("count the grains of all silos", time, logger)
 {
     /// <summary>
     /// A silo is over its share if it has 10 % and 50 grains more than the average. The constant part covers small numbers.
@@ -23,33 +25,18 @@ internal sealed partial class GrainShare(
 
     internal bool IsOver => _over;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using var timer = new PeriodicTimer(Period, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false)) await LookAsync(stoppingToken).ConfigureAwait(false);
-    }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+        => RepeatAsync(LookAsync, Period, stoppingToken, waitsFirst: true);
+
+    // A silo does not respond, probably because it was just lost. The last result is still good enough.
+    protected override LogLevel FailureLevel => LogLevel.Debug;
 
     private async Task LookAsync(CancellationToken stopping)
     {
-        try
-        {
-            var others = membership.CurrentSnapshot.Members.Values
-                .Where(member => member.Status == SiloStatus.Active && member.SiloAddress != local.SiloAddress)
-                .Select(member => member.SiloAddress);
-            var silos = await grains.GetGrain<IManagementGrain>(0).GetRuntimeStatistics([local.SiloAddress, .. others], stopping).ConfigureAwait(false);
-            _over = silos[0].ActivationCount > (silos.Average(silo => silo.ActivationCount) * Most) + MostMore;
-        }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
-        {
-            // The silo is stopping and places no more grains.
-        }
-        catch (Exception exception)
-        {
-            // A silo does not respond, probably because it was just lost. The last result is still good enough.
-            LogCountFailed(exception);
-        }
+        var others = membership.CurrentSnapshot.Members.Values
+            .Where(member => member.Status == SiloStatus.Active && member.SiloAddress != local.SiloAddress)
+            .Select(member => member.SiloAddress);
+        var silos = await grains.GetGrain<IManagementGrain>(0).GetRuntimeStatistics([local.SiloAddress, .. others], stopping).ConfigureAwait(false);
+        _over = silos[0].ActivationCount > (silos.Average(silo => silo.ActivationCount) * Most) + MostMore;
     }
-
-    [LoggerMessage(Level = LogLevel.Debug, Message = "Could not count the grains of all silos. Retrying in a few seconds.")]
-    private partial void LogCountFailed(Exception exception);
 }

@@ -33,7 +33,7 @@ internal sealed partial class SagaCensusGrain(IListings store, TimeProvider time
 
     private readonly CancellationTokenSource _deactivating = new();
     private readonly SharedReading<IReadOnlyList<StatusCount>> _counts = new(
-        () => CountUnfinishedAsync(store), TimeSpan.FromSeconds(10), time);
+        () => CountUnfinishedAsync(store), _ => TimeSpan.FromSeconds(10), time);
     private Task _indexing = Task.CompletedTask;
 
     public async Task<ImmutableArray<UnfinishedSagas>> CountAsync(CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Sagas.Definitions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -8,56 +9,43 @@ namespace Actors.Sagas;
 /// Gets the number of sagas that have not ended, for the metric "actors.saga.unfinished". Every silo reports all of them, and
 /// <see cref="SagaCensusGrain"/> counts them once for all silos.
 /// </summary>
-internal sealed partial class SagaStatusMonitor(
+internal sealed class SagaStatusMonitor(
     IGrainFactory grains, SagaRegistry registry, SagaCatalog catalog, TimeProvider time, ILogger<SagaStatusMonitor> logger)
-    : BackgroundService
+    : PeriodicService("count the unfinished sagas", time, logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(15);
 
     private readonly HashSet<string> _known = [];
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
         foreach (var definition in registry.Names) SagaInstruments.Begin(definition);
-        while (!stoppingToken.IsCancellationRequested)
-        {
-            await CountAsync(stoppingToken).ConfigureAwait(false);
-            await Task.Delay(Period, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        return RepeatAsync(CountAsync, Period, stoppingToken);
+    }
+
+    protected override void OnFailed(Exception exception)
+    {
+        // No value is better than an old one.
+        SagaInstruments.Uncounted();
+        base.OnFailed(exception);
     }
 
     private async Task CountAsync(CancellationToken stopping)
     {
-        try
-        {
-            string[] definitions = [.. await catalog.NamesAsync(stopping).ConfigureAwait(false)];
-            if (definitions.Length == 0 && _known.Count == 0) return;
-            foreach (var definition in definitions) SagaInstruments.Begin(definition);
-            var counts = await grains.GetGrain<ISagaCensusGrain>("0").CountAsync(stopping).ConfigureAwait(false);
-            var found = counts.ToDictionary(count => (count.Kind, count.Status), count => count.Sagas);
+        string[] definitions = [.. await catalog.NamesAsync(stopping).ConfigureAwait(false)];
+        if (definitions.Length == 0 && _known.Count == 0) return;
+        foreach (var definition in definitions) SagaInstruments.Begin(definition);
+        var counts = await grains.GetGrain<ISagaCensusGrain>("0").CountAsync(stopping).ConfigureAwait(false);
+        var found = counts.ToDictionary(count => (count.Kind, count.Status), count => count.Sagas);
 
-            // The counts of a deleted definition must fall to 0. It can also have a saga that started during the deletion.
-            _known.UnionWith(definitions.Concat(counts.Select(count => count.Kind[SagaKeys.KindPrefix.Length..])));
-            foreach (var definition in _known)
+        // The counts of a deleted definition must fall to 0. It can also have a saga that started during the deletion.
+        _known.UnionWith(definitions.Concat(counts.Select(count => count.Kind[SagaKeys.KindPrefix.Length..])));
+        foreach (var definition in _known)
+        {
+            foreach (var status in SagaSearch.Unfinished)
             {
-                foreach (var status in SagaSearch.Unfinished)
-                {
-                    SagaInstruments.Counted(definition, status, found.GetValueOrDefault((SagaKeys.Kind(definition), WireNames.Of(status))));
-                }
+                SagaInstruments.Counted(definition, status, found.GetValueOrDefault((SagaKeys.Kind(definition), WireNames.Of(status))));
             }
         }
-        catch (Exception) when (stopping.IsCancellationRequested)
-        {
-            // The silo stops.
-        }
-        catch (Exception exception)
-        {
-            // No value is better than an old one.
-            SagaInstruments.Uncounted();
-            LogUncounted(exception);
-        }
     }
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not count the unfinished sagas. Retrying.")]
-    private partial void LogUncounted(Exception exception);
 }

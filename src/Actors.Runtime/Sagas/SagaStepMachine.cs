@@ -169,13 +169,11 @@ internal static class SagaStepMachine
 
     private static TimeSpan DelayOf(SagaRetry retry, FailedAttempt one, TimeSpan waited, double jitter)
     {
-        var (first, longest) = (retry.Delay.TotalMilliseconds, retry.DelayMax.TotalMilliseconds);
-
         // The longer a target works on the command, the less often it is asked. This needs no count of the attempts.
         var delay = one.Failure.IsPending
-            ? Math.Clamp(waited.TotalMilliseconds, first, longest)
-            : Math.Min(longest, first * Math.Pow(retry.DelayFactor, one.Attempt.Number - 1)) * (1 - (jitter / 2));
-        return TimeSpan.FromMilliseconds(Math.Max(delay, one.Failure.RetryAfter.TotalMilliseconds));
+            ? TimeSpan.FromTicks(Math.Clamp(waited.Ticks, retry.Delay.Ticks, retry.DelayMax.Ticks))
+            : new Backoff(retry.Delay, retry.DelayMax, retry.DelayFactor).After(one.Attempt.Number, jitter);
+        return delay > one.Failure.RetryAfter ? delay : one.Failure.RetryAfter;
     }
 
     private static SagaRetry RetryOf(SagaPlan plan, SagaAttempt attempt) => attempt.Undo ? plan.Steps[attempt.Step].UndoRetry : plan.Steps[attempt.Step].Retry;

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -15,7 +16,7 @@ internal sealed partial class DeclaredSchedules(
     IHostApplicationLifetime lifetime,
     TimeProvider time,
     ILogger<DeclaredSchedules> logger)
-    : BackgroundService
+    : PeriodicService("store the registered schedules", time, logger)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
@@ -28,16 +29,14 @@ internal sealed partial class DeclaredSchedules(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         if (_unstored.Count == 0) return;
-        using var begun = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStarted, stoppingToken);
-        await Task.Delay(Timeout.InfiniteTimeSpan, time, begun.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        while (!stoppingToken.IsCancellationRequested)
-        {
-            foreach (var schedule in _unstored.ToList()) await StoreAsync(schedule, stoppingToken).ConfigureAwait(false);
-            if (_unstored.Count == 0) break;
-            await Task.Delay(RetryPause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        await WhenStartedAsync(lifetime, stoppingToken).ConfigureAwait(false);
+        await RepeatAsync(StoreAllAsync, RetryPause, stoppingToken).ConfigureAwait(false);
+    }
 
-        _fault = null;
+    private async Task StoreAllAsync(CancellationToken stopping)
+    {
+        foreach (var schedule in _unstored.ToList()) await StoreAsync(schedule, stopping).ConfigureAwait(false);
+        if (_unstored.Count == 0) _fault = null;
     }
 
     private async Task StoreAsync(DeclaredSchedule schedule, CancellationToken stopping)
@@ -47,17 +46,13 @@ internal sealed partial class DeclaredSchedules(
             await actors.Schedules.PutAsync(schedule.Name, schedule.Schedule, stopping).ConfigureAwait(false);
             _unstored.Remove(schedule);
         }
-        catch (Exception) when (stopping.IsCancellationRequested)
-        {
-            // The next start stores it.
-        }
-        catch (Exception exception)
+        catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
             _fault = $"The schedule '{schedule.Name}' could not be stored. {exception.Message}";
-            LogNotStored(exception, schedule.Name);
+            LogNotStored(Logger, exception, schedule.Name);
         }
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The schedule '{Schedule}' could not be stored. Retrying.")]
-    private partial void LogNotStored(Exception exception, string schedule);
+    private static partial void LogNotStored(ILogger logger, Exception exception, string schedule);
 }

@@ -13,7 +13,7 @@ internal static class ScheduleMachine
 
     private const int RunsMax = 20;
     private const int DetailLengthMax = 500;
-    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromMinutes(1);
+    private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
 
     /// <summary>Creates or replaces the schedule, whose times and target are valid.</summary>
     /// <param name="image">The record.</param>
@@ -112,7 +112,7 @@ internal static class ScheduleMachine
         if (result.IsFinal) return End(state, WithRefusal(run with { Status = ScheduleRunStatus.Failed }, refusal), now);
 
         var attempts = pending.Attempts + 1;
-        var retry = pending with { Attempts = attempts, AttemptAt = now.Utc + Backoff.After(attempts, RetryDelayMax) };
+        var retry = pending with { Attempts = attempts, AttemptAt = now.Utc + Retries.After(attempts) };
         return Write(state with { Pending = retry, Runs = state.Runs.SetItem(0, WithRefusal(run, refusal)) }, now, []);
     }
 
@@ -150,7 +150,7 @@ internal static class ScheduleMachine
     {
         var dueAt = state.NextAt!.Value;
         var run = WithRefusal(NewRun(state, IdOf(name, dueAt), dueAt) with { Status = ScheduleRunStatus.Failed }, refusal);
-        var due = DueChange.In(RetryDelayMax);
+        var due = DueChange.In(Retries.Max);
         if (state.Runs.FirstOrDefault() == run) return Decide.Write(state, new ScheduleOutcome(), due: due);
         return Decide.Write(Add(state, run), new ScheduleOutcome { Ended = run }, [EventOf("schedule-run-failed", run)], due);
     }

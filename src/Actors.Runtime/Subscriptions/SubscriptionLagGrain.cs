@@ -27,7 +27,7 @@ internal sealed record LagReading(
 internal sealed class SubscriptionLagGrain(SubscriptionMonitor monitor, TimeProvider time) : Grain, ISubscriptionLagGrain
 {
     private readonly SharedReading<ImmutableArray<LagReading>> _readings = new(
-        () => monitor.ReadFeedAsync(CancellationToken.None), TimeSpan.FromSeconds(10), time);
+        () => monitor.ReadFeedAsync(CancellationToken.None), _ => TimeSpan.FromSeconds(10), time);
 
     public Task<ImmutableArray<LagReading>> ReadAsync(CancellationToken cancellationToken) => _readings.GetAsync(cancellationToken);
 }

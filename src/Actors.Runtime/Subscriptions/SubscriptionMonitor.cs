@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Sweeping;
@@ -14,7 +15,7 @@ namespace Actors.Subscriptions;
 /// </summary>
 internal sealed partial class SubscriptionMonitor(
     IListings store, IFeed feed, IGrainFactory grains, TimeProvider time, ILogger<SubscriptionMonitor> logger)
-    : BackgroundService, IEventConsumer
+    : PeriodicService("determine how far subscriptions are behind", time, logger), IEventConsumer
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(15);
 
@@ -37,14 +38,14 @@ internal sealed partial class SubscriptionMonitor(
         SubscriptionMeasure Refresh(string name, SubscriptionState state)
         {
             var isKnown = _latest.TryGetValue(name, out var latest) && latest.State.Epoch == state.Epoch;
-            return isKnown ? latest! with { State = state } : new SubscriptionMeasure(name, state, Unread: default, time.GetUtcNow());
+            return isKnown ? latest! with { State = state } : new SubscriptionMeasure(name, state, Unread: default, Time.GetUtcNow());
         }
     }
 
     public async Task<TimeSpan> NeedsAsync(CancellationToken cancellationToken)
     {
         var needed = TimeSpan.Zero;
-        var expiring = time.GetUtcNow() - PassAge;
+        var expiring = Time.GetUtcNow() - PassAge;
         foreach (var (name, state) in await ListAsync(cancellationToken).ConfigureAwait(false))
         {
             if (await _lag.NeedsSinceAsync(state, cancellationToken).ConfigureAwait(false) is not { } since) continue;
@@ -52,10 +53,10 @@ internal sealed partial class SubscriptionMonitor(
             // If the subscription has changed meanwhile, all events stay until the next round.
             if (since < expiring && !await _unselected.PassAsync(name, state, expiring, cancellationToken).ConfigureAwait(false))
             {
-                return time.GetUtcNow() - DateTimeOffset.UnixEpoch;
+                return Time.GetUtcNow() - DateTimeOffset.UnixEpoch;
             }
 
-            var age = time.GetUtcNow() - since + Margin;
+            var age = Time.GetUtcNow() - since + Margin;
             if (age > needed) needed = age;
         }
 
@@ -75,43 +76,30 @@ internal sealed partial class SubscriptionMonitor(
         return readings.ToImmutable();
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RepeatAsync(MeasureAsync, Period, stoppingToken);
+
+    protected override void OnFailed(Exception exception)
     {
-        while (!stoppingToken.IsCancellationRequested)
-        {
-            await MeasureAsync(stoppingToken).ConfigureAwait(false);
-            await Task.Delay(Period, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        // No value is better than an old one.
+        SubscriptionInstruments.Measured([]);
+        base.OnFailed(exception);
     }
 
     private async Task MeasureAsync(CancellationToken stopping)
     {
-        try
+        var states = (await ListAsync(stopping).ConfigureAwait(false)).ToDictionary(found => found.Name, found => found.State);
+        var shared = grains.GetGrain<ISubscriptionLagGrain>("0");
+        var readings = states.Count == 0 ? [] : await shared.ReadAsync(stopping).ConfigureAwait(false);
+        var measured = new List<SubscriptionMeasure>();
+        foreach (var reading in readings)
         {
-            var states = (await ListAsync(stopping).ConfigureAwait(false)).ToDictionary(found => found.Name, found => found.State);
-            var shared = grains.GetGrain<ISubscriptionLagGrain>("0");
-            var readings = states.Count == 0 ? [] : await shared.ReadAsync(stopping).ConfigureAwait(false);
-            var measured = new List<SubscriptionMeasure>();
-            foreach (var reading in readings)
-            {
-                if (!states.TryGetValue(reading.Name, out var state)) continue;
-                var unread = reading.Epoch == state.Epoch ? new UnreadEvents(reading.Events, reading.Oldest) : default;
-                measured.Add(new SubscriptionMeasure(reading.Name, state, unread, reading.At));
-            }
+            if (!states.TryGetValue(reading.Name, out var state)) continue;
+            var unread = reading.Epoch == state.Epoch ? new UnreadEvents(reading.Events, reading.Oldest) : default;
+            measured.Add(new SubscriptionMeasure(reading.Name, state, unread, reading.At));
+        }
 
-            _latest = measured.ToDictionary(measure => measure.Name);
-            SubscriptionInstruments.Measured(measured);
-        }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
-        {
-            // The silo stops.
-        }
-        catch (Exception exception)
-        {
-            // No value is better than an old one.
-            SubscriptionInstruments.Measured([]);
-            LogUnmeasured(exception);
-        }
+        _latest = measured.ToDictionary(measure => measure.Name);
+        SubscriptionInstruments.Measured(measured);
     }
 
     /// <summary>Returns null if the subscription cannot be measured, which must not hide the others. An outage ends the round.</summary>
@@ -120,13 +108,13 @@ internal sealed partial class SubscriptionMonitor(
         try
         {
             await StopIfLostAsync(name, state, stopping).ConfigureAwait(false);
-            var unread = await _lag.FindOldestAsync(state, time.GetUtcNow(), stopping).ConfigureAwait(false);
-            return new SubscriptionMeasure(name, state, unread, time.GetUtcNow());
+            var unread = await _lag.FindOldestAsync(state, Time.GetUtcNow(), stopping).ConfigureAwait(false);
+            return new SubscriptionMeasure(name, state, unread, Time.GetUtcNow());
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
             await feed.AskAsync(one => one.FeedEndAsync(stopping)).ConfigureAwait(false);
-            LogOneUnmeasured(exception, name);
+            LogOneUnmeasured(Logger, exception, name);
             return null;
         }
     }
@@ -135,7 +123,7 @@ internal sealed partial class SubscriptionMonitor(
     private async Task StopIfLostAsync(string name, SubscriptionState state, CancellationToken cancellationToken)
     {
         if (state.Status == SubscriptionStatus.Stopped) return;
-        foreach (var number in SubscriptionLagReader.BusyLanes(state, time.GetUtcNow()).DistinctBy(lane => state.Lanes[lane].Position))
+        foreach (var number in SubscriptionLagReader.BusyLanes(state, Time.GetUtcNow()).DistinctBy(lane => state.Lanes[lane].Position))
         {
             var lane = state.Lanes[number];
             if (!await _lag.HasLostAsync(lane, cancellationToken).ConfigureAwait(false)) continue;
@@ -155,8 +143,5 @@ internal sealed partial class SubscriptionMonitor(
 
     [LoggerMessage(
         Level = LogLevel.Warning, Message = "Could not determine how far the subscription '{Subscription}' is behind. Retrying.")]
-    private partial void LogOneUnmeasured(Exception exception, string subscription);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not determine how far subscriptions are behind. Retrying.")]
-    private partial void LogUnmeasured(Exception exception);
+    private static partial void LogOneUnmeasured(ILogger logger, Exception exception, string subscription);
 }

@@ -13,6 +13,9 @@ public sealed partial class LayeringTests
     private static readonly string[] Pillars = ["Locks", "Leaders", "Entities", "Sagas"];
     private static readonly string[] KernelFolders = ["Leases", "Records", "Sessions", "Sweeping", "Feed", "Commands", "Calls", "Requests", "Cluster", "Outbound"];
 
+    // The client combines all features, and the feed and subscriptions select events alike.
+    private static readonly Type[] Shared = [typeof(ActorsClient), typeof(Actors.Subscriptions.EventSelection)];
+
     private static readonly Dictionary<string, string[]> AllowedReferences = new()
     {
         ["Actors.Abstractions"] = [],
@@ -157,7 +160,7 @@ public sealed partial class LayeringTests
         Assert.NotEmpty(paths);
         for (var open = new Queue<Type>(paths.Keys); open.TryDequeue(out var type);)
         {
-            foreach (var used in TypeUses.Of(type).Where(used => silo.Contains(used.Assembly)))
+            foreach (var used in TypeUses.Of(type).Where(used => silo.Contains(used.Assembly) && !Shared.Contains(used)))
             {
                 if (!paths.TryAdd(used, $"{paths[type]} -> {used.Name}")) continue;
                 if (IsIn(used, to)) yield return paths[used];

@@ -3,10 +3,10 @@ namespace Actors.Subscriptions;
 /// <summary>The failure of a key's first event. Without <paramref name="RetryAt"/>, the event is a dead letter.</summary>
 internal sealed record KeyFailure(Guid EventId, string Error, int Attempts, DateTimeOffset? RetryAt)
 {
-    private const int BackoffSecondsMax = 60;
+    private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(60));
 
     /// <summary>Short, so that delivery resumes soon after an outage.</summary>
-    private const int OutageBackoffSecondsMax = 10;
+    private static readonly Backoff OutageRetries = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10));
 
     internal bool IsRetriedByOperator { get; init; }
 
@@ -23,15 +23,13 @@ internal sealed record KeyFailure(Guid EventId, string Error, int Attempts, Date
         if (outcome.IsOutage)
         {
             var outages = earlier?.Outages ?? 0;
-            var delay = outcome.RetryAfter ?? Backoff(outages, OutageBackoffSecondsMax);
+            var delay = outcome.RetryAfter ?? OutageRetries.After(outages + 1);
             return new KeyFailure(eventId, error, attempts, now + delay) { Outages = outages + 1 };
         }
 
         var isDead = attempts + 1 >= attemptsMax;
-        return new KeyFailure(eventId, error, attempts + 1, isDead ? null : now + Backoff(attempts, BackoffSecondsMax));
+        return new KeyFailure(eventId, error, attempts + 1, isDead ? null : now + Retries.After(attempts + 1));
     }
-
-    private static TimeSpan Backoff(int failures, int secondsMax) => TimeSpan.FromSeconds(Math.Min(Math.Pow(2, failures), secondsMax));
 
     private static string Shorten(string error)
     {

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Storage;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -7,7 +8,7 @@ namespace Actors.Entities.Queries;
 /// <summary>Builds, repairs and removes indexes in the background. Every silo does this for every database.</summary>
 internal sealed partial class IndexService(
     IListings listings, IRecords store, IndexCatalog catalog, TimeProvider time, ILogger<IndexService> logger)
-    : BackgroundService
+    : PeriodicService("maintain the indexes", Pauses, logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LogPeriod = TimeSpan.FromMinutes(1);
@@ -31,29 +32,33 @@ internal sealed partial class IndexService(
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
         => Task.WhenAll(Enumerable.Range(0, _firstRounds.Length).Select(database => RunAsync(database, stoppingToken)));
 
-    private async Task RunAsync(int number, CancellationToken stopping)
+    private Task RunAsync(int number, CancellationToken stopping)
     {
         var jobs = JobsOf(number);
-        while (!stopping.IsCancellationRequested)
-        {
-            var started = Pauses.GetTimestamp();
-            var hasMore = false;
-            foreach (var job in jobs) hasMore |= await StepAsync(job, stopping);
-            _firstRounds[number].TrySetResult();
+        return RepeatAsync(_ => WorkOffAsync(), Period, stopping);
 
-            // A build leaves at least half of the time to callers.
-            var pause = hasMore ? Pauses.GetElapsedTime(started) : Period;
-            await Task.Delay(pause, Pauses, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        async Task WorkOffAsync()
+        {
+            for (var hasMore = true; hasMore;)
+            {
+                var started = Pauses.GetTimestamp();
+                hasMore = false;
+                foreach (var job in jobs) hasMore |= await StepAsync(job, stopping);
+                _firstRounds[number].TrySetResult();
+
+                // A build leaves at least half of the time to callers.
+                await Task.Delay(Pauses.GetElapsedTime(started), Pauses, stopping);
+            }
         }
     }
 
     private List<Job> JobsOf(int number)
     {
         var database = listings.Entries!.Databases[number];
-        var writer = new EntryWriter(store, logger);
+        var writer = new EntryWriter(store, Logger);
         var builds = from type in catalog.Indexed
                      from index in type.Indexes
-                     let builder = new IndexBuilder(database, type, index, writer, logger)
+                     let builder = new IndexBuilder(database, type, index, writer, Logger)
                      select new Job($"build the index ({index.Name}) of '{type.Name}'", stopping => BuildAsync(builder, stopping));
         return [.. builds, new Job("look for unused indexes", new IndexRemover(database, catalog, writer, time).StepAsync)];
 
@@ -71,15 +76,10 @@ internal sealed partial class IndexService(
         {
             return await job.Step(stopping);
         }
-        catch (Exception) when (stopping.IsCancellationRequested)
-        {
-            // Another silo, or the next start, continues.
-            return false;
-        }
-        catch (Exception exception)
+        catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
             if (job.LoggedAt is { } logged && Pauses.GetElapsedTime(logged) < LogPeriod) return false;
-            LogFailed(job.Name, exception.Message);
+            LogJobFailed(Logger, job.Name, exception.Message);
             job.LoggedAt = Pauses.GetTimestamp();
             return false;
         }
@@ -89,7 +89,7 @@ internal sealed partial class IndexService(
         Level = LogLevel.Warning,
         Message = "Could not {Job}: {Fault}. This is tried again. "
             + "If a right in the database is missing, start one silo as the owner of the tables.")]
-    private partial void LogFailed(string job, string fault);
+    private static partial void LogJobFailed(ILogger logger, string job, string fault);
 
     private sealed record Job(string Name, Func<CancellationToken, Task<bool>> Step)
     {

@@ -15,7 +15,7 @@ internal static class TimerMachine
     private const int DetailLengthMax = 300;
     private const int ReasonLengthMax = 500;
     private static readonly string HandlerFailed = WireNames.Of(ActorsErrorCode.HandlerFailed);
-    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromMinutes(10);
+    private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10));
 
     /// <summary>The names of the timers that are due, in the order in which they fire.</summary>
     internal static ImmutableArray<string> Due(EntityState? state, DateTimeOffset now)
@@ -144,7 +144,7 @@ internal static class TimerMachine
     {
         var attempts = (timer.Failure?.Attempts ?? 0) + 1;
         var failure = new TimerFailure(
-            code, FailureText.Shorten(detail, DetailLengthMax), attempts, now + Backoff.After(attempts, RetryDelayMax));
+            code, FailureText.Shorten(detail, DetailLengthMax), attempts, now + Retries.After(attempts));
         var (next, due) = (state with { Timers = TimerList.Set(state.Timers, timer with { Failure = failure }) }).DueNext(now);
         var outcome = new TimerOutcome("failed", Delay: now - timer.NextAt) { Failure = failure };
         return Decide.Write(next, outcome, attempts == 1 ? [EventOf("timer-failed", timer, code)] : [], due);

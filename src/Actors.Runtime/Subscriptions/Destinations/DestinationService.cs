@@ -9,9 +9,9 @@ namespace Actors.Subscriptions;
 /// Runs all subscriptions that have a destination. Every silo does this, and they share the lanes. It stops before
 /// the silo, because it saves the positions then.
 /// </summary>
-internal sealed partial class DestinationService(
+internal sealed class DestinationService(
     IServiceProvider services, IHostApplicationLifetime lifetime, TimeProvider time, ILogger<DestinationService> logger)
-    : BackgroundService, ISiloStoppingHandler
+    : PeriodicService("read the subscriptions that have a destination", time, logger), ISiloStoppingHandler
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
@@ -19,34 +19,16 @@ internal sealed partial class DestinationService(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // Only when everything has started. A process that cannot start should log nothing but the cause.
-        using var begun = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStarted, stoppingToken);
-        await Task.Delay(Timeout.InfiniteTimeSpan, time, begun.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        while (!stoppingToken.IsCancellationRequested)
-        {
-            try
-            {
-                Update(await ListAsync(stoppingToken).ConfigureAwait(false));
-            }
-            catch (Exception exception) when (!stoppingToken.IsCancellationRequested)
-            {
-                LogNotListed(exception);
-            }
-            catch (OperationCanceledException)
-            {
-                break;
-            }
-
-            await Task.Delay(Period, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
+        await WhenStartedAsync(lifetime, stoppingToken).ConfigureAwait(false);
+        await RepeatAsync(UpdateAsync, Period, stoppingToken).ConfigureAwait(false);
         foreach (var host in _hosts.Values) host.Stop();
         await Task.WhenAll(_hosts.Values.Select(host => host.Completion)).ConfigureAwait(false);
     }
 
     /// <summary>Stops what has changed or was deleted, and starts what does not run. A changed subscription starts again when the old host has ended.</summary>
-    private void Update(Dictionary<string, SubscriptionDescription> subscriptions)
+    private async Task UpdateAsync(CancellationToken stopping)
     {
+        var subscriptions = await ListAsync(stopping).ConfigureAwait(false);
         foreach (var (name, host) in _hosts)
         {
             host.Observe(subscriptions.GetValueOrDefault(name));
@@ -74,7 +56,4 @@ internal sealed partial class DestinationService(
         while (request.Cursor is not null);
         return found;
     }
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not read the subscriptions that have a destination. Retrying.")]
-    private partial void LogNotListed(Exception exception);
 }

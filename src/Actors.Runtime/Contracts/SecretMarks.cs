@@ -12,7 +12,7 @@ internal static class SecretMarks
     {
         try
         {
-            var tree = Parse(StoredJson.Modernize(json, type));
+            var tree = OtherForms.Parse(StoredJson.Modernize(json, type));
             var shape = JsonShape.Of(type);
 
             // Only writing finds the secrets behind a converter, and gives the text that earlier releases stored.
@@ -22,7 +22,7 @@ internal static class SecretMarks
                 return written.Contains(SecretJson.Member, StringComparison.Ordinal) ? written : json;
             }
 
-            var marks = Mark(tree, shape) + (written is null ? 0 : CopyMarks(Parse(written), tree));
+            var marks = Mark(tree, shape) + (written is null ? 0 : CopyMarks(OtherForms.Parse(written), tree));
             return marks > 0 ? tree!.ToJsonString(ActorsJson.Stored) : json;
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or ArgumentException)
@@ -31,9 +31,6 @@ internal static class SecretMarks
             return json;
         }
     }
-
-    private static JsonNode? Parse(string json)
-        => JsonNode.Parse(json, documentOptions: new() { AllowDuplicateProperties = false, MaxDepth = ActorsJson.DepthMax });
 
     private static string? TryWrite(string json, Type type)
     {
@@ -56,7 +53,7 @@ internal static class SecretMarks
 
         // If a computed member varies, such as the time, only a member that has appeared shows a loss.
         var varies = TryWrite(sent, type) != written;
-        return varies && MembersOf(Parse(again)).Count() == MembersOf(Parse(written)).Count();
+        return varies && MembersOf(OtherForms.Parse(again)).Count() == MembersOf(OtherForms.Parse(written)).Count();
     }
 
     /// <summary>Marks the members that are marked in the written text, and returns the number of new marks.</summary>

@@ -1,0 +1,113 @@
+using Actors.Cluster;
+using Actors.Compatibility;
+using Actors.Entities;
+using Actors.Hosting;
+using Actors.Leaders;
+using Actors.Locks;
+using Actors.Memory;
+using Actors.Outbound;
+using Actors.Overview;
+using Actors.Placement;
+using Actors.RateLimits;
+using Actors.Sagas;
+using Actors.Schedules;
+using Actors.Sessions;
+using Actors.Storage;
+using Actors.Streams;
+using Actors.Subscriptions;
+using Actors.Sweeping;
+using Actors.Upgrades;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
+using Orleans.Runtime.MembershipService.SiloMetadata;
+using Orleans.Runtime.Placement;
+
+namespace Actors.Hosting;
+
+/// <summary>Adds what all features stand on.</summary>
+internal static class KernelServices
+{
+    // The grains are reentrant, so requests queue in front of a grain only while it reads its row.
+    private const int EnqueuedRequestsMax = 10_000;
+
+    internal static void AddKernel(this ISiloBuilder silo)
+    {
+        silo.Configure<SiloMessagingOptions>(options => options.MaxEnqueuedRequestsHardLimit = EnqueuedRequestsMax);
+        silo.UseSiloMetadata(SiloMetadataItems.Create());
+        silo.Services.AddRecordStore();
+        silo.Services.AddNearPlacement();
+        silo.Services.AddSweeping();
+        silo.Services.AddCluster();
+        silo.Services.AddLifecycle();
+        silo.Services.AddMemoryGuard();
+    }
+
+    private static void AddCluster(this IServiceCollection services)
+    {
+        services.AddSingleton(typeof(SiloCalls<>)).AddSingleton<ClusterRelease>();
+        services.AddHostedService<ClusterGauges>().AddHostedService<StoreGauges>();
+        services.AddSingleton<PlanCheck>().AddSingleton<StoreChanges>().AddHostedService<SlotMoverService>();
+    }
+
+    private static void AddLifecycle(this IServiceCollection services)
+    {
+        ProcessTimeProvider.AddTo(services);
+        services.AddOptions<Registrations>().ValidateOnStart();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<Registrations>, RegistrationValidator>());
+        services.AddHostedService<InstrumentsStartup>();
+        services.AddSingleton<ISiloStoppingHandler, LegacyStoppingHandlers>().AddSingleton<SiloEnding>();
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<SiloEnding>());
+    }
+
+    private static void AddRecordStore(this IServiceCollection services)
+    {
+        services.TryAddSingleton(TimeProvider.System);
+        services.AddActorsOptions<RecordStoreOptions, RecordStoreOptionsValidator>("Actors:Storage");
+        services.TryAddSingleton(CreateStore);
+        services.TryAddSingleton<IRecordStore>(provider => provider.GetRequiredService<RecordStore>());
+        services.TryAddSingleton<IStoreServices, RegisteredStore>();
+        foreach (var narrow in new[] { typeof(IRecords), typeof(IListings), typeof(IFeed), typeof(IStoreAdministration) })
+        {
+            services.TryAddSingleton(narrow, provider => provider.GetRequiredService<IStoreServices>());
+        }
+
+        services.AddHostedService<StorageStartup>();
+        services.AddGrainService<StoreIdService>().AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SameStoreCheck>();
+    }
+
+    private static RecordStore CreateStore(IServiceProvider provider)
+    {
+        // The host creates its services before it validates its options. Validate them here, so that every fault is reported at once.
+        provider.GetRequiredService<IStartupValidator>().Validate();
+        List<IRecordDatabase> databases = [.. provider.GetServices<IRecordDatabase>()];
+        if (databases.DistinctBy(database => database.GetType()).Count() > 1)
+        {
+            // The records would be distributed over all of them.
+            throw new ActorsSetupException("Different kinds of stores were chosen. Use only one of UsePostgres, UseSqlite and UseMemory.");
+        }
+
+        return new RecordStore(
+            databases,
+            provider.GetRequiredService<IOptions<RecordStoreOptions>>().Value,
+            provider.GetRequiredService<TimeProvider>(),
+            provider.GetService<ILogger<RecordStore>>());
+    }
+
+    private static void AddNearPlacement(this IServiceCollection services)
+    {
+        services.AddPlacementDirector<NearPlacement, NearPlacementDirector>();
+        services.AddSingleton<IPlacementStrategyResolver, NearPlacementResolver>();
+        services.AddSingleton<GrainShare>();
+        services.AddHostedService(provider => provider.GetRequiredService<GrainShare>());
+    }
+
+    private static void AddSweeping(this IServiceCollection services)
+    {
+        services.AddActorsOptions<SweepOptions, SweepOptionsValidator>("Actors:Sweeping");
+        services.AddHostedService<SweeperService>();
+        services.AddHostedService<PurgeService>();
+    }
+}
