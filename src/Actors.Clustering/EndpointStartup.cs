@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Actors.Hosting;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 

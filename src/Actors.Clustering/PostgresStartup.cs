@@ -1,6 +1,5 @@
 using Actors.Hosting;
 using Actors.Storage.Postgres;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 

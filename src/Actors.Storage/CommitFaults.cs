@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Storage;
@@ -18,7 +19,7 @@ internal sealed partial class CommitFaults(ILogger logger, TimeProvider time)
         int suppressed;
         lock (_gate)
         {
-            if (_loggedAt is { } loggedAt && time.GetElapsedTime(loggedAt) < Interval)
+            if (fault is not UnreachableException && _loggedAt is { } loggedAt && time.GetElapsedTime(loggedAt) < Interval)
             {
                 _suppressed += records;
                 return;

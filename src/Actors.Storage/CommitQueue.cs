@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Storage;
@@ -161,9 +162,11 @@ internal sealed class CommitQueue : IAsyncDisposable
         Observe(batch);
         try
         {
+            AssertSendable(sent);
             var results = await _database.CommitAsync(writes).ConfigureAwait(false);
             // Thrown here, it makes the outcome unknown. Where the writes are completed, it would end the process.
             if (results.Count != writes.Length) throw new InvalidOperationException($"The database returned {results.Count} results for {writes.Length} writes.");
+            if (results.Contains(WriteResult.Unknown)) throw new InvalidOperationException("The database returned no definite result.");
             Settle(sent, (pending, i) => Complete(pending, results[i]));
             OnAnswered?.Invoke(writes);
             StoreInstruments.Answered(results, _time.GetElapsedTime(started));
@@ -192,6 +195,15 @@ internal sealed class CommitQueue : IAsyncDisposable
             _faults.Report(writes.Length, exception);
             var unknown = new CommitUnknownException(exception);
             Settle(sent, (pending, _) => pending.TrySetException(unknown));
+        }
+    }
+
+    private static void AssertSendable(Pending[] sent)
+    {
+        for (var i = 0; i < sent.Length; i++)
+        {
+            if (sent[i].Task.IsCompleted) throw new UnreachableException("A write is sent after it was answered.");
+            if (i > 0 && sent[i - 1].Write.Key >= sent[i].Write.Key) throw new UnreachableException("A batch is not in strict key order.");
         }
     }
 

@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Actors.Hosting;
 using Actors.Storage;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Cluster;

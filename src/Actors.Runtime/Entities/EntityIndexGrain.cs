@@ -2,7 +2,6 @@ using Actors.Entities.Queries;
 using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
-using Actors.Upgrades;
 using Orleans.Concurrency;
 
 namespace Actors.Entities;

@@ -4,7 +4,6 @@ using Actors.Entities.Documents;
 using Actors.Entities.Queries;
 using Actors.Feed;
 using Actors.Hosting;
-using Actors.Records;
 using Actors.Security;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;

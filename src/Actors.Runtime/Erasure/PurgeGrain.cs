@@ -2,7 +2,6 @@ using Actors.Records;
 using Actors.Sagas;
 using Actors.Security;
 using Actors.Storage;
-using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;

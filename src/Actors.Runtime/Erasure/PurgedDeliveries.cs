@@ -3,7 +3,6 @@ using Actors.Feed;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Subscriptions;
-using Actors.Upgrades;
 
 namespace Actors.Erasure;
 

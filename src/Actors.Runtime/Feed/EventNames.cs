@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Actors.Contracts;
 using Actors.Records;
 using Actors.Storage;
-using Actors.Upgrades;
 
 namespace Actors.Feed;
 
@@ -62,7 +61,7 @@ internal sealed class EventNames(IRecords store, IRenamedEvents declared, TimePr
         try
         {
             if (AreDurable(renames)) return;
-            var cell = new RecordCell<State>(Key, store, Type, time, deactivate: static () => { });
+            var cell = new RecordCell<State>(Key, store, Type, time, deactivate: static _ => { });
             await cell.LoadAsync(CancellationToken.None);
             var stored = cell.Image.State?.Renames ?? [];
             var next = new State([.. stored.Union(renames)]);

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Actors.Records;
 using Actors.Storage;
-using Actors.Upgrades;
 using Orleans.Storage;
 
 namespace Actors.GrainStorage;

@@ -1,29 +1,17 @@
-using Actors.Cluster;
-using Actors.Compatibility;
 using Actors.Entities;
 using Actors.Hosting;
 using Actors.Leaders;
 using Actors.Locks;
-using Actors.Memory;
 using Actors.Outbound;
 using Actors.Overview;
-using Actors.Placement;
 using Actors.RateLimits;
 using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Sessions;
-using Actors.Storage;
 using Actors.Streams;
 using Actors.Subscriptions;
-using Actors.Sweeping;
-using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
-using Orleans.Configuration;
-using Orleans.Runtime.MembershipService.SiloMetadata;
-using Orleans.Runtime.Placement;
 
 namespace Orleans.Hosting;
 

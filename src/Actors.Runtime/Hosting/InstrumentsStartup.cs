@@ -9,7 +9,6 @@ using Actors.Schedules;
 using Actors.Sessions;
 using Actors.Storage;
 using Actors.Sweeping;
-using Microsoft.Extensions.Hosting;
 
 namespace Actors.Hosting;
 

@@ -3,7 +3,6 @@ using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Storage;
 using Actors.Subscriptions;
-using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Hosting;

@@ -1,6 +1,5 @@
 using Actors.Hosting;
 using Actors.Leaders.Partitions;
-using Actors.Records;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Leaders;

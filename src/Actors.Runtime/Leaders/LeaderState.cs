@@ -16,6 +16,7 @@ internal sealed record LeaderState
     internal static RecordType<LeaderState> Type { get; } = new()
     {
         Facets = role => new(role.Leaders.IsEmpty ? LeaderServices.Free : LeaderServices.Held, []),
+        FindBreach = FindBreach,
     };
 
     /// <summary>The highest term so far. Terms are fencing tokens: they only increase, even after the record was removed.</summary>
@@ -42,6 +43,20 @@ internal sealed record LeaderState
     internal static LeaderState New(long floor) => new() { LastTerm = floor, Revision = 0 };
 
     internal LeaderPolicy Rules => Policy ?? LeaderPolicy.Default;
+
+    private static string? FindBreach(Transition<LeaderState> change)
+    {
+        if (change.After.State is not { } next) return null;
+        var rules = LeaseInvariants.Of(change, change.Before.State?.LastTerm, next.LastTerm);
+
+        // The command that lowers the number of seats can first have filled a vacant one.
+        var seats = Math.Max(next.Rules.Seats, change.Before.State?.Rules.Seats ?? 1);
+        if (rules.Last > rules.Issued && next.Leaders.Length > seats) return "a leader is elected without a free seat";
+        return rules.OfHolders(
+            change.Before.State?.Leaders.Select(seat => seat.Lease) ?? [],
+            next.Leaders.Select(seat => seat.Lease),
+            lease => next.Terms.Any(ended => ended.Term == lease.Token && ended.End == LeaderTermEnd.Expired));
+    }
 }
 
 /// <summary>A seat with its leader and term.</summary>

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Actors.Leases;
 using Actors.Records;
 using Actors.Storage;
-using Actors.Upgrades;
 
 namespace Actors.Locks;
 

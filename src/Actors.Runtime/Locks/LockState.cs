@@ -13,7 +13,7 @@ internal sealed record LockState
     internal const int HistoryMax = 4;
 
     // No facets: a status or tags that changed with every grant would make the writes of a busy lock update an index.
-    internal static RecordType<LockState> Type { get; } = new() { UpgradeJson = LegacyLocks.Upgrade };
+    internal static RecordType<LockState> Type { get; } = new() { UpgradeJson = LegacyLocks.Upgrade, FindBreach = FindBreach };
 
     /// <summary>The token of the last grant. A new record starts with its slot's floor, so that tokens rise over deletion.</summary>
     public required long LastToken { get; init; }
@@ -29,6 +29,26 @@ internal sealed record LockState
 
     /// <summary>The last grants that have ended, latest first.</summary>
     public ImmutableArray<EndedLease> History { get; init; } = [];
+
+    private static string? FindBreach(Transition<LockState> change)
+    {
+        if (change.After.State is not { } next) return null;
+        var rules = LeaseInvariants.Of(change, change.Before.State?.LastToken, next.LastToken);
+
+        // Only at a grant: permits can be lowered below the holders, and a lock of 0.1.0 can have several exclusive ones.
+        if (rules.Last > rules.Issued && !next.HoldersFit()) return "a lock is granted beside a holder that excludes it";
+        return rules.OfHolders(change.Before.State?.Holders ?? [], next.Holders, next.IsEndedByTime);
+    }
+
+    private bool IsEndedByTime(Lease lease)
+        => lease is LockLease { Session: null } && History.Any(ended => ended.FencingToken == lease.Token && ended.How == LockEnd.Expired);
+
+    private bool HoldersFit()
+    {
+        if (Holders.Length <= 1) return true;
+        if (Holders.All(lease => lease.Mode == LockMode.Semaphore)) return Holders.Length <= Permits;
+        return Holders.RemoveAll(lease => lease.Mode == LockMode.Shared) is [] or [{ Mode: LockMode.Upgradeable }];
+    }
 }
 
 /// <summary>A lease that has not ended. It ends with its own TTL, or with its session if it belongs to one.</summary>

@@ -7,7 +7,6 @@ using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
 using Actors.Subscriptions;
-using Actors.Upgrades;
 
 namespace Actors.Overview;
 

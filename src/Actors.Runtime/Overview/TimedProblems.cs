@@ -3,7 +3,6 @@ using Actors.Entities;
 using Actors.Records;
 using Actors.Schedules;
 using Actors.Storage;
-using Actors.Upgrades;
 
 namespace Actors.Overview;
 

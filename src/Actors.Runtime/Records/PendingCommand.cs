@@ -18,11 +18,9 @@ internal abstract class PendingCommand<TState>
     /// <summary>Whether the command only reads, so that the committed state is good enough for its reply.</summary>
     internal bool ReadsOnly { get; init; }
 
-    /// <summary>The image after this command.</summary>
-    internal RecordImage<TState> After { get; private protected set; }
+    internal Transition<TState> Transition { get; private protected set; }
 
-    /// <summary>The <see cref="Moment.Elapsed"/> of its decision.</summary>
-    internal TimeSpan DecidedAt { get; private protected set; }
+    internal RecordImage<TState> After => Transition.After;
 
     /// <summary>The span of the wait for the commit, in the trace of the request.</summary>
     internal CommitSpan Span { get; set; }
@@ -79,9 +77,8 @@ internal sealed class PendingCommand<TState, TReply>(
         // Removing a record that does not exist is not a write.
         Writes = _decision.Writes && (image.Exists || _decision.Next is not null);
         CommitsAlone = Writes && _decision.CommitsAlone;
-        if (Writes) image = image.After(_decision.Next, _decision.Tokens);
-        After = image;
-        DecidedAt = now.Elapsed;
+        Transition = new Transition<TState>(image, Writes ? image.After(_decision.Next, _decision.Tokens) : image, now);
+        image = After;
     }
 
     internal override ImmutableArray<NewReceipt> Receipts()

@@ -27,10 +27,10 @@ internal sealed class RecordCell<TState>
     /// <param name="store">The store.</param>
     /// <param name="type">How the record's facets follow from its state.</param>
     /// <param name="time">The process's clock. No decision sees its wall time.</param>
-    /// <param name="deactivate">Called once when the state in memory can no longer be trusted: the activation must end.</param>
+    /// <param name="deactivate">Called once, with the cause, when the activation must end because its state cannot be trusted.</param>
     /// <param name="blocked">Called when a commit starts to wait for a user's transaction.</param>
     public RecordCell(
-        RecordKey key, IRecords store, RecordType<TState> type, TimeProvider time, Action deactivate, Action? blocked = null)
+        RecordKey key, IRecords store, RecordType<TState> type, TimeProvider time, Action<Exception?> deactivate, Action? blocked = null)
     {
         _key = key;
         _store = store;

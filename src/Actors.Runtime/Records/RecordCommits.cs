@@ -1,5 +1,5 @@
+using System.Diagnostics;
 using Actors.Storage;
-using Actors.Upgrades;
 
 namespace Actors.Records;
 
@@ -11,7 +11,7 @@ namespace Actors.Records;
 /// Not thread-safe: everything runs on the owning grain's scheduler, and no await leaves it. Code between two awaits is atomic.
 /// </remarks>
 internal sealed class RecordCommits<TState>(
-    RecordKey key, IRecords store, RecordType<TState> type, TimeProvider time, Action deactivate, Action? blocked)
+    RecordKey key, IRecords store, RecordType<TState> type, TimeProvider time, Action<Exception?> deactivate, Action? blocked)
     where TState : class
 {
     // Smaller errors are ignored, so that the displayed end of a lease does not change with every read.
@@ -122,6 +122,13 @@ internal sealed class RecordCommits<TState>(
         while (_waiting.Count > 0)
         {
             var batch = TakeBatch();
+            if (FindBreach(batch) is { } breach)
+            {
+                var fault = RecordFaults.Fenced(key, $"of a defect in Actors: {breach}", new UnreachableException(breach));
+                End(batch, fault, fault);
+                return;
+            }
+
             if (!batch.Exists(command => command.Writes))
             {
                 foreach (var command in batch) command.Complete();
@@ -142,6 +149,22 @@ internal sealed class RecordCommits<TState>(
         }
     }
 
+    private string? FindBreach(List<PendingCommand<TState>> batch)
+    {
+        if (SentVersion != Committed.Version) return "a commit begins beside another";
+        var image = Committed;
+        foreach (var command in batch)
+        {
+            var before = command.Transition.Before;
+            var follows = before.Version == image.Version && ReferenceEquals(before.State, image.State);
+            if (!follows) return "a command was decided on a state that is not written";
+            if (command.Writes && type.FindBreach(command.Transition) is { } breach) return breach;
+            image = command.After;
+        }
+
+        return null;
+    }
+
     /// <summary>
     /// A database counts a due time from the commit. So a frozen process, a held row or a test that moves the clock would make it late.
     /// The usual delay stays: without it, a sweeper could come just too early, and the work would wait for its next round.
@@ -149,7 +172,7 @@ internal sealed class RecordCommits<TState>(
     private RecordWrite CountDown(RecordWrite write, List<PendingCommand<TState>> batch)
     {
         if (write.Due.After is null) return write;
-        var decidedAt = batch.FindLast(static command => command.Due.Changes)!.DecidedAt;
+        var decidedAt = batch.FindLast(static command => command.Due.Changes)!.Transition.Now.Elapsed;
         return write with { Due = write.Due.Less(Delay) };
 
         TimeSpan Delay()
@@ -332,7 +355,7 @@ internal sealed class RecordCommits<TState>(
             HasEnded = true;
 
             // Before any caller gets a reply, so that an immediate retry reaches the next activation.
-            deactivate();
+            deactivate(sent.Cause);
         }
 
         foreach (var command in batch) command.Fail(sent);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Actors.Hosting;
 using Actors.Memory;
 using Actors.Storage;
@@ -116,8 +117,9 @@ internal abstract partial class RecordGrain<TState>(IRecords store, TimeProvider
         await _cell.LoadAsync(cancellationToken);
     }
 
-    private void End()
+    private void End(Exception? cause)
     {
+        if (cause is UnreachableException) LogBreach(Logger, cause, Key);
         DeactivateOnIdle();
         OnEnded();
     }
@@ -129,4 +131,11 @@ internal abstract partial class RecordGrain<TState>(IRecords store, TimeProvider
         await awaited.WaitAsync(wait, Time, over.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning, Message = "Writes to '{Key}' are blocked by a transaction in the database that holds its row.")]
+    private static partial void LogBlocked(ILogger logger, RecordKey key);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "A decision about '{Key}' broke an invariant, and was not written. Report this.")]
+    private static partial void LogBreach(ILogger logger, Exception exception, RecordKey key);
 }

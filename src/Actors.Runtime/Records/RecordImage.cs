@@ -23,6 +23,10 @@ internal readonly record struct RecordImage<TState>(TState? State, long Version,
     public RecordImage<TState> After(TState? next, int tokens = 0) => new(next, VersionAfter(tokens), Epoch);
 }
 
+/// <summary>What one command has made of a record, and when it was decided.</summary>
+internal readonly record struct Transition<TState>(RecordImage<TState> Before, RecordImage<TState> After, Moment Now)
+    where TState : class;
+
 /// <summary>The committed state with its version, and the facets in the row.</summary>
 internal readonly record struct StoredImage<TState>(RecordImage<TState> Image, Facets Facets)
     where TState : class;

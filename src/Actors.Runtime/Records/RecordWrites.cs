@@ -3,7 +3,6 @@ using System.Text;
 using Actors.Feed;
 using Actors.Security;
 using Actors.Storage;
-using Actors.Upgrades;
 
 namespace Actors.Records;
 

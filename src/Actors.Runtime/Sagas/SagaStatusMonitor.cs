@@ -1,6 +1,5 @@
 using Actors.Hosting;
 using Actors.Sagas.Definitions;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Sagas;

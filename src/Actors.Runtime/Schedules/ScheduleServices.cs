@@ -1,5 +1,4 @@
 using Actors.Hosting;
-using Actors.Records;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;

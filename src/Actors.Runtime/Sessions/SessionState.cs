@@ -11,6 +11,7 @@ internal sealed record SessionState
     internal static RecordType<SessionState> Type { get; } = new()
     {
         Facets = session => new(session.EndedAt is null ? SessionServices.OpenStatus : "ended", []),
+        FindBreach = FindBreach,
     };
 
     /// <summary>The lease's id is the session's id. Its token distinguishes the session from earlier ones with the same id.</summary>
@@ -24,4 +25,11 @@ internal sealed record SessionState
 
     /// <summary>The notes that the owner has not confirmed yet, oldest first.</summary>
     public ImmutableArray<SessionNote> Notes { get; init; } = [];
+
+    private static string? FindBreach(Transition<SessionState> change)
+    {
+        if (change is not { Before.State: { } before, After.State: { } next }) return null;
+        if (before.EndedAt is not null && next.EndedAt is null) return "a session that has ended is open again";
+        return LeaseInvariants.Of(change, before.Lease.Token, next.Lease.Token).OfKept(before.Lease, next.Lease);
+    }
 }

@@ -1,4 +1,3 @@
-using Actors.Records;
 using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -3,7 +3,6 @@ using Actors.Feed;
 using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
-using Actors.Upgrades;
 using Orleans.Concurrency;
 
 namespace Actors.Subscriptions;

@@ -1,5 +1,3 @@
-using Actors.Records;
-
 namespace Actors.Subscriptions;
 
 /// <summary>Creates the descriptions of subscriptions.</summary>

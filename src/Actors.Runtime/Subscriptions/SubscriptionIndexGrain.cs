@@ -1,7 +1,6 @@
 using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
-using Actors.Upgrades;
 using Orleans.Concurrency;
 
 namespace Actors.Subscriptions;

@@ -3,8 +3,6 @@ using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Sweeping;
-using Actors.Upgrades;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Subscriptions;

@@ -1,5 +1,4 @@
 using Actors.Hosting;
-using Actors.Records;
 using Actors.Sweeping;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Actors.Storage;
-using Actors.Storage.Postgres;
 using Actors.Storage.Sqlite.Import;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;

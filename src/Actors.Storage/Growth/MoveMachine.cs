@@ -14,7 +14,20 @@ internal static class MoveMachine
     private static readonly TimeSpan OpeningDelayMax = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Returns null if there is nothing to do now. The view must have all members.</summary>
-    internal static MoveStep? Next(StoreView view)
+    internal static MoveStep? Next(StoreView view) => MoveInvariants.Assert(view, Choose(view));
+
+    /// <summary>Returns the change that lets writes continue which the mover has left waiting. The view may lack members.</summary>
+    internal static Change? Rescue(StoreView view) => view.Members
+        .Where(member => member.Layout.Move is { Stage: MoveStage.Paused } || member.Now - member.Layout.Move?.Since > OpeningDelayMax)
+        .Select(member => MoveInvariants.Assert(view, Decided(view, member)))
+        .OfType<Change>()
+        .FirstOrDefault();
+
+    /// <summary>Returns the next change until no member of the view can give units to another. The plan must be cancelled.</summary>
+    internal static Change? StopMoves(StoreView view)
+        => (Change?)(FirstOf(view, member => Align(view, member)) ?? FirstOf(view, member => DropAbandoned(view, member)));
+
+    private static MoveStep? Choose(StoreView view)
         => FirstOf(view, member => Decided(view, member))
             ?? FirstOf(view, member => Reopen(view, member))
             ?? FirstOf(view, member => Align(view, member))
@@ -24,17 +37,6 @@ internal static class MoveMachine
             ?? FirstOf(view, member => Clean(view, member))
             ?? BeginNext(view)
             ?? Finish(view);
-
-    /// <summary>Returns the change that lets writes continue which the mover has left waiting. The view may lack members.</summary>
-    internal static Change? Rescue(StoreView view) => view.Members
-        .Where(member => member.Layout.Move is { Stage: MoveStage.Paused } || member.Now - member.Layout.Move?.Since > OpeningDelayMax)
-        .Select(member => Decided(view, member))
-        .OfType<Change>()
-        .FirstOrDefault();
-
-    /// <summary>Returns the next change until no member of the view can give units to another. The plan must be cancelled.</summary>
-    internal static Change? StopMoves(StoreView view)
-        => (Change?)(FirstOf(view, member => Align(view, member)) ?? FirstOf(view, member => DropAbandoned(view, member)));
 
     private static MoveStep? FirstOf(StoreView view, Func<MemberView, MoveStep?> step)
         => view.Members.Select(step).FirstOrDefault(found => found is not null);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Storage;
@@ -46,7 +47,7 @@ internal sealed partial class MoveWorker(SlotRouter router, StoreViews views, Sl
             }
             catch (Exception exception)
             {
-                if (!stopping.IsCancellationRequested) await ReportAsync(exception.Message, stopping).ConfigureAwait(false);
+                if (!stopping.IsCancellationRequested) await ReportAsync(exception, stopping).ConfigureAwait(false);
 
                 // The failed step may have changed a layout, which must not shorten the pause.
                 changed = router.Changed;
@@ -63,11 +64,12 @@ internal sealed partial class MoveWorker(SlotRouter router, StoreViews views, Sl
         return router.Map.IsBusy;
     }
 
-    private async Task ReportAsync(string obstacle, CancellationToken stopping)
+    private async Task ReportAsync(Exception failure, CancellationToken stopping)
     {
+        var obstacle = failure.Message;
         if (obstacle == _obstacle) return;
         _obstacle = obstacle;
-        LogObstacle(obstacle);
+        LogObstacle(failure as UnreachableException, obstacle);
         try
         {
             if (router.Map.Roster is not { } roster) return;
@@ -111,7 +113,7 @@ internal sealed partial class MoveWorker(SlotRouter router, StoreViews views, Sl
     private partial void LogEnded(string database);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Slots cannot be moved now. This is tried again. {Obstacle}")]
-    private partial void LogObstacle(string obstacle);
+    private partial void LogObstacle(Exception? breach, string obstacle);
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "Could not record the obstacle of the plan. {Fault}")]
     private partial void LogNotRecorded(string fault);

@@ -1,5 +1,4 @@
 using Actors.Records;
-using Microsoft.Extensions.Hosting;
 
 namespace Actors.Tests.Records;
 

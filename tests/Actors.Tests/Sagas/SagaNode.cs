@@ -19,7 +19,7 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     {
         _world = world;
         _cell = new RecordCell<SagaState>(
-            SagaWorld.Key, new CrashingStore(this, world), SagaState.Type, TimeProvider.System, () => { });
+            SagaWorld.Key, new CrashingStore(this, world), SagaState.Type, TimeProvider.System, _ => { });
         _driver = new SagaDriver(
             SagaWorld.Key, _cell, world.Registry, this, SagaWorld.Options, TimeProvider.System, NullLogger.Instance);
     }

@@ -3,7 +3,6 @@ using Actors.Commands;
 using Actors.Sagas;
 using Actors.Storage;
 using Actors.Storage.Memory;
-using Actors.Upgrades;
 
 namespace Actors.Tests.Sagas;
 

@@ -3,7 +3,6 @@ using Actors.Commands;
 using Actors.Entities;
 using Actors.Records;
 using Actors.Tests.Records;
-using Actors.Upgrades;
 
 namespace Actors.Tests.Timers;
 

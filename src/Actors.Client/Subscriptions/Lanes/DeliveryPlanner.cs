@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Actors.Subscriptions;
 
 /// <summary>Chooses the next delivery of a lane: the oldest events of keys that are neither in flight nor waiting for a retry.</summary>
@@ -49,8 +51,11 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
 
     internal void Begin(LaneAction.Deliver delivery)
     {
+        if (delivery.Pending.Any(pending => pending.Key.IsBusy)) throw new UnreachableException("Two deliveries of a key overlap.");
         InFlight++;
         Mark(delivery, isInFlight: true);
+        var overtakes = delivery.Pending.Any(pending => pending.Key.First is not { IsInFlight: true });
+        if (overtakes) throw new UnreachableException("An event is delivered before the first one of its key.");
     }
 
     internal void End(LaneAction.Deliver delivery)

@@ -49,6 +49,8 @@ internal sealed class KeyQueue(string kind, string key, int loadedMax, int loade
     /// <summary>The cursor after which the next event must be read; null if it is in memory.</summary>
     internal string? UnreadAfter => _loaded.Count == 0 && HasRanges ? _ranges[0].After : null;
 
+    internal int AheadCount => _ahead.Count;
+
     internal long LoadedLength => _loaded.Sum(pending => (long)pending.Length);
 
     internal bool IsDue(DateTimeOffset now) => !IsBusy && (Failure is null || Failure.RetryAt <= now);

@@ -26,6 +26,7 @@ internal sealed class LaneReports(int lane, long term, LaneWindow window)
     {
         if (Stored is null) return null;
 
+        window.AssertCovered();
         var backlogs = window.HeldKeys.Where(key => key.HasBacklog).Select(key => key.ToBacklog() with { Revision = RevisionOf(key.Name) });
         var changed = backlogs.Where(backlog => backlog != _backlogs.GetValueOrDefault((backlog.Kind, backlog.Key))).ToImmutableArray();
         var resolved = Stored.Failed.RemoveAll(backlog => window.Find(backlog) is { HasBacklog: true });

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Actors.Feed;
 
 namespace Actors.Subscriptions;
@@ -126,6 +127,14 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
             first.Key.Pass();
             Refile(first.Key);
         }
+    }
+
+    /// <summary>Asserts that a report of the position and the held keys leaves no undelivered event out.</summary>
+    internal void AssertCovered()
+    {
+        var isAhead = _events.First is { } first && Position != first.Value.Before;
+        if (isAhead || Keys.Sum(key => key.AheadCount) != _events.Count) throw new UnreachableException("The position passes an event.");
+        if (Keys.Any(key => key.HasBacklog && !_held.Contains(key))) throw new UnreachableException("A backlog is not reported.");
     }
 
     private void Remove(PendingEvent pending)

@@ -1,6 +1,5 @@
 using Actors.Hosting;
 using Actors.Storage;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Entities.Queries;

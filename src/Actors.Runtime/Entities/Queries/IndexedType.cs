@@ -3,7 +3,6 @@ using System.Reflection;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Storage.Queries;
-using Actors.Upgrades;
 
 namespace Actors.Entities.Queries;
 

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Storage.Queries;
-using Actors.Upgrades;
 
 namespace Actors.Entities.Queries;
 

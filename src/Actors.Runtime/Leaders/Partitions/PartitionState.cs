@@ -11,6 +11,7 @@ internal sealed record PartitionState
     internal static RecordType<PartitionState> Type { get; } = new()
     {
         Facets = group => new(group.Members.IsEmpty ? PartitionServices.Idle : "active", []),
+        FindBreach = FindBreach,
     };
 
     /// <summary>The highest term of a membership or an ownership so far. Terms only increase, even after the record was removed.</summary>
@@ -34,6 +35,20 @@ internal sealed record PartitionState
     /// <summary>Since when, by the activation's monotonic time. It is not stored: after a restart the delay starts again.</summary>
     [JsonIgnore]
     public TimeSpan UnbalancedAt { get; init; }
+
+    private static string? FindBreach(Transition<PartitionState> change)
+    {
+        if (change.After.State is not { } next) return null;
+        var rules = LeaseInvariants.Of(change, change.Before.State?.LastTerm, next.LastTerm);
+        foreach (var (number, slot) in next.Partitions.Index())
+        {
+            var earlier = change.Before.State?.Partitions.ElementAtOrDefault(number);
+            var isGranted = slot.Owner is not null && (slot.Owner, slot.Term) != (earlier?.Owner, earlier?.Term);
+            if (isGranted && rules.OfGrant(slot.Term) is { } breach) return breach;
+        }
+
+        return null;
+    }
 }
 
 /// <summary>A member of a partition group.</summary>

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Records;
 using Actors.Storage;
-using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 

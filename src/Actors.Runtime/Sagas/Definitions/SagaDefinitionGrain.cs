@@ -70,7 +70,7 @@ internal sealed class SagaDefinitionGrain(
     private async Task StoreAsync(JsonBlueprint blueprint, CancellationToken cancellationToken)
     {
         var cell = new RecordCell<SagaDocument>(
-            SagaCatalog.KeyOf(blueprint.Plan.Hash), ServiceProvider.GetRequiredService<IRecords>(), SagaDocument.Type, Time, deactivate: () => { });
+            SagaCatalog.KeyOf(blueprint.Plan.Hash), ServiceProvider.GetRequiredService<IRecords>(), SagaDocument.Type, Time, deactivate: _ => { });
         await cell.LoadAsync(cancellationToken);
         if (!cell.Image.Exists) await cell.ExecuteAsync((_, _) => Decide.Write(new SagaDocument(blueprint.Document), true));
     }

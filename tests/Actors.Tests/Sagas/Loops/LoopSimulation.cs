@@ -3,7 +3,6 @@ using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Tests.Records;
-using Actors.Upgrades;
 
 namespace Actors.Tests.Sagas.Loops;
 
