@@ -11,6 +11,7 @@ public abstract class ServerProcess : IAsyncDisposable
 
     private readonly StringBuilder _output = new();
     private Process? _process;
+    private string? _breach;
     private volatile bool _ending;
 
     /// <param name="name">What it is, for the name of its folder.</param>
@@ -124,7 +125,9 @@ public abstract class ServerProcess : IAsyncDisposable
         }
 
         Directory.Delete(Folder, recursive: true);
-        return ValueTask.CompletedTask;
+
+        // A silo survives a broken invariant, and its callers retry. So no other check would notice.
+        return _breach is null ? ValueTask.CompletedTask : throw new InvalidOperationException($"A process broke an invariant: {_breach}");
     }
 
     protected abstract IReadOnlyList<string> Command();
@@ -179,6 +182,7 @@ public abstract class ServerProcess : IAsyncDisposable
     {
         lock (_output)
         {
+            if (line?.Contains(nameof(UnreachableException), StringComparison.Ordinal) is true) _breach ??= line;
             if (_output.Length < OutputMax) _output.AppendLine(line);
         }
     }

@@ -9,17 +9,7 @@ namespace Actors.Cluster;
 /// </summary>
 internal sealed class SlotMoverService(IStoreAdministration store, IClusterMembershipService membership, ILocalSiloDetails local) : BackgroundService
 {
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        try
-        {
-            await store.Growth.RunAsync(IsMover, stoppingToken).ConfigureAwait(false);
-        }
-        catch (Exception) when (stoppingToken.IsCancellationRequested)
-        {
-            // The silo stops. Another one, or the next start, continues.
-        }
-    }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => store.Growth.RunAsync(IsMover, stoppingToken);
 
     private bool IsMover()
     {

@@ -15,13 +15,8 @@ namespace Actors.Entities;
 /// <summary>Owns one entity: executes its commands, and replies when their changes are durable.</summary>
 [Reentrant, GrainType(GrainTypes.Entity)]
 internal sealed partial class EntityGrain(
-    IRecords store,
-    IndexCatalog indexes,
-    EntityRegistry registry,
-    IOptions<EntityOptions> options,
-    TimeProvider time,
-    ILogger<EntityGrain> logger)
-    : RecordGrain<EntityState>(store, time, EntityState.Type), IEntityGrain, IClearedGrain, ITimerGrain
+    IndexCatalog indexes, EntityRegistry registry, IOptions<EntityOptions> options, ILogger<EntityGrain> logger)
+    : RecordGrain<EntityState>(EntityState.Type), IEntityGrain, IClearedGrain, ITimerGrain
 {
     private readonly EntityOptions _options = options.Value;
 
@@ -249,4 +244,10 @@ internal sealed partial class EntityGrain(
         _ when UnreadableStates.IsRefusal(reply) => "unreadable",
         _ => "refused",
     };
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Request '{RequestId}' of '{Key}' was undone before it arrived. If it arrives later, it is refused.")]
+    private partial void LogBarred(string requestId, Storage.RecordKey key);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The command '{Command}' of '{Key}' failed. Nothing was changed.")]
+    private partial void LogCommandFailed(Exception exception, Storage.RecordKey key, string command);
 }

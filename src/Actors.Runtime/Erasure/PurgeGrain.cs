@@ -12,8 +12,8 @@ namespace Actors.Erasure;
 /// Owns one purge, and drives it batch by batch. Its record is due until it has ended; after that a receipt has the result.
 /// </summary>
 [Reentrant, GrainType(PurgeRequest.Kind)]
-internal sealed partial class PurgeGrain(IStoreServices store, TimeProvider time, ILogger<PurgeGrain> logger)
-    : RecordGrain<PurgeState>(store, time, PurgeState.Type), IPurgeGrain
+internal sealed partial class PurgeGrain(IStoreServices store, ILogger<PurgeGrain> logger)
+    : RecordGrain<PurgeState>(PurgeState.Type), IPurgeGrain
 {
     private const int BatchSize = 500;
     private const string ResultId = "result";
@@ -30,7 +30,6 @@ internal sealed partial class PurgeGrain(IStoreServices store, TimeProvider time
         Write: StateJson.Write,
         Read: receipt => StateJson.Read<PurgeResult>(receipt.Reply));
 
-    private readonly IStoreServices _store = store;
 
     // Null if the run has failed.
     private Task<PurgeResult?>? _run;
@@ -136,7 +135,7 @@ internal sealed partial class PurgeGrain(IStoreServices store, TimeProvider time
 
     private async Task EraseAsync(PurgeState state)
     {
-        var batch = new PurgeBatch(_store, GrainFactory, Time, logger);
+        var batch = new PurgeBatch(store, GrainFactory, Time, logger);
         var clearings = await batch.EraseAsync(state.Batch, new ClearRecord(Key.Key, state.IsFiltered), SiloEnding);
         var cleared = clearings.Where(one => one.Value.Version > 0).Select(one => one.Key.ToString())
             .Order(StringComparer.Ordinal).ToList();
@@ -151,7 +150,7 @@ internal sealed partial class PurgeGrain(IStoreServices store, TimeProvider time
     // A saga that an unfinished purge has cleared no longer matches the filter, but its events may still have their contents.
     private async Task<bool> HasEarlierAsync(PurgeState own)
     {
-        await foreach (var row in RecordScans.ByKey(_store, new RecordQuery { Kind = PurgeRequest.Kind }, SiloEnding))
+        await foreach (var row in RecordScans.ByKey(store, new RecordQuery { Kind = PurgeRequest.Kind }, SiloEnding))
         {
             var other = PurgeState.Type.Read(row);
             var clearsSagas = other.Batch.Any(target => target.Kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal));

@@ -10,9 +10,8 @@ namespace Actors.Leaders;
 
 /// <summary>Runs <see cref="LeaderMachine"/>. The leaders are in the record; candidates and observers are in memory.</summary>
 [Reentrant, GrainType(GrainTypes.Role)]
-internal sealed partial class LeaderGrain(
-    IRecords store, TimeProvider time, IOptions<LeaderOptions> options, ILogger<LeaderGrain> logger)
-    : WatchedGrain<LeaderState>(store, time, LeaderState.Type), ILeaderGrain
+internal sealed partial class LeaderGrain(IOptions<LeaderOptions> options, ILogger<LeaderGrain> logger)
+    : WatchedGrain<LeaderState>(LeaderState.Type), ILeaderGrain
 {
     private readonly LeaderOptions _options = options.Value;
     private LeaderQueue _queue = LeaderQueue.Empty;
@@ -59,8 +58,7 @@ internal sealed partial class LeaderGrain(
         return await DescribeGatedAsync();
     }
 
-    public Task<LeaderDescription> DescribeAsync(CancellationToken cancellationToken)
-        => GuardAsync(() => Cell.ReadAsync(Describe));
+    public Task<LeaderDescription> DescribeAsync(CancellationToken cancellationToken) => Cell.ReadAsync(Describe);
 
     public override Task WakeAsync(CancellationToken cancellationToken)
         => ExecuteAsync((image, now) => LeaderMachine.Wake(image, _queue, now, _options));
@@ -75,8 +73,8 @@ internal sealed partial class LeaderGrain(
 
     protected override Task SettleAsync() => ExecuteAsync((image, now) => LeaderMachine.Expire(image, _queue, now, _options));
 
-    private Task<LeaderDescription> DescribeGatedAsync() => GuardAsync(() => Cell.ExecuteAsync((image, now)
-        => Decide.Keep<LeaderState, LeaderDescription>(Describe(image, now))));
+    private Task<LeaderDescription> DescribeGatedAsync() => Cell.ExecuteAsync((image, now)
+        => Decide.Keep<LeaderState, LeaderDescription>(Describe(image, now)));
 
     private LeaderDescription Describe(RecordImage<LeaderState> image, Moment now)
         => LeaderDescriptions.Of(Key.Key, image.State, _queue, now) with { Version = LeaderDescriptions.VersionOf(image) };
@@ -100,12 +98,12 @@ internal sealed partial class LeaderGrain(
     {
         Decision<LeaderState, TReply> decision = default;
         long? revisionBefore = null;
-        var reply = await GuardAsync(() => Cell.ExecuteAsync((image, now) =>
+        var reply = await Cell.ExecuteAsync((image, now) =>
         {
             revisionBefore = image.State?.Revision;
             (decision, _queue) = decide(image, now);
             return decision;
-        }));
+        });
         Arm();
         if (!decision.Writes) return reply;
         if (decision.Next?.Revision != revisionBefore) Signal();
@@ -118,4 +116,7 @@ internal sealed partial class LeaderGrain(
 
         return reply;
     }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Role '{Role}': {Event}, leader '{Leader}', term {Term}.")]
+    private partial void LogHappened(string role, string @event, string leader, long term);
 }

@@ -41,7 +41,7 @@ internal sealed partial class LockGrain
     private Task<T> ReadAsync<T>(Func<RecordImage<LockState>, Moment, T> read)
     {
         if (_released.Leases.Count > 0) _ = AdvanceAsync();
-        return GuardAsync(() => Cell.ReadAsync(read));
+        return Cell.ReadAsync(read);
     }
 
     /// <summary>Writes the early releases before the activation ends. If this fails, they are lost as in a crash.</summary>

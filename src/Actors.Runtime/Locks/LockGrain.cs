@@ -14,13 +14,8 @@ namespace Actors.Locks;
 /// <summary>The grain of a lock. <see cref="LockMachine"/> decides, the record's cell commits, and the queue holds the polls of the waiters.</summary>
 [Reentrant, GrainType(GrainTypes.Lock)]
 internal sealed partial class LockGrain(
-    IRecords store,
-    TimeProvider time,
-    IOptions<LockOptions> options,
-    LocalSessions localSessions,
-    LocalLocks localLocks,
-    ILogger<LockGrain> logger)
-    : WatchedGrain<LockState>(store, time, LockState.Type), ILockGrain, ISessionLock
+    TimeProvider time, IOptions<LockOptions> options, LocalSessions localSessions, LocalLocks localLocks, ILogger<LockGrain> logger)
+    : WatchedGrain<LockState>(LockState.Type), ILockGrain, ISessionLock
 {
     private static readonly TimeSpan NotifyAgain = TimeSpan.FromSeconds(1);
 
@@ -117,8 +112,8 @@ internal sealed partial class LockGrain(
     public Task<LockDescription> DescribeAsync(DescribeLock query, CancellationToken cancellationToken)
         => ReadAsync((image, now) => LockDescriptions.Describe(Key.Key, image, _queue, _memory, query, now) with { BlockedSince = Cell.BlockedSince });
 
-    public Task<LockTrace> TraceAsync(CancellationToken cancellationToken) => GuardAsync(() => Cell.ExecuteAsync((image, now)
-        => Decide.Keep<LockState, LockTrace>(LockDescriptions.Trace(image, _queue, now))));
+    public Task<LockTrace> TraceAsync(CancellationToken cancellationToken) => Cell.ExecuteAsync((image, now)
+        => Decide.Keep<LockState, LockTrace>(LockDescriptions.Trace(image, _queue, now)));
 
     public Task SuspectAsync(string requestId, CancellationToken cancellationToken) => _deadlocks.SuspectAsync(requestId);
 
@@ -132,7 +127,7 @@ internal sealed partial class LockGrain(
 
     Task ISessionLock.MarkLossNotifiedAsync(string leaseId) => ApplyAsync(draft => LockMachine.MarkLossNotified(draft, leaseId));
 
-    Task ISessionLock.ConfirmAsync() => GuardAsync(() => Cell.ReadAsync(static (_, _) => true));
+    Task ISessionLock.ConfirmAsync() => Cell.ReadAsync(static (_, _) => true);
 
     protected override TimeSpan? NextDue(Moment now) => LockTimes.NextCheck(Cell.Image.State, _retryAt, now);
 
@@ -289,4 +284,16 @@ internal sealed partial class LockGrain(
             if (ended.How is LockEnd.Broken or LockEnd.Revoked) LogTaken(Key.Key, ended.Owner, ended.FencingToken, ended.How, ended.Reason);
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The lease {FencingToken} of lock '{Name}', held by '{Owner}', has ended: {How}.")]
+    private partial void LogLost(string name, string owner, long fencingToken, LockEnd how);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The lease {FencingToken} of lock '{Name}' was taken away from '{Owner}' ({How}): {Reason}")]
+    private partial void LogTaken(string name, string owner, long fencingToken, LockEnd how, string? reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The activation of lock '{Name}' can no longer be used. Its {Waiters} waiters ask again and keep their places.")]
+    private partial void LogFaulted(Exception exception, string name, int waiters);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Lock '{Name}' could not notify a session of a revocation. It will try again.")]
+    private partial void LogTellFailed(Exception exception, string name);
 }

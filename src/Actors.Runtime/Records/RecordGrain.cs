@@ -14,7 +14,7 @@ namespace Actors.Records;
 /// serves silos of an older version in the same cluster.
 /// </summary>
 [HashBasedPlacement]
-internal abstract partial class RecordGrain<TState>(IRecords store, TimeProvider time, RecordType<TState> type) : Grain, IRecordGrain
+internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : Grain, IRecordGrain
     where TState : class
 {
     // Long enough for the calls that usually follow, such as the request for a saga's result.
@@ -41,7 +41,7 @@ internal abstract partial class RecordGrain<TState>(IRecords store, TimeProvider
     /// <summary>The key of the record.</summary>
     protected RecordKey Key { get; private set; }
 
-    protected TimeProvider Time { get; } = time;
+    protected TimeProvider Time => field ??= ServiceProvider.GetRequiredService<TimeProvider>();
 
     private protected ILogger Logger { get; private set; } = null!;
 
@@ -113,6 +113,7 @@ internal abstract partial class RecordGrain<TState>(IRecords store, TimeProvider
 
     private async Task LoadAsync(CancellationToken cancellationToken)
     {
+        var store = ServiceProvider.GetRequiredService<IRecords>();
         _cell = new RecordCell<TState>(Key, store, RecordType, Time, End, () => LogBlocked(Logger, Key));
         await _cell.LoadAsync(cancellationToken);
     }

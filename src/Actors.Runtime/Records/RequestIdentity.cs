@@ -62,10 +62,7 @@ internal sealed record RequestIdentity<TReply>(
 
 /// <summary>The request id was used before with another body. Nothing was carried out.</summary>
 internal sealed class RequestIdReusedException(string requestId)
-    : Exception($"The request id '{requestId}' was already used with another body. Use a new id for a new request.")
-{
-    public string RequestId { get; } = requestId;
-}
+    : Exception($"The request id '{requestId}' was already used with another body. Use a new id for a new request.");
 
 /// <summary>A request's <see cref="RequestIdentity{TReply}.Guard"/> exists. Nothing was carried out.</summary>
 internal sealed class BarExistsException() : Exception("A receipt that the request must write exists already.");

@@ -7,7 +7,7 @@ namespace Actors.Records;
 /// A grain whose record also changes with time, and that callers can observe. Its timer does what is due without a call, and observers
 /// are notified of changes. The timer only makes changes happen sooner; every call checks what is due.
 /// </summary>
-internal abstract partial class WatchedGrain<TState>(IRecords store, TimeProvider time, RecordType<TState> type) : RecordGrain<TState>(store, time, type)
+internal abstract partial class WatchedGrain<TState>(RecordType<TState> type) : RecordGrain<TState>(type)
     where TState : class
 {
     // An activation that is deactivated before something is due would start all leases again.
@@ -70,32 +70,19 @@ internal abstract partial class WatchedGrain<TState>(IRecords store, TimeProvide
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    /// <summary>
-    /// Runs a command. If the activation ends, releases the observers, so that they find the next activation and do not delay it.
-    /// </summary>
-    protected async Task<T> GuardAsync<T>(Func<Task<T>> execute)
-    {
-        try
-        {
-            return await execute();
-        }
-        catch (RecordFaultException)
-        {
-            Signal();
-            throw;
-        }
-    }
+    // The observers must find the next activation, and not delay it.
+    private protected override void OnEnded() => Signal();
 
     /// <summary>
     /// Verifies, before a reply that rests on memory alone, that no other activation has replaced this one, and that no earlier
     /// activation can still make the reply untrue.
     /// </summary>
     /// <param name="make">As for <see cref="RecordCell{TState}.FenceAsync"/>.</param>
-    protected Task ConfirmAsync(Func<RecordImage<TState>, Decision<TState, bool>>? make = null) => GuardAsync(async () =>
+    protected async Task ConfirmAsync(Func<RecordImage<TState>, Decision<TState, bool>>? make = null)
     {
         await Cell.FenceAsync(make);
-        return await Cell.ReadAsync(static (_, _) => true);
-    });
+        await Cell.ConfirmAsync();
+    }
 
     /// <summary>Keeps the activation exactly while a lease or a waiter needs it.</summary>
     private void KeepAwakeFor(TimeSpan? due)

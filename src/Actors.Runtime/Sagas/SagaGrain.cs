@@ -15,8 +15,6 @@ namespace Actors.Sagas;
 /// <summary>Owns one saga: answers its callers, and executes its steps through a <see cref="SagaDriver"/>.</summary>
 [Reentrant, GrainType(GrainTypes.Saga)]
 internal sealed class SagaGrain(
-    IRecords store,
-    TimeProvider time,
     SagaRegistry registry,
     SagaCatalog catalog,
     ICommandTargets targets,
@@ -25,7 +23,7 @@ internal sealed class SagaGrain(
     IClusterMembershipService membership,
     ILocalSiloDetails local,
     ILogger<SagaGrain> logger)
-    : RecordGrain<SagaState>(store, time, SagaState.Type), ISagaGrain, IClearedGrain, ISagaHost, IDisposable
+    : RecordGrain<SagaState>(SagaState.Type), ISagaGrain, IClearedGrain, ISagaHost, IDisposable
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 

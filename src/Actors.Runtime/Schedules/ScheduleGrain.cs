@@ -9,9 +9,8 @@ namespace Actors.Schedules;
 
 /// <summary>Owns one schedule: decides each run, and sends it when that decision is durable.</summary>
 [Reentrant, GrainType(GrainTypes.Schedule)]
-internal sealed partial class ScheduleGrain(
-    IRecords store, TimeProvider time, ScheduleTargets targets, ILogger<ScheduleGrain> logger)
-    : RecordGrain<ScheduleState>(store, time, ScheduleState.Type), IScheduleGrain, IRereadingGrain, IVersionedGrain
+internal sealed partial class ScheduleGrain(ScheduleTargets targets, ILogger<ScheduleGrain> logger)
+    : RecordGrain<ScheduleState>(ScheduleState.Type), IScheduleGrain, IRereadingGrain, IVersionedGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
 

@@ -11,12 +11,8 @@ namespace Actors.Sessions;
 /// <summary>The grain around <see cref="SessionMachine"/>. The session is stored; its leases and the callers that wait for it are in memory.</summary>
 [Reentrant, GrainType(GrainTypes.Session)]
 internal sealed partial class SessionGrain(
-    IRecords store,
-    TimeProvider time,
-    IOptions<SessionOptions> options,
-    LocalSessions local,
-    ILogger<SessionGrain> logger)
-    : WatchedGrain<SessionState>(store, time, SessionState.Type), ISessionGrain
+    TimeProvider time, IOptions<SessionOptions> options, LocalSessions local, ILogger<SessionGrain> logger)
+    : WatchedGrain<SessionState>(SessionState.Type), ISessionGrain
 {
     private const int ListedLocksMax = 1000;
 
@@ -75,8 +71,7 @@ internal sealed partial class SessionGrain(
         request.Wait,
         cancellationToken);
 
-    public Task<SessionDescription?> DescribeAsync(CancellationToken cancellationToken)
-        => GuardAsync(() => Cell.ReadAsync((image, now) => Describe(image, now)));
+    public Task<SessionDescription?> DescribeAsync(CancellationToken cancellationToken) => Cell.ReadAsync(Describe);
 
     public async Task<SessionReply> JoinAsync(JoinSession command, CancellationToken cancellationToken)
     {
@@ -96,7 +91,9 @@ internal sealed partial class SessionGrain(
     public async Task<SessionReply> NoteAsync(NoteForSession command, CancellationToken cancellationToken)
     {
         var reply = await ExecuteAsync((image, now) => SessionMachine.Note(image, command, _options, now));
-        if (reply is SessionReply.Open) Signal();
+        if (reply is not SessionReply.Open) return reply;
+        SessionInstruments.Noted();
+        Signal();
         return reply;
     }
 
@@ -128,7 +125,7 @@ internal sealed partial class SessionGrain(
     private async Task<SessionReply> ExecuteAsync(Func<RecordImage<SessionState>, Moment, Decision<SessionState, SessionReply>> decide)
     {
         Decision<SessionState, SessionReply> decision = default;
-        var executing = GuardAsync(() => Cell.ExecuteAsync((image, now) => decision = decide(image, now)));
+        var executing = Cell.ExecuteAsync((image, now) => decision = decide(image, now));
 
         // The end may not be durable yet, but no new lease may join a session that is about to end.
         if (Cell.Image.State is not { EndedAt: null }) _leases.Close();
@@ -173,4 +170,7 @@ internal sealed partial class SessionGrain(
         Metadata = state.Lease.Metadata,
         Version = image.Version,
     };
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The session '{Session}' of '{Owner}' was not renewed in time and has ended.")]
+    private partial void LogExpired(string session, string owner);
 }

@@ -9,8 +9,8 @@ namespace Actors.Streams;
 
 /// <summary>Runs <see cref="StreamMachine"/>.</summary>
 [Reentrant, GrainType(GrainTypes.Stream)]
-internal sealed class StreamGrain(IRecords store, TimeProvider time, IOptions<SweepOptions> sweeping)
-    : RecordGrain<StreamState>(store, time, StreamState.Type), IStreamGrain
+internal sealed class StreamGrain(IOptions<SweepOptions> sweeping)
+    : RecordGrain<StreamState>(StreamState.Type), IStreamGrain
 {
     /// <summary>Longer than any caller repeats a request.</summary>
     private static readonly TimeSpan ReceiptRetention = TimeSpan.FromHours(1);

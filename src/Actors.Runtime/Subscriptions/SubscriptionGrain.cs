@@ -10,13 +10,8 @@ namespace Actors.Subscriptions;
 
 /// <summary>Runs <see cref="SubscriptionMachine"/>. It reads and handles no events itself.</summary>
 [Reentrant, GrainType(GrainTypes.Subscription)]
-internal sealed class SubscriptionGrain(
-    IRecords store,
-    TimeProvider time,
-    DestinationCheck destinations,
-    SelectionCheck selections,
-    SubscriptionStarts starts)
-    : RecordGrain<SubscriptionState>(store, time, SubscriptionState.Type), ISubscriptionGrain, IRereadingGrain, IPassingGrain, IVersionedGrain
+internal sealed class SubscriptionGrain(DestinationCheck destinations, SelectionCheck selections, SubscriptionStarts starts)
+    : RecordGrain<SubscriptionState>(SubscriptionState.Type), ISubscriptionGrain, IRereadingGrain, IPassingGrain, IVersionedGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
 

@@ -92,6 +92,9 @@ internal sealed partial class SweeperGrain(
             _waking.Remove(key);
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not wake the due record '{Key}'. The next sweep will retry.")]
+    private partial void LogWakeFailed(Exception exception, RecordKey key);
 }
 
 /// <summary>Wakes the grains of due records in its share of the slots.</summary>

@@ -11,16 +11,14 @@ internal sealed partial class StoreGrowth
 
     private readonly IReadOnlyList<IStoreDriver> _databases;
     private readonly SlotRouter _router;
-    private readonly StoreViews _views;
-    private readonly SlotMover _mover;
     private readonly ILogger _logger;
 
     internal StoreGrowth(IReadOnlyList<IStoreDriver> databases, SlotRouter router, ILogger logger)
     {
         (_databases, _router, _logger) = (databases, router, logger);
-        _views = new StoreViews(databases, router);
-        _mover = new SlotMover(_views.HostOf);
-        Worker = new MoveWorker(router, _views, _mover, logger);
+        Views = new StoreViews(databases, router);
+        Mover = new SlotMover(Views.HostOf);
+        Worker = new MoveWorker(router, Views, Mover, logger);
     }
 
     internal bool CanGrow => _databases.All(database => database.Member.Server is not null);
@@ -28,9 +26,9 @@ internal sealed partial class StoreGrowth
     /// <summary>The ids of the configured databases that this silo has opened.</summary>
     internal IReadOnlyList<string> OpenIds => [.. _databases.Where(one => one.Member.Epoch is not null).Select(one => one.Id)];
 
-    internal StoreViews Views => _views;
+    internal StoreViews Views { get; }
 
-    internal SlotMover Mover => _mover;
+    internal SlotMover Mover { get; }
 
     internal MoveWorker Worker { get; }
 
@@ -77,7 +75,7 @@ internal sealed partial class StoreGrowth
     internal async Task<string?> FindRestAsync(CancellationToken cancellationToken)
     {
         if (!CanGrow) return "";
-        var view = await _views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        var view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
         return view.IsAtRest ? string.Join(',', view.Members.Select(member => member.Layout.Version)) : null;
     }
 
@@ -100,7 +98,7 @@ internal sealed partial class StoreGrowth
     private async Task<PlanSummary> TryPlanAsync(PlanRequest request, CancellationToken cancellationToken)
     {
         var started = Stopwatch.GetTimestamp();
-        var view = await _views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        var view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
         var subject = view.Find(request.Database) ?? await ReadSpareAsync(view, request, cancellationToken).ConfigureAwait(false);
         List<MemberView> all = [.. view.Members.Union([subject])];
         var readIn = Stopwatch.GetElapsedTime(started);
@@ -119,7 +117,7 @@ internal sealed partial class StoreGrowth
         GrowthRules.CheckNoPlan(view);
         GrowthRules.CheckWhole(view);
         GrowthRules.CheckStore(view, all, readIn);
-        if (all.Find(member => _views.Find(member.Id)!.Starts is null) is { } unready)
+        if (all.Find(member => Views.Find(member.Id)!.Starts is null) is { } unready)
         {
             throw GrowthRules.Conflict($"The database {unready.Id} is still building its indexes for lists. Repeat the request later.");
         }
@@ -135,13 +133,13 @@ internal sealed partial class StoreGrowth
 
     private async Task<MemberView> ReadSpareAsync(StoreView view, PlanRequest request, CancellationToken cancellationToken)
     {
-        if (_views.Find(request.Database) is null) throw Unknown(request.Database);
+        if (Views.Find(request.Database) is null) throw Unknown(request.Database);
         if (request.Action == PlanAction.Drain)
         {
             throw GrowthRules.Conflict($"The database {request.Database} is no member, so it has no slots. Remove it from the settings.");
         }
 
-        var spare = await _views.ReadAsync(request.Database, cancellationToken).ConfigureAwait(false);
+        var spare = await Views.ReadAsync(request.Database, cancellationToken).ConfigureAwait(false);
         GrowthRules.CheckSpare(view, spare);
         return spare;
     }
@@ -162,7 +160,7 @@ internal sealed partial class StoreGrowth
     /// <summary>Gives a spare the store's epoch and roster, so that no other store can add it.</summary>
     private async Task ClaimAsync(StoreView view, MemberView spare, CancellationToken cancellationToken)
     {
-        var (member, epoch) = (_views.Find(spare.Id)!.Member, view.Home.Epoch.Number);
+        var (member, epoch) = (Views.Find(spare.Id)!.Member, view.Home.Epoch.Number);
         if (spare.Epoch.Number < epoch || spare.Epoch.IsHeld)
         {
             // It has had no leases, so it need not hold any.
@@ -171,14 +169,14 @@ internal sealed partial class StoreGrowth
             throw new LayoutChangedException();
         }
 
-        if (spare.Layout.Version == 0) await _mover.ChangeAsync(view, SetRoster(spare, view.Roster)).ConfigureAwait(false);
+        if (spare.Layout.Version == 0) await Mover.ChangeAsync(view, SetRoster(spare, view.Roster)).ConfigureAwait(false);
     }
 
     // It needs only the first member, because the reason for cancelling can be that another one is down.
     private async Task<bool> TryCancelAsync(CancellationToken cancellationToken)
     {
         var map = await _router.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        var home = await _views.ReadAsync(map.MemberIds[0], cancellationToken).ConfigureAwait(false);
+        var home = await Views.ReadAsync(map.MemberIds[0], cancellationToken).ConfigureAwait(false);
         var view = new StoreView([home], _router.Map.Roster);
         if (view.Roster.Home != home.Id) throw new LayoutChangedException();
         if (view.Roster.Plan is not { } plan) return false;
@@ -189,7 +187,7 @@ internal sealed partial class StoreGrowth
 
     private async Task<bool> TryRemoveAsync(string id, CancellationToken cancellationToken)
     {
-        var view = await _views.ReadOthersAsync(id, cancellationToken).ConfigureAwait(false);
+        var view = await Views.ReadOthersAsync(id, cancellationToken).ConfigureAwait(false);
         if (view.Roster.Members.Contains(id))
         {
             (view, var last) = await CheckRemovalAsync(view, id, cancellationToken).ConfigureAwait(false);
@@ -201,15 +199,15 @@ internal sealed partial class StoreGrowth
             };
             await ChangeRosterAsync(view, roster).ConfigureAwait(false);
             LogRemoved(id);
-            view = await _views.ReadAsync(cancellationToken).ConfigureAwait(false);
+            view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        if (!view.Roster.Removed.ContainsKey(id) && _views.Find(id) is null) throw Unknown(id);
+        if (!view.Roster.Removed.ContainsKey(id) && Views.Find(id) is null) throw Unknown(id);
 
         // The others must know before the operator takes the database away.
         foreach (var member in view.Members.Where(member => member.Layout.Roster.Version < view.Roster.Version))
         {
-            await _mover.ChangeAsync(view, SetRoster(member, view.Roster)).ConfigureAwait(false);
+            await Mover.ChangeAsync(view, SetRoster(member, view.Roster)).ConfigureAwait(false);
         }
 
         return true;
@@ -222,14 +220,14 @@ internal sealed partial class StoreGrowth
         StoreView view;
         try
         {
-            view = await _views.ReadAsync(cancellationToken).ConfigureAwait(false);
+            view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (GrowthRefusedException) when (others.Roster.Untried.Contains(id) && others.IsWhole)
         {
             // It has failed before its first move, and may never return. The mover needs it, so its work is done here.
             if (others.Roster.Plan is { IsCancelled: false }) GrowthRules.CheckNoPlan(others);
             if (MoveMachine.StopMoves(others) is not { } change) return (others, default);
-            await _mover.ChangeAsync(others, change).ConfigureAwait(false);
+            await Mover.ChangeAsync(others, change).ConfigureAwait(false);
             throw new LayoutChangedException();
         }
 
@@ -239,7 +237,7 @@ internal sealed partial class StoreGrowth
     }
 
     private Task ChangeRosterAsync(StoreView view, Roster roster)
-        => _mover.ChangeAsync(view, SetRoster(view.Home, roster with { Version = view.Roster.Version + 1 }));
+        => Mover.ChangeAsync(view, SetRoster(view.Home, roster with { Version = view.Roster.Version + 1 }));
 
     private static PlanSummary Summarize(List<MemberView> all, Plan plan, bool seals)
     {

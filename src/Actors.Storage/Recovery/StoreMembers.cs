@@ -6,6 +6,7 @@ namespace Actors.Storage;
 internal sealed class StoreMembers : IAsyncDisposable
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan OpenPause = TimeSpan.FromSeconds(1);
 
     private readonly IReadOnlyList<IStoreDriver> _databases;
     private readonly IStoreMember[] _members;
@@ -41,9 +42,11 @@ internal sealed class StoreMembers : IAsyncDisposable
         await Recovery.AdvanceAsync(cancellationToken).ConfigureAwait(false);
         var closing = _closing.Token;
         using var flow = ExecutionContext.SuppressFlow();
-        _watching ??= Task.Run(
-            () => Task.WhenAll([Recovery.WatchAsync(closing), .. down.Select(index => _opening.OpenLaterAsync(index, closing))]),
-            CancellationToken.None);
+        _watching ??= Task.Run(() => Task.WhenAll([WatchAsync(), .. down.Select(OpenLaterAsync)]), CancellationToken.None);
+
+        Task WatchAsync() => RepeatAsync(() => Recovery.AdvanceAsync(closing), StoreRecovery.Period, Recovery.LogFailed, untilDone: false);
+
+        Task OpenLaterAsync(int i) => RepeatAsync(() => _opening.OpenLaterAsync(i, closing), OpenPause, _opening.LogDown, untilDone: true);
     }
 
     /// <summary>Starts a new epoch in all databases, and opens them first if they are not open.</summary>
@@ -88,6 +91,26 @@ internal sealed class StoreMembers : IAsyncDisposable
         await _closing.CancelAsync().ConfigureAwait(false);
         if (_watching is not null) await _watching.ConfigureAwait(false);
         _closing.Dispose();
+    }
+
+    // A store also runs without a host, so this is no hosted service.
+    private async Task RepeatAsync(Func<Task> work, TimeSpan pause, Action<string> log, bool untilDone)
+    {
+        string? logged = null;
+        while (!_closing.IsCancellationRequested)
+        {
+            await Task.Delay(pause, TimeProvider.System, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            try
+            {
+                await work().ConfigureAwait(false);
+                if (untilDone) return;
+            }
+            catch (Exception exception)
+            {
+                if (exception.Message != logged && !_closing.IsCancellationRequested) log(exception.Message);
+                logged = exception.Message;
+            }
+        }
     }
 
     private long EpochOf(int database) => _members[database].Epoch?.Number ?? 0;

@@ -7,8 +7,6 @@ namespace Actors.Storage;
 internal sealed partial class StoreOpening(
     IReadOnlyList<IStoreDriver> databases, IReadOnlyList<IStoreMember> members, SlotRouter router, ILogger logger)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-
     private readonly bool _canGrow = members.All(member => member.Server is not null);
     private Lineup _lineup = null!;
     private string[] _founders = [];
@@ -49,28 +47,6 @@ internal sealed partial class StoreOpening(
         return down;
     }
 
-    /// <summary>Tries until the database is open, or the store closes.</summary>
-    internal async Task OpenLaterAsync(int index, CancellationToken closing)
-    {
-        string? logged = null;
-        while (!closing.IsCancellationRequested)
-        {
-            try
-            {
-                await OpenOneAsync(index, closing).ConfigureAwait(false);
-                LogOpened(members[index].Place);
-                return;
-            }
-            catch (Exception exception)
-            {
-                if (exception.Message != logged && !closing.IsCancellationRequested) LogDown(exception.Message);
-                logged = exception.Message;
-            }
-
-            await Task.Delay(Pause, TimeProvider.System, closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
-
     /// <summary>Whether the position in the settings says which founder a database is.</summary>
     private bool IsPlacedFounder(int index) => _lineup.Roster is null && !_lineup.Slots[index].IsEmpty;
 
@@ -104,7 +80,7 @@ internal sealed partial class StoreOpening(
         }
     }
 
-    private async Task OpenOneAsync(int index, CancellationToken cancellationToken)
+    internal async Task OpenLaterAsync(int index, CancellationToken cancellationToken)
     {
         var facts = await members[index].InspectAsync(cancellationToken).ConfigureAwait(false);
         if (ExplainLate(index, facts) is { } fault) throw members[index].Refuse(fault);
@@ -113,6 +89,7 @@ internal sealed partial class StoreOpening(
         await MigrateAsync(index, slots, cancellationToken).ConfigureAwait(false);
         router.Update();
         if (facts.Members is null && IsPlacedFounder(index)) await JoinAsync(index, cancellationToken).ConfigureAwait(false);
+        LogOpened(members[index].Place);
     }
 
     private async Task MigrateAsync(int index, SlotRange slots, CancellationToken cancellationToken)
@@ -139,7 +116,7 @@ internal sealed partial class StoreOpening(
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "A database cannot be used yet. If it is a member, its records, and all lists and events, are unavailable. {Fault}")]
-    private partial void LogDown(string fault);
+    internal partial void LogDown(string fault);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Place} is available now.")]
     private partial void LogOpened(string place);

@@ -9,7 +9,7 @@ internal sealed partial class StoreRecovery(
     // A holder's clock may run 5 % slower than this one.
     private const double ClockRateBound = 1.05;
 
-    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
+    internal static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
 
     private volatile Countdown? _countdown;
 
@@ -60,25 +60,6 @@ internal sealed partial class StoreRecovery(
         var holding = Members.Where(member => member.Epoch is { IsHeld: true } held && held.Number == countdown.Epoch).ToList();
         foreach (var member in holding) await member.EndHoldAsync(countdown.Epoch, cancellationToken).ConfigureAwait(false);
         if (holding.Count > 0) LogEnded();
-    }
-
-    /// <summary>Calls <see cref="AdvanceAsync"/> until the store closes.</summary>
-    internal async Task WatchAsync(CancellationToken closing)
-    {
-        string? logged = null;
-        while (!closing.IsCancellationRequested)
-        {
-            await Task.Delay(Period, TimeProvider.System, closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            try
-            {
-                await AdvanceAsync(closing).ConfigureAwait(false);
-            }
-            catch (Exception exception)
-            {
-                if (exception.Message != logged && !closing.IsCancellationRequested) LogFailed(exception.Message);
-                logged = exception.Message;
-            }
-        }
     }
 
     private bool IsSettled()
@@ -164,7 +145,7 @@ internal sealed partial class StoreRecovery(
     private partial void LogEnded();
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The recovery of the store cannot continue yet. {Fault}")]
-    private partial void LogFailed(string fault);
+    internal partial void LogFailed(string fault);
 
     private sealed record Countdown(long Epoch, long Since, TimeSpan Length);
 }

@@ -1,5 +1,6 @@
 using Actors.Leaders;
 using Actors.Records;
+using Actors.Tests.Records;
 
 namespace Actors.Tests.Leaders;
 
@@ -78,7 +79,7 @@ internal sealed class LeaderBench
         Queue = step.Queue;
         Wrote = step.Decision.Writes;
         if (!Wrote) return step.Decision.Reply;
-        Image = Image.After(step.Decision.Next, step.Decision.Tokens);
+        Image = Image.Apply(step.Decision, Now);
         Events.AddRange(step.Decision.Events);
         return step.Decision.Reply;
     }

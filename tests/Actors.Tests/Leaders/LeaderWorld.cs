@@ -1,5 +1,6 @@
 using Actors.Leaders;
 using Actors.Records;
+using Actors.Tests.Records;
 
 namespace Actors.Tests.Leaders;
 
@@ -154,7 +155,7 @@ internal sealed class LeaderWorld
         activation.Queue = step.Queue;
         if (step.Decision.Writes && (activation.Newest.Exists || step.Decision.Next is not null))
         {
-            activation.Newest = new RecordImage<LeaderState>(step.Decision.Next, activation.Newest.VersionAfter(step.Decision.Tokens));
+            activation.Newest = activation.Newest.Apply(step.Decision, activation.Now(_now));
             activation.Dirty = true;
         }
 

@@ -1,5 +1,6 @@
 using Actors.Locks;
 using Actors.Records;
+using Actors.Tests.Records;
 
 namespace Actors.Tests.Locks;
 
@@ -276,7 +277,7 @@ public sealed class LockModeTests
     private LockReply Apply(Decision<LockState, LockOutcome> decision)
     {
         _last = decision;
-        if (decision.Writes) _image = new RecordImage<LockState>(decision.Next, _image.VersionAfter(decision.Tokens));
+        if (decision.Writes) _image = _image.Apply(decision, At());
         return decision.Reply.Reply;
     }
 

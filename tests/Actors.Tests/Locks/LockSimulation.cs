@@ -1,5 +1,6 @@
 using Actors.Locks;
 using Actors.Records;
+using Actors.Tests.Records;
 
 namespace Actors.Tests.Locks;
 
@@ -205,7 +206,7 @@ internal sealed partial class LockSimulation
         activation.Busy = true;
         var decidedAt = _now;
         var expected = activation.Image;
-        var next = new RecordImage<LockState>(decision.Next, expected.VersionAfter(decision.Tokens));
+        var next = expected.Apply(decision, activation.Now(_now));
         At(_now + Delay(), () =>
         {
             var committed = _row.Version == expected.Version && _row.Exists == expected.Exists;

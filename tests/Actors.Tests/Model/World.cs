@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Actors.Testing;
 using Actors.Tests.Model.Builds;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Tests.Model;
 
@@ -24,6 +26,7 @@ internal sealed class World
 
     private readonly Feature[] _features = [.. Feature.All.Select(type => (Feature)Activator.CreateInstance(type)!)];
     private readonly List<Violation> _violations = [];
+    private readonly ConcurrentQueue<Exception> _breaches = [];
     private readonly ModelPostgres? _postgres;
     private int _names;
 
@@ -72,6 +75,7 @@ internal sealed class World
             }
         }
 
+        foreach (var breach in world._breaches) world.Require(false, "No invariant is broken", $"{breach}");
         return world._violations;
     }
 
@@ -144,6 +148,7 @@ internal sealed class World
     private void Configure(ActorsBuilder actors)
     {
         actors.Services.AddSingleton(this);
+        actors.Services.AddSingleton<ILoggerProvider>(new BreachLog(_breaches.Enqueue));
         if (_postgres is not null) actors.UsePostgres(_postgres.ConnectionString);
         Build.AddTo(actors);
         foreach (var feature in _features) feature.AddTo(actors);

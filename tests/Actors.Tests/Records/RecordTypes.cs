@@ -19,6 +19,15 @@ internal static class RecordTypes
         ? (string)type.GetType().GetMethod(nameof(RecordType<>.Write), Internal)!.Invoke(type, [state])!
         : StateJson.Write(state);
 
+    /// <summary>Returns the image after a decision that writes, and asserts the invariants as a cell does.</summary>
+    internal static RecordImage<TState> Apply<TState, TReply>(this RecordImage<TState> image, Decision<TState, TReply> decision, Moment now)
+        where TState : class
+    {
+        var next = image.After(decision.Next, decision.Tokens);
+        Assert.Null(((RecordType<TState>)All[typeof(TState)]).FindBreach(new Transition<TState>(image, next, now)));
+        return next;
+    }
+
     /// <summary>Returns a state as the next activation reads it.</summary>
     internal static TState Reload<TState>(this RecordType<TState> type, TState state)
         where TState : class

@@ -10,7 +10,10 @@ public sealed class StoredTypesTests
     {
         var states = RecordTypes.All.Keys;
         Assert.True(states.Count >= 6, $"Only {states.Count} were found.");
-        Assert.Empty(states.SelectMany(state => JsonRoundTrip.Explain(state, StateJson.Options)));
+        var losses = states.SelectMany(state => JsonRoundTrip.Explain(state, StateJson.Options));
+
+        // This field of a purge's filter only serves its validation, which comes before it is stored.
+        Assert.StartsWith("'_prefixUse' of ListSagas", Assert.Single(losses), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Actors.Records;
+using Actors.Tests.Records;
 
 namespace Actors.Tests.Restores;
 
@@ -29,7 +30,7 @@ internal sealed class RestoredRecord<TState>
 
     internal TReply Apply<TReply>(Decision<TState, TReply> decision)
     {
-        if (decision.Writes) Image = Image.After(decision.Next, decision.Tokens);
+        if (decision.Writes) Image = Image.Apply(decision, Now);
         return decision.Reply;
     }
 }

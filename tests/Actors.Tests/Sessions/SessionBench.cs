@@ -1,5 +1,6 @@
 using Actors.Records;
 using Actors.Sessions;
+using Actors.Tests.Records;
 
 namespace Actors.Tests.Sessions;
 
@@ -63,7 +64,7 @@ internal sealed class SessionBench
     {
         Wrote = decision.Writes;
         if (!Wrote) return decision.Reply;
-        Image = new RecordImage<SessionState>(decision.Next, Image.VersionAfter(decision.Tokens));
+        Image = Image.Apply(decision, Now);
         Events.AddRange(decision.Events.Select(happened => happened.Type));
         return decision.Reply;
     }

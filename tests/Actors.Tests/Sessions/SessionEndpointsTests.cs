@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Actors.Sessions;
+using Microsoft.Extensions.Diagnostics.Metrics.Testing;
 
 namespace Actors.Tests.Sessions;
 
@@ -87,7 +88,9 @@ public sealed class SessionEndpointsTests(SessionNode node)
         var id = await node.OpenAsync();
         var listening = node.SendAsync("GET", $"/v1/sessions/{id}/notes?seen=0", null, ("Prefer", "wait=30"));
         var open = Assert.IsType<SessionReply.Open>(await node.Grain(id).JoinAsync(new JoinSession("a", "l"), Cancellation));
+        using var notes = new MetricCollector<long>(null, SessionInstruments.MeterName, "actors.session.notes");
         await node.Grain(id).NoteAsync(new NoteForSession(open.Token, "a", "l", SessionNoteKind.Lost, "because"), Cancellation);
+        Assert.Contains(notes.GetMeasurementSnapshot(), counted => counted.Value == 1);
         var note = (await listening).Body!["items"]![0]!;
         Assert.Equal("""{"sequence":1,"subject":"a","leaseId":"l","kind":"lost","reason":"because"}""", note.ToJsonString());
         Assert.True(JsonNode.DeepEquals(note, (await node.SendAsync("PUT", $"/v1/sessions/{id}")).Body!["notes"]![0]));

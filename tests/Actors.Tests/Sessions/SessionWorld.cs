@@ -1,5 +1,6 @@
 using Actors.Records;
 using Actors.Sessions;
+using Actors.Tests.Records;
 
 namespace Actors.Tests.Sessions;
 
@@ -115,7 +116,7 @@ internal sealed class SessionWorld
 
         activation.Busy = true;
         var expected = activation.Image;
-        var next = new RecordImage<SessionState>(decision.Next, expected.VersionAfter(decision.Tokens));
+        var next = expected.Apply(decision, activation.Now(_now));
         At(_now + Delay(), () =>
         {
             var committed = _row.Version == expected.Version;

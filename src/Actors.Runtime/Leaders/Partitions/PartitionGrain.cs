@@ -9,9 +9,8 @@ namespace Actors.Leaders.Partitions;
 
 /// <summary>Runs <see cref="PartitionMachine"/>. The plan is in the record; observers are in memory.</summary>
 [Reentrant, GrainType(GrainTypes.PartitionGroup)]
-internal sealed partial class PartitionGrain(
-    IRecords store, TimeProvider time, IOptions<PartitionOptions> options, ILogger<PartitionGrain> logger)
-    : WatchedGrain<PartitionState>(store, time, PartitionState.Type), IPartitionGrain
+internal sealed partial class PartitionGrain(IOptions<PartitionOptions> options, ILogger<PartitionGrain> logger)
+    : WatchedGrain<PartitionState>(PartitionState.Type), IPartitionGrain
 {
     private readonly PartitionOptions _options = options.Value;
 
@@ -37,12 +36,12 @@ internal sealed partial class PartitionGrain(
         if (request.SeenGeneration != seen.Generation || request.Wait <= TimeSpan.Zero) return seen;
         var wait = request.Wait < ObserveGroup.WaitMax ? request.Wait : ObserveGroup.WaitMax;
         await WaitAsync(changed, wait, cancellationToken);
-        return await GuardAsync(() => Cell.ExecuteAsync((image, now)
-            => Decide.Keep<PartitionState, GroupDescription>(PartitionDescriptions.Of(Key.Key, image.State, now))));
+        return await Cell.ExecuteAsync((image, now)
+            => Decide.Keep<PartitionState, GroupDescription>(PartitionDescriptions.Of(Key.Key, image.State, now)));
     }
 
     public Task<GroupDescription> DescribeAsync(CancellationToken cancellationToken)
-        => GuardAsync(() => Cell.ReadAsync((image, now) => PartitionDescriptions.Of(Key.Key, image.State, now)));
+        => Cell.ReadAsync((image, now) => PartitionDescriptions.Of(Key.Key, image.State, now));
 
     public override Task WakeAsync(CancellationToken cancellationToken)
         => ExecuteAsync((image, now) => PartitionMachine.Wake(image, now, _options));
@@ -70,12 +69,12 @@ internal sealed partial class PartitionGrain(
     {
         Decision<PartitionState, TReply> decision = default;
         long? revisionBefore = null;
-        var reply = await GuardAsync(() => Cell.ExecuteAsync((image, now) =>
+        var reply = await Cell.ExecuteAsync((image, now) =>
         {
             revisionBefore = image.State?.Revision;
             decision = decide(image, now);
             return decision;
-        }));
+        });
         Arm();
         if (!decision.Writes) return reply;
         if (decision.Next?.Revision != revisionBefore) Signal();
@@ -88,4 +87,10 @@ internal sealed partial class PartitionGrain(
 
         return reply;
     }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Partition group '{Group}': {Event}, member '{Member}', membership {Membership}.")]
+    private partial void LogMember(string group, string @event, string member, long membership);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Partition group '{Group}': {Event}, {Count} partitions.")]
+    private partial void LogPlan(string group, string @event, int count);
 }

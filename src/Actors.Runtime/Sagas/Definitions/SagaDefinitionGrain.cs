@@ -9,9 +9,8 @@ namespace Actors.Sagas.Definitions;
 
 /// <summary>Owns the versions of one definition in JSON.</summary>
 [Reentrant, GrainType(GrainTypes.SagaDefinition)]
-internal sealed class SagaDefinitionGrain(
-    IRecords store, TimeProvider time, SagaRegistry registry, SagaCatalog catalog, ICommandTargets targets, OutboundCaller caller)
-    : RecordGrain<SagaDefinitionState>(store, time, SagaDefinitionState.Type), ISagaDefinitionGrain
+internal sealed class SagaDefinitionGrain(SagaRegistry registry, SagaCatalog catalog, ICommandTargets targets, OutboundCaller caller)
+    : RecordGrain<SagaDefinitionState>(SagaDefinitionState.Type), ISagaDefinitionGrain
 {
     public async Task<SagaDefinitionReply> DefineAsync(int version, string document, CancellationToken cancellationToken)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Leaders.Partitions;
 using Actors.Records;
+using Actors.Tests.Records;
 
 namespace Actors.Tests.Leaders.Partitions;
 
@@ -66,7 +67,7 @@ internal sealed class PartitionBench
     private TReply Run<TReply>(Decision<PartitionState, TReply> decision)
     {
         if (!decision.Writes) return decision.Reply;
-        Image = new RecordImage<PartitionState>(decision.Next, Image.VersionAfter(decision.Tokens));
+        Image = Image.Apply(decision, Now);
         if (decision.Next is { } next) Assert.True(next.LastTerm <= Image.Version);
         Events.AddRange(decision.Events.Select(happened => happened.Type));
         return decision.Reply;

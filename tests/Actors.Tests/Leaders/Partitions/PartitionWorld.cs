@@ -1,5 +1,6 @@
 using Actors.Leaders.Partitions;
 using Actors.Records;
+using Actors.Tests.Records;
 
 namespace Actors.Tests.Leaders.Partitions;
 
@@ -127,7 +128,7 @@ internal sealed class PartitionWorld
         var decision = decide(activation.Newest, activation.Now(_now));
         if (decision.Writes && (activation.Newest.Exists || decision.Next is not null))
         {
-            activation.Newest = new RecordImage<PartitionState>(decision.Next, activation.Newest.VersionAfter(decision.Tokens));
+            activation.Newest = activation.Newest.Apply(decision, activation.Now(_now));
             activation.Dirty = true;
         }
 
