@@ -15,9 +15,6 @@ internal sealed partial class ListIndexBuilder(NpgsqlDataSource source, Postgres
     private const string IsMarked = "select exists (select from actors.meta where key = 'list_indexes')";
     private const string HasIndex = "select indisvalid from pg_index where indexrelid = to_regclass('actors.record_start')";
 
-    private const string LiftLimits =
-        "select set_config(name, '0', false) from pg_settings where name in ('statement_timeout', 'lock_timeout', 'transaction_timeout')";
-
     private static readonly TimeSpan StartDelayMax = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PauseAfterError = TimeSpan.FromMinutes(1);
@@ -113,7 +110,7 @@ internal sealed partial class ListIndexBuilder(NpgsqlDataSource source, Postgres
     {
         if (!_hasLogged) LogBuilding(connection.Database);
         _hasLogged = true;
-        await RunAsync(connection, LiftLimits).ConfigureAwait(false);
+        await RunAsync(connection, Sql.LiftLimits).ConfigureAwait(false);
         if (await RunAsync(connection, HasTable).ConfigureAwait(false) is not true)
         {
             await RunAsync(connection, GiveWay).ConfigureAwait(false);
@@ -124,7 +121,7 @@ internal sealed partial class ListIndexBuilder(NpgsqlDataSource source, Postgres
         if (await RunAsync(connection, HasIndex).ConfigureAwait(false) is not true)
         {
             // These wait for older transactions, but nobody waits for them. An interrupted build leaves an invalid index.
-            await RunAsync(connection, LiftLimits).ConfigureAwait(false);
+            await RunAsync(connection, Sql.LiftLimits).ConfigureAwait(false);
             await RunAsync(connection, "drop index concurrently if exists actors.record_start").ConfigureAwait(false);
             await RunAsync(connection, $"create index concurrently {ListIndexSchema.Index}").ConfigureAwait(false);
         }
@@ -154,15 +151,8 @@ internal sealed partial class ListIndexBuilder(NpgsqlDataSource source, Postgres
     private static bool IsLocked(PostgresException exception)
         => exception.SqlState is PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.DeadlockDetected;
 
-    private async Task<object?> RunAsync(NpgsqlConnection connection, string sql, params string[] arguments)
-    {
-        var command = new NpgsqlCommand(sql, connection) { CommandTimeout = 0 };
-        await using (command.ConfigureAwait(false))
-        {
-            foreach (var argument in arguments) command.Parameters.Add(Sql.Text(argument));
-            return await command.ExecuteScalarAsync(_stopping.Token).ConfigureAwait(false);
-        }
-    }
+    private Task<object?> RunAsync(NpgsqlConnection connection, string sql, params string[] arguments)
+        => Sql.WithoutTimeoutAsync(connection, sql, _stopping.Token, [.. arguments.Select(Sql.Text)]);
 
     [LoggerMessage(
         Level = LogLevel.Information,

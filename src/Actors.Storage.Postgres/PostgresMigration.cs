@@ -27,11 +27,8 @@ internal sealed partial class PostgresMigration(NpgsqlConnection connection, ILo
         await RunAsync($"select pg_advisory_xact_lock({AdvisoryLock})", cancellationToken).ConfigureAwait(false);
     }
 
-    internal async Task<object?> RunAsync(string sql, CancellationToken cancellationToken)
-    {
-        var command = new NpgsqlCommand(sql, connection) { CommandTimeout = 0 };
-        await using (command.ConfigureAwait(false)) return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
-    }
+    internal Task<object?> RunAsync(string sql, CancellationToken cancellationToken)
+        => Sql.WithoutTimeoutAsync(connection, sql, cancellationToken);
 
     [LoggerMessage(
         Level = LogLevel.Information,

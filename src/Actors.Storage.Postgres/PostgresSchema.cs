@@ -83,7 +83,7 @@ internal static class PostgresSchema
     /// <exception cref="ActorsSetupException">This build does not know the version, or cannot migrate it while it is in use.</exception>
     internal static async Task<int?> CheckVersionAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        var meta = await ScalarAsync(connection, HasMeta, cancellationToken).ConfigureAwait(false);
+        var meta = await Sql.ScalarAsync(connection, HasMeta, cancellationToken).ConfigureAwait(false);
         if (meta is not string) return null;
 
         var place = $"The database '{connection.Database}'";
@@ -93,7 +93,7 @@ internal static class PostgresSchema
             throw new ActorsSetupException(SchemaVersion.ExplainUnknown(place, text, Steps.Length));
         }
 
-        if (await ScalarAsync(connection, PostgresUpgrade.RunningSilos, cancellationToken).ConfigureAwait(false) is string silos)
+        if (await Sql.ScalarAsync(connection, PostgresUpgrade.RunningSilos, cancellationToken).ConfigureAwait(false) is string silos)
         {
             throw new ActorsSetupException(
                 $"{place} must be migrated, but silos of an earlier release use it from {silos}. They would misread it afterwards. "
@@ -111,7 +111,8 @@ internal static class PostgresSchema
 
         foreach (var (index, step) in Steps.Index().Skip(found ?? 0))
         {
-            if (step.OnlyIf is { } query && await ScalarAsync(connection, query, cancellationToken).ConfigureAwait(false) is null) continue;
+            if (step.OnlyIf is { } query
+                && await Sql.ScalarAsync(connection, query, cancellationToken).ConfigureAwait(false) is null) continue;
 
             var version = (index + 1).ToString(CultureInfo.InvariantCulture);
             if (found is not null) migration.LogStep(connection.Database, version);
@@ -125,9 +126,9 @@ internal static class PostgresSchema
     private static async Task CreateMetaAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         // "If not exists" needs the right to create schemas, which the owner of this one may lack.
-        var schema = await ScalarAsync(connection, "select to_regnamespace('actors')::text", cancellationToken).ConfigureAwait(false);
-        if (schema is not string) await ExecuteAsync(connection, "create schema actors", cancellationToken).ConfigureAwait(false);
-        await ExecuteAsync(connection, CreateMeta, cancellationToken).ConfigureAwait(false);
+        var schema = await Sql.ScalarAsync(connection, "select to_regnamespace('actors')::text", cancellationToken).ConfigureAwait(false);
+        if (schema is not string) await Sql.ScalarAsync(connection, "create schema actors", cancellationToken).ConfigureAwait(false);
+        await Sql.ScalarAsync(connection, CreateMeta, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task PinAsync(NpgsqlConnection connection, string key, string value, CancellationToken cancellationToken)
@@ -157,17 +158,11 @@ internal static class PostgresSchema
     }
 
     internal static async Task<string?> MetaAsync(NpgsqlConnection connection, string key, CancellationToken cancellationToken)
-        => (string?)await ScalarAsync(connection, "select value from actors.meta where key = $1", cancellationToken, key).ConfigureAwait(false);
+        => (string?)await Sql.ScalarAsync(connection, "select value from actors.meta where key = $1", cancellationToken, Sql.Text(key))
+            .ConfigureAwait(false);
 
     internal static Task<object?> SetMetaAsync(NpgsqlConnection connection, string key, string value, CancellationToken cancellationToken)
-        => ScalarAsync(connection, UpsertMeta, cancellationToken, key, value);
+        => Sql.ScalarAsync(connection, UpsertMeta, cancellationToken, Sql.Text(key), Sql.Text(value));
 
     internal static NpgsqlBatchCommand SetMeta(string key, string value) => Sql.Command(UpsertMeta, Sql.Text(key), Sql.Text(value));
-
-    private static Task<object?> ExecuteAsync(NpgsqlConnection connection, string sql, CancellationToken cancellationToken)
-        => ScalarAsync(connection, sql, cancellationToken);
-
-    private static Task<object?> ScalarAsync(
-        NpgsqlConnection connection, string sql, CancellationToken cancellationToken, params string[] arguments)
-        => Sql.ScalarAsync(connection, sql, cancellationToken, [.. arguments.Select(Sql.Text)]);
 }

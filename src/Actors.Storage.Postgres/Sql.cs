@@ -8,6 +8,10 @@ namespace Actors.Storage.Postgres;
 /// <summary>Creates statements with positional parameters $1, $2, ... that have explicit types, as prepared statements need.</summary>
 internal static class Sql
 {
+    /// <summary>Removes the time limits of the role or the database, until the session ends.</summary>
+    internal const string LiftLimits =
+        "select set_config(name, '0', false) from pg_settings where name in ('statement_timeout', 'lock_timeout', 'transaction_timeout')";
+
     internal static NpgsqlBatchCommand Command(string text, params ReadOnlySpan<NpgsqlParameter> parameters)
     {
         var command = new NpgsqlBatchCommand(text);
@@ -48,6 +52,15 @@ internal static class Sql
     {
         var command = new NpgsqlCommand(text, connection);
         await using var disposing = command.ConfigureAwait(false);
+        command.Parameters.AddRange(parameters);
+        return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Like <see cref="ScalarAsync"/>, for a statement that takes as long as its tables are large.</summary>
+    internal static async Task<object?> WithoutTimeoutAsync(
+        NpgsqlConnection connection, string text, CancellationToken cancellationToken, params NpgsqlParameter[] parameters)
+    {
+        using var command = new NpgsqlCommand(text, connection) { CommandTimeout = 0 };
         command.Parameters.AddRange(parameters);
         return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
     }

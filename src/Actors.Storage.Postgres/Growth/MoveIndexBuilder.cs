@@ -16,9 +16,6 @@ internal sealed class MoveIndexBuilder(NpgsqlDataSource source)
 
     private const long AdvisoryLock = 0x4163746F72734D; // "ActorsM"
 
-    private const string LiftLimits =
-        "select set_config(name, '0', false) from pg_settings where name in ('statement_timeout', 'lock_timeout', 'transaction_timeout')";
-
     // Every guard locks the table meta until its transaction ends.
     private const string HasOlderReads =
         """
@@ -32,7 +29,7 @@ internal sealed class MoveIndexBuilder(NpgsqlDataSource source)
         async connection =>
         {
             // A read from before the seal does not check the layout again, so no row may leave while it runs.
-            var now = (string)(await RunAsync(connection, "select now()::text", cancellationToken).ConfigureAwait(false))!;
+            var now = (string)(await Sql.WithoutTimeoutAsync(connection, "select now()::text", cancellationToken).ConfigureAwait(false))!;
             while (await Sql.ScalarAsync(connection, HasOlderReads, cancellationToken, Sql.Text(now)).ConfigureAwait(false) is true)
             {
                 await Task.Delay(Pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
@@ -41,9 +38,9 @@ internal sealed class MoveIndexBuilder(NpgsqlDataSource source)
             foreach (var table in MovedTable.All)
             {
                 var isValid = $"select indisvalid from pg_index where indexrelid = to_regclass('actors.{table.Index}')";
-                if (await RunAsync(connection, isValid, cancellationToken).ConfigureAwait(false) is true) continue;
+                if (await Sql.WithoutTimeoutAsync(connection, isValid, cancellationToken).ConfigureAwait(false) is true) continue;
                 await DropAsync(connection, table, cancellationToken).ConfigureAwait(false);
-                await RunAsync(connection, table.CreateIndex, cancellationToken).ConfigureAwait(false);
+                await Sql.WithoutTimeoutAsync(connection, table.CreateIndex, cancellationToken).ConfigureAwait(false);
             }
         },
         cancellationToken);
@@ -52,19 +49,13 @@ internal sealed class MoveIndexBuilder(NpgsqlDataSource source)
         async connection =>
         {
             // The plan has changed the number of rows, on which the next plan's estimate relies.
-            await RunAsync(connection, "analyze actors.record", cancellationToken).ConfigureAwait(false);
+            await Sql.WithoutTimeoutAsync(connection, "analyze actors.record", cancellationToken).ConfigureAwait(false);
             foreach (var table in MovedTable.All) await DropAsync(connection, table, cancellationToken).ConfigureAwait(false);
         },
         cancellationToken);
 
     private static Task<object?> DropAsync(NpgsqlConnection connection, MovedTable table, CancellationToken cancellationToken)
-        => RunAsync(connection, $"drop index concurrently if exists actors.{table.Index}", cancellationToken);
-
-    private static async Task<object?> RunAsync(NpgsqlConnection connection, string sql, CancellationToken cancellationToken)
-    {
-        var command = new NpgsqlCommand(sql, connection) { CommandTimeout = 0 };
-        await using (command.ConfigureAwait(false)) return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
-    }
+        => Sql.WithoutTimeoutAsync(connection, $"drop index concurrently if exists actors.{table.Index}", cancellationToken);
 
     private async Task RunAloneAsync(Func<NpgsqlConnection, Task> work, CancellationToken cancellationToken)
     {
@@ -72,14 +63,14 @@ internal sealed class MoveIndexBuilder(NpgsqlDataSource source)
         {
             var connection = await source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
             await using var closing = connection.ConfigureAwait(false);
-            await RunAsync(connection, LiftLimits, cancellationToken).ConfigureAwait(false);
+            await Sql.WithoutTimeoutAsync(connection, Sql.LiftLimits, cancellationToken).ConfigureAwait(false);
 
             // The server ends the session of a mover that freezes between two statements, and with it the lock.
-            await RunAsync(connection, "set idle_session_timeout = 5000", cancellationToken).ConfigureAwait(false);
+            await Sql.WithoutTimeoutAsync(connection, "set idle_session_timeout = 5000", cancellationToken).ConfigureAwait(false);
 
             // Not a waiting lock: a concurrent build would wait for the snapshot of its waiter.
             var tryLock = $"select pg_try_advisory_lock({AdvisoryLock})";
-            while (await RunAsync(connection, tryLock, cancellationToken).ConfigureAwait(false) is false)
+            while (await Sql.WithoutTimeoutAsync(connection, tryLock, cancellationToken).ConfigureAwait(false) is false)
             {
                 await Task.Delay(Pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
             }

@@ -75,7 +75,7 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
 
             // Only then is it needed. The tables may be locked by the migration of another silo, which can take long.
             if (facts.Members is not null || SlotRange.Parse(facts.Slots) is { IsEmpty: true } or (0, Slots.Count - 1)) return;
-            facts = facts with { IsUsed = await ScanAsync(connection, IsUsed, cancel).ConfigureAwait(false) is true };
+            facts = facts with { IsUsed = await Sql.WithoutTimeoutAsync(connection, IsUsed, cancel).ConfigureAwait(false) is true };
         }
     }
 
@@ -118,7 +118,8 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
     }
 
     public Task<long> HighestVersionAsync(CancellationToken cancellationToken) => Reads.UseAsync(
-        async (connection, _) => (long)(await ScanAsync(connection, HighestVersion, cancellationToken).ConfigureAwait(false))!,
+        async (connection, _)
+            => (long)(await Sql.WithoutTimeoutAsync(connection, HighestVersion, cancellationToken).ConfigureAwait(false))!,
         cancellationToken);
 
     public async Task RecoverAsync(long epoch, TimeSpan? hold, CancellationToken cancellationToken)
@@ -150,10 +151,4 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
 
     private Task<object?> ExecuteAsync(string sql, NpgsqlParameter value, CancellationToken cancellationToken)
         => Reads.UseAsync((connection, _) => Sql.ScalarAsync(connection, sql, cancellationToken, value), cancellationToken);
-
-    private static async Task<object?> ScanAsync(NpgsqlConnection connection, string sql, CancellationToken cancellationToken)
-    {
-        var command = new NpgsqlCommand(sql, connection) { CommandTimeout = 0 };
-        await using (command.ConfigureAwait(false)) return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
-    }
 }
