@@ -105,16 +105,8 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Time
         await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
         return purged.Count == PurgeChunk;
 
-        async Task<List<T>> RunAsync<T>(Func<NpgsqlDataReader, T> read, NpgsqlBatchCommand command)
-        {
-            var batch = new NpgsqlBatch { BatchCommands = { command } };
-            await using var disposing = batch.ConfigureAwait(false);
-            var reader = await Sql.RunAsync(connection, batch, cancellationToken).ConfigureAwait(false);
-            await using var closing = reader.ConfigureAwait(false);
-            var rows = new List<T>();
-            while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false)) rows.Add(read(reader));
-            return rows;
-        }
+        Task<IReadOnlyList<T>> RunAsync<T>(Func<NpgsqlDataReader, T> read, NpgsqlBatchCommand command)
+            => Sql.RunAsync(connection, [command], reader => Sql.RowsAsync(reader, read, cancellationToken), cancellationToken);
     }
 
     /// <summary>How long the same unfinished commit has limited the feed, as far as it was read.</summary>
@@ -137,8 +129,7 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Time
             _looked = Stopwatch.GetTimestamp();
         }
 
-        await source.QueryAsync(static _ => Task.FromResult(true), cancellationToken, HalfSentCommits.End(halfSentAge))
-            .ConfigureAwait(false);
+        await source.WriteAsync(cancellationToken, HalfSentCommits.End(halfSentAge)).ConfigureAwait(false);
     }
 
     private static async Task<FeedPosition> FloorAsync(NpgsqlDataReader reader, CancellationToken cancellationToken)

@@ -57,14 +57,7 @@ internal sealed class PostgresListing
 
     // Each step jumps to the next kind in the index, instead of reading all records.
     internal static Task<IReadOnlyList<string>> KindsAsync(GuardedSource source, string prefix, CancellationToken cancellationToken)
-        => source.QueryAsync<IReadOnlyList<string>>(
-            async reader =>
-            {
-                var kinds = new List<string>();
-                while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false)) kinds.Add(reader.GetString(0));
-                return kinds;
-            },
-            cancellationToken,
+        => source.ReadAsync(
             Sql.Command(
                 """
                 with recursive kinds(kind) as (
@@ -73,7 +66,9 @@ internal sealed class PostgresListing
                     select (select min(r.kind) from actors.record r where r.kind > k.kind) from kinds k where starts_with(k.kind, $1))
                 select kind from kinds where starts_with(kind, $1)
                 """,
-                Sql.Text(prefix)));
+                Sql.Text(prefix)),
+            row => row.GetString(0),
+            cancellationToken);
 
     internal static async Task<long> CountAsync(
         GuardedSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)

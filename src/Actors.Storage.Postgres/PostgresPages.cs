@@ -40,9 +40,7 @@ internal static class PostgresPages
         async Task<IReadOnlyList<T>> ReadRowsAsync(NpgsqlDataReader reader)
         {
             await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
-            var rows = new List<T>();
-            while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false)) rows.Add(read(reader));
-            return rows;
+            return await Sql.RowsAsync(reader, read, cancellationToken).ConfigureAwait(false);
         }
     }
 }

@@ -65,7 +65,7 @@ internal static class PostgresReader
     internal static Task<IReadOnlyList<DueRecord>> ScanDueAsync(
         GuardedSource source, SlotRange slots, int limit, CancellationToken cancellationToken)
     {
-        return source.QueryAsync(layout => [Command(layout)], ReadAsync, cancellationToken);
+        return source.QueryAsync(layout => [Command(layout)], (rows, _) => Sql.RowsAsync(rows, Read, cancellationToken), cancellationToken);
 
         NpgsqlBatchCommand Command(DatabaseLayout? layout)
         {
@@ -82,16 +82,8 @@ internal static class PostgresReader
             return command;
         }
 
-        async Task<IReadOnlyList<DueRecord>> ReadAsync(NpgsqlDataReader reader, DatabaseLayout? layout)
-        {
-            var due = new List<DueRecord>();
-            while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
-            {
-                due.Add(new DueRecord(RecordKey.Create(reader.GetString(0), reader.GetString(1)), reader.GetFieldValue<DateTimeOffset>(2)));
-            }
-
-            return due;
-        }
+        static DueRecord Read(NpgsqlDataReader row)
+            => new(RecordKey.Create(row.GetString(0), row.GetString(1)), row.GetFieldValue<DateTimeOffset>(2));
     }
 
     /// <summary>Reads the columns version, state, status, due_at, tags, updated_at, the first at <paramref name="from"/>.</summary>

@@ -63,8 +63,7 @@ internal sealed class PostgresStartIndex(GuardedSource source) : IStartIndex
     }
 
     // It waits for no row, so it cannot deadlock with a batch.
-    public Task SetAsync(IReadOnlyList<StoredRecord> records, CancellationToken cancellationToken) => source.QueryAsync(
-        reader => reader.NextResultAsync(cancellationToken),
+    public Task SetAsync(IReadOnlyList<StoredRecord> records, CancellationToken cancellationToken) => source.WriteAsync(
         cancellationToken,
         Sql.Command(
             """

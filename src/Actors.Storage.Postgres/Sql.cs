@@ -39,11 +39,31 @@ internal static class Sql
     internal static NpgsqlBatchCommand LockTimeout(TimeSpan time) => Command("select set_config('lock_timeout', $1, true)", Text(PostgresSources.Milliseconds(time)));
 
     /// <summary>Runs the commands in one round trip and in one transaction, because there is one sync at the end.</summary>
-    internal static async Task<NpgsqlDataReader> RunAsync(NpgsqlConnection connection, NpgsqlBatch batch, CancellationToken cancellationToken)
+    internal static async Task<T> RunAsync<T>(
+        NpgsqlConnection connection,
+        NpgsqlBatchCommand[] commands,
+        Func<NpgsqlDataReader, Task<T>> read,
+        CancellationToken cancellationToken)
     {
-        batch.Connection = connection;
+        using var batch = new NpgsqlBatch(connection);
+        foreach (var command in commands) batch.BatchCommands.Add(command);
         await batch.PrepareAsync(cancellationToken).ConfigureAwait(false);
-        return await batch.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+        var reader = await batch.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+        await using var closing = reader.ConfigureAwait(false);
+        var result = await read(reader).ConfigureAwait(false);
+
+        // The failure of a last guard, or of the commit, only appears when its result is read.
+        while (await reader.NextResultAsync(cancellationToken).ConfigureAwait(false)) { }
+        return result;
+    }
+
+    /// <summary>Reads all rows of the current result.</summary>
+    internal static async Task<IReadOnlyList<T>> RowsAsync<T>(
+        NpgsqlDataReader reader, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
+    {
+        var rows = new List<T>();
+        while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false)) rows.Add(read(reader));
+        return rows;
     }
 
     /// <summary>Runs one statement, and returns the first value of its result.</summary>

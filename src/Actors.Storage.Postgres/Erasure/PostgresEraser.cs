@@ -45,15 +45,17 @@ internal sealed class PostgresEraser(GuardedSource source) : IDatabaseEraser
         var (names, last) = (SetOf(records), new FeedPosition(long.MaxValue, long.MaxValue, Mark: 0));
         for (var after = default(FeedPosition); after != last;)
         {
-            var ends = await ReadAsync(Sql.Command(EventsEnd, Parameters(after)), PositionOf, cancellationToken).ConfigureAwait(false);
+            var ends = await source.ReadAsync(Sql.Command(EventsEnd, Parameters(after)), PositionOf, cancellationToken)
+                .ConfigureAwait(false);
             var end = ends.DefaultIfEmpty(last).First();
             var command = Sql.Command(sql, [.. Parameters(after), .. Parameters(end), Sql.Text(names), Sql.Text(type)]);
-            yield return await ReadAsync(command, EventOf, cancellationToken).ConfigureAwait(false);
+            yield return await source.ReadAsync(command, EventOf, cancellationToken).ConfigureAwait(false);
             after = end;
         }
     }
 
-    public Task ReplaceEventsAsync(IReadOnlyList<FoundEvent> events, CancellationToken cancellationToken) => WriteAsync(
+    public Task ReplaceEventsAsync(IReadOnlyList<FoundEvent> events, CancellationToken cancellationToken) => source.WriteAsync(
+        cancellationToken,
         Sql.Command(
             """
             update actors.event e set type = i.type, data = i.data, by = '' from unnest($1, $2, $3, $4) as i (txid, position, type, data)
@@ -62,8 +64,7 @@ internal sealed class PostgresEraser(GuardedSource source) : IDatabaseEraser
             Sql.Longs([.. events.Select(found => found.Position.Transaction)]),
             Sql.Longs([.. events.Select(found => found.Position.Row)]),
             Sql.Texts([.. events.Select(found => found.Type)]),
-            Sql.Texts([.. events.Select(found => found.Data)])),
-        cancellationToken);
+            Sql.Texts([.. events.Select(found => found.Data)])));
 
     public async IAsyncEnumerable<IReadOnlyList<FoundReceipt>> FindReceiptsAsync(
         IReadOnlyCollection<string> marks, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -71,11 +72,11 @@ internal sealed class PostgresEraser(GuardedSource source) : IDatabaseEraser
         var wanted = SetOf(marks);
         for (var after = 0L; after != EndOfTime;)
         {
-            var ends = await ReadAsync(Sql.Command(ReceiptsEnd, Sql.Long(after)), row => row.GetInt64(0), cancellationToken)
+            var ends = await source.ReadAsync(Sql.Command(ReceiptsEnd, Sql.Long(after)), row => row.GetInt64(0), cancellationToken)
                 .ConfigureAwait(false);
             var end = ends.DefaultIfEmpty(EndOfTime).First();
             var command = Sql.Command(Receipts, Sql.Long(after), Sql.Long(end), Sql.Text(wanted));
-            yield return await ReadAsync(command, ReceiptOf, cancellationToken).ConfigureAwait(false);
+            yield return await source.ReadAsync(command, ReceiptOf, cancellationToken).ConfigureAwait(false);
             after = end;
         }
     }
@@ -84,14 +85,15 @@ internal sealed class PostgresEraser(GuardedSource source) : IDatabaseEraser
     {
         var command = Sql.Command(
             "select id, reply from actors.receipt where id = any ($1)", Sql.Ids([.. receipts.Select(found => found.Id)]));
-        return (await ReadAsync(command, row => (row.GetGuid(0), row.GetString(1)), cancellationToken).ConfigureAwait(false))
+        return (await source.ReadAsync(command, row => (row.GetGuid(0), row.GetString(1)), cancellationToken).ConfigureAwait(false))
             .ToDictionary();
     }
 
     public Task<bool> CompactAsync(CancellationToken cancellationToken) => Task.FromResult(true);
 
     public Task ReplaceReceiptsAsync(IReadOnlyList<(FoundReceipt Found, StoredReceipt Next)> receipts, CancellationToken cancellationToken)
-        => WriteAsync(
+        => source.WriteAsync(
+            cancellationToken,
             Sql.Command(
                 $"""
                 update actors.receipt r set body_hash = i.hash, reply = i.reply from unnest($1, $2, $3, $4) as i (id, expires, hash, reply)
@@ -100,8 +102,7 @@ internal sealed class PostgresEraser(GuardedSource source) : IDatabaseEraser
                 Sql.Ids([.. receipts.Select(change => change.Found.Id)]),
                 Sql.Longs([.. receipts.Select(change => change.Found.ExpiresAt)]),
                 Sql.Ids([.. receipts.Select(change => change.Next.BodyHash)]),
-                Sql.Texts([.. receipts.Select(change => change.Next.Reply)])),
-            cancellationToken);
+                Sql.Texts([.. receipts.Select(change => change.Next.Reply)])));
 
     // Not a multiplication, which would round to floating point.
     private static string Instant(int parameter) => $"timestamptz 'epoch' + (${parameter}::text || ' microseconds')::interval";
@@ -117,20 +118,4 @@ internal sealed class PostgresEraser(GuardedSource source) : IDatabaseEraser
         => new(PositionOf(row), RecordKey.Create(row.GetString(2), row.GetString(3)), row.GetInt64(4), row.GetString(5), row.GetString(6));
 
     private static FoundReceipt ReceiptOf(NpgsqlDataReader row) => new(row.GetGuid(0), row.GetString(1), row.GetInt64(2));
-
-    // Reads to the end, so that a commit that fails is reported.
-    private Task<bool> WriteAsync(NpgsqlBatchCommand command, CancellationToken cancellationToken)
-        => source.QueryAsync(reader => reader.NextResultAsync(cancellationToken), cancellationToken, command);
-
-    private Task<List<T>> ReadAsync<T>(NpgsqlBatchCommand command, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
-    {
-        return source.QueryAsync(ReadRowsAsync, cancellationToken, command);
-
-        async Task<List<T>> ReadRowsAsync(NpgsqlDataReader reader)
-        {
-            var rows = new List<T>();
-            while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false)) rows.Add(read(reader));
-            return rows;
-        }
-    }
 }

@@ -9,21 +9,16 @@ namespace Actors.Storage.Postgres;
 internal sealed class PinnedSource(PostgresSources sources, PostgresStorageOptions options)
 {
     /// <summary>The layout only rises. So if it is still the pinned one after the query, it was during it.</summary>
-    internal async Task<List<T>> ReadAsync<T>(
+    internal async Task<IReadOnlyList<T>> ReadAsync<T>(
         MemberView seen, NpgsqlBatchCommand query, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
     {
         try
         {
             var connection = await sources.Reads.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
             await using var closing = connection.ConfigureAwait(false);
-            var batch = new NpgsqlBatch { BatchCommands = { query, ServerGuard.Command(seen.Pin) } };
-            await using var disposing = batch.ConfigureAwait(false);
-            var reader = await Sql.RunAsync(connection, batch, cancellationToken).ConfigureAwait(false);
-            await using var ending = reader.ConfigureAwait(false);
-            var rows = new List<T>();
-            while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false)) rows.Add(read(reader));
-            await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
-            return rows;
+            NpgsqlBatchCommand[] commands = [query, ServerGuard.Command(seen.Pin)];
+            return await Sql.RunAsync(connection, commands, reader => Sql.RowsAsync(reader, read, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (PostgresException exception) when (ServerGuard.HasFailed(exception))
         {

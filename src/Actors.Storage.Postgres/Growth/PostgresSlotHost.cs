@@ -89,8 +89,7 @@ internal sealed class PostgresSlotHost(PostgresSources sources, GuardedSource re
         static NpgsqlBatchCommand DeleteLocks((int First, int Last) run) => Delete(MovedTable.Records, run, long.MaxValue);
     }
 
-    public Task SetObstacleAsync(string? obstacle, CancellationToken cancellationToken) => reads.QueryAsync(
-        reader => reader.NextResultAsync(cancellationToken),
+    public Task SetObstacleAsync(string? obstacle, CancellationToken cancellationToken) => reads.WriteAsync(
         cancellationToken,
         obstacle is null
             ? Sql.Command($"delete from actors.meta where key = '{MetaKeys.Obstacle}'")

@@ -77,7 +77,7 @@ internal sealed class SlotCopier(PinnedSource source, PinnedSource target, CopyJ
         static (string? Last, string Rows) Read(NpgsqlDataReader row) => (row.IsDBNull(0) ? null : row.GetString(0), row.GetString(1));
     }
 
-    private static Task<List<Row>> ListAsync(
+    private static Task<IReadOnlyList<Row>> ListAsync(
         PinnedSource side, MemberView seen, MovedTable table, string after, string through, CancellationToken cancellationToken)
         => side.ReadAsync(
             seen,

@@ -39,7 +39,7 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
         try
         {
             // Writers queue behind a statement that waits for a lock, so it gives up before they do.
-            await WriteAsync(
+            await source.WriteAsync(
                 cancellationToken,
                 Sql.LockTimeout(options.LockTimeout / 2),
                 Sql.Command(
@@ -62,11 +62,11 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
         var command = next is null
             ? Sql.Command("delete from actors.meta where key = $1 and value = $2", key, value)
             : Sql.Command("update actors.meta set value = $3 where key = $1 and value = $2", key, value, Sql.Text(next.ToText()));
-        return await WriteAsync(cancellationToken, command).ConfigureAwait(false) > 0;
+        return await source.WriteAsync(cancellationToken, command).ConfigureAwait(false) > 0;
     }
 
     // It locks one row only, so it cannot deadlock with a batch. After a wait, the condition is checked on the new row.
-    public Task MarkAsync(IndexRegistration registration, RecordKey key, CancellationToken cancellationToken) => WriteAsync(
+    public Task MarkAsync(IndexRegistration registration, RecordKey key, CancellationToken cancellationToken) => source.WriteAsync(
         cancellationToken,
         Sql.Command(
             $"""
@@ -83,7 +83,7 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
                 select ctid from actors.record_tag where tag = $1 limit {EntryQuery.DeletedMax} for update skip locked))
             """,
             Sql.Text(registration.Mark));
-        return await WriteAsync(cancellationToken, command).ConfigureAwait(false) > 0;
+        return await source.WriteAsync(cancellationToken, command).ConfigureAwait(false) > 0;
     }
 
     public async Task<EntrySnapshot> ReadAsync(EntryQuery query, CancellationToken cancellationToken)
@@ -164,14 +164,4 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
         var sized = PostgresPages.WithinBytes(rows, order, "$11");
         return $"select {PostgresPages.Columns}, {(int)part}, null, null, null, null from ({sized}) r";
     }
-
-    /// <summary>Runs the commands in one transaction, and returns the number of changed rows.</summary>
-    private Task<int> WriteAsync(CancellationToken cancellationToken, params NpgsqlBatchCommand[] commands) => source.QueryAsync(
-        async reader =>
-        {
-            while (await reader.NextResultAsync(cancellationToken).ConfigureAwait(false)) { }
-            return reader.RecordsAffected;
-        },
-        cancellationToken,
-        commands);
 }

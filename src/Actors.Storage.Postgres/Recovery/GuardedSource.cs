@@ -21,6 +21,21 @@ internal sealed class GuardedSource(NpgsqlDataSource source, ServerGuard guard)
         }
     }
 
+    /// <summary>Runs a query after the guard, and returns all its rows.</summary>
+    internal Task<IReadOnlyList<T>> ReadAsync<T>(
+        NpgsqlBatchCommand query, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
+        => QueryAsync(reader => Sql.RowsAsync(reader, read, cancellationToken), cancellationToken, query);
+
+    /// <summary>Runs the commands in one transaction, and returns the number of changed rows.</summary>
+    internal Task<int> WriteAsync(CancellationToken cancellationToken, params NpgsqlBatchCommand[] commands) => QueryAsync(
+        async reader =>
+        {
+            while (await reader.NextResultAsync(cancellationToken).ConfigureAwait(false)) { }
+            return reader.RecordsAffected;
+        },
+        cancellationToken,
+        commands);
+
     /// <summary>Runs commands that depend on the layout. A sealed database has the same one before and after them.</summary>
     internal Task<T> QueryAsync<T>(
         Func<DatabaseLayout?, NpgsqlBatchCommand[]> compose,
@@ -86,24 +101,20 @@ internal sealed class GuardedSource(NpgsqlDataSource source, ServerGuard guard)
         }
     }
 
-    private async Task<T> RunAsync<T>(
+    private Task<T> RunAsync<T>(
         NpgsqlConnection connection,
         NpgsqlBatchCommand[] commands,
         Func<NpgsqlDataReader, Task<T>> read,
         CancellationToken cancellationToken)
     {
-        var batch = new NpgsqlBatch();
-        await using var disposing = batch.ConfigureAwait(false);
-        foreach (var command in commands) batch.BatchCommands.Add(command);
-        var reader = await Sql.RunAsync(connection, batch, cancellationToken).ConfigureAwait(false);
-        await using var closing = reader.ConfigureAwait(false);
-        await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
-        guard.Note(reader);
-        await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
-        var result = await read(reader).ConfigureAwait(false);
+        return Sql.RunAsync(connection, commands, ReadAfterGuardAsync, cancellationToken);
 
-        // The failure of a last guard only appears when its result is read.
-        while (await reader.NextResultAsync(cancellationToken).ConfigureAwait(false)) { }
-        return result;
+        async Task<T> ReadAfterGuardAsync(NpgsqlDataReader reader)
+        {
+            await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
+            guard.Note(reader);
+            await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
+            return await read(reader).ConfigureAwait(false);
+        }
     }
 }
