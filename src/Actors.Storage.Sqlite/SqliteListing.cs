@@ -32,13 +32,7 @@ internal sealed class SqliteListing
     {
         var listing = new SqliteListing(query);
         var sql = $"select {SqliteReader.Columns} from {listing._from} where {listing._where} order by {listing._key}.kind, {listing._key}.key limit {listing.Argument(query.Limit)}";
-        using var row = session.Query(sql, [.. listing._arguments]);
-        return RecordPage.Take(Read(), query).Records;
-
-        IEnumerable<StoredRecord> Read()
-        {
-            while (row.Read()) yield return SqliteValues.Record(row);
-        }
+        return RecordPage.Take(session.Rows(sql, SqliteValues.Record, [.. listing._arguments]), query).Records;
     }
 
     // Each step jumps to the next kind in the index, instead of reading all records.

@@ -41,6 +41,13 @@ internal sealed class SqliteSession : IDisposable
     /// <summary>Runs a query, which is kept for the next use. Dispose the reader before that.</summary>
     internal SqliteDataReader Query(string sql, params ReadOnlySpan<object?> arguments) => Prepared(sql, arguments).ExecuteReader();
 
+    /// <summary>Runs a query when it is enumerated, and reads only the rows that are taken.</summary>
+    internal IEnumerable<T> Rows<T>(string sql, Func<SqliteDataReader, T> read, params object?[] arguments)
+    {
+        using var row = Query(sql, arguments);
+        while (row.Read()) yield return read(row);
+    }
+
     internal object? Scalar(string sql, params ReadOnlySpan<object?> arguments) => Prepared(sql, arguments).ExecuteScalar();
 
     /// <summary>Runs statements without keeping them.</summary>

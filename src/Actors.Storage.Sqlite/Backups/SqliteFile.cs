@@ -8,9 +8,9 @@ internal sealed class SqliteFile : IDisposable
 {
     private readonly SqliteConnection _connection;
 
-    internal SqliteFile(string path, SqliteOpenMode mode)
+    internal SqliteFile(string path, SqliteOpenMode mode, int waitSeconds = 10)
     {
-        var address = new SqliteConnectionStringBuilder { DataSource = path, Mode = mode, Pooling = false, DefaultTimeout = 10 };
+        var address = new SqliteConnectionStringBuilder { DataSource = path, Mode = mode, Pooling = false, DefaultTimeout = waitSeconds };
         _connection = new SqliteConnection(address.ToString());
         _connection.Open();
     }

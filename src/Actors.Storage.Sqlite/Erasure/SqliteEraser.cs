@@ -127,10 +127,7 @@ internal sealed class SqliteEraser(SqliteThread lister, SqliteThread writer) : I
         (long End, List<T> Rows) ReadChunk(SqliteSession session, long after)
         {
             var end = (long?)session.Scalar(findEnd, after) ?? long.MaxValue;
-            using var row = session.Query(sql, [after, end, .. arguments]);
-            var rows = new List<T>();
-            while (row.Read()) rows.Add(read(row));
-            return (end, rows);
+            return (end, [.. session.Rows(sql, read, [after, end, .. arguments])]);
         }
     }
 }

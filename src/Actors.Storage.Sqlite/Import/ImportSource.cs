@@ -104,8 +104,7 @@ internal sealed class ImportSource : IDisposable
     internal IEnumerable<object?[]> Read(ImportTable table)
     {
         var columns = table.Columns.Select(column => column.Type == ImportType.Transaction ? "0" : column.Name);
-        using var reader = _session.Query($"select {string.Join(", ", columns)} from {table.Name}");
-        while (reader.Read()) yield return ImportValues.ReadRow(reader, table);
+        return _session.Rows($"select {string.Join(", ", columns)} from {table.Name}", row => ImportValues.ReadRow(row, table));
     }
 
     internal void Retire(Retirement retirement) => retirement.Write(_session);

@@ -1,3 +1,4 @@
+using Actors.Storage.Sqlite.Backups;
 using Microsoft.Data.Sqlite;
 
 namespace Actors.Storage.Sqlite.Import;
@@ -14,32 +15,18 @@ internal sealed record StoreFile(bool HasRecords, Retirement? Retirement)
     /// <exception cref="SqliteException">The file is damaged, or cannot be read.</exception>
     internal static StoreFile? Inspect(string path)
     {
-        // A read-only connection would leave the files of the log behind.
-        var address = new SqliteConnectionStringBuilder
-        {
-            DataSource = path,
-            Mode = SqliteOpenMode.ReadWrite,
-            Pooling = false,
-            DefaultTimeout = 5,
-        };
-        using var connection = new SqliteConnection(address.ToString());
         try
         {
-            connection.Open();
+            // A read-only connection would leave the files of the log behind.
+            using var file = new SqliteFile(path, SqliteOpenMode.ReadWrite, waitSeconds: 5);
             const string tables = "select count(*) from sqlite_schema where name in ('meta', 'record', 'slot_floor', 'receipt', 'event')";
-            if (Scalar(connection, tables) is not 5L) return null;
-            var retired = Scalar(connection, $"select value from meta where key = '{Retirement.Key}'") as string;
-            return new StoreFile(Scalar(connection, "select 1 from record limit 1") is not null, Retirement.Parse(retired, path));
+            if (file.Run(tables) is not 5L) return null;
+            var retired = file.Run($"select value from meta where key = '{Retirement.Key}'") as string;
+            return new StoreFile(file.Run("select 1 from record limit 1") is not null, Retirement.Parse(retired, path));
         }
         catch (SqliteException exception) when (exception.SqliteErrorCode == SQLitePCL.raw.SQLITE_NOTADB)
         {
             return null;
         }
-    }
-
-    private static object? Scalar(SqliteConnection connection, string sql)
-    {
-        using var command = new SqliteCommand(sql, connection);
-        return command.ExecuteScalar();
     }
 }

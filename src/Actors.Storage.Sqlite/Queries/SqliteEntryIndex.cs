@@ -74,23 +74,10 @@ internal sealed class SqliteEntryIndex(SqliteThread lister, SqliteThread writer,
     }
 
     private static RecordPage Page(SqliteSession session, string sql, object?[] arguments, RecordQuery size)
-    {
-        using var row = session.Query(sql, arguments);
-        return RecordPage.Take(Records(), size);
-
-        IEnumerable<StoredRecord> Records()
-        {
-            while (row.Read()) yield return SqliteValues.Record(row);
-        }
-    }
+        => RecordPage.Take(session.Rows(sql, SqliteValues.Record, arguments), size);
 
     private static List<string> Texts(SqliteSession session, string sql, object?[] arguments)
-    {
-        using var row = session.Query(sql, arguments);
-        var texts = new List<string>();
-        while (row.Read()) texts.Add(row.GetString(0));
-        return texts;
-    }
+        => [.. session.Rows(sql, row => row.GetString(0), arguments)];
 
     private static List<IndexRegistration> Registrations(SqliteSession session)
         => [.. Texts(session, $"select m.value from meta m where {IsRegistration}", []).Select(IndexRegistration.Parse)];
