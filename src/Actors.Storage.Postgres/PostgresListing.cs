@@ -1,4 +1,3 @@
-using System.Text;
 using Npgsql;
 
 namespace Actors.Storage.Postgres;
@@ -6,8 +5,7 @@ namespace Actors.Storage.Postgres;
 /// <summary>Builds the queries of listings from their conditions.</summary>
 internal sealed class PostgresListing
 {
-    private readonly StringBuilder _where = new();
-    private readonly List<NpgsqlParameter> _parameters = [];
+    private readonly ListConditions _where = new();
     private readonly string _from = "actors.record r";
     private readonly string _key = "r";
     private readonly bool _sorts;
@@ -20,22 +18,17 @@ internal sealed class PostgresListing
             _from = "actors.record_tag t cross join lateral "
                 + "(select * from actors.record r where r.kind = t.kind and r.key = t.key limit 1) r";
             _key = "t";
-            And($"t.tag = {Text(query.Tag!)} and t.tag = any (r.tags)");
+            _where.And($"t.tag = {_where.Argument(query.Tag!)} and t.tag = any (r.tags)");
         }
         else if (query.Tag is { } tag)
         {
             _sorts = true;
-            And($"r.tags <> '{{}}' and r.tags @> array[{Text(tag)}]");
+            _where.And($"r.tags <> '{{}}' and r.tags @> array[{_where.Argument(tag)}]");
         }
 
-        if (query.After is { } after) Compare(query, ">", after);
-        if (query.Before is { } before) Compare(query, "<", before);
-        if (query.KindIsPrefix) Prefix("kind", query.Kind);
-        else And($"{_key}.kind = {Text(query.Kind)}");
-        Prefix("key", query.KeyPrefix);
+        _where.Match(query, _key);
         // The partial indexes omit rows without a status or tags, and are only used if the query does too.
-        if (query.Status is { } status) And($"r.status = {Text(status)}");
-        if (query.Status is { Length: > 0 }) And("r.status <> ''");
+        if (query.Status is { Length: > 0 }) _where.And("r.status <> ''");
     }
 
     private string Plan => _sorts ? PostgresPages.PlanForValues : PostgresPages.PlanInIndexOrder;
@@ -44,8 +37,8 @@ internal sealed class PostgresListing
         GuardedSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
     {
         var listing = new PostgresListing(query, hasTagTable);
-        var order = $"order by {listing._key}.kind, {listing._key}.key limit {listing.Number(query.Limit)}";
-        var bytesMax = query.BytesMax is { } bytes ? listing.Number(bytes) : null;
+        var order = $"order by {listing._key}.kind, {listing._key}.key limit {listing._where.Argument(query.Limit)}";
+        var bytesMax = query.BytesMax is { } bytes ? listing._where.Argument(bytes) : null;
         return PostgresPages.ReadAsync(source, listing.Plan, query.Share, Compose, PostgresPages.Record, cancellationToken);
 
         NpgsqlBatchCommand Compose(bool filters)
@@ -84,7 +77,7 @@ internal sealed class PostgresListing
         GuardedSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
     {
         var listing = ForCount(query, hasTagTable);
-        listing.And("r.status <> ''");
+        listing._where.And("r.status <> ''");
         var compose = listing.Counted(query, "kind, status, count(*)", "group by kind, status");
         return PostgresPages.ReadAsync(source, listing.PlanOfCount(query), query.Share, compose, Read, cancellationToken);
 
@@ -100,38 +93,13 @@ internal sealed class PostgresListing
 
     private Func<bool, NpgsqlBatchCommand> Counted(RecordQuery query, string columns, string grouping)
     {
-        var limit = query.CountMax is { } max ? $" limit {Number(max)}" : "";
+        var limit = _where.CountLimit(query);
         return filters => Command(
             $"""
             select {columns} from (select r.kind, r.status from {_from} where {_where}{OwnedRows.And(filters, "r")}{limit}) found {grouping}
             """);
     }
 
-    private NpgsqlBatchCommand Command(string sql) => Sql.Command(sql, [.. _parameters.Select(parameter => parameter.Clone())]);
-
-    // If the kind is known, only a comparison of the keys lets the index start at the cursor, instead of at the first record of the kind.
-    private void Compare(RecordQuery query, string comparison, RecordKey other) => And(query.KindIsPrefix
-        ? $"({_key}.kind, {_key}.key) {comparison} ({Text(other.Kind)}, {Text(other.Key)})"
-        : $"{_key}.key {comparison} {Text(other.Key)}");
-
-    private void Prefix(string column, string prefix)
-    {
-        if (prefix.Length == 0) return;
-        And($"{_key}.{column} >= {Text(prefix)}");
-        if (TextPrefix.EndOf(prefix) is { } end) And($"{_key}.{column} < {Text(end)}");
-    }
-
-    private void And(string condition) => _where.Append(_where.Length > 0 ? " and " : "").Append(condition);
-
-    private string Number(long value)
-    {
-        _parameters.Add(Sql.Long(value));
-        return $"${_parameters.Count}";
-    }
-
-    private string Text(string value)
-    {
-        _parameters.Add(Sql.Text(value));
-        return $"${_parameters.Count}";
-    }
+    private NpgsqlBatchCommand Command(string sql)
+        => Sql.Command(sql, [.. _where.Arguments.Select(value => value is int number ? Sql.Long(number) : Sql.Text((string)value))]);
 }

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Actors.Storage.Sqlite;
 
 /// <summary>
@@ -8,8 +6,7 @@ namespace Actors.Storage.Sqlite;
 /// </summary>
 internal sealed class SqliteListing
 {
-    private readonly StringBuilder _where = new();
-    private readonly List<object?> _arguments = [];
+    private readonly ListConditions _where = new();
     private readonly string _from;
     private readonly string _key;
 
@@ -17,22 +14,16 @@ internal sealed class SqliteListing
     {
         _key = query.Tag is null ? "r" : "t";
         _from = query.Tag is null ? "record r" : "record_tag t cross join record r on r.kind = t.kind and r.key = t.key";
-        if (query.Tag is { } tag) And($"t.tag = {Argument(tag)}");
-
-        // Before the prefix: SQLite uses the first condition that limits a column to find the first row.
-        if (query.After is { } after) Compare(query, ">", after);
-        if (query.Before is { } before) Compare(query, "<", before);
-        if (query.KindIsPrefix) Prefix("kind", query.Kind);
-        else And($"{_key}.kind = {Argument(query.Kind)}");
-        Prefix("key", query.KeyPrefix);
-        if (query.Status is { } status) And($"r.status = {Argument(status)}");
+        if (query.Tag is { } tag) _where.And($"t.tag = {_where.Argument(tag)}");
+        _where.Match(query, _key);
     }
 
     internal static IReadOnlyList<StoredRecord> List(SqliteSession session, RecordQuery query)
     {
         var listing = new SqliteListing(query);
-        var sql = $"select {SqliteReader.Columns} from {listing._from} where {listing._where} order by {listing._key}.kind, {listing._key}.key limit {listing.Argument(query.Limit)}";
-        return RecordPage.Take(session.Rows(sql, SqliteValues.Record, [.. listing._arguments]), query).Records;
+        var order = $"order by {listing._key}.kind, {listing._key}.key limit {listing._where.Argument(query.Limit)}";
+        var sql = $"select {SqliteReader.Columns} from {listing._from} where {listing._where} {order}";
+        return RecordPage.Take(session.Rows(sql, SqliteValues.Record, [.. listing._where.Arguments]), query).Records;
     }
 
     // Each step jumps to the next kind in the index, instead of reading all records.
@@ -52,39 +43,18 @@ internal sealed class SqliteListing
     internal static long Count(SqliteSession session, RecordQuery query)
     {
         var listing = new SqliteListing(query with { After = null, Before = null });
-        var rows = $"select 1 from {listing._from} where {listing._where}{listing.CountLimit(query)}";
-        return (long)session.Scalar($"select count(*) from ({rows})", [.. listing._arguments])!;
+        var rows = $"select 1 from {listing._from} where {listing._where}{listing._where.CountLimit(query)}";
+        return (long)session.Scalar($"select count(*) from ({rows})", [.. listing._where.Arguments])!;
     }
 
     internal static IReadOnlyList<StatusCount> CountByStatus(SqliteSession session, RecordQuery query)
     {
         var listing = new SqliteListing(query with { After = null, Before = null });
         var counts = new List<StatusCount>();
-        var rows = $"select r.kind, r.status from {listing._from} where {listing._where} and r.status > ''{listing.CountLimit(query)}";
-        using var row = session.Query($"select kind, status, count(*) from ({rows}) group by kind, status", [.. listing._arguments]);
+        listing._where.And("r.status > ''");
+        var rows = $"select r.kind, r.status from {listing._from} where {listing._where}{listing._where.CountLimit(query)}";
+        using var row = session.Query($"select kind, status, count(*) from ({rows}) group by kind, status", [.. listing._where.Arguments]);
         while (row.Read()) counts.Add(new StatusCount(row.GetString(0), row.GetString(1), row.GetInt64(2)));
         return counts;
-    }
-
-    private string CountLimit(RecordQuery query) => query.CountMax is { } max ? $" limit {Argument(max)}" : "";
-
-    // If the kind is known, only a comparison of the keys lets the index start at the cursor, instead of at the first record of the kind.
-    private void Compare(RecordQuery query, string comparison, RecordKey other) => And(query.KindIsPrefix
-        ? $"({_key}.kind, {_key}.key) {comparison} ({Argument(other.Kind)}, {Argument(other.Key)})"
-        : $"{_key}.key {comparison} {Argument(other.Key)}");
-
-    private void Prefix(string column, string prefix)
-    {
-        if (prefix.Length == 0) return;
-        And($"{_key}.{column} >= {Argument(prefix)}");
-        if (TextPrefix.EndOf(prefix) is { } end) And($"{_key}.{column} < {Argument(end)}");
-    }
-
-    private void And(string condition) => _where.Append(_where.Length > 0 ? " and " : "").Append(condition);
-
-    private string Argument(object value)
-    {
-        _arguments.Add(value);
-        return $"${_arguments.Count}";
     }
 }
