@@ -50,7 +50,7 @@ internal static class PostgresSchema
         insert into actors.meta values ('{MetaKeys.CreatedAt}', to_char(now() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"'));
         """;
 
-    private const string UpsertMeta = "insert into actors.meta values ($1, $2) on conflict (key) do update set value = excluded.value";
+    internal const string UpsertMeta = "insert into actors.meta values ($1, $2) on conflict (key) do update set value = excluded.value";
 
     // Not to_regclass: after the wait for the migration's lock, it can still answer from what this session has cached before.
     private const string HasMeta =

@@ -46,11 +46,7 @@ internal sealed partial class DumpFile(string path, PostgresProgram pgRestore)
         var list = Path.GetTempFileName();
         try
         {
-            pgRestore.Run(["--list", path], new Dictionary<string, string?>(), output =>
-            {
-                using var entries = new StreamReader(output);
-                File.WriteAllLines(list, entries.ReadToEnd().Split('\n').Where(StoreObjects.IsRestored));
-            });
+            File.WriteAllLines(list, pgRestore.ReadText("--list", path).Split('\n').Where(StoreObjects.IsRestored));
             Play(list, run, report, copy);
         }
         finally

@@ -81,8 +81,7 @@ internal sealed class PostgresLink : IDisposable
         return texts;
     }
 
-    internal void SetMeta(string key, string value)
-        => Run("insert into actors.meta values ($1, $2) on conflict (key) do update set value = excluded.value", key, value);
+    internal void SetMeta(string key, string value) => Run(PostgresSchema.UpsertMeta, key, value);
 
     internal DatabaseContents ReadContents()
         => DatabaseContents.Of(ReadMeta(), table => (long)Run($"select count(*) from actors.{table}")!);

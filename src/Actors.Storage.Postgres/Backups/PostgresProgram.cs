@@ -69,27 +69,30 @@ internal sealed partial record PostgresProgram(string Path, int Major)
             StoreTaskFault.Failed, $"'{Path}' failed with exit code {process.ExitCode}.\n{errors.GetAwaiter().GetResult()}");
     }
 
+    /// <summary>Runs the program, and returns its output.</summary>
+    internal string ReadText(params string[] arguments)
+    {
+        var text = "";
+        Run(arguments, new Dictionary<string, string?>(), output =>
+        {
+            using var reader = new StreamReader(output);
+            text = reader.ReadToEnd();
+        });
+        return text;
+    }
+
     /// <summary>Returns null for a file that does not run, such as Debian's wrapper without an installed version.</summary>
     private static PostgresProgram? Identify(string path)
     {
-        var output = "";
         try
         {
-            new PostgresProgram(path, 0).Run(["--version"], new Dictionary<string, string?>(), stream => output = ReadText(stream));
+            var version = Version().Match(new PostgresProgram(path, 0).ReadText("--version"));
+            return version.Success ? new PostgresProgram(path, int.Parse(version.Groups[1].Value, CultureInfo.InvariantCulture)) : null;
         }
         catch (Exception fault) when (fault is Win32Exception or StoreTaskException)
         {
             return null;
         }
-
-        var version = Version().Match(output);
-        return version.Success ? new PostgresProgram(path, int.Parse(version.Groups[1].Value, CultureInfo.InvariantCulture)) : null;
-    }
-
-    private static string ReadText(Stream stream)
-    {
-        using var reader = new StreamReader(stream);
-        return reader.ReadToEnd();
     }
 
     [GeneratedRegex(@"\(PostgreSQL\) ([0-9]{1,4})")]
