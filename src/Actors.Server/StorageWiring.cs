@@ -13,10 +13,7 @@ internal static class StorageWiring
     internal static void AddStorage(this IServiceCollection services, IConfiguration configuration)
     {
         var clustering = services.GetClusteringOptions();
-        var settings = new SettingsSection("Actors", configuration);
-        var options = Read(settings, configuration, clustering);
-        Check(settings.Check, configuration, clustering, options);
-        var addresses = CheckAddresses(configuration, options);
+        var (options, settings, addresses) = ReadChecked(configuration, clustering);
         SettingsWarnings.AddCheck<StorageOptions>(services, _ => settings);
         SettingsWarnings.AddCheck<StorageOptions>(services, _ => addresses);
         services.AddSingleton<IValidateOptions<StorageOptions>>(new EarlySettings<StorageOptions>(
@@ -41,14 +38,14 @@ internal static class StorageWiring
         }
     }
 
-    /// <summary>Reads and checks the settings, for programs that work on the databases without a silo.</summary>
-    internal static (StorageOptions Options, SettingsSection[] Sections) ReadChecked(
+    /// <summary>Reads and checks the settings, also for programs that work on the databases without a silo.</summary>
+    internal static (StorageOptions Options, SettingsSection Settings, SettingsSection Addresses) ReadChecked(
         IConfiguration configuration, ClusteringOptions clustering)
     {
         var settings = new SettingsSection("Actors", configuration);
         var options = Read(settings, configuration, clustering);
         Check(settings.Check, configuration, clustering, options);
-        return (options, [settings, CheckAddresses(configuration, options)]);
+        return (options, settings, CheckAddresses(configuration, options));
     }
 
     private static PostgresDatabase CreatePostgres(

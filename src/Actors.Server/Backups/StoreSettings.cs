@@ -23,7 +23,8 @@ internal static class StoreSettings
         var isReplaced = data is not null || databases.Count > 0;
         var configuration = isReplaced ? Replace(builder.Configuration, data, databases) : builder.Configuration;
         var clustering = new ServiceCollection().BindClusteringOptions(configuration).GetClusteringOptions();
-        var (options, sections) = StorageWiring.ReadChecked(configuration, clustering);
+        var (options, settings, addresses) = StorageWiring.ReadChecked(configuration, clustering);
+        SettingsSection[] sections = [settings, addresses];
         var faults = sections.SelectMany(section => section.Check.Result().Failures ?? []).ToList();
         if (faults.Count > 0) throw new ActorsSetupException(string.Join('\n', faults));
 
