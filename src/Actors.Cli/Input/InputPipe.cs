@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Actors.Cli.Run;
 
 namespace Actors.Cli.Input;
 
@@ -36,11 +37,7 @@ internal static unsafe partial class InputPipe
     }
 
     /// <summary>Waits for data or the end. Returns false if neither has come.</summary>
-    internal static bool Wait(TimeSpan patience)
-    {
-        var input = new PollFile { File = StandardInput, Events = Readable };
-        return poll(&input, 1, (int)patience.TotalMilliseconds) > 0;
-    }
+    internal static bool Wait(TimeSpan patience) => Native.Poll(StandardInput, Readable, (int)patience.TotalMilliseconds);
 
     /// <summary>Returns the first bytes that wait in a pipe or socket.</summary>
     internal static byte[] Peek(int length)
@@ -66,13 +63,6 @@ internal static unsafe partial class InputPipe
         return count;
     }
 
-    private struct PollFile
-    {
-        internal int File;
-        internal short Events;
-        internal short Result;
-    }
-
     [LibraryImport("libc")]
     private static partial void close(int file);
 
@@ -84,9 +74,6 @@ internal static unsafe partial class InputPipe
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int pipe(int* ends);
-
-    [LibraryImport("libc")]
-    private static partial int poll(PollFile* files, nuint count, int milliseconds);
 
     [LibraryImport("libc")]
     private static partial nint read(int file, byte* buffer, nuint length);

@@ -146,6 +146,13 @@ internal static unsafe partial class Native
     /// <summary>Keeps an inherited file from the programs that this process starts.</summary>
     internal static void KeepFromChildren(nint file) => Check(fcntl((int)file, SetFileFlags, CloseOnExec));
 
+    /// <summary>Waits for events or an error of a file, on any Unix. Returns false if neither has come.</summary>
+    internal static bool Poll(int file, short events, int milliseconds)
+    {
+        var polled = new PollFile { File = file, Events = events };
+        return poll(&polled, 1, milliseconds) > 0;
+    }
+
     private static void Fill(long* set, int[] signals)
     {
         sigemptyset(set);
@@ -154,6 +161,13 @@ internal static unsafe partial class Native
 
     private static int Check(int result)
         => result >= 0 ? result : throw new InvalidOperationException($"The system refused a call: {Marshal.GetLastPInvokeErrorMessage()}.");
+
+    private struct PollFile
+    {
+        internal int File;
+        internal short Events;
+        internal short Result;
+    }
 
     private struct Timespec
     {
@@ -175,6 +189,9 @@ internal static unsafe partial class Native
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int memfd_create(byte* name, uint flags);
+
+    [LibraryImport("libc")]
+    private static partial int poll(PollFile* files, nuint count, int milliseconds);
 
     [LibraryImport("libc")]
     private static partial int posix_spawnp(int* process, byte* program, void* actions, void* attributes, nint* arguments, nint* variables);
