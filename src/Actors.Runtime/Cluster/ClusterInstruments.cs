@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics.Metrics;
-using Microsoft.Extensions.Hosting;
+using Actors.Hosting;
 
 namespace Actors.Cluster;
 
@@ -16,21 +16,19 @@ public static class ClusterInstruments
 }
 
 /// <summary>Connects the gauges of the cluster to the membership that this silo sees.</summary>
-internal sealed class ClusterGauges(IClusterMembershipService membership) : IHostedService, IDisposable
+internal sealed class ClusterGauges(IClusterMembershipService membership) : LifecycleService, IDisposable
 {
     private static readonly SiloStatus[] Statuses = [SiloStatus.Joining, SiloStatus.Active, SiloStatus.ShuttingDown, SiloStatus.Stopping];
 
     // Not static: a gauge lives as long as its meter, and would keep the whole silo in memory after it has stopped.
     private readonly Meter _meter = new(ClusterInstruments.MeterName);
 
-    public Task StartAsync(CancellationToken cancellationToken)
+    public override Task StartAsync(CancellationToken cancellationToken)
     {
         _meter.CreateObservableGauge(
             "actors.cluster.silos", Count, "{silo}", "Silos of the cluster by status, as this one sees them, without dead ones.");
         return Task.CompletedTask;
     }
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public void Dispose() => _meter.Dispose();
 

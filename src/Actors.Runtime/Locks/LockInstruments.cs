@@ -11,24 +11,22 @@ public static class LockInstruments
 {
     public const string MeterName = "Actors.Locks";
 
-    private static readonly Tally AllHolders = new();
-    private static readonly Tally AllWaiters = new();
+    /// <summary>The sum of the holders of all active locks.</summary>
+    internal static readonly Tally Holders = new();
+
+    /// <summary>The sum of the waiters of all active locks.</summary>
+    internal static readonly Tally Waiters = new();
+
     private static readonly Meter Meter = new(MeterName);
     private static readonly Counter<long> Grants = Meter.CreateCounter<long>("actors.lock.grants", "{grant}", "Leases that were granted, by mode.");
     private static readonly Counter<long> Ends = Meter.CreateCounter<long>("actors.lock.ends", "{grant}", "Leases that ended, by how they ended.");
     private static readonly Counter<long> Refusals = Meter.CreateCounter<long>("actors.lock.refusals", "{request}", "Refused requests, by error code.");
     private static readonly ObservableGauge<long> HeldNow = Meter.CreateObservableGauge(
-        "actors.lock.holders", static () => AllHolders.Sum, "{grant}", "Current leases of the locks that are active on this silo.");
+        "actors.lock.holders", static () => Holders.Sum, "{grant}", "Current leases of the locks that are active on this silo.");
     private static readonly ObservableGauge<long> WaitingNow = Meter.CreateObservableGauge(
-        "actors.lock.waiters", static () => AllWaiters.Sum, "{request}", "Requests that wait for the locks that are active on this silo.");
+        "actors.lock.waiters", static () => Waiters.Sum, "{request}", "Requests that wait for the locks that are active on this silo.");
     private static readonly Histogram<double> Waits = Meter.CreateDurationHistogram(
         "actors.lock.wait", "How long granted requests had waited at the activation that granted them.");
-
-    /// <summary>The sum of the holders of all active locks.</summary>
-    internal static Tally Holders => AllHolders;
-
-    /// <summary>The sum of the waiters of all active locks.</summary>
-    internal static Tally Waiters => AllWaiters;
 
     /// <summary>Starts the series at 0, so that the first event is visible as an increase.</summary>
     internal static void Begin()

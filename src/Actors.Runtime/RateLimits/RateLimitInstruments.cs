@@ -8,7 +8,9 @@ internal static class RateLimitInstruments
 {
     internal static readonly Tally Keys = new();
 
-    private static readonly Meter Meter = CreateMeter();
+    private static readonly Meter Meter = new("Actors.RateLimits");
+    private static readonly ObservableGauge<long> KeysNow = Meter.CreateObservableGauge(
+        "actors.ratelimit.keys", static () => Keys.Sum, "{key}", "Keys of rate limits in the memory of this silo.");
     private static readonly Counter<long> Activations = Meter.CreateCounter<long>(
         "actors.ratelimit.activations", "{activation}", "Shards of rate limits that started, with full buckets.");
 
@@ -16,11 +18,4 @@ internal static class RateLimitInstruments
     internal static void Begin() => Activations.Add(0);
 
     internal static void Activated() => Activations.Add(1);
-
-    private static Meter CreateMeter()
-    {
-        var meter = new Meter("Actors.RateLimits");
-        meter.CreateObservableGauge("actors.ratelimit.keys", () => Keys.Sum, "{key}", "Keys of rate limits in the memory of this silo.");
-        return meter;
-    }
 }
