@@ -14,11 +14,7 @@ internal sealed class ClusterGrain(IClusterMembershipService membership, IStoreA
 {
     public async Task<ClusterDescription> DescribeAsync(CancellationToken cancellationToken)
     {
-        await store.AskAsync(async one =>
-        {
-            await one.PingAsync(cancellationToken);
-            return true;
-        });
+        await store.AskAsync(one => one.PingAsync(cancellationToken));
         return new ClusterDescription(
             options.Value.ClusterId,
             [

@@ -26,4 +26,13 @@ internal static class StoreReads
             throw new RecordFaultException(ActorsErrorCode.Fenced, "The storage could not be read. Nothing was changed. Retry the request.", exception);
         }
     }
+
+    /// <summary>Runs a call that has no result, with the same exceptions.</summary>
+    internal static Task AskAsync<TService>(this TService store, Func<TService, Task> call)
+        where TService : IStoreService
+        => store.AskAsync(async one =>
+        {
+            await call(one);
+            return true;
+        });
 }

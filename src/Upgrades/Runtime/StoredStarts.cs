@@ -35,17 +35,11 @@ internal static class StoredStarts
         {
             var found = await store.AskAsync(_ => index.ListAsync(query, cancellationToken));
             StoredRecord[] sagas = [.. found.Records.Select(WithStart)];
-            if (sagas.Length > 0) await store.AskAsync(_ => SetAsync(sagas));
+            if (sagas.Length > 0) await store.AskAsync(_ => index.SetAsync(sagas, cancellationToken));
             if (!found.HasMore && query.After is null) return sagas;
             query = found.HasMore ? all.Continue(found.Records[^1].Position) : all;
         }
 
         return null;
-
-        async Task<bool> SetAsync(StoredRecord[] sagas)
-        {
-            await index.SetAsync(sagas, cancellationToken);
-            return true;
-        }
     }
 }
