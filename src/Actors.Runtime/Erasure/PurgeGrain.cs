@@ -30,7 +30,6 @@ internal sealed partial class PurgeGrain(IStoreServices store, ILogger<PurgeGrai
         Write: StateJson.Write,
         Read: receipt => StateJson.Read<PurgeResult>(receipt.Reply));
 
-
     // Null if the run has failed.
     private Task<PurgeResult?>? _run;
 
@@ -148,17 +147,11 @@ internal sealed partial class PurgeGrain(IStoreServices store, ILogger<PurgeGrai
     }
 
     // A saga that an unfinished purge has cleared no longer matches the filter, but its events may still have their contents.
-    private async Task<bool> HasEarlierAsync(PurgeState own)
-    {
-        await foreach (var row in RecordScans.ByKey(store, new RecordQuery { Kind = PurgeRequest.Kind }, SiloEnding))
-        {
-            var other = PurgeState.Type.Read(row);
-            var clearsSagas = other.Batch.Any(target => target.Kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal));
-            if (clearsSagas && other.StartedAt < own.StartedAt) return true;
-        }
-
-        return false;
-    }
+    private ValueTask<bool> HasEarlierAsync(PurgeState own)
+        => RecordScans.ByKey(store, new RecordQuery { Kind = PurgeRequest.Kind }, SiloEnding)
+            .Select(row => PurgeState.Type.Read(row))
+            .Where(other => other.Batch.Any(target => target.Kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal)))
+            .AnyAsync(other => other.StartedAt < own.StartedAt);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The purge {Purge} was interrupted. It is retried in a few seconds.")]
     private partial void LogInterrupted(Exception exception, string purge);
