@@ -55,7 +55,7 @@ internal sealed partial class LeaderGrain(IOptions<LeaderOptions> options, ILogg
         if (request.SeenVersion != seen.Version || request.Wait <= TimeSpan.Zero) return seen;
         var wait = request.Wait < ObserveRole.WaitMax ? request.Wait : ObserveRole.WaitMax;
         await WaitAsync(changed, wait, cancellationToken);
-        return await DescribeGatedAsync();
+        return await Cell.ExecuteAsync((image, now) => Decide.Keep<LeaderState, LeaderDescription>(Describe(image, now)));
     }
 
     public Task<LeaderDescription> DescribeAsync(CancellationToken cancellationToken) => Cell.ReadAsync(Describe);
@@ -72,9 +72,6 @@ internal sealed partial class LeaderGrain(IOptions<LeaderOptions> options, ILogg
     }
 
     protected override Task SettleAsync() => ExecuteAsync((image, now) => LeaderMachine.Expire(image, _queue, now, _options));
-
-    private Task<LeaderDescription> DescribeGatedAsync() => Cell.ExecuteAsync((image, now)
-        => Decide.Keep<LeaderState, LeaderDescription>(Describe(image, now)));
 
     private LeaderDescription Describe(RecordImage<LeaderState> image, Moment now)
         => LeaderDescriptions.Of(Key.Key, image.State, _queue, now) with { Version = LeaderDescriptions.VersionOf(image) };

@@ -33,7 +33,7 @@ internal sealed class OverviewReader(
         var vacantGroups = Scan(GrainTypes.PartitionGroup, PartitionServices.Idle, RecordQuery.LimitMax)
             .Select(Group).ToListAsync().AsTask();
         var measures = subscriptions.ReadAsync(CancellationToken.None);
-        var roles = CountAsync(new RecordQuery { Kind = GrainTypes.Role });
+        var roles = store.AskAsync(one => one.CountByStatusAsync(new RecordQuery { Kind = GrainTypes.Role }, CancellationToken.None));
         var (sagas, endedCountedAt) = await _sagas.CountAsync();
 
         // One after the other, so that only one page of states is in memory.
@@ -126,8 +126,6 @@ internal sealed class OverviewReader(
                 Since = group.First.UpdatedAt,
             });
     }
-
-    private Task<IReadOnlyList<StatusCount>> CountAsync(RecordQuery query) => store.AskAsync(one => one.CountByStatusAsync(query, CancellationToken.None));
 
     private IAsyncEnumerable<StoredRecord> Scan(string kind, string? status, int limit)
         => RecordScans.ByKey(store, new RecordQuery { Kind = kind, Status = status, Limit = limit }, CancellationToken.None).Take(limit);
