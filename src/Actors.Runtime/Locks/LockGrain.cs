@@ -3,7 +3,6 @@ using Actors.Leases;
 using Actors.Records;
 using Actors.Security;
 using Actors.Sessions;
-using Actors.Storage;
 using Actors.Telemetry;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;

@@ -4,7 +4,6 @@ using Actors.Erasure;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Security;
-using Actors.Storage;
 using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;

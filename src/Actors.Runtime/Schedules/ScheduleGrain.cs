@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Erasure;
 using Actors.Records;
-using Actors.Storage;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 

@@ -1,7 +1,6 @@
 using Actors.Leases;
 using Actors.Records;
 using Actors.Security;
-using Actors.Storage;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Concurrency;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Actors.Records;
-using Actors.Storage;
 using Actors.Sweeping;
 using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
