@@ -88,12 +88,8 @@ public sealed class LeaderClient(GrainCalls calls, TimeProvider time)
     /// already and no successor is returned.
     /// </summary>
     /// <exception cref="ActorsException">A name is invalid, or the outcome is unknown.</exception>
-    public async Task<LeaderReply.Left> ResignAsync(string role, Resign command, CancellationToken cancellationToken = default)
-    {
-        var grain = Grain(role);
-        return Accept<LeaderReply.Left>(await calls.InvokeAsync(
-            attempt => grain.ResignAsync(command, attempt), repeatable: true, cancellationToken).ConfigureAwait(false));
-    }
+    public Task<LeaderReply.Left> ResignAsync(string role, Resign command, CancellationToken cancellationToken = default)
+        => ExecuteAsync<LeaderReply.Left>(role, (grain, attempt) => grain.ResignAsync(command, attempt), cancellationToken);
 
     /// <summary>Ends the term of a leader that is known to have crashed, and elects the next candidate. Idempotent.</summary>
     /// <param name="role">The role.</param>
@@ -103,13 +99,9 @@ public sealed class LeaderClient(GrainCalls calls, TimeProvider time)
     /// <exception cref="ActorsException">
     /// The term is not current (<see cref="ActorsErrorCode.PreconditionFailed"/>), or the request failed otherwise.
     /// </exception>
-    public async Task BreakAsync(string role, long term, string reason, CancellationToken cancellationToken = default)
-    {
-        var grain = Grain(role);
-        var command = new BreakTerm(term, reason);
-        Accept<LeaderReply.Left>(await calls.InvokeAsync(
-            attempt => grain.BreakAsync(command, attempt), repeatable: true, cancellationToken).ConfigureAwait(false));
-    }
+    public Task BreakAsync(string role, long term, string reason, CancellationToken cancellationToken = default)
+        => ExecuteAsync<LeaderReply.Left>(
+            role, (grain, attempt) => grain.BreakAsync(new BreakTerm(term, reason), attempt), cancellationToken);
 
     /// <summary>
     /// Asks a leader to stop its work and resign, for example before its machine is taken down. Unlike <see cref="BreakAsync"/>, this is safe while the
@@ -123,36 +115,25 @@ public sealed class LeaderClient(GrainCalls calls, TimeProvider time)
     /// <exception cref="ActorsException">
     /// The term is not current, or the successor does not wait to lead (<see cref="ActorsErrorCode.PreconditionFailed"/>); or the request failed otherwise.
     /// </exception>
-    public async Task HandOverAsync(string role, long term, string reason, string? successor = null, CancellationToken cancellationToken = default)
-    {
-        var grain = Grain(role);
-        var command = new HandOver(term, reason, successor);
-        Accept<LeaderReply.Asked>(await calls.InvokeAsync(
-            attempt => grain.HandOverAsync(command, attempt), repeatable: true, cancellationToken).ConfigureAwait(false));
-    }
+    public Task HandOverAsync(
+        string role, long term, string reason, string? successor = null, CancellationToken cancellationToken = default)
+        => ExecuteAsync<LeaderReply.Asked>(
+            role, (grain, attempt) => grain.HandOverAsync(new HandOver(term, reason, successor), attempt), cancellationToken);
 
     /// <summary>Publishes a value under a leader's term.</summary>
     /// <exception cref="ActorsException">
     /// The candidate does not lead in this term, the command is invalid, or the outcome is unknown; then repeat the call.
     /// </exception>
-    public async Task<LeaderReply.Proclaimed> ProclaimAsync(string role, Proclaim command, CancellationToken cancellationToken = default)
-    {
-        var grain = Grain(role);
-        return Accept<LeaderReply.Proclaimed>(await calls.InvokeAsync(
-            attempt => grain.ProclaimAsync(command, attempt), repeatable: true, cancellationToken).ConfigureAwait(false));
-    }
+    public Task<LeaderReply.Proclaimed> ProclaimAsync(string role, Proclaim command, CancellationToken cancellationToken = default)
+        => ExecuteAsync<LeaderReply.Proclaimed>(role, (grain, attempt) => grain.ProclaimAsync(command, attempt), cancellationToken);
 
     /// <summary>
     /// Replaces the policy of a role. It takes effect at once, but no leader loses its term immediately: those that the new policy no
     /// longer wants are asked to yield.
     /// </summary>
     /// <exception cref="ActorsException">The policy is invalid, or the outcome is unknown; then repeat the call.</exception>
-    public async Task SetPolicyAsync(string role, LeaderPolicy policy, CancellationToken cancellationToken = default)
-    {
-        var grain = Grain(role);
-        Accept<LeaderReply.PolicySet>(await calls.InvokeAsync(
-            attempt => grain.SetPolicyAsync(policy, attempt), repeatable: true, cancellationToken).ConfigureAwait(false));
-    }
+    public Task SetPolicyAsync(string role, LeaderPolicy policy, CancellationToken cancellationToken = default)
+        => ExecuteAsync<LeaderReply.PolicySet>(role, (grain, attempt) => grain.SetPolicyAsync(policy, attempt), cancellationToken);
 
     /// <summary>Returns the policy of a role; the default policy if none was set.</summary>
     /// <exception cref="ActorsException">The role name is invalid, or the service does not respond.</exception>
@@ -249,14 +230,15 @@ public sealed class LeaderClient(GrainCalls calls, TimeProvider time)
             : (null, reply as LeaderReply.Following);
     }
 
-    private static TReply Accept<TReply>(LeaderReply reply)
+    private async Task<TReply> ExecuteAsync<TReply>(
+        string role, Func<ILeaderGrain, CancellationToken, Task<LeaderReply>> call, CancellationToken cancellationToken)
         where TReply : LeaderReply
-        => reply switch
-        {
-            TReply accepted => accepted,
-            LeaderReply.Refused refused => throw new ActorsException(refused.Refusal),
-            _ => throw new InvalidOperationException($"Unexpected reply '{reply}' from a role."),
-        };
+    {
+        var grain = Grain(role);
+        var reply = await calls.InvokeAsync(attempt => call(grain, attempt), repeatable: true, cancellationToken).ConfigureAwait(false);
+        if (reply is LeaderReply.Refused refused) throw new ActorsException(refused.Refusal);
+        return reply as TReply ?? throw new InvalidOperationException($"Unexpected reply '{reply}' from a role.");
+    }
 
     private async Task AbandonAsync(string role, Campaign campaign)
     {

@@ -58,33 +58,17 @@ internal sealed class LockCalls(GrainCalls calls, TimeProvider time)
         }
     }
 
-    internal async Task RevokeAsync(string name, RevokeLock command, CancellationToken cancellationToken)
-    {
-        var (reply, _, _) = await SendAsync(name, (grain, attempt) => grain.RevokeAsync(command, attempt), TimeSpan.Zero, cancellationToken)
-            .ConfigureAwait(false);
-        Accept(reply);
-    }
+    internal Task RevokeAsync(string name, RevokeLock command, CancellationToken cancellationToken)
+        => ExecuteAsync(name, (grain, attempt) => grain.RevokeAsync(command, attempt), cancellationToken);
 
-    internal async Task SetPermitsAsync(string name, SetLockPermits command, CancellationToken cancellationToken)
-    {
-        var (reply, _, _) = await SendAsync(name, (grain, attempt) => grain.SetPermitsAsync(command, attempt), TimeSpan.Zero, cancellationToken)
-            .ConfigureAwait(false);
-        Accept(reply);
-    }
+    internal Task SetPermitsAsync(string name, SetLockPermits command, CancellationToken cancellationToken)
+        => ExecuteAsync(name, (grain, attempt) => grain.SetPermitsAsync(command, attempt), cancellationToken);
 
-    internal async Task ReleaseAsync(string name, ReleaseLock command, CancellationToken cancellationToken)
-    {
-        var (reply, _, _) = await SendAsync(name, (grain, attempt) => grain.ReleaseAsync(command, attempt), TimeSpan.Zero, cancellationToken)
-            .ConfigureAwait(false);
-        Accept(reply);
-    }
+    internal Task ReleaseAsync(string name, ReleaseLock command, CancellationToken cancellationToken)
+        => ExecuteAsync(name, (grain, attempt) => grain.ReleaseAsync(command, attempt), cancellationToken);
 
-    internal async Task BreakAsync(string name, BreakLock command, CancellationToken cancellationToken)
-    {
-        var (reply, _, _) = await SendAsync(name, (grain, attempt) => grain.BreakAsync(command, attempt), TimeSpan.Zero, cancellationToken)
-            .ConfigureAwait(false);
-        Accept(reply);
-    }
+    internal Task BreakAsync(string name, BreakLock command, CancellationToken cancellationToken)
+        => ExecuteAsync(name, (grain, attempt) => grain.BreakAsync(command, attempt), cancellationToken);
 
     internal async Task<Refusal?> CheckAsync(string name, CheckLock query, CancellationToken cancellationToken)
     {
@@ -112,6 +96,10 @@ internal sealed class LockCalls(GrainCalls calls, TimeProvider time)
             return (new LockReply.Waiting(ticket, 0), 0, int.MaxValue);
         }
     }
+
+    private async Task ExecuteAsync(
+        string name, Func<ILockGrain, CancellationToken, Task<LockReply>> call, CancellationToken cancellationToken)
+        => Accept((await SendAsync(name, call, TimeSpan.Zero, cancellationToken).ConfigureAwait(false)).Reply);
 
     private Task<(LockReply Reply, long Sent, int Attempts)> SendAsync(
         string name, Func<ILockGrain, CancellationToken, Task<LockReply>> call, TimeSpan wait, CancellationToken cancellationToken)
