@@ -64,6 +64,18 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
         Func<CancellationToken, Task<T>> call, bool repeatable, CancellationToken cancellationToken, TimeSpan wait = default)
         => CallAsync(call, repeatable ? CallKind.Repeatable : CallKind.Once, wait, cancellationToken);
 
+    /// <summary>Sends a repeatable command. Also returns when the answered attempt was sent, from which a holder counts.</summary>
+    internal Task<(T Reply, long Sent)> InvokeTimedAsync<T>(
+        Func<CancellationToken, Task<T>> call, TimeProvider holderClock, CancellationToken cancellationToken)
+        => InvokeAsync(
+            async attempt =>
+            {
+                var sent = holderClock.GetTimestamp();
+                return (await call(attempt).ConfigureAwait(false), sent);
+            },
+            repeatable: true,
+            cancellationToken);
+
     /// <summary>Reads something. Every attempt can be retried, and a failure never leaves an unknown outcome.</summary>
     /// <param name="call">The call; it may run several times.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

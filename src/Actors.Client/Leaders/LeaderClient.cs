@@ -207,14 +207,8 @@ public sealed class LeaderClient(GrainCalls calls, TimeProvider time)
     internal async Task<(LeaderReply Reply, long Sent)> SendAsync(string role, Campaign campaign, CancellationToken cancellationToken)
     {
         var grain = Grain(role);
-        return await calls.InvokeAsync(
-            async attempt =>
-            {
-                var sent = time.GetTimestamp();
-                return (await grain.CampaignAsync(campaign, attempt).ConfigureAwait(false), sent);
-            },
-            repeatable: true,
-            cancellationToken).ConfigureAwait(false);
+        return await calls.InvokeTimedAsync(attempt => grain.CampaignAsync(campaign, attempt), time, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private async Task<(LeaderHandle? Handle, LeaderReply.Following? Following)> StandAsync(

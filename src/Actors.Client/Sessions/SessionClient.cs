@@ -73,15 +73,7 @@ public sealed class SessionClient(GrainCalls calls, TimeProvider time)
         string sessionId, Func<ISessionGrain, CancellationToken, Task<SessionReply>> call, CancellationToken cancellationToken)
     {
         var grain = Grain(sessionId);
-        var (reply, sent) = await calls.InvokeAsync(
-            async attempt =>
-            {
-                // Each attempt has its own start: an owner counts from the attempt that was answered.
-                var sent = time.GetTimestamp();
-                return (await call(grain, attempt).ConfigureAwait(false), sent);
-            },
-            repeatable: true,
-            cancellationToken).ConfigureAwait(false);
+        var (reply, sent) = await calls.InvokeTimedAsync(attempt => call(grain, attempt), time, cancellationToken).ConfigureAwait(false);
         return (Accept(reply), sent);
     }
 

@@ -112,14 +112,8 @@ public sealed class PartitionClient(GrainCalls calls, TimeProvider time)
     internal async Task<(PartitionReply Reply, long Sent)> SendAsync(string group, MemberHeartbeat heartbeat, CancellationToken cancellationToken)
     {
         var grain = Grain(group);
-        return await calls.InvokeAsync(
-            async attempt =>
-            {
-                var sent = time.GetTimestamp();
-                return (await grain.HeartbeatAsync(heartbeat, attempt).ConfigureAwait(false), sent);
-            },
-            repeatable: true,
-            cancellationToken).ConfigureAwait(false);
+        return await calls.InvokeTimedAsync(attempt => grain.HeartbeatAsync(heartbeat, attempt), time, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     internal Task<GroupDescription> ObserveOnceAsync(string group, long seenGeneration, TimeSpan wait, CancellationToken cancellationToken)
