@@ -143,10 +143,7 @@ public sealed class LeaderClient(GrainCalls calls, TimeProvider time)
     /// <summary>Returns the current state of a role. If there is no record of it, the term is 0 and there is no leader.</summary>
     /// <exception cref="ActorsException">The role name is invalid, or the service does not respond.</exception>
     public Task<LeaderDescription> DescribeAsync(string role, CancellationToken cancellationToken = default)
-    {
-        var grain = Grain(role);
-        return calls.ReadAsync(grain.DescribeAsync, cancellationToken);
-    }
+        => calls.ReadAsync(Grain(role).DescribeAsync, cancellationToken);
 
     /// <summary>
     /// Returns the role as soon as its version differs from <paramref name="seenVersion"/>, or its current state when the wait ends.

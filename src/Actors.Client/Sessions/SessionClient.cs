@@ -51,10 +51,7 @@ public sealed class SessionClient(GrainCalls calls, TimeProvider time)
     /// <summary>Describes a session; null if it has no record.</summary>
     /// <exception cref="ActorsException">The id is invalid, or the service does not answer.</exception>
     public Task<SessionDescription?> DescribeAsync(string sessionId, CancellationToken cancellationToken = default)
-    {
-        var grain = Grain(sessionId);
-        return calls.ReadAsync(grain.DescribeAsync, cancellationToken);
-    }
+        => calls.ReadAsync(Grain(sessionId).DescribeAsync, cancellationToken);
 
     /// <summary>Returns one page of open sessions, ordered by id.</summary>
     /// <exception cref="ActorsException">The request is invalid, or the service does not respond.</exception>

@@ -18,10 +18,7 @@ public sealed class SubscriptionClient
     /// <summary>Returns a subscription with its lag and its failed events, or null if it does not exist.</summary>
     /// <exception cref="ActorsException">The name is invalid, or the service does not respond.</exception>
     public Task<SubscriptionDescription?> DescribeAsync(string name, CancellationToken cancellationToken = default)
-    {
-        var grain = Grain(name);
-        return _calls.ReadAsync(grain.DescribeAsync, cancellationToken);
-    }
+        => _calls.ReadAsync(Grain(name).DescribeAsync, cancellationToken);
 
     /// <summary>Returns one page of subscriptions, ordered by name.</summary>
     /// <exception cref="ActorsException">The request is invalid, or the service does not respond.</exception>
@@ -60,10 +57,7 @@ public sealed class SubscriptionClient
     /// <returns>Whether there was one.</returns>
     /// <exception cref="ActorsException">The name is invalid, or the outcome is unknown; then repeat the call.</exception>
     public Task<bool> DeleteAsync(string name, CancellationToken cancellationToken = default)
-    {
-        var grain = Grain(name);
-        return _calls.InvokeAsync(grain.DeleteAsync, repeatable: true, cancellationToken);
-    }
+        => _calls.InvokeAsync(Grain(name).DeleteAsync, repeatable: true, cancellationToken);
 
     /// <summary>
     /// Takes events of a subscription whose <see cref="Destination.IsPulled"/> is true. Acknowledge each within <see cref="Destination.Timeout"/>, or it

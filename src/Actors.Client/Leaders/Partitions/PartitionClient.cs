@@ -63,10 +63,7 @@ public sealed class PartitionClient(GrainCalls calls, TimeProvider time)
     /// <summary>Returns the current state of a group. If there is no record of it, it has no members and no partitions.</summary>
     /// <exception cref="ActorsException">The group name is invalid, or the service does not respond.</exception>
     public Task<GroupDescription> DescribeAsync(string group, CancellationToken cancellationToken = default)
-    {
-        var grain = Grain(group);
-        return calls.ReadAsync(grain.DescribeAsync, cancellationToken);
-    }
+        => calls.ReadAsync(Grain(group).DescribeAsync, cancellationToken);
 
     /// <summary>
     /// Returns the group as soon as its generation differs from <paramref name="seenGeneration"/>, or its current state when the wait
