@@ -108,6 +108,9 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
         return count.Refusal is { } refusal ? throw new ActorsException(refusal) : count.Count;
     }
 
+    /// <summary>Returns how long the next poll of a wait may take: the time left, from zero to a maximum.</summary>
+    internal static TimeSpan NextSlice(TimeSpan left, TimeSpan max) => TimeSpan.FromTicks(Math.Clamp(left.Ticks, 0, max.Ticks));
+
     private async Task<T> CallAsync<T>(Func<CancellationToken, Task<T>> call, CallKind kind, TimeSpan wait, CancellationToken cancellationToken)
     {
         var waits = wait > TimeSpan.Zero;

@@ -154,8 +154,7 @@ public sealed class LeaderClient(GrainCalls calls, TimeProvider time)
         var started = time.GetTimestamp();
         while (true)
         {
-            var left = wait - time.GetElapsedTime(started);
-            var slice = left < ObserveRole.WaitMax ? left : ObserveRole.WaitMax;
+            var slice = GrainCalls.NextSlice(wait - time.GetElapsedTime(started), ObserveRole.WaitMax);
             var seen = await ObserveOnceAsync(role, seenVersion, slice, cancellationToken).ConfigureAwait(false);
             if (seen.Version != seenVersion || slice <= TimeSpan.Zero) return seen;
         }

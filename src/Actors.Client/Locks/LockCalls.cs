@@ -123,8 +123,7 @@ internal sealed class LockCalls(GrainCalls calls, TimeProvider time)
     private TimeSpan Left(TimeSpan wait, long started)
     {
         if (wait == Timeout.InfiniteTimeSpan) return Slice;
-        var left = wait - time.GetElapsedTime(started);
-        return left <= TimeSpan.Zero ? TimeSpan.Zero : left < Slice ? left : Slice;
+        return GrainCalls.NextSlice(wait - time.GetElapsedTime(started), Slice);
     }
 
     private static LockReply Accept(LockReply reply)

@@ -56,8 +56,7 @@ public sealed class SagaHandle
         var started = _time.GetTimestamp();
         while (true)
         {
-            var left = wait - _time.GetElapsedTime(started);
-            var slice = left < Slice ? left : Slice;
+            var slice = GrainCalls.NextSlice(wait - _time.GetElapsedTime(started), Slice);
             if (slice <= TimeSpan.Zero) return await DescribeAsync(cancellationToken).ConfigureAwait(false);
             var saga = Accept(await _calls.ReadAsync(attempt => Grain.AwaitAsync(slice, attempt), cancellationToken, slice).ConfigureAwait(false)).Saga;
             if (saga.IsFinal) return saga;

@@ -39,8 +39,7 @@ public sealed class SessionClient(GrainCalls calls, TimeProvider time)
         var started = time.GetTimestamp();
         while (true)
         {
-            var left = wait - time.GetElapsedTime(started);
-            var slice = left <= TimeSpan.Zero ? TimeSpan.Zero : left < SessionRules.WaitMax ? left : SessionRules.WaitMax;
+            var slice = GrainCalls.NextSlice(wait - time.GetElapsedTime(started), SessionRules.WaitMax);
             var request = new ListenToSession(seenNote, slice);
             var reply = await calls.ReadAsync(attempt => grain.ListenAsync(request, attempt), cancellationToken, slice).ConfigureAwait(false);
             var open = Accept(reply);

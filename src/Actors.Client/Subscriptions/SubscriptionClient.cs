@@ -74,8 +74,7 @@ public sealed class SubscriptionClient
         var started = _time.GetTimestamp();
         while (true)
         {
-            var left = wait - _time.GetElapsedTime(started);
-            var slice = left < TimeSpan.Zero ? TimeSpan.Zero : left < Slice ? left : Slice;
+            var slice = GrainCalls.NextSlice(wait - _time.GetElapsedTime(started), Slice);
             var pulled = await _calls.ReadAsync(attempt => grain.TakeAsync(new TakeEvents(max, slice), attempt), cancellationToken, slice).ConfigureAwait(false);
             if (pulled.Refusal is { } refusal) throw new ActorsException(refusal);
             if (!pulled.Events.IsEmpty || slice < Slice) return pulled.Events;

@@ -75,8 +75,7 @@ public sealed class PartitionClient(GrainCalls calls, TimeProvider time)
         var started = time.GetTimestamp();
         while (true)
         {
-            var left = wait - time.GetElapsedTime(started);
-            var slice = left < ObserveGroup.WaitMax ? left : ObserveGroup.WaitMax;
+            var slice = GrainCalls.NextSlice(wait - time.GetElapsedTime(started), ObserveGroup.WaitMax);
             var seen = await ObserveOnceAsync(group, seenGeneration, slice, cancellationToken).ConfigureAwait(false);
             if (seen.Generation != seenGeneration || slice <= TimeSpan.Zero) return seen;
         }
