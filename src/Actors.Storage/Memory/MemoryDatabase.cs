@@ -56,14 +56,11 @@ public sealed class MemoryDatabase : IRecordDatabase, IStoreDriver
     public Task<IReadOnlyList<RecordSnapshot>> ReadAsync(IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(keys);
-        var snapshots = new RecordSnapshot[keys.Count];
         lock (_gate)
         {
             var now = _clock.GetUtcNow();
-            for (var i = 0; i < snapshots.Length; i++) snapshots[i] = _tables.Read(keys[i], now);
+            return Task.FromResult<IReadOnlyList<RecordSnapshot>>([.. keys.Select(key => _tables.Read(key, now))]);
         }
-
-        return Task.FromResult<IReadOnlyList<RecordSnapshot>>(snapshots);
     }
 
     public Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
