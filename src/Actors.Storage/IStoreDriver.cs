@@ -2,9 +2,11 @@ using Actors.Storage.Queries;
 
 namespace Actors.Storage;
 
-/// <summary>All that the store needs of a database. No member has a default, so the compiler finds a driver that lacks one.</summary>
-internal interface IStoreDriver : IRecordDatabase
+/// <summary>What the store needs beyond <see cref="IRecordDatabase"/>. It has no defaults, so the compiler finds what is missing.</summary>
+internal interface IStoreDriver
 {
+    string Id { get; }
+
     /// <summary>Null for our drivers. A user's has no <see cref="Entries"/> and no <see cref="Eraser"/>, and this says so.</summary>
     string? Limits { get; }
 
@@ -16,4 +18,6 @@ internal interface IStoreDriver : IRecordDatabase
     IEntryIndex Entries { get; }
 
     IDatabaseEraser Eraser { get; }
+
+    Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken);
 }

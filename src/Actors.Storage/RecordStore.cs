@@ -5,9 +5,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Actors.Storage;
 
 /// <summary>The record store over one or more databases. A new store divides the slots evenly among them, in the given order.</summary>
-public sealed class RecordStore : IRecordStore, IStoreServices, IAsyncDisposable
+public sealed class RecordStore : IRecordStore, IAsyncDisposable
 {
-    private readonly IReadOnlyList<IStoreDriver> _databases;
+    private readonly IReadOnlyList<IRecordDatabase> _databases;
+    private readonly IReadOnlyList<IStoreDriver> _drivers;
     private readonly SlotRouter _router;
     private readonly IReadOnlyList<CommitQueue> _commits;
     private readonly IReadOnlyList<ReadLane> _readers;
@@ -24,18 +25,19 @@ public sealed class RecordStore : IRecordStore, IStoreServices, IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(databases);
         ArgumentNullException.ThrowIfNull(options);
-        _databases = [.. databases.Select(ForeignDriver.Of)];
+        _databases = databases;
+        _drivers = [.. databases.Select(ForeignDriver.Of)];
         BusyRetryMax = options.BusyRetryMax;
         WaitingCommandsMax = options.WaitingCommandsMax;
         logger ??= NullLogger<RecordStore>.Instance;
-        _router = new SlotRouter(_databases, logger);
-        _readers = [.. _databases.Select(database => new ReadLane(database, options.WaitingReadsMax))];
-        _queries = [.. _databases.Select(_ => new QueryRoom(options.QueriesMax))];
+        _router = new SlotRouter(_drivers, logger);
+        _readers = [.. databases.Select(database => new ReadLane(database, options.WaitingReadsMax))];
+        _queries = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
         _cipher = new SecretCipher(options.SecretKeys, logger);
-        _feed = new StoreFeed(_databases, _queries, _router, _cipher, time);
-        _commits = [.. _databases.Zip(_feed.Tails, NewQueue)];
-        _members = new StoreMembers(_databases, _router, options, time, logger);
-        Growth = new StoreGrowth(_databases, _router, logger);
+        _feed = new StoreFeed(databases, _drivers, _queries, _router, _cipher, time);
+        _commits = [.. databases.Zip(_feed.Tails, NewQueue)];
+        _members = new StoreMembers(_drivers, _router, options, time, logger);
+        Growth = new StoreGrowth(_drivers, _router, logger);
 
         CommitQueue NewQueue(IRecordDatabase database, FeedTail tail)
             => new(database, options, time, logger) { OnAnswered = tail.OnCommitted, OnMoved = CommitLaterAsync };
@@ -51,26 +53,24 @@ public sealed class RecordStore : IRecordStore, IStoreServices, IAsyncDisposable
 
     internal StoreGrowth Growth { get; }
 
-    StoreGrowth IStoreAdministration.Growth => Growth;
-
     /// <summary>Identifies the store, if several silos can use it; otherwise null. Known after <see cref="MigrateAsync"/>.</summary>
     internal string? SharedIds => FirstMember.Server is not null ? string.Join(',', Map.Founders) : null;
 
     /// <inheritdoc cref="IDatabaseServer.CreatedAt"/>
     internal DateTimeOffset? CreatedAt => Members.Where(one => Map.Founders.Contains(one.Id)).Max(one => one.Member.Server?.CreatedAt);
 
-    internal IStoreMember FirstMember => _databases[0].Member;
+    internal IStoreMember FirstMember => _drivers[0].Member;
 
-    StoreEntries? IListings.Entries => HasLimits
+    internal StoreEntries? Entries => HasLimits
         ? null
-        : field ??= new([.. _databases.Zip(_queries, (database, room) => new IndexedDatabase(database, room, _cipher))], _router);
+        : field ??= new([.. _queries.Select((room, i) => new IndexedDatabase(_databases[i], _drivers[i], room, _cipher))], _router);
 
-    IStartIndex? IListings.Starts
-        => Members.All(database => database.Starts is not null) ? new StoreStartIndex(_databases, _queries, _router, _cipher) : null;
+    internal IStartIndex? Starts
+        => Members.All(database => database.Starts is not null) ? new StoreStartIndex(_drivers, _queries, _router, _cipher) : null;
 
-    private bool HasLimits => _databases.Any(database => database.Limits is not null);
+    private bool HasLimits => _drivers.Any(driver => driver.Limits is not null);
 
-    private IEnumerable<IStoreDriver> Members => Map.Members.Select(database => _databases[database]);
+    private IEnumerable<IStoreDriver> Members => Map.Members.Select(database => _drivers[database]);
 
     /// <summary>
     /// Checks that the databases are one store, and creates or updates their schemas. Call this once, before anything else. If one of
@@ -78,13 +78,13 @@ public sealed class RecordStore : IRecordStore, IStoreServices, IAsyncDisposable
     /// </summary>
     public Task MigrateAsync(CancellationToken cancellationToken) => _members.OpenAsync(cancellationToken);
 
-    StoreEraser? IStoreAdministration.Eraser => HasLimits ? null : new StoreEraser([.. Members], _cipher, _feed.ForgetRecentEvents);
+    internal StoreEraser? Eraser => HasLimits ? null : new StoreEraser([.. Members], _cipher, _feed.ForgetRecentEvents);
 
-    long IRecords.EpochOf(RecordKey key) => _members.EpochOf(key);
+    internal long EpochOf(RecordKey key) => _members.EpochOf(key);
 
-    TimeSpan IRecords.HoldLeft(long epoch) => _members.Recovery.HoldLeft(epoch);
+    internal TimeSpan HoldLeft(long epoch) => _members.Recovery.HoldLeft(epoch);
 
-    Task<StoreStatus> IStoreAdministration.DescribeAsync(CancellationToken cancellationToken) => _members.DescribeAsync(cancellationToken);
+    internal Task<StoreStatus> DescribeAsync(CancellationToken cancellationToken) => _members.DescribeAsync(cancellationToken);
 
     /// <summary>
     /// Recovers all databases after a restore, and returns the new epoch. Without <see cref="MigrateAsync"/> before it, it also works if
@@ -138,13 +138,13 @@ public sealed class RecordStore : IRecordStore, IStoreServices, IAsyncDisposable
     }
 
     public async Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken)
-        => (await ((IListings)this).PageAsync(query, cancellationToken).ConfigureAwait(false)).Records;
+        => (await PageAsync(query, cancellationToken).ConfigureAwait(false)).Records;
 
-    async Task<RecordPage> IListings.PageAsync(RecordQuery query, CancellationToken cancellationToken)
+    internal async Task<RecordPage> PageAsync(RecordQuery query, CancellationToken cancellationToken)
     {
         QueryRules.Check(query);
         if (!QueryRules.CanMatch(query)) return new RecordPage([], HasMore: false);
-        var reading = query.NeedsKinds ? PageByKindAsync(query, cancellationToken) : PageAsync(query, cancellationToken);
+        var reading = query.NeedsKinds ? PageByKindAsync(query, cancellationToken) : PageOfAllAsync(query, cancellationToken);
         var page = await reading.ConfigureAwait(false);
         return page with { Records = [.. page.Records.Select(Decrypt)] };
 
@@ -203,9 +203,9 @@ public sealed class RecordStore : IRecordStore, IStoreServices, IAsyncDisposable
     }
 
     public Task<bool> WaitForEventsAsync(FeedCursor after, TimeSpan limit, CancellationToken cancellationToken)
-        => ((IFeed)this).WaitForMatchAsync(after, new FeedFilter(), limit, cancellationToken);
+        => WaitForMatchAsync(after, new FeedFilter(), limit, cancellationToken);
 
-    async Task<bool> IFeed.WaitForMatchAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
+    internal async Task<bool> WaitForMatchAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(after);
         return await _feed.WaitAsync(after, filter, limit, cancellationToken).ConfigureAwait(false);
@@ -218,11 +218,11 @@ public sealed class RecordStore : IRecordStore, IStoreServices, IAsyncDisposable
         => _feed.CursorAsync(database => database.FeedStartAsync(start, cancellationToken));
 
     public Task PurgeAsync(TimeSpan eventRetention, CancellationToken cancellationToken)
-        => Task.WhenAll(Members.Select(database => database.PurgeAsync(eventRetention, cancellationToken)));
+        => Task.WhenAll(Map.Members.Select(i => _databases[i].PurgeAsync(eventRetention, cancellationToken)));
 
     public async Task PingAsync(CancellationToken cancellationToken)
     {
-        var pings = Members.Select(database => database.PingAsync(cancellationToken)).ToArray();
+        var pings = Map.Members.Select(i => _databases[i].PingAsync(cancellationToken)).ToArray();
         await foreach (var ping in Task.WhenEach(pings).ConfigureAwait(false))
         {
             if (ping.IsCompletedSuccessfully) return;
@@ -240,7 +240,7 @@ public sealed class RecordStore : IRecordStore, IStoreServices, IAsyncDisposable
         foreach (var database in _databases) await database.DisposeAsync().ConfigureAwait(false);
     }
 
-    private async Task<RecordPage> PageAsync(RecordQuery query, CancellationToken cancellationToken)
+    private async Task<RecordPage> PageOfAllAsync(RecordQuery query, CancellationToken cancellationToken)
     {
         var part = query.SharedBy(Map.Shares.Length);
         var lists = await AskAllAsync(part, (database, share) => database.ListAsync(share, cancellationToken), cancellationToken)
@@ -254,7 +254,7 @@ public sealed class RecordStore : IRecordStore, IStoreServices, IAsyncDisposable
         var rest = query;
         foreach (var kind in await ListKindsAsync(query, cancellationToken).ConfigureAwait(false))
         {
-            var page = await PageAsync(rest.In(kind), cancellationToken).ConfigureAwait(false);
+            var page = await PageOfAllAsync(rest.In(kind), cancellationToken).ConfigureAwait(false);
             records.AddRange(page.Records);
             if (page.HasMore) return new RecordPage(records, HasMore: true);
             rest = rest with { Limit = rest.Limit - page.Records.Count, BytesMax = rest.BytesMax - page.Records.Sum(RecordPage.BytesOf) };

@@ -10,18 +10,21 @@ internal sealed class StoreFeed
 
     private static readonly FeedStart Oldest = new(DateTimeOffset.UnixEpoch);
 
-    private readonly IReadOnlyList<IStoreDriver> _databases;
+    private readonly IReadOnlyList<IRecordDatabase> _databases;
+    private readonly IReadOnlyList<IStoreDriver> _drivers;
     private readonly IReadOnlyList<QueryRoom> _queries;
     private readonly SlotRouter _router;
     private readonly SecretCipher _cipher;
 
     internal StoreFeed(
-        IReadOnlyList<IStoreDriver> databases,
+        IReadOnlyList<IRecordDatabase> databases,
+        IReadOnlyList<IStoreDriver> drivers,
         IReadOnlyList<QueryRoom> queries,
         SlotRouter router,
         SecretCipher cipher,
         TimeProvider time)
     {
+        _drivers = drivers;
         (_databases, _queries, _router, _cipher) = (databases, queries, router, cipher);
         Tails = [.. databases.Select(database => new FeedTail(database, time) { OnPurge = ForgetRecentEvents })];
     }
@@ -99,7 +102,7 @@ internal sealed class StoreFeed
     }
 
     /// <summary>Returns a cursor with the position that each database answers.</summary>
-    internal async Task<FeedCursor> CursorAsync(Func<IStoreDriver, Task<FeedPosition>> query)
+    internal async Task<FeedCursor> CursorAsync(Func<IRecordDatabase, Task<FeedPosition>> query)
     {
         while (true)
         {
@@ -124,7 +127,7 @@ internal sealed class StoreFeed
     private static FeedPosition OrOrigin(FeedPosition position) => position == default ? FeedPosition.Origin : position;
 
     private FeedPosition? BarrierOf(int database, FeedCursor cursor)
-        => Handovers.BarrierOf(_databases[database].Member.Server?.Host.Layout, cursor);
+        => Handovers.BarrierOf(_drivers[database].Member.Server?.Host.Layout, cursor);
 
     private bool NamesStranger(SlotMap map, FeedCursor cursor)
     {
@@ -135,7 +138,7 @@ internal sealed class StoreFeed
     // A failure must not look like a foreign cursor, which would stop a subscription.
     private async Task<SlotMap> RequireLayoutsAsync(SlotMap map, CancellationToken cancellationToken)
     {
-        var members = map.Feeds.Select(i => _databases[i].Member).Where(member => member.Server is not null);
+        var members = map.Feeds.Select(i => _drivers[i].Member).Where(member => member.Server is not null);
         await Task.WhenAll(members.Select(member => member.RefreshAsync(cancellationToken))).ConfigureAwait(false);
         return _router.Map;
     }

@@ -2,76 +2,90 @@ using Actors.Storage.Queries;
 
 namespace Actors.Storage;
 
-/// <summary>A part of the store, as the runtime takes it. <see cref="IRecordStore"/> documents the members that it has too.</summary>
-internal interface IStoreService;
+/// <summary>The runtime's view of a part of the host's <see cref="IRecordStore"/>, which documents the members that it has too.</summary>
+internal abstract class StoreService(IRecordStore store, RecordStore wrapped)
+{
+    protected IRecordStore Store => store;
+
+    protected bool IsOurs => store is RecordStore;
+
+    /// <summary>Has the epochs and layouts, also for a user's store that wraps it.</summary>
+    protected RecordStore Ours { get; } = store as RecordStore ?? wrapped;
+}
 
 /// <summary>Reads and writes single records.</summary>
-internal interface IRecords : IStoreService
+internal sealed class StoreRecords(IRecordStore store, RecordStore wrapped) : StoreService(store, wrapped)
 {
-    TimeSpan BusyRetryMax { get; }
+    internal TimeSpan BusyRetryMax => Store.BusyRetryMax;
 
-    int WaitingCommandsMax { get; }
+    internal int WaitingCommandsMax => Store.WaitingCommandsMax;
 
     /// <summary>Returns the epoch of a record's database. Take it after the record was read, and set it in the record's writes.</summary>
-    long EpochOf(RecordKey key);
+    internal long EpochOf(RecordKey key) => Ours.EpochOf(key);
 
     /// <summary>Returns zero if leases may be granted in this epoch, and otherwise an estimate of how long they may not.</summary>
-    TimeSpan HoldLeft(long epoch);
+    internal TimeSpan HoldLeft(long epoch) => Ours.HoldLeft(epoch);
 
-    Task<WriteResult> CommitAsync(RecordWrite write);
+    internal Task<WriteResult> CommitAsync(RecordWrite write) => Store.CommitAsync(write);
 
-    Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken);
+    internal Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken) => Store.ReadAsync(key, cancellationToken);
 
-    Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken);
+    internal Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
+        => Store.ReadReceiptAsync(key, requestId, cancellationToken);
 }
 
 /// <summary>Finds records.</summary>
-internal interface IListings : IStoreService
+internal sealed class StoreListings(IRecordStore store, RecordStore wrapped) : StoreService(store, wrapped)
 {
     /// <summary>Null unless every database has this index.</summary>
-    IStartIndex? Starts { get; }
+    internal IStartIndex? Starts => IsOurs ? Ours.Starts : null;
 
     /// <summary>Null for a user's own driver or store.</summary>
-    StoreEntries? Entries { get; }
+    internal StoreEntries? Entries => IsOurs ? Ours.Entries : null;
 
-    IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanDue(SlotRange slots, int limit, CancellationToken cancellationToken);
+    internal IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanDue(SlotRange slots, int limit, CancellationToken cancellationToken)
+        => Store.ScanDue(slots, limit, cancellationToken);
 
     /// <summary>Lists records, and says whether more may follow: <see cref="RecordQuery.BytesMax"/> can end a page early.</summary>
-    Task<RecordPage> PageAsync(RecordQuery query, CancellationToken cancellationToken);
+    internal async Task<RecordPage> PageAsync(RecordQuery query, CancellationToken cancellationToken) => IsOurs
+        ? await Ours.PageAsync(query, cancellationToken).ConfigureAwait(false)
+        : RecordPage.Take(await Store.ListAsync(query with { BytesMax = null }, cancellationToken).ConfigureAwait(false), query);
 
-    Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken);
+    internal Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken) => Store.CountAsync(query, cancellationToken);
 
-    Task<IReadOnlyList<StatusCount>> CountByStatusAsync(RecordQuery query, CancellationToken cancellationToken);
+    internal Task<IReadOnlyList<StatusCount>> CountByStatusAsync(RecordQuery query, CancellationToken cancellationToken)
+        => Store.CountByStatusAsync(query, cancellationToken);
 }
 
 /// <summary>Reads events.</summary>
-internal interface IFeed : IStoreService
+internal sealed class StoreEvents(IRecordStore store, RecordStore wrapped) : StoreService(store, wrapped)
 {
-    Task<FeedRead> ReadFeedAsync(FeedCursor after, FeedFilter filter, int limit, CancellationToken cancellationToken);
+    internal Task<FeedRead> ReadFeedAsync(FeedCursor after, FeedFilter filter, int limit, CancellationToken cancellationToken)
+        => Store.ReadFeedAsync(after, filter, limit, cancellationToken);
 
     /// <summary>As <see cref="IRecordStore.WaitForEventsAsync"/>, but events that the filter leaves out need not end the wait.</summary>
-    Task<bool> WaitForMatchAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken);
+    internal Task<bool> WaitForMatchAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellation)
+        => IsOurs ? Ours.WaitForMatchAsync(after, filter, limit, cancellation) : Store.WaitForEventsAsync(after, limit, cancellation);
 
-    Task<FeedCursor> FeedEndAsync(CancellationToken cancellationToken);
+    internal Task<FeedCursor> FeedEndAsync(CancellationToken cancellationToken) => Store.FeedEndAsync(cancellationToken);
 
-    Task<FeedCursor> FeedStartAsync(FeedStart start, CancellationToken cancellationToken);
+    internal Task<FeedCursor> FeedStartAsync(FeedStart start, CancellationToken cancellationToken)
+        => Store.FeedStartAsync(start, cancellationToken);
 }
 
 /// <summary>Maintains the databases.</summary>
-internal interface IStoreAdministration : IStoreService
+internal sealed class StoreAdministration(IRecordStore store, RecordStore wrapped) : StoreService(store, wrapped)
 {
-    StoreGrowth Growth { get; }
+    internal StoreGrowth Growth => Ours.Growth;
 
     /// <summary>Null for a user's own driver or store.</summary>
-    StoreEraser? Eraser { get; }
+    internal StoreEraser? Eraser => IsOurs ? Ours.Eraser : null;
 
     /// <summary>Asks every database for its state. One that fails or is slow is reported, and does not fail the call.</summary>
-    Task<StoreStatus> DescribeAsync(CancellationToken cancellationToken);
+    internal Task<StoreStatus> DescribeAsync(CancellationToken cancellationToken) => Ours.DescribeAsync(cancellationToken);
 
-    Task PurgeAsync(TimeSpan eventRetention, CancellationToken cancellationToken);
+    internal Task PurgeAsync(TimeSpan eventRetention, CancellationToken cancellationToken)
+        => Store.PurgeAsync(eventRetention, cancellationToken);
 
-    Task PingAsync(CancellationToken cancellationToken);
+    internal Task PingAsync(CancellationToken cancellationToken) => Store.PingAsync(cancellationToken);
 }
-
-/// <summary>All services of one store.</summary>
-internal interface IStoreServices : IRecords, IListings, IFeed, IStoreAdministration;

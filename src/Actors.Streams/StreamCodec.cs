@@ -7,7 +7,7 @@ using Orleans.Serialization;
 namespace Actors.Streams;
 
 /// <summary>Adds to a published event what only grains get, its .NET type and the request context, and finds that again.</summary>
-internal sealed partial class StreamCodec(Serializer serializer, IRecords store, ILogger<EventBatch> logger)
+internal sealed partial class StreamCodec(Serializer serializer, StoreRecords store, ILogger<EventBatch> logger)
 {
     /// <summary>Returns the part of a request context that grains get, or null if that is empty.</summary>
     internal string? EncodeContext(Dictionary<string, object>? requestContext)

@@ -15,7 +15,7 @@ internal sealed record RetiredSubscriber(string Class);
 
 /// <summary>Keeps the subscribed grain classes in the store, because Orleans knows only those of the silos that are running.</summary>
 internal sealed partial class SubscriberRegistry(
-    IRecords store,
+    StoreRecords store,
     IOptions<GrainTypeOptions> grains,
     GrainTypeResolver grainTypes,
     IEnumerable<RetiredSubscriber> retired,

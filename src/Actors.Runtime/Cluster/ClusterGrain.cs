@@ -9,7 +9,7 @@ using Orleans.Runtime.MembershipService.SiloMetadata;
 namespace Actors.Cluster;
 
 [StatelessWorker, GrainType(GrainTypes.Cluster)]
-internal sealed class ClusterGrain(IClusterMembershipService membership, IStoreAdministration store, IOptions<ClusterOptions> options, ISiloMetadataCache metadata)
+internal sealed class ClusterGrain(IClusterMembershipService membership, StoreAdministration store, IOptions<ClusterOptions> options, ISiloMetadataCache metadata)
     : WorkerGrain, IClusterGrain
 {
     public async Task<ClusterDescription> DescribeAsync(CancellationToken cancellationToken)

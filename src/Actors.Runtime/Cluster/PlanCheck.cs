@@ -9,7 +9,7 @@ namespace Actors.Cluster;
 /// of a slot. But it would fail the requests for that slot.
 /// </summary>
 internal sealed class PlanCheck(
-    IStoreAdministration store,
+    StoreAdministration store,
     ClusterRelease release,
     SiloCalls<IStoreIdService> calls,
     IClusterMembershipService membership,

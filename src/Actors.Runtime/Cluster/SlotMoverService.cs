@@ -7,7 +7,7 @@ namespace Actors.Cluster;
 /// Lets the first active silo work off the plan of the store. It is no grain and holds no lease, whose record could be in a paused slot.
 /// Silos that see different members may both move slots, which is safe.
 /// </summary>
-internal sealed class SlotMoverService(IStoreAdministration store, IClusterMembershipService membership, ILocalSiloDetails local) : BackgroundService
+internal sealed class SlotMoverService(StoreAdministration store, IClusterMembershipService membership, ILocalSiloDetails local) : BackgroundService
 {
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => store.Growth.RunAsync(IsMover, stoppingToken);
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Cluster;
 
 /// <summary>Passes the requests of operators to <see cref="StoreGrowth"/>, whose exceptions cannot cross the network.</summary>
-internal sealed partial class StoreChanges(IStoreAdministration store, PlanCheck check, ILogger<StoreChanges> logger)
+internal sealed partial class StoreChanges(StoreAdministration store, PlanCheck check, ILogger<StoreChanges> logger)
 {
     internal async Task<StoreReply<PlanPreview>> PlanAsync(StoreChange change, CancellationToken cancellationToken)
     {

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Cluster;
 
 /// <summary>The gauges for backups, recoveries and plans. The databases are asked at intervals, and never for a scrape.</summary>
-internal sealed class StoreGauges(IStoreAdministration store, IRecords records, TimeProvider time, ILogger<StoreGauges> logger)
+internal sealed class StoreGauges(StoreAdministration store, StoreRecords records, TimeProvider time, ILogger<StoreGauges> logger)
     : PeriodicService("read the state of the store", time, logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(15);

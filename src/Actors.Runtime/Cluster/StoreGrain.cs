@@ -7,7 +7,7 @@ namespace Actors.Cluster;
 
 /// <summary>Callers that arrive together share one description, because a database that is down delays it for seconds.</summary>
 [Reentrant, StatelessWorker(1), GrainType(GrainTypes.Store)]
-internal sealed class StoreGrain(IStoreAdministration store, StoreChanges changes, TimeProvider time) : WorkerGrain, IStoreGrain
+internal sealed class StoreGrain(StoreAdministration store, StoreChanges changes, TimeProvider time) : WorkerGrain, IStoreGrain
 {
     private SharedReading<StoreStatus>? _status;
 

@@ -8,7 +8,7 @@ namespace Actors.Entities;
 
 /// <summary>Lists and counts entities. Runs on the silo that receives the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.EntityIndex)]
-internal sealed class EntityIndexGrain(IListings store, EntityRegistry registry, IndexCatalog indexes) : WorkerGrain, IEntityIndexGrain
+internal sealed class EntityIndexGrain(StoreListings store, EntityRegistry registry, IndexCatalog indexes) : WorkerGrain, IEntityIndexGrain
 {
     public async Task<Page<EntityDescription>> ListAsync(ListEntities request, CancellationToken cancellationToken)
     {

@@ -6,7 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Erasure;
 
 /// <summary>Removes the contents of some records from the whole store. README.md has the steps, and why they can be repeated.</summary>
-internal sealed partial class PurgeBatch(IStoreServices store, IGrainFactory grains, TimeProvider time, ILogger logger)
+internal sealed partial class PurgeBatch(
+    StoreRecords rows, StoreListings listings, StoreAdministration store, IGrainFactory grains, TimeProvider time, ILogger logger)
 {
     private const int CallsMax = 50;
 
@@ -19,7 +20,7 @@ internal sealed partial class PurgeBatch(IStoreServices store, IGrainFactory gra
         var clearings = new Dictionary<RecordKey, Clearing>();
         foreach (var keys in targets.Select(target => RecordKey.Create(target.Kind, target.Key)).Chunk(CallsMax))
         {
-            await Task.WhenAll(keys.Select(key => UndecryptableEntities.EmptyAsync(store, key, request, cancellationToken)));
+            await Task.WhenAll(keys.Select(key => UndecryptableEntities.EmptyAsync(rows, key, request, cancellationToken)));
             var calls = keys.Select(key => grains.GetRecordGrain<IClearedGrain>(key.Kind, key.Key).ClearAsync(request, cancellationToken));
             foreach (var (key, clearing) in keys.Zip(await Task.WhenAll(calls))) clearings.Add(key, clearing);
         }
@@ -48,9 +49,9 @@ internal sealed partial class PurgeBatch(IStoreServices store, IGrainFactory gra
     {
         var deadLetters = PurgedDeliveries.DeadLettersOf(records.Keys);
         var erased = await eraser.EraseEventsAsync(records, deadLetters, cancellationToken);
-        var affected = await PurgedDeliveries.FindAsync(store, records.Keys, erased, cancellationToken);
+        var affected = await PurgedDeliveries.FindAsync(listings, records.Keys, erased, cancellationToken);
         ImmutableArray<PurgeTarget> targets = [.. records.Keys.Select(key => new PurgeTarget(key.Kind, key.Key))];
-        foreach (var name in await PurgedRuns.FindAsync(store, targets, cancellationToken))
+        foreach (var name in await PurgedRuns.FindAsync(listings, targets, cancellationToken))
         {
             await grains.GetRecordGrain<IRereadingGrain>(GrainTypes.Schedule, name).RereadAsync(targets, cancellationToken);
         }

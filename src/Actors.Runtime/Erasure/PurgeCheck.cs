@@ -9,7 +9,7 @@ namespace Actors.Erasure;
 
 /// <summary>Decides whether a purge can begin. Once it has, it cannot be refused.</summary>
 internal sealed class PurgeCheck(
-    IListings store, IStoreAdministration administration, EntityRegistry entities, ClusterRelease release, IGrainFactory grains)
+    StoreListings store, StoreAdministration administration, EntityRegistry entities, ClusterRelease release, IGrainFactory grains)
 {
     internal async Task<Refusal?> ValidateAsync(PurgeRequest request, CancellationToken cancellationToken)
     {

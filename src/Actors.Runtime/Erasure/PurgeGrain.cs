@@ -12,7 +12,7 @@ namespace Actors.Erasure;
 /// Owns one purge, and drives it batch by batch. Its record is due until it has ended; after that a receipt has the result.
 /// </summary>
 [Reentrant, GrainType(PurgeRequest.Kind)]
-internal sealed partial class PurgeGrain(IStoreServices store, ILogger<PurgeGrain> logger)
+internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain> logger)
     : RecordGrain<PurgeState>(PurgeState.Type), IPurgeGrain
 {
     private const int BatchSize = 500;
@@ -134,7 +134,7 @@ internal sealed partial class PurgeGrain(IStoreServices store, ILogger<PurgeGrai
 
     private async Task EraseAsync(PurgeState state)
     {
-        var batch = new PurgeBatch(store, GrainFactory, Time, logger);
+        var batch = ActivatorUtilities.CreateInstance<PurgeBatch>(ServiceProvider, logger);
         var clearings = await batch.EraseAsync(state.Batch, new ClearRecord(Key.Key, state.IsFiltered), SiloEnding);
         var cleared = clearings.Where(one => one.Value.Version > 0).Select(one => one.Key.ToString())
             .Order(StringComparer.Ordinal).ToList();

@@ -26,7 +26,7 @@ internal static class PurgedDeliveries
     /// <param name="erased">The last erased event of each record in each database.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
     internal static async Task<List<string>> FindAsync(
-        IListings store,
+        StoreListings store,
         ICollection<RecordKey> records,
         Dictionary<(RecordKey Key, string Database), FeedPosition> erased,
         CancellationToken cancellationToken)

@@ -11,7 +11,7 @@ internal static class PurgedRuns
 {
     /// <summary>Returns the schedules that have such a message.</summary>
     internal static async Task<List<string>> FindAsync(
-        IListings store, ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken)
+        StoreListings store, ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken)
     {
         List<string> names = [];
         await foreach (var row in RecordScans.Decryptable(store, GrainTypes.Schedule, cancellationToken))

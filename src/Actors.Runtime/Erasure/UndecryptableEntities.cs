@@ -9,7 +9,7 @@ namespace Actors.Erasure;
 internal static class UndecryptableEntities
 {
     /// <summary>Replaces such a record with an empty one. Its fences are lost with its state.</summary>
-    internal static async Task EmptyAsync(IRecords store, RecordKey key, ClearRecord request, CancellationToken cancellationToken)
+    internal static async Task EmptyAsync(StoreRecords store, RecordKey key, ClearRecord request, CancellationToken cancellationToken)
     {
         if (!key.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal)) return;
         if (await CanReadAsync(store, key, cancellationToken)) return;
@@ -30,7 +30,7 @@ internal static class UndecryptableEntities
         });
     }
 
-    private static async Task<bool> CanReadAsync(IRecords store, RecordKey key, CancellationToken cancellationToken)
+    private static async Task<bool> CanReadAsync(StoreRecords store, RecordKey key, CancellationToken cancellationToken)
     {
         try
         {

@@ -6,7 +6,7 @@ using Actors.Storage;
 namespace Actors.Feed;
 
 /// <summary>Keeps the former names of events in the store, so that silos of every build know them. README.md has the argument.</summary>
-internal sealed class EventNames(IRecords store, IRenamedEvents declared, TimeProvider time) : IDisposable
+internal sealed class EventNames(StoreRecords store, IRenamedEvents declared, TimeProvider time) : IDisposable
 {
     private static readonly RecordKey Key = RecordKey.Create("event-names", "all");
     private static readonly RecordType<State> Type = new();

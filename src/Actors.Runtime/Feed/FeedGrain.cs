@@ -8,7 +8,7 @@ namespace Actors.Feed;
 
 /// <summary>Reads events on the silo that received the call.</summary>
 [StatelessWorker(maxLocalWorkers: 64), Reentrant, GrainType(GrainTypes.Feed)]
-internal sealed class FeedGrain(IFeed store, TimeProvider time, SiloEnding ending, MemoryGuard memory, EventNames names)
+internal sealed class FeedGrain(StoreEvents store, TimeProvider time, SiloEnding ending, MemoryGuard memory, EventNames names)
     : WorkerGrain, IFeedGrain
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
@@ -95,7 +95,7 @@ internal sealed class FeedGrain(IFeed store, TimeProvider time, SiloEnding endin
 
     /// <summary>Returns false if there was no event in time, or if the silo stops.</summary>
     private async Task<bool> WaitAsync(
-        IFeed store, FeedCursor cursor, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
+        StoreEvents store, FeedCursor cursor, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, ending.Begun);
         try

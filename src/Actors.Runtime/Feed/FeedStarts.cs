@@ -22,7 +22,7 @@ internal static class FeedStarts
     }
 
     /// <summary>Returns the cursor for a start, or null if the text is invalid.</summary>
-    internal static async Task<FeedCursor?> ResolveAsync(IFeed store, string? after, CancellationToken cancellationToken) => after switch
+    internal static async Task<FeedCursor?> ResolveAsync(StoreEvents store, string? after, CancellationToken cancellationToken) => after switch
     {
         null => await store.AskAsync(one => one.FeedEndAsync(cancellationToken)),
         "" => FeedCursor.Start,

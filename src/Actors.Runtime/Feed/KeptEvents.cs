@@ -8,10 +8,10 @@ namespace Actors.Feed;
 internal static class KeptEvents
 {
     /// <summary>Returns the time of the oldest event, or now if there is none. Null if no event was ever deleted.</summary>
-    internal static Task<DateTimeOffset?> SinceAsync(IFeed store, DateTimeOffset now, CancellationToken cancellationToken)
+    internal static Task<DateTimeOffset?> SinceAsync(StoreEvents store, DateTimeOffset now, CancellationToken cancellationToken)
         => store.AskAsync(one => ReadAsync(one, now, cancellationToken));
 
-    private static async Task<DateTimeOffset?> ReadAsync(IFeed store, DateTimeOffset now, CancellationToken cancellationToken)
+    private static async Task<DateTimeOffset?> ReadAsync(StoreEvents store, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var databases = (await store.FeedEndAsync(cancellationToken)).Positions.Keys;
         var origin = databases.Aggregate(FeedCursor.Start, (cursor, database) => cursor.With(database, FeedPosition.Origin));

@@ -10,7 +10,7 @@ namespace Actors.GrainStorage;
 /// Keeps Orleans' reminders in the record store: one record per reminder, whose version is the ETag. Each silo reads the reminders of a
 /// range of grain hashes, so a key starts with the grain's hash.
 /// </summary>
-internal sealed class ActorsReminderTable(IListings store, GrainRecords records) : IReminderTable
+internal sealed class ActorsReminderTable(StoreListings store, GrainRecords records) : IReminderTable
 {
     private const string Kind = "reminder";
 

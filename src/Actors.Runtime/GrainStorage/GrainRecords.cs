@@ -5,7 +5,7 @@ using Orleans.Storage;
 namespace Actors.GrainStorage;
 
 /// <summary>Writes single records for grains that Orleans manages. Each write is a compare-and-set, and returns null if it conflicts.</summary>
-internal sealed class GrainRecords(IRecords store, TimeProvider time)
+internal sealed class GrainRecords(StoreRecords store, TimeProvider time)
 {
     // Higher than the number of records that can be deleted in one slot between a read and a commit.
     private const long HeadroomMax = 1 << 20;

@@ -56,12 +56,7 @@ internal static class KernelServices
         services.AddActorsOptions<RecordStoreOptions, RecordStoreOptionsValidator>("Actors:Storage");
         services.TryAddSingleton(CreateStore);
         services.TryAddSingleton<IRecordStore>(provider => provider.GetRequiredService<RecordStore>());
-        services.TryAddSingleton<IStoreServices, RegisteredStore>();
-        foreach (var narrow in new[] { typeof(IRecords), typeof(IListings), typeof(IFeed), typeof(IStoreAdministration) })
-        {
-            services.TryAddSingleton(narrow, provider => provider.GetRequiredService<IStoreServices>());
-        }
-
+        services.AddSingleton<StoreRecords>().AddSingleton<StoreListings>().AddSingleton<StoreEvents>().AddSingleton<StoreAdministration>();
         services.AddHostedService<StorageStartup>();
         services.AddGrainService<StoreIdService>().AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SameStoreCheck>();
     }

@@ -14,8 +14,8 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
     /// <summary>Retries that come sooner are waited for. A saga does not store shorter delays, so they look like a running step.</summary>
     private static readonly TimeSpan RetryHorizon = TimeSpan.FromSeconds(4);
 
-    private readonly IListings _store = silos[0].GetRequiredService<IListings>();
-    private readonly IFeed _feed = silos[0].GetRequiredService<IFeed>();
+    private readonly StoreListings _store = silos[0].GetRequiredService<StoreListings>();
+    private readonly StoreEvents _feed = silos[0].GetRequiredService<StoreEvents>();
     private readonly TimeProvider _time = silos[0].GetRequiredService<TimeProvider>();
     private readonly SubscriptionLagReader _lag = new(silos[0].GetRequiredService<IGrainFactory>());
 

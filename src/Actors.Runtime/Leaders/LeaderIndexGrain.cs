@@ -7,7 +7,7 @@ namespace Actors.Leaders;
 
 /// <summary>Lists roles from committed state, on the silo that received the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.RoleIndex)]
-internal sealed class LeaderIndexGrain(IListings store, TimeProvider time) : WorkerGrain, ILeaderIndexGrain
+internal sealed class LeaderIndexGrain(StoreListings store, TimeProvider time) : WorkerGrain, ILeaderIndexGrain
 {
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(1);
 

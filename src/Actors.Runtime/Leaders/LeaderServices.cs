@@ -8,6 +8,7 @@ namespace Actors.Leaders;
 internal static class LeaderServices
 {
     internal const string Section = "Actors:Leaders";
+    internal const string PartitionsSection = "Actors:Leaders:Partitions";
 
     /// <summary>The status of roles that have a leader, in the store.</summary>
     internal const string Held = "held";
@@ -18,6 +19,6 @@ internal static class LeaderServices
     internal static void AddLeaders(this IServiceCollection services)
     {
         services.AddActorsOptions<LeaderOptions, LeaderOptionsValidator>(Section);
-        services.AddPartitions();
+        services.AddActorsOptions<PartitionOptions, PartitionOptionsValidator>(PartitionsSection);
     }
 }

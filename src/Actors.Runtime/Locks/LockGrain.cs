@@ -201,6 +201,7 @@ internal sealed partial class LockGrain(
 
     private protected override void OnEnded()
     {
+        base.OnEnded();
         _released.Remove(_released.Leases);
         Fail(new RecordFaultException(ActorsErrorCode.Fenced, $"The activation of '{Key}' has ended. Repeat the request."), []);
     }

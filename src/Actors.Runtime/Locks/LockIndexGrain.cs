@@ -10,7 +10,7 @@ namespace Actors.Locks;
 
 /// <summary>Lists locks from the store. The queues are not stored, so every silo is asked for those of its locks.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.LockIndex)]
-internal sealed class LockIndexGrain(IListings store, IRecords records, SiloCalls<ILockQueueService> silos)
+internal sealed class LockIndexGrain(StoreListings store, StoreRecords records, SiloCalls<ILockQueueService> silos)
     : WorkerGrain, ILockIndexGrain
 {
     // The cursor of a page by wait is that of a listing whose kinds end with the time.

@@ -12,7 +12,7 @@ namespace Actors.Overview;
 
 /// <summary>Determines the overview from the store, and from the memory of all silos for what is not stored.</summary>
 internal sealed class OverviewReader(
-    IListings store,
+    StoreListings store,
     IGrainFactory grains,
     SiloCalls<ILockQueueService> silos,
     IClusterMembershipService membership,
@@ -30,7 +30,7 @@ internal sealed class OverviewReader(
         var locks = CountLocksAsync();
         var contended = grains.GetGrain<ILockIndexGrain>("0").ListAsync(new ListLocks { State = LockFilter.Contended, Limit = ContendedMax }, CancellationToken.None);
         var vacantRoles = Scan(GrainTypes.Role, LeaderServices.Free, ItemsMax).Select(Role).ToListAsync().AsTask();
-        var vacantGroups = Scan(GrainTypes.PartitionGroup, PartitionServices.Idle, RecordQuery.LimitMax)
+        var vacantGroups = Scan(GrainTypes.PartitionGroup, PartitionState.Idle, RecordQuery.LimitMax)
             .Select(Group).ToListAsync().AsTask();
         var measures = subscriptions.ReadAsync(CancellationToken.None);
         var roles = store.AskAsync(one => one.CountByStatusAsync(new RecordQuery { Kind = GrainTypes.Role }, CancellationToken.None));

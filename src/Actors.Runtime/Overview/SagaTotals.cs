@@ -7,7 +7,7 @@ namespace Actors.Overview;
 /// <summary>
 /// Counts the sagas of the overview. Those that have ended can be millions, so a large store counts them in the background.
 /// </summary>
-internal sealed class SagaTotals(IListings store, TimeProvider time)
+internal sealed class SagaTotals(StoreListings store, TimeProvider time)
 {
     private const int SmallStoreMax = 10_000;
 

@@ -11,19 +11,19 @@ internal static class TimedProblems
 {
     private const int ItemsMax = 100;
 
-    internal static async Task<ImmutableArray<TimerProblem>> FindTimersAsync(IListings store)
+    internal static async Task<ImmutableArray<TimerProblem>> FindTimersAsync(StoreListings store)
     {
         var query = new RecordQuery { Kind = EntityAttribute.KindPrefix, KindIsPrefix = true, Tag = TimerMachine.FailedTag };
         return [.. await Scan(store, query).Select(TimerOf).OfType<TimerProblem>().ToListAsync()];
     }
 
-    internal static async Task<ImmutableArray<ScheduleProblem>> FindSchedulesAsync(IListings store)
+    internal static async Task<ImmutableArray<ScheduleProblem>> FindSchedulesAsync(StoreListings store)
     {
         var query = new RecordQuery { Kind = GrainTypes.Schedule, Status = ScheduleState.Failing };
         return [.. await Scan(store, query).Select(ScheduleOf).ToListAsync()];
     }
 
-    private static IAsyncEnumerable<StoredRecord> Scan(IListings store, RecordQuery query)
+    private static IAsyncEnumerable<StoredRecord> Scan(StoreListings store, RecordQuery query)
         => RecordScans.ByKey(store, query with { Limit = ItemsMax }, CancellationToken.None).Take(ItemsMax);
 
     /// <summary>Returns null if a handler has set the tag itself.</summary>

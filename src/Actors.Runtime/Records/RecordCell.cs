@@ -17,7 +17,7 @@ internal sealed class RecordCell<TState>
     private static readonly TimeSpan SnapshotAgeMax = TimeSpan.FromSeconds(1);
 
     private readonly RecordKey _key;
-    private readonly IRecords _store;
+    private readonly StoreRecords _store;
     private readonly TimeProvider _time;
     private readonly RecordCommits<TState> _commits;
     private readonly Dictionary<string, (Guid BodyHash, Task Reply)> _requests = [];
@@ -30,7 +30,7 @@ internal sealed class RecordCell<TState>
     /// <param name="deactivate">Called once, with the cause, when the activation must end because its state cannot be trusted.</param>
     /// <param name="blocked">Called when a commit starts to wait for a user's transaction.</param>
     public RecordCell(
-        RecordKey key, IRecords store, RecordType<TState> type, TimeProvider time, Action<Exception?> deactivate, Action? blocked = null)
+        RecordKey key, StoreRecords store, RecordType<TState> type, TimeProvider time, Action<Exception?> deactivate, Action? blocked = null)
     {
         _key = key;
         _store = store;

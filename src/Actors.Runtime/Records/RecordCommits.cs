@@ -11,7 +11,7 @@ namespace Actors.Records;
 /// Not thread-safe: everything runs on the owning grain's scheduler, and no await leaves it. Code between two awaits is atomic.
 /// </remarks>
 internal sealed class RecordCommits<TState>(
-    RecordKey key, IRecords store, RecordType<TState> type, TimeProvider time, Action<Exception?> deactivate, Action? blocked)
+    RecordKey key, StoreRecords store, RecordType<TState> type, TimeProvider time, Action<Exception?> deactivate, Action? blocked)
     where TState : class
 {
     // Smaller errors are ignored, so that the displayed end of a lease does not change with every read.

@@ -113,7 +113,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
 
     private async Task LoadAsync(CancellationToken cancellationToken)
     {
-        var store = ServiceProvider.GetRequiredService<IRecords>();
+        var store = ServiceProvider.GetRequiredService<StoreRecords>();
         _cell = new RecordCell<TState>(Key, store, RecordType, Time, End, () => LogBlocked(Logger, Key));
         await _cell.LoadAsync(cancellationToken);
     }

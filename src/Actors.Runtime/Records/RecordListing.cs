@@ -22,7 +22,7 @@ internal static class RecordListing
     /// <param name="describe">Describes a record, or returns null to leave it out.</param>
     /// <param name="cancellationToken">Cancels the reads.</param>
     internal static async Task<Page<T>> PageAsync<T>(
-        IListings store, RecordQuery query, string? cursor, Func<StoredRecord, T?> describe, CancellationToken cancellationToken)
+        StoreListings store, RecordQuery query, string? cursor, Func<StoredRecord, T?> describe, CancellationToken cancellationToken)
         where T : class
     {
         if (Validate(query) is { } refusal) return new Page<T>([], Refusal: refusal);

@@ -7,16 +7,16 @@ namespace Actors.Records;
 internal static class RecordScans
 {
     /// <summary>The limit of the query is the size of the first read.</summary>
-    internal static IAsyncEnumerable<StoredRecord> ByKey(IListings store, RecordQuery query, CancellationToken cancellationToken)
+    internal static IAsyncEnumerable<StoredRecord> ByKey(StoreListings store, RecordQuery query, CancellationToken cancellationToken)
         => ByKey(store, query, [], after: null, cancellationToken);
 
     /// <summary>Reads the records of a kind, except those whose encryption key is missing.</summary>
-    internal static IAsyncEnumerable<StoredRecord> Decryptable(IListings store, string kind, CancellationToken cancellationToken)
+    internal static IAsyncEnumerable<StoredRecord> Decryptable(StoreListings store, string kind, CancellationToken cancellationToken)
         => ByKey(store, new RecordQuery { Kind = kind, EmptiesUndecryptable = true }, cancellationToken).Where(row => row.State.Length > 0);
 
     /// <summary>Reads the records that have one of these statuses; all if there are none.</summary>
     internal static IAsyncEnumerable<StoredRecord> ByKey(
-        IListings store, RecordQuery query, ImmutableArray<string> statuses, RecordKey? after, CancellationToken cancellationToken)
+        StoreListings store, RecordQuery query, ImmutableArray<string> statuses, RecordKey? after, CancellationToken cancellationToken)
     {
         var bounded = query with { BytesMax = RecordPage.BytesMax };
         return Scan(query.Limit, (last, limit) => ReadAsync(bounded with { After = last?.Key ?? after, Limit = limit }));

@@ -11,7 +11,7 @@ internal static class StoreReads
     /// waiting.
     /// </exception>
     internal static async Task<T> AskAsync<TService, T>(this TService store, Func<TService, Task<T>> read)
-        where TService : IStoreService
+        where TService : StoreService
     {
         try
         {
@@ -29,7 +29,7 @@ internal static class StoreReads
 
     /// <summary>Runs a call that has no result, with the same exceptions.</summary>
     internal static Task AskAsync<TService>(this TService store, Func<TService, Task> call)
-        where TService : IStoreService
+        where TService : StoreService
         => store.AskAsync(async one =>
         {
             await call(one);

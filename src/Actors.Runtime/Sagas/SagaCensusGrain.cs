@@ -25,7 +25,7 @@ internal sealed record UnfinishedSagas([property: Id(0)] string Kind, [property:
 /// builds have left out. A second activation would only do both twice.
 /// </summary>
 [Reentrant, GrainType("saga-census")]
-internal sealed partial class SagaCensusGrain(IListings store, TimeProvider time, ILogger<SagaCensusGrain> logger)
+internal sealed partial class SagaCensusGrain(StoreListings store, TimeProvider time, ILogger<SagaCensusGrain> logger)
     : Grain, ISagaCensusGrain, IDisposable
 {
     // A million sagas. The next call continues.
@@ -48,7 +48,7 @@ internal sealed partial class SagaCensusGrain(IListings store, TimeProvider time
     public void Dispose() => _deactivating.Dispose();
 
     /// <summary>Reads no saga that has ended.</summary>
-    internal static async Task<IReadOnlyList<StatusCount>> CountUnfinishedAsync(IListings store)
+    internal static async Task<IReadOnlyList<StatusCount>> CountUnfinishedAsync(StoreListings store)
     {
         var counts = new List<StatusCount>();
         foreach (var status in SagaSearch.Unfinished)

@@ -10,7 +10,7 @@ namespace Actors.Sagas;
 
 /// <summary>Lists and counts sagas. Runs on the silo that receives the call.</summary>
 [StatelessWorker(maxLocalWorkers: 16), Reentrant, GrainType(GrainTypes.SagaIndex)]
-internal sealed class SagaIndexGrain(IListings store, SagaCatalog catalog) : WorkerGrain, ISagaIndexGrain
+internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog) : WorkerGrain, ISagaIndexGrain
 {
     // Conditions that are in no index are checked saga by saga. A list does that page by page, but a count or an order must do it in one call.
     private const int ScannedMax = 100_000;

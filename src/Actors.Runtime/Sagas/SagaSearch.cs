@@ -8,7 +8,7 @@ namespace Actors.Sagas;
 /// <summary>
 /// Finds the sagas of one request. It chooses an index, and <see cref="Match"/> checks the conditions that the index does not have.
 /// </summary>
-internal sealed class SagaSearch(IListings store, ListSagas request, CancellationToken cancellationToken)
+internal sealed class SagaSearch(StoreListings store, ListSagas request, CancellationToken cancellationToken)
 {
     /// <summary>Up to this many sagas are sorted, if no index has both their condition and their order.</summary>
     internal const int SortedMax = 10_000;

@@ -7,7 +7,7 @@ namespace Actors.Schedules;
 
 /// <summary>Lists schedules from committed state, on the silo that received the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.ScheduleIndex)]
-internal sealed class ScheduleIndexGrain(IListings store) : WorkerGrain, IScheduleIndexGrain
+internal sealed class ScheduleIndexGrain(StoreListings store) : WorkerGrain, IScheduleIndexGrain
 {
     public Task<Page<ScheduleDescription>> ListAsync(ListSchedules request, CancellationToken cancellationToken)
     {

@@ -7,7 +7,7 @@ namespace Actors.Sessions;
 
 /// <summary>Lists open sessions from committed state, on the silo that received the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.SessionIndex)]
-internal sealed class SessionIndexGrain(IListings store) : WorkerGrain, ISessionIndexGrain
+internal sealed class SessionIndexGrain(StoreListings store) : WorkerGrain, ISessionIndexGrain
 {
     public async Task<Page<SessionDescription>> ListAsync(ListSessions request, CancellationToken cancellationToken)
     {

@@ -34,7 +34,7 @@ internal static class EventCatalog
     ];
 
     /// <summary>Returns why no event can ever match a selection, or null if one can.</summary>
-    internal static async Task<Refusal?> ValidateAsync(EventSelection events, IListings store, CancellationToken cancellationToken)
+    internal static async Task<Refusal?> ValidateAsync(EventSelection events, StoreListings store, CancellationToken cancellationToken)
     {
         // Without a kind, every type can match: entities choose their own.
         if (events.Kind is not { } kind) return null;

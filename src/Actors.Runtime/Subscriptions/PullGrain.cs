@@ -9,7 +9,7 @@ namespace Actors.Subscriptions;
 
 /// <summary>Holds the events that the lanes of a subscription offer at the moment. Each lane offers one event of a key at a time, so their order is kept.</summary>
 [Reentrant, GrainType(GrainTypes.SubscriptionPull)]
-internal sealed class PullGrain(IRecords store, TimeProvider time, SiloEnding ending) : Grain, IPullGrain
+internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEnding ending) : Grain, IPullGrain
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 

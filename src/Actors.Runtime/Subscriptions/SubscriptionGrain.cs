@@ -80,7 +80,7 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
         {
             Lag = new SubscriptionMeasure(Key.Key, state, unread, now).Lag,
             Warning = await selections.FindWarningAsync(state.Configuration, cancellationToken) ?? described.Warning,
-            EventsKeptSince = await KeptEvents.SinceAsync(ServiceProvider.GetRequiredService<IFeed>(), now, cancellationToken),
+            EventsKeptSince = await KeptEvents.SinceAsync(ServiceProvider.GetRequiredService<StoreEvents>(), now, cancellationToken),
         };
     }
 
@@ -101,7 +101,7 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
     private async Task<Refusal?> CheckAsync(EventSelection events, CancellationToken cancellationToken)
     {
         if (events == Cell.Image.State?.Events) return null;
-        return await EventCatalog.ValidateAsync(events, ServiceProvider.GetRequiredService<IListings>(), cancellationToken);
+        return await EventCatalog.ValidateAsync(events, ServiceProvider.GetRequiredService<StoreListings>(), cancellationToken);
     }
 
     /// <summary>A repeat is answered with the current state. Receipts of a deleted subscription do not apply to its successor.</summary>

@@ -7,7 +7,7 @@ namespace Actors.Subscriptions;
 
 /// <summary>Lists subscriptions from committed state, on the silo that received the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.SubscriptionIndex)]
-internal sealed class SubscriptionIndexGrain(IListings store, DestinationCheck destinations) : WorkerGrain, ISubscriptionIndexGrain
+internal sealed class SubscriptionIndexGrain(StoreListings store, DestinationCheck destinations) : WorkerGrain, ISubscriptionIndexGrain
 {
     public async Task<Page<SubscriptionDescription>> ListAsync(ListSubscriptions request, CancellationToken cancellationToken)
     {

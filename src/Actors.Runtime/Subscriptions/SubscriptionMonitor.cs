@@ -12,7 +12,7 @@ namespace Actors.Subscriptions;
 /// all of them, and <see cref="SubscriptionLagGrain"/> reads the feed once for all silos.
 /// </summary>
 internal sealed partial class SubscriptionMonitor(
-    IListings store, IFeed feed, IGrainFactory grains, TimeProvider time, ILogger<SubscriptionMonitor> logger)
+    StoreListings store, StoreEvents feed, IGrainFactory grains, TimeProvider time, ILogger<SubscriptionMonitor> logger)
     : PeriodicService("determine how far subscriptions are behind", time, logger), IEventConsumer
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(15);

@@ -14,7 +14,7 @@ namespace Actors.Subscriptions;
 internal readonly record struct SubscriptionStart(string Cursor, DateTimeOffset? GapUntil = null, Refusal? Refusal = null);
 
 /// <summary>Finds the position for a start such as a time, and whether events before it are missing.</summary>
-internal sealed class SubscriptionStarts(IFeed store, IOptions<SweepOptions> options)
+internal sealed class SubscriptionStarts(StoreEvents store, IOptions<SweepOptions> options)
 {
     internal static string ExplainGap(DateTimeOffset until)
         => $"It may have missed events, because those from before {until:O} are deleted. If it needs them, rebuild from the states.";

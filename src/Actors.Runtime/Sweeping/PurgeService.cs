@@ -10,7 +10,7 @@ namespace Actors.Sweeping;
 /// none waits for rows that another one is removing.
 /// </summary>
 internal sealed class PurgeService(
-    IStoreAdministration store, IEnumerable<IEventConsumer> consumers, IOptions<SweepOptions> options, TimeProvider time, ILogger<PurgeService> logger)
+    StoreAdministration store, IEnumerable<IEventConsumer> consumers, IOptions<SweepOptions> options, TimeProvider time, ILogger<PurgeService> logger)
     : PeriodicService("remove expired receipts and old events", time, logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);

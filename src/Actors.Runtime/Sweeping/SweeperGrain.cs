@@ -15,7 +15,7 @@ namespace Actors.Sweeping;
 /// </summary>
 [Reentrant, GrainType(GrainTypes.Sweeper)]
 internal sealed partial class SweeperGrain(
-    IListings store, IOptions<SweepOptions> options, TimeProvider time, SiloEnding ending, ILogger<SweeperGrain> logger)
+    StoreListings store, IOptions<SweepOptions> options, TimeProvider time, SiloEnding ending, ILogger<SweeperGrain> logger)
     : Grain, ISweeperGrain, IDisposable
 {
     private readonly SweepOptions _options = options.Value;

@@ -20,8 +20,6 @@ internal sealed class ForeignDriver(IRecordDatabase database) : IStoreDriver
 
     public IDatabaseEraser Eraser => throw new NotSupportedException(Limits);
 
-    public int Lanes => database.Lanes;
-
     public string Id => database.Id;
 
     internal static IStoreDriver Of(IRecordDatabase database) => database as IStoreDriver ?? new ForeignDriver(database);
@@ -32,41 +30,4 @@ internal sealed class ForeignDriver(IRecordDatabase database) : IStoreDriver
         await database.MigrateAsync(slots, cancellationToken).ConfigureAwait(false);
         Limits = await probe.CheckAsync(database.GetType(), Member, write => database.CommitAsync([write]), Remedy).ConfigureAwait(false);
     }
-
-    public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes) => database.CommitAsync(writes);
-
-    public Task<IReadOnlyList<RecordSnapshot>> ReadAsync(IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
-        => database.ReadAsync(keys, cancellationToken);
-
-    public Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
-        => database.ReadReceiptAsync(key, requestId, cancellationToken);
-
-    public Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)
-        => database.ScanDueAsync(slots, limit, cancellationToken);
-
-    public Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken)
-        => database.ListAsync(query, cancellationToken);
-
-    public Task<IReadOnlyList<string>> ListKindsAsync(string prefix, CancellationToken cancellationToken)
-        => database.ListKindsAsync(prefix, cancellationToken);
-
-    public Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken) => database.CountAsync(query, cancellationToken);
-
-    public Task<IReadOnlyList<StatusCount>> CountByStatusAsync(RecordQuery query, CancellationToken cancellationToken)
-        => database.CountByStatusAsync(query, cancellationToken);
-
-    public Task<FeedPage> ReadFeedAsync(FeedPosition after, FeedFilter filter, int limit, CancellationToken cancellationToken)
-        => database.ReadFeedAsync(after, filter, limit, cancellationToken);
-
-    public Task<FeedPosition> FeedEndAsync(CancellationToken cancellationToken) => database.FeedEndAsync(cancellationToken);
-
-    public Task<FeedPosition> FeedStartAsync(FeedStart start, CancellationToken cancellationToken)
-        => database.FeedStartAsync(start, cancellationToken);
-
-    public Task PurgeAsync(TimeSpan eventRetention, CancellationToken cancellationToken)
-        => database.PurgeAsync(eventRetention, cancellationToken);
-
-    public Task PingAsync(CancellationToken cancellationToken) => database.PingAsync(cancellationToken);
-
-    public ValueTask DisposeAsync() => database.DisposeAsync();
 }

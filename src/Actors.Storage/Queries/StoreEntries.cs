@@ -15,9 +15,9 @@ internal sealed class StoreEntries(IReadOnlyList<IndexedDatabase> databases, Slo
 }
 
 /// <summary>One database of a store, for queries and for the building of indexes. It returns decrypted rows.</summary>
-internal sealed class IndexedDatabase(IStoreDriver database, QueryRoom room, SecretCipher cipher)
+internal sealed class IndexedDatabase(IRecordDatabase database, IStoreDriver driver, QueryRoom room, SecretCipher cipher)
 {
-    internal IEntryIndex Entries => database.Entries;
+    internal IEntryIndex Entries => driver.Entries;
 
     internal async Task<EntrySnapshot> ReadAsync(EntryQuery query, CancellationToken cancellationToken)
     {

@@ -19,7 +19,7 @@ internal static class StoredStarts
     /// The sagas that may still be missing from the index, with their starts. Null if they are too many, or if the store has no index.
     /// </returns>
     internal static async Task<IReadOnlyList<StoredRecord>?> CatchUpAsync(
-        IListings store, RecordQuery kinds, int readsMax, CancellationToken cancellationToken)
+        StoreListings store, RecordQuery kinds, int readsMax, CancellationToken cancellationToken)
     {
         if (store.Starts is not { } index) return null;
         var page = kinds with { Limit = RowsPerWrite, BytesMax = RecordPage.BytesMax };

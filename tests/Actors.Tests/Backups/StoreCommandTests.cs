@@ -92,7 +92,7 @@ public sealed class StoreCommandTests(SharedPostgres server)
         {
             await RestoredCommand.RunAsync(place.Location, new Recovery(Above: above), TestLocation.Silent);
             await using var store = await place.OpenAsync();
-            var status = await ((Actors.Storage.IStoreAdministration)store).DescribeAsync(TestContext.Current.CancellationToken);
+            var status = await store.DescribeAsync(TestContext.Current.CancellationToken);
             hasTime.Add(status.RecoveredAt is not null);
         }
 

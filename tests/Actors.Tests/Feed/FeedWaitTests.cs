@@ -39,7 +39,7 @@ public sealed class FeedWaitTests
     {
         await using var database = new WatchedFeed();
         await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database));
-        var store = host.Services.GetRequiredService<IStoreServices>();
+        var store = host.Services.GetRequiredService<RecordStore>();
         var request = new ReadFeed { Prefix = "rare", Wait = TimeSpan.FromMilliseconds(50) };
         await store.CommitAsync(Insert("first", "1"));
         await Eventually.HoldsAsync(async () => (await ReadAsync()).Events.IsEmpty && database.TailReads > 0);

@@ -10,11 +10,11 @@ internal sealed class TallyCell
     private readonly RecordCell<Tally> _cell;
     private readonly TaskScheduler _turns;
 
-    internal TallyCell(IRecords store, RecordKey key, TaskScheduler turns, TimeProvider time, RecordType<Tally>? type = null)
+    internal TallyCell(RecordStore store, RecordKey key, TaskScheduler turns, TimeProvider time, RecordType<Tally>? type = null)
     {
         _turns = turns;
         _cell = new RecordCell<Tally>(
-            key, store, type ?? new RecordType<Tally>(), time, _ => Deactivations++, () => Blocks++);
+            key, new StoreRecords(store, store), type ?? new RecordType<Tally>(), time, _ => Deactivations++, () => Blocks++);
     }
 
     internal int Deactivations { get; private set; }

@@ -165,7 +165,7 @@ public sealed class RestoreTests
     public async Task Grain_state_keeps_a_restored_etag_and_never_matches_a_lost_one()
     {
         await using var node = await RestoredNode.StartAsync();
-        var records = new GrainRecords(node.Host.Services.GetRequiredService<IRecords>(), TimeProvider.System);
+        var records = new GrainRecords(node.Host.Services.GetRequiredService<StoreRecords>(), TimeProvider.System);
         var (key, other) = (RecordKey.Create("grain", "a"), RecordKey.Create("grain", "b"));
         var kept = (await records.InsertAsync(key, "{}"))!.Value;
         node.BackUp();

@@ -65,7 +65,7 @@ internal sealed class RestoredNode : IAsyncDisposable
 
     internal async Task EndHoldAsync()
     {
-        var store = Host.Services.GetRequiredService<IStoreAdministration>();
+        var store = Host.Services.GetRequiredService<StoreAdministration>();
         await Support.Eventually.StepAsync(
             async () => (await store.DescribeAsync(Cancel)).HoldLeft == TimeSpan.Zero, () => Host.AdvanceAsync(Hold), "the hold has ended");
     }

@@ -19,7 +19,7 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     {
         _world = world;
         _cell = new RecordCell<SagaState>(
-            SagaWorld.Key, new CrashingStore(this, world), SagaState.Type, TimeProvider.System, _ => { });
+            SagaWorld.Key, new StoreRecords(new CrashingStore(this, world), world.Store), SagaState.Type, TimeProvider.System, _ => { });
         _driver = new SagaDriver(
             SagaWorld.Key, _cell, world.Registry, this, SagaWorld.Options, TimeProvider.System, NullLogger.Instance);
     }
@@ -97,27 +97,14 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     private Task<T> Turn<T>(Func<Task<T>> work)
         => Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _turns).Unwrap();
 
-    private sealed class CrashingStore(SagaNode node, SagaWorld world) : IRecords
+    private sealed class CrashingStore(SagaNode node, SagaWorld world) : Restores.StoreWrapper(world.Store)
     {
-        public TimeSpan BusyRetryMax => world.Store.BusyRetryMax;
-
-        public int WaitingCommandsMax => world.Store.WaitingCommandsMax;
-
-        public async Task<WriteResult> CommitAsync(RecordWrite write)
+        public override async Task<WriteResult> CommitAsync(RecordWrite write)
         {
             world.Pass(node);
             var result = await world.Store.CommitAsync(write);
             world.Pass(node);
             return result;
         }
-
-        public Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken) => world.Store.ReadAsync(key, cancellationToken);
-
-        public Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
-            => world.Store.ReadReceiptAsync(key, requestId, cancellationToken);
-
-        public long EpochOf(RecordKey key) => 0;
-
-        public TimeSpan HoldLeft(long epoch) => TimeSpan.Zero;
     }
 }

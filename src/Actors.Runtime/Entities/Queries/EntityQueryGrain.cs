@@ -7,7 +7,7 @@ namespace Actors.Entities.Queries;
 
 /// <summary>Answers queries from the indexes. Runs on the silo that receives the call.</summary>
 [StatelessWorker, Reentrant, GrainType(IEntityQueryGrain.TypeName)]
-internal sealed class EntityQueryGrain(IListings store, EntityRegistry registry, IndexCatalog catalog, TimeProvider time)
+internal sealed class EntityQueryGrain(StoreListings store, EntityRegistry registry, IndexCatalog catalog, TimeProvider time)
     : WorkerGrain, IEntityQueryGrain
 {
     public Task<QueryReply> QueryAsync(QueryEntities request, CancellationToken cancellationToken)

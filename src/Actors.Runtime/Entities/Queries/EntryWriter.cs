@@ -12,7 +12,7 @@ namespace Actors.Entities.Queries;
 /// Changes the entries of a stored row by compare-and-set, without its grain. The row's version rises, so that an activation reads the
 /// row again before it writes. The version that callers see stays.
 /// </summary>
-internal sealed partial class EntryWriter(IRecords store, ILogger logger)
+internal sealed partial class EntryWriter(StoreRecords store, ILogger logger)
 {
     /// <summary>
     /// Adds the entries that a row lacks, and replaces those that say that it could not be read. Entries of other builds are kept: the

@@ -13,10 +13,10 @@ internal sealed class IndexCatalog
     private readonly FrozenDictionary<string, RecordType<EntityState>> _recordTypes;
     private readonly ConcurrentDictionary<(int Database, string Index), bool> _ready = new();
     private readonly RecordType<EntityState> _plain;
-    private readonly IListings _store;
+    private readonly StoreListings _store;
 
     // The store has validated all entity classes before it was created.
-    public IndexCatalog(IEnumerable<EntityRegistration> registrations, IListings store, EventNames names)
+    public IndexCatalog(IEnumerable<EntityRegistration> registrations, StoreListings store, EventNames names)
     {
         _store = store;
         _kinds = registrations.Select(registration => registration.Entity).Distinct()

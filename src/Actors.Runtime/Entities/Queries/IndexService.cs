@@ -6,7 +6,7 @@ namespace Actors.Entities.Queries;
 
 /// <summary>Builds, repairs and removes indexes in the background. Every silo does this for every database.</summary>
 internal sealed partial class IndexService(
-    IListings listings, IRecords store, IndexCatalog catalog, TimeProvider time, ILogger<IndexService> logger)
+    StoreListings listings, StoreRecords store, IndexCatalog catalog, TimeProvider time, ILogger<IndexService> logger)
     : PeriodicService("maintain the indexes", Pauses, logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);

@@ -14,7 +14,7 @@ internal sealed record QueryMatches(RecordPage Page, long Count, ImmutableArray<
 {
     /// <exception cref="QueryRefusedException">An entity could be missing from the result.</exception>
     internal static async Task<QueryMatches> ReadAsync(
-        IListings store, IndexedType type, QueryPlan plan, CancellationToken cancellationToken)
+        StoreListings store, IndexedType type, QueryPlan plan, CancellationToken cancellationToken)
     {
         var query = plan.Entries;
         if (store.Entries is not { } indexes)

@@ -7,7 +7,7 @@ namespace Actors.Leaders.Partitions;
 
 /// <summary>Lists partition groups from committed state, on the silo that received the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.PartitionGroupIndex)]
-internal sealed class PartitionIndexGrain(IListings store) : WorkerGrain, IPartitionIndexGrain
+internal sealed class PartitionIndexGrain(StoreListings store) : WorkerGrain, IPartitionIndexGrain
 {
     public async Task<Page<GroupDescription>> ListAsync(ListGroups request, CancellationToken cancellationToken)
     {

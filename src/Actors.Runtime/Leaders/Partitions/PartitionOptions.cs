@@ -28,7 +28,7 @@ public sealed class PartitionOptions
 
 internal sealed class PartitionOptionsValidator : IValidateOptions<PartitionOptions>
 {
-    public ValidateOptionsResult Validate(string? name, PartitionOptions options) => new SettingsCheck(PartitionServices.Section)
+    public ValidateOptionsResult Validate(string? name, PartitionOptions options) => new SettingsCheck(LeaderServices.PartitionsSection)
         .Range(nameof(options.RebalanceDelay), options.RebalanceDelay, TimeSpan.Zero, TimeSpan.FromMinutes(5))
         .Range(nameof(options.MembersMax), options.MembersMax, 1, 1000)
         .Range(nameof(options.IdleRetention), options.IdleRetention, TimeSpan.FromMinutes(1), TimeSpan.FromDays(365))

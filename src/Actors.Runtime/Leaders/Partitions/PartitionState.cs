@@ -8,9 +8,12 @@ namespace Actors.Leaders.Partitions;
 /// <summary>The stored state of a partition group: the whole plan.</summary>
 internal sealed record PartitionState
 {
+    /// <summary>The status of groups without members.</summary>
+    internal const string Idle = "idle";
+
     internal static RecordType<PartitionState> Type { get; } = new()
     {
-        Facets = group => new(group.Members.IsEmpty ? PartitionServices.Idle : "active", []),
+        Facets = group => new(group.Members.IsEmpty ? Idle : "active", []),
         FindBreach = FindBreach,
     };
 

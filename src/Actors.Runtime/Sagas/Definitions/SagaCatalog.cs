@@ -8,7 +8,7 @@ namespace Actors.Sagas.Definitions;
 
 /// <summary>Finds saga definitions: among the classes of this build, and else in the store. Documents never change, so each is read once.</summary>
 internal sealed partial class SagaCatalog(
-    SagaRegistry registry, IRecords store, IListings listings, IOptions<SagaOptions> options, ILogger<SagaCatalog> logger)
+    SagaRegistry registry, StoreRecords store, StoreListings listings, IOptions<SagaOptions> options, ILogger<SagaCatalog> logger)
 {
     /// <summary>The record with the document that has a hash.</summary>
     internal static RecordKey KeyOf(string hash) => RecordKey.Create("saga-document", hash);

@@ -69,7 +69,7 @@ internal sealed class SagaDefinitionGrain(SagaRegistry registry, SagaCatalog cat
     private async Task StoreAsync(JsonBlueprint blueprint, CancellationToken cancellationToken)
     {
         var cell = new RecordCell<SagaDocument>(
-            SagaCatalog.KeyOf(blueprint.Plan.Hash), ServiceProvider.GetRequiredService<IRecords>(), SagaDocument.Type, Time, deactivate: _ => { });
+            SagaCatalog.KeyOf(blueprint.Plan.Hash), ServiceProvider.GetRequiredService<StoreRecords>(), SagaDocument.Type, Time, deactivate: _ => { });
         await cell.LoadAsync(cancellationToken);
         if (!cell.Image.Exists) await cell.ExecuteAsync((_, _) => Decide.Write(new SagaDocument(blueprint.Document), true));
     }

@@ -93,7 +93,8 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
         var host = await store.StartAsync<ShowByPrice>(WithoutBackground);
         var racing = new WritesAfterList(store.Database, () => PutAsync(old, "busy", new ShowState { Price = 2 }));
 
-        await Builder(host, new IndexedDatabase(racing, new QueryRoom(10), new SecretCipher([], NullLogger.Instance))).StepAsync(Cancel);
+        var indexed = new IndexedDatabase(racing, racing, new QueryRoom(10), new SecretCipher([], NullLogger.Instance));
+        await Builder(host, indexed).StepAsync(Cancel);
 
         Assert.Equal(["busy"], await FindAsync(host, "price = 2"));
     }
@@ -259,9 +260,9 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
 
     private static IndexBuilder Builder(ActorsTestHost host, IndexedDatabase? database = null, IndexDefinition? index = null)
     {
-        var store = host.Services.GetRequiredService<IStoreServices>();
+        var store = host.Services.GetRequiredService<RecordStore>();
         var type = host.Services.GetRequiredService<IndexCatalog>().Find("show")!;
-        var writer = new EntryWriter(store, NullLogger.Instance);
+        var writer = new EntryWriter(new StoreRecords(store, store), NullLogger.Instance);
         return new IndexBuilder(database ?? store.Entries!.Databases[0], type, index ?? PriceIndex(host), writer, NullLogger.Instance);
     }
 

@@ -10,7 +10,7 @@ internal sealed class OpenStore(RecordStore store) : IAsyncDisposable
 {
     internal RecordStore Store => store;
 
-    internal IStoreServices Port => store;
+    internal RecordStore Port => store;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
