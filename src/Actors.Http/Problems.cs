@@ -97,8 +97,6 @@ public static class Problems
     /// <summary>Returns the refusal as a problem. Its facts become members, and "retryAfterSeconds" is also sent as Retry-After.</summary>
     public static IResult From(Refusal refusal, int? status = null) => new ProblemResult(refusal, status);
 
-    internal static bool Knows(ActorsErrorCode code) => Table.ContainsKey(code);
-
     internal static int StatusOf(ActorsErrorCode code) => Table[code].Status;
 
     internal static string TitleOf(ActorsErrorCode code) => Table[code].Title;

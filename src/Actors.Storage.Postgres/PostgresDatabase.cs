@@ -47,7 +47,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver
 
     public int Lanes { get; }
 
-    public string Id => WrapperProbe.Report(_member, _member.Id);
+    public string Id => WrapperProbe.ReportId(_member, _member.Id);
 
     IDatabaseEraser IStoreDriver.Eraser => new PostgresEraser(_lists);
 
@@ -61,7 +61,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver
 
     public async Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
     {
-        WrapperProbe.Report(_member, slots);
+        WrapperProbe.Report(_member);
         await _start.RunAsync(MigrateAsync, cancellationToken).ConfigureAwait(false);
         await _indexes.StartAsync(cancellationToken).ConfigureAwait(false);
 

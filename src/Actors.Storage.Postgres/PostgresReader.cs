@@ -30,7 +30,7 @@ internal static class PostgresReader
                 snapshots[place] = reader.IsDBNull(3)
                     ? new RecordSnapshot(null, reader.IsDBNull(1) ? 0 : reader.GetInt64(1), now)
                     : new RecordSnapshot(Record(reader, 3, keys[place]), 0, now);
-                if (layout?.Holds(keys[place]) is false) snapshots[place] = new RecordSnapshot { IsMoved = true };
+                if (layout?.Holds(keys[place]) is false) snapshots[place] = new RecordSnapshot { Floor = -1 };
             }
 
             return snapshots;

@@ -22,7 +22,7 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
 
     public int Lanes => 1;
 
-    public string Id => WrapperProbe.Report(Member, _id);
+    public string Id => WrapperProbe.ReportId(Member, _id);
 
     IStartIndex IStoreDriver.Starts => new SqliteStartIndex(Open.Lister, Open.Writer);
 
@@ -45,7 +45,7 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
 
     public async Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
     {
-        WrapperProbe.Report(Member, slots);
+        WrapperProbe.Report(Member);
         _id = await OpenAsync((session, path) => SqliteSchema.Migrate(session, path, slots), cancellationToken).ConfigureAwait(false);
         await OpenAsync((session, _) => Member.Open(session), cancellationToken).ConfigureAwait(false);
     }

@@ -10,8 +10,8 @@ namespace Actors.Storage;
 /// </summary>
 public readonly record struct RecordSnapshot(StoredRecord? Record, long Floor, DateTimeOffset Now)
 {
-    /// <summary>Whether the database does not hold the key, so that the rest says nothing.</summary>
-    internal bool IsMoved { get; init; }
+    /// <summary>Whether the database does not hold the key. The floor says so, because a user's wrapper copies that.</summary>
+    internal bool IsMoved => Floor < 0;
 }
 
 /// <summary>

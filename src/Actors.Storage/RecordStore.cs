@@ -29,7 +29,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         _drivers = [.. databases.Select(ForeignDriver.Of)];
         BusyRetryMax = options.BusyRetryMax;
         WaitingCommandsMax = options.WaitingCommandsMax;
-        logger ??= NullLogger<RecordStore>.Instance;
+        Logger = logger ??= NullLogger<RecordStore>.Instance;
         _router = new SlotRouter(_drivers, logger);
         _readers = [.. databases.Select(database => new ReadLane(database, options.WaitingReadsMax))];
         _queries = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
@@ -48,6 +48,8 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     public int WaitingCommandsMax { get; }
 
     public int Databases => _databases.Count;
+
+    internal ILogger Logger { get; }
 
     internal SlotMap Map => _router.Map;
 
@@ -68,7 +70,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     internal IStartIndex? Starts
         => Members.All(database => database.Starts is not null) ? new StoreStartIndex(_drivers, _queries, _router, _cipher) : null;
 
-    private bool HasLimits => _drivers.Any(driver => driver.Limits is not null);
+    internal bool HasLimits => _drivers.Any(driver => driver.Limits is not null);
 
     private IEnumerable<IStoreDriver> Members => Map.Members.Select(database => _drivers[database]);
 

@@ -31,6 +31,8 @@ public sealed record RecordWrite
     /// </summary>
     internal long? Epoch { get; init; }
 
+    internal Action? OnEpochChecked { get; init; }
+
     /// <summary>The state as JSON text, at most <see cref="StateBytesMax"/> bytes. Ignored by a delete.</summary>
     public string State { get; init; } = "";
 
@@ -62,7 +64,11 @@ public sealed record RecordWrite
     public long NewVersion => checked(Math.Max(ExpectedVersion, Epoch ?? long.MinValue) + VersionStep);
 
     /// <summary>Whether a database in this epoch must refuse the write as a conflict.</summary>
-    internal bool IsOutdatedIn(long epoch) => Epoch is { } decided && decided != epoch;
+    internal bool IsOutdatedIn(long epoch)
+    {
+        OnEpochChecked?.Invoke();
+        return Epoch is { } decided && decided != epoch;
+    }
 }
 
 public enum WriteAction

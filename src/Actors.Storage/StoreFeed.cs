@@ -3,37 +3,25 @@ using Actors.Upgrades;
 namespace Actors.Storage;
 
 /// <summary>The feeds of all databases as one. See "Readers" in Growth/README.md.</summary>
-internal sealed class StoreFeed
+internal sealed class StoreFeed(
+    IReadOnlyList<IRecordDatabase> databases,
+    IReadOnlyList<IStoreDriver> drivers,
+    IReadOnlyList<QueryRoom> queries,
+    SlotRouter router,
+    SecretCipher cipher,
+    TimeProvider time)
 {
     // For a reader whose events wait for those of another database. They are committed, so it need not wait long.
     private static readonly TimeSpan HandoverPause = TimeSpan.FromMilliseconds(20);
 
     private static readonly FeedStart Oldest = new(DateTimeOffset.UnixEpoch);
 
-    private readonly IReadOnlyList<IRecordDatabase> _databases;
-    private readonly IReadOnlyList<IStoreDriver> _drivers;
-    private readonly IReadOnlyList<QueryRoom> _queries;
-    private readonly SlotRouter _router;
-    private readonly SecretCipher _cipher;
-
-    internal StoreFeed(
-        IReadOnlyList<IRecordDatabase> databases,
-        IReadOnlyList<IStoreDriver> drivers,
-        IReadOnlyList<QueryRoom> queries,
-        SlotRouter router,
-        SecretCipher cipher,
-        TimeProvider time)
-    {
-        _drivers = drivers;
-        (_databases, _queries, _router, _cipher) = (databases, queries, router, cipher);
-        Tails = [.. databases.Select(database => new FeedTail(database, time) { OnPurge = ForgetRecentEvents })];
-    }
-
-    internal IReadOnlyList<FeedTail> Tails { get; }
+    internal IReadOnlyList<FeedTail> Tails
+        => field ??= [.. databases.Select(database => new FeedTail(database, time) { OnPurge = ForgetRecentEvents })];
 
     internal async Task<FeedRead> ReadAsync(FeedCursor after, FeedFilter filter, int limit, CancellationToken cancellationToken)
     {
-        var map = _router.Map;
+        var map = router.Map;
         after = LegacyCursors.Resolve(after, map.Founders);
 
         // Another silo can have issued the cursor after a database was added.
@@ -52,10 +40,10 @@ internal sealed class StoreFeed
         List<int>? held = null;
         foreach (var i in map.Feeds)
         {
-            var (id, database) = (_databases[i].Id, _databases[i]);
+            var (id, database) = (databases[i].Id, databases[i]);
             var position = cursor.Positions.GetValueOrDefault(id);
             var page = await Tails[i].TryReadAsync(position, filter, limit, cancellationToken).ConfigureAwait(false)
-                ?? await _queries[i].AskAsync(() => database.ReadFeedAsync(position, filter, limit, cancellationToken))
+                ?? await queries[i].AskAsync(() => database.ReadFeedAsync(position, filter, limit, cancellationToken))
                     .ConfigureAwait(false);
             if (page.Gone) return new FeedRead([], after, Gone: true);
 
@@ -70,22 +58,22 @@ internal sealed class StoreFeed
             foreach (var read in page.Events)
             {
                 cursor = cursor.With(id, read.Position);
-                events.Add((_cipher.Decrypt(read), cursor));
+                events.Add((cipher.Decrypt(read), cursor));
             }
 
             cursor = cursor.With(id, page.Next);
             more |= page.More;
         }
 
-        more |= held?.Exists(i => !(BarrierOf(i, cursor) <= cursor.Positions.GetValueOrDefault(_databases[i].Id))) is true;
-        more |= !_router.Map.Feeds.SequenceEqual(map.Feeds);
+        more |= held?.Exists(i => !(BarrierOf(i, cursor) <= cursor.Positions.GetValueOrDefault(databases[i].Id))) is true;
+        more |= !router.Map.Feeds.SequenceEqual(map.Feeds);
         return new FeedRead(events, cursor, Gone: false, more);
     }
 
     internal async Task<bool> WaitAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
     {
-        var changed = _router.Changed;
-        var map = _router.Map;
+        var changed = router.Changed;
+        var map = router.Map;
         after = LegacyCursors.Resolve(after, map.Founders);
         if (map.Feeds.Any(i => BarrierOf(i, after) is not null))
         {
@@ -94,10 +82,10 @@ internal sealed class StoreFeed
         }
 
         var tails = map.Feeds.Select(
-            i => Tails[i].WaitAsync(after.Positions.GetValueOrDefault(_databases[i].Id), filter, limit, cancellationToken));
+            i => Tails[i].WaitAsync(after.Positions.GetValueOrDefault(databases[i].Id), filter, limit, cancellationToken));
 
         // A database can be added meanwhile.
-        var first = await Task.WhenAny(_databases.Count > 1 ? tails.Append(changed) : tails).ConfigureAwait(false);
+        var first = await Task.WhenAny(databases.Count > 1 ? tails.Append(changed) : tails).ConfigureAwait(false);
         return first == changed || await ((Task<bool>)first).ConfigureAwait(false);
     }
 
@@ -106,14 +94,14 @@ internal sealed class StoreFeed
     {
         while (true)
         {
-            var map = _router.Map;
+            var map = router.Map;
             SlotRouter.RequireMembers(map);
-            var asked = map.Feeds.Select(i => _queries[i].AskAsync(() => query(_databases[i])));
+            var asked = map.Feeds.Select(i => queries[i].AskAsync(() => query(databases[i])));
             var positions = await Task.WhenAll(asked).ConfigureAwait(false);
-            var now = _router.Map;
+            var now = router.Map;
             if (!now.MemberIds.SequenceEqual(map.MemberIds) || !now.Feeds.SequenceEqual(map.Feeds)) continue;
 
-            var named = map.Feeds.Select(i => _databases[i].Id).Zip(positions, KeyValuePair.Create).Concat(now.Roster?.Removed ?? []);
+            var named = map.Feeds.Select(i => databases[i].Id).Zip(positions, KeyValuePair.Create).Concat(now.Roster?.Removed ?? []);
             var cursor = named.Aggregate(FeedCursor.Start, (all, one) => all.With(one.Key, OrOrigin(one.Value)));
             return Handovers.Raise(cursor, now.Layouts);
         }
@@ -127,20 +115,20 @@ internal sealed class StoreFeed
     private static FeedPosition OrOrigin(FeedPosition position) => position == default ? FeedPosition.Origin : position;
 
     private FeedPosition? BarrierOf(int database, FeedCursor cursor)
-        => Handovers.BarrierOf(_drivers[database].Member.Server?.Host.Layout, cursor);
+        => Handovers.BarrierOf(drivers[database].Member.Server?.Host.Layout, cursor);
 
     private bool NamesStranger(SlotMap map, FeedCursor cursor)
     {
-        var members = map.Roster?.Members.Concat(map.Roster.Removed.Keys) ?? map.Members.Select(i => _databases[i].Id);
+        var members = map.Roster?.Members.Concat(map.Roster.Removed.Keys) ?? map.Members.Select(i => databases[i].Id);
         return cursor.Positions.Keys.Except(members).Any();
     }
 
     // A failure must not look like a foreign cursor, which would stop a subscription.
     private async Task<SlotMap> RequireLayoutsAsync(SlotMap map, CancellationToken cancellationToken)
     {
-        var members = map.Feeds.Select(i => _drivers[i].Member).Where(member => member.Server is not null);
+        var members = map.Feeds.Select(i => drivers[i].Member).Where(member => member.Server is not null);
         await Task.WhenAll(members.Select(member => member.RefreshAsync(cancellationToken))).ConfigureAwait(false);
-        return _router.Map;
+        return router.Map;
     }
 
     /// <summary>Names every database, so that no later read takes a missing one for one that was added.</summary>
@@ -159,8 +147,8 @@ internal sealed class StoreFeed
         Task<FeedPosition> OldestAsync(string id)
         {
             if (roster.Removed.TryGetValue(id, out var last)) return Task.FromResult(last);
-            var i = map.Members.First(member => _databases[member].Id == id);
-            return _queries[i].AskAsync(() => _databases[i].FeedStartAsync(Oldest, cancellationToken));
+            var i = map.Members.First(member => databases[member].Id == id);
+            return queries[i].AskAsync(() => databases[i].FeedStartAsync(Oldest, cancellationToken));
         }
     }
 }

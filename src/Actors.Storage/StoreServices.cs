@@ -16,6 +16,10 @@ internal abstract class StoreService(IRecordStore store, RecordStore wrapped)
 /// <summary>Reads and writes single records.</summary>
 internal sealed class StoreRecords(IRecordStore store, RecordStore wrapped) : StoreService(store, wrapped)
 {
+    private readonly WrapperWatch? _watch = (store != wrapped || wrapped.HasLimits) && WrapperProbe.CanBeRestored(wrapped.FirstMember)
+        ? new WrapperWatch(store, wrapped.Logger)
+        : null;
+
     internal TimeSpan BusyRetryMax => Store.BusyRetryMax;
 
     internal int WaitingCommandsMax => Store.WaitingCommandsMax;
@@ -26,7 +30,7 @@ internal sealed class StoreRecords(IRecordStore store, RecordStore wrapped) : St
     /// <summary>Returns zero if leases may be granted in this epoch, and otherwise an estimate of how long they may not.</summary>
     internal TimeSpan HoldLeft(long epoch) => Ours.HoldLeft(epoch);
 
-    internal Task<WriteResult> CommitAsync(RecordWrite write) => Store.CommitAsync(write);
+    internal Task<WriteResult> CommitAsync(RecordWrite write) => _watch?.CommitAsync(write) ?? Store.CommitAsync(write);
 
     internal Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken) => Store.ReadAsync(key, cancellationToken);
 

@@ -23,7 +23,12 @@ internal abstract partial class PeriodicService(string work, TimeProvider time, 
         if (waitsFirst) await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false);
         while (!stopping.IsCancellationRequested)
         {
+            var started = TimeProvider.System.GetTimestamp();
             await TryAsync(round, stopping).ConfigureAwait(false);
+
+            // Otherwise a database that is slow would be asked without a pause.
+            var isOverdue = TimeProvider.System.GetElapsedTime(started) > period;
+            if (isOverdue) await Task.Delay(period, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false);
         }
     }

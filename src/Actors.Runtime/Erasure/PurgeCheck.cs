@@ -17,7 +17,7 @@ internal sealed class PurgeCheck(
         if (administration.Eraser is null)
         {
             return new Refusal(
-                ActorsErrorCode.NotSupported, "This database driver cannot purge. Nothing was changed. Use SQLite or PostgreSQL.");
+                ActorsErrorCode.NotSupported, "This driver cannot purge. Nothing was changed. Use SQLite or PostgreSQL without a wrapper.");
         }
 
         if (!release.Supports(ClusterFeature.Purges))

@@ -69,7 +69,8 @@ internal static class KernelServices
         if (databases.DistinctBy(database => database.GetType()).Count() > 1)
         {
             // The records would be distributed over all of them.
-            throw new ActorsSetupException("Different kinds of stores were chosen. Use only one of UsePostgres, UseSqlite and UseMemory.");
+            throw new ActorsSetupException("Different kinds of stores were chosen. Use only one of UsePostgres, UseSqlite and UseMemory. "
+                + "Register your own IRecordDatabase in their place, inside the callback that adds Actors.");
         }
 
         return new RecordStore(

@@ -9,34 +9,23 @@ namespace Actors.Records;
 /// <remarks>
 /// Not thread-safe: everything runs on the owning grain's scheduler, and no await leaves it. Code between two awaits is atomic.
 /// </remarks>
-internal sealed class RecordCell<TState>
+/// <param name="key">The key of the record.</param>
+/// <param name="store">The store.</param>
+/// <param name="type">The type of the record.</param>
+/// <param name="time">The process's clock. No decision sees its wall time.</param>
+/// <param name="deactivate">Called once, with the cause, when the activation must end because its state cannot be trusted.</param>
+/// <param name="blocked">Called when a commit starts to wait for a user's transaction.</param>
+internal sealed class RecordCell<TState>(
+    RecordKey key, StoreRecords store, RecordType<TState> type, TimeProvider time, Action<Exception?> deactivate, Action? blocked = null)
     where TState : class
 {
     private const int LargeStateLength = 32 * 1024;
 
     private static readonly TimeSpan SnapshotAgeMax = TimeSpan.FromSeconds(1);
 
-    private readonly RecordKey _key;
-    private readonly StoreRecords _store;
-    private readonly TimeProvider _time;
-    private readonly RecordCommits<TState> _commits;
+    private readonly RecordCommits<TState> _commits = new(key, store, type, time, deactivate, blocked);
     private readonly Dictionary<string, (Guid BodyHash, Task Reply)> _requests = [];
     private long _readVersion;
-
-    /// <param name="key">The key of the record.</param>
-    /// <param name="store">The store.</param>
-    /// <param name="type">How the record's facets follow from its state.</param>
-    /// <param name="time">The process's clock. No decision sees its wall time.</param>
-    /// <param name="deactivate">Called once, with the cause, when the activation must end because its state cannot be trusted.</param>
-    /// <param name="blocked">Called when a commit starts to wait for a user's transaction.</param>
-    public RecordCell(
-        RecordKey key, StoreRecords store, RecordType<TState> type, TimeProvider time, Action<Exception?> deactivate, Action? blocked = null)
-    {
-        _key = key;
-        _store = store;
-        _time = time;
-        _commits = new RecordCommits<TState>(key, store, type, time, deactivate, blocked);
-    }
 
     /// <summary>The newest applied state and its version. It may not be durable yet, so replies must pass the gate.</summary>
     public RecordImage<TState> Image => _commits.Newest;
@@ -53,13 +42,13 @@ internal sealed class RecordCell<TState>
     /// <summary>Reads the row. Call this once, before anything else.</summary>
     public async Task LoadAsync(CancellationToken cancellationToken)
     {
-        var asked = _time.GetTimestamp();
-        var snapshot = await _store.AskAsync(store => store.ReadAsync(_key, cancellationToken));
+        var asked = time.GetTimestamp();
+        var snapshot = await store.AskAsync(one => one.ReadAsync(key, cancellationToken));
 
         // The activation's clock starts at the snapshot's time, so after a freeze it would lag, and its due work with it. A slow database
         // alone, or a wrong wall clock alone, is no reason to read twice.
-        var isOld = _time.GetElapsedTime(asked) > SnapshotAgeMax && _time.GetUtcNow() - snapshot.Now > SnapshotAgeMax;
-        if (isOld) snapshot = await _store.AskAsync(store => store.ReadAsync(_key, cancellationToken));
+        var isOld = time.GetElapsedTime(asked) > SnapshotAgeMax && time.GetUtcNow() - snapshot.Now > SnapshotAgeMax;
+        if (isOld) snapshot = await store.AskAsync(one => one.ReadAsync(key, cancellationToken));
         _commits.Start(snapshot);
         LoadedUpdatedAt = snapshot.Record?.UpdatedAt;
         _readVersion = _commits.Committed.Version;
@@ -82,9 +71,9 @@ internal sealed class RecordCell<TState>
                 : AfterAsync(running.Reply, decide, request);
         }
 
-        if (_commits.WaitingCount >= _store.WaitingCommandsMax)
+        if (_commits.WaitingCount >= store.WaitingCommandsMax)
         {
-            return Task.FromException<TReply>(RecordFaults.Overloaded(_key, $"{_commits.WaitingCount} commands are already waiting. Try again later."));
+            return Task.FromException<TReply>(RecordFaults.Overloaded(key, $"{_commits.WaitingCount} commands are already waiting. Try again later."));
         }
 
         if (request is null) return _commits.ApplyAsync(new PendingCommand<TState, TReply>(decide, null));
@@ -114,11 +103,11 @@ internal sealed class RecordCell<TState>
             // Reading the row would copy a large state for every reader. The look-up of a receipt returns only the row's version.
             if (_commits.StoredLength > LargeStateLength)
             {
-                return (answer, (await _store.ReadReceiptAsync(_key, "version", CancellationToken.None)).Version);
+                return (answer, (await store.ReadReceiptAsync(key, "version", CancellationToken.None)).Version);
             }
 
             var sent = _commits.Now;
-            var snapshot = await _store.ReadAsync(_key, CancellationToken.None);
+            var snapshot = await store.ReadAsync(key, CancellationToken.None);
             _commits.Correct(snapshot.Now, sent);
             return (answer, snapshot.Record?.Version ?? 0);
         });
@@ -148,7 +137,7 @@ internal sealed class RecordCell<TState>
     {
         var snapshot = await ConfirmAsync(async () =>
         {
-            var found = await _store.ReadReceiptAsync(_key, requestId, CancellationToken.None);
+            var found = await store.ReadReceiptAsync(key, requestId, CancellationToken.None);
             return (found, found.Version);
         });
         return snapshot.Receipt;
@@ -216,7 +205,7 @@ internal sealed class RecordCell<TState>
     {
         await _commits.ReadAsync(static (_, _) => true);
         var (before, idle, sentBefore) = (_commits.Committed, _commits.Running.IsCompleted, _commits.SentVersion);
-        var (snapshot, storedVersion) = await _store.AskAsync(_ => read());
+        var (snapshot, storedVersion) = await store.AskAsync(_ => read());
         _commits.EndIfRecovered();
 
         // A write without a response yet may have this version, or be fenced by it.
@@ -225,7 +214,7 @@ internal sealed class RecordCell<TState>
         // A version only falls if the store was restored or has failed over. Otherwise only this activation can have removed the row.
         var lost = before.Exists && storedVersion < before.Version && (storedVersion > 0 || (idle && sentBefore == _commits.SentVersion));
         if (storedVersion <= _commits.Committed.Version && !lost && !_commits.HasEnded) return snapshot;
-        var fault = RecordFaults.Fenced(_key, "another activation has written");
+        var fault = RecordFaults.Fenced(key, "another activation has written");
         _commits.End(fault);
         throw fault;
     }

@@ -25,7 +25,7 @@ internal sealed record RecordType<TState>
     /// <summary>Completes a state of an earlier release from its row and the database's clock.</summary>
     internal Func<TState, StoredRecord, DateTimeOffset, TState> Upgrade { get; init; } = (state, _, _) => state;
 
-    /// <summary>Returns the invariant that a decision breaks, or null. Such a decision ends the activation, and is not written.</summary>
+    /// <summary>Returns null, or a clause such as "a token is issued again". That ends the activation, and nothing is written.</summary>
     internal Func<Transition<TState>, string?> FindBreach { get; init; } = _ => null;
 
     /// <summary>Called with the record's kind before an event is committed, to store what its readers must know first.</summary>

@@ -24,18 +24,23 @@ internal sealed class WrapperProbe
 
     private readonly ConcurrentDictionary<IStoreMember, bool> _reached = new();
     private volatile RecordWrite? _arrived;
+    private IStoreMember? _named;
 
     /// <summary>The probe lasts until the calling async method returns.</summary>
     internal static WrapperProbe Begin() => Current.Value = new WrapperProbe();
 
-    /// <summary>Reports a call that has reached a database, and returns the value that the call takes or gives.</summary>
-    internal static T Report<T>(IStoreMember reached, T value)
+    internal static void Report(IStoreMember reached, params IEnumerable<RecordWrite> writes)
     {
-        if (Current.Value is not { } probe) return value;
+        if (Current.Value is not { } probe) return;
         probe._reached[reached] = true;
-        var writes = value is RecordWrite one ? [one] : value as IEnumerable<RecordWrite>;
-        probe._arrived ??= writes?.FirstOrDefault(write => write.ExpectedVersion == Conflicting.ExpectedVersion);
-        return value;
+        probe._arrived ??= writes.FirstOrDefault(write => write.ExpectedVersion == Conflicting.ExpectedVersion);
+    }
+
+    /// <summary>Does not count as a call, because the store reads the ids of all databases whenever one opens.</summary>
+    internal static string ReportId(IStoreMember asked, string id)
+    {
+        Current.Value?._named = asked;
+        return id;
     }
 
     /// <summary>Returns the database whose id a wrapper forwards, or null.</summary>
@@ -52,15 +57,17 @@ internal sealed class WrapperProbe
         }
 
         Current.Value = outer;
-        return probe._reached.Keys.FirstOrDefault();
+        return probe._named;
     }
+
+    internal static bool CanBeRestored(IStoreMember member) => member is not (MemoryMember or PlainMember);
 
     /// <summary>Refuses a wrapper that would lose the epoch of one of our databases. Returns what it lacks otherwise.</summary>
     internal async Task<string> CheckAsync(Type wrapper, IStoreMember expected, Func<RecordWrite, Task> commit, string remedy)
     {
         // Only what arrives counts. A failed or slow commit is no reason for a silo to stay down, and leads to the warning below.
         await Task.Run(() => commit(Conflicting)).WaitAsync(AnswerTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        foreach (var restorable in _reached.Keys.Where(member => member is not (MemoryMember or PlainMember)))
+        foreach (var restorable in _reached.Keys.Where(CanBeRestored))
         {
             var danger = $"{restorable.Place} could not be recovered after a restore, because {wrapper}";
             if (restorable != expected) throw restorable.Refuse($"{danger} hides it. {remedy}");

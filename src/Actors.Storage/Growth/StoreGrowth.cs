@@ -112,8 +112,6 @@ internal sealed partial class StoreGrowth
             return Summarize(all, running, seals: false);
         }
 
-        var isWrapped = _databases.Any(database => database.Limits is not null);
-        if (isWrapped) throw GrowthRules.Conflict("A silo with its own IRecordDatabase starts no plan. Run the silos without it for this.");
         GrowthRules.CheckNoPlan(view);
         GrowthRules.CheckWhole(view);
         GrowthRules.CheckStore(view, all, readIn);

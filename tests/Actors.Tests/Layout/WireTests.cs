@@ -39,5 +39,5 @@ public sealed class WireTests
 
     [Fact]
     public void Every_error_code_has_a_problem()
-        => Assert.All(Enum.GetValues<ActorsErrorCode>().Where(code => code != ActorsErrorCode.Unknown), code => Assert.True(Problems.Knows(code), code.ToString()));
+        => Assert.All(Enum.GetValues<ActorsErrorCode>().Where(code => code != ActorsErrorCode.Unknown), code => Assert.NotEmpty(Problems.TitleOf(code)));
 }

@@ -1,16 +1,19 @@
 using Actors.Hosting;
 using Actors.Storage;
 using Actors.Storage.Memory;
+using Actors.Storage.Postgres;
 using Actors.Storage.Sqlite;
 using Actors.Testing;
 using Actors.Tests.Storage;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Testing;
 
 namespace Actors.Tests.Restores;
 
 /// <summary>Users' own databases and stores keep the safeguards of ours that they wrap, or are refused at the start.</summary>
-public sealed class WrapperTests : IDisposable
+public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-wrapper-");
 
@@ -51,6 +54,40 @@ public sealed class WrapperTests : IDisposable
     }
 
     [Fact]
+    [SecondTier]
+    public async Task Wrappers_around_several_databases_follow_a_move_and_a_recovery()
+    {
+        await using var store = await GrowingStore.CreateAsync(postgres);
+        var databases = store.Addresses.Select(address => new PostgresDatabase(new PostgresStorageOptions { ConnectionString = address }));
+        await using var silo = await OpenStore.OfAsync(TimeProvider.System, [.. databases.Select(one => new RebuildingReads(one))]);
+        var key = GrowingStore.MovedFirst().First();
+        var version = await silo.WriteAsync(key);
+
+        await store.RunAsync(PlanAction.Add, 1);
+        Assert.Equal(version + 1, await silo.WriteAsync(key));
+
+        var epoch = await silo.Store.RecoverAsync(hold: null, above: null, Cancel);
+        Assert.Equal(epoch + 1, await silo.WriteAsync(key));
+    }
+
+    [Fact]
+    public async Task A_wrapper_that_rebuilds_only_some_writes_is_reported_and_confirms_none_after_a_recovery()
+    {
+        var log = new FakeLogger<RecordStore>();
+        await using var silo = new OpenStore(new RecordStore([new Rebuilding(Sqlite(), spared: "probe")], new(), TimeProvider.System, log));
+        await silo.Store.MigrateAsync(Cancel);
+        var records = new StoreRecords(silo.Store, silo.Store);
+
+        Assert.Equal(WriteResult.Committed, await records.CommitAsync(await silo.DecideAsync("k")));
+        Assert.Equal(LogLevel.Error, log.LatestRecord.Level);
+
+        await silo.Store.RecoverAsync(hold: null, above: null, Cancel);
+        var write = await silo.DecideAsync("k");
+        await Assert.ThrowsAsync<StoreOverloadedException>(() => records.CommitAsync(write));
+        await Assert.ThrowsAsync<CommitUnknownException>(() => new StoreRecords(silo.Store, silo.Store).CommitAsync(write));
+    }
+
+    [Fact]
     public async Task A_wrapper_that_hides_our_database_is_refused() => await AssertRefusedAsync(new OwnId(Sqlite()), "its Id");
 
     [Fact]
@@ -88,7 +125,8 @@ public sealed class WrapperTests : IDisposable
     {
         var ours = silo.Services.Single(service => service.ServiceType == typeof(IRecordDatabase));
         silo.Services.Remove(ours);
-        silo.Services.AddSingleton<IRecordDatabase>(provider => new DatabaseWrapper((IRecordDatabase)ours.ImplementationFactory!(provider)));
+        silo.Services.AddSingleton<IRecordDatabase>(
+            provider => new DatabaseWrapper((IRecordDatabase)ours.ImplementationFactory!(provider)));
     }
 
     private static Action<ISiloBuilder> WrapStore(Func<IRecordStore, IRecordStore> wrap)
@@ -101,9 +139,19 @@ public sealed class WrapperTests : IDisposable
         public override string Id => "0000000a";
     }
 
-    private sealed class Rebuilding(IRecordDatabase inner) : DatabaseWrapper(inner)
+    private sealed class Rebuilding(IRecordDatabase inner, string? spared = null) : DatabaseWrapper(inner)
     {
-        public override Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes) => base.CommitAsync(
-            [.. writes.Select(write => new RecordWrite { Key = write.Key, Action = write.Action, ExpectedVersion = write.ExpectedVersion })]);
+        public override Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
+            => base.CommitAsync([.. writes.Select(write => write.Key.Kind == spared ? write : Rebuild(write))]);
+
+        private static RecordWrite Rebuild(RecordWrite write)
+            => new() { Key = write.Key, Action = write.Action, ExpectedVersion = write.ExpectedVersion };
+    }
+
+    private sealed class RebuildingReads(IRecordDatabase inner) : DatabaseWrapper(inner)
+    {
+        public override async Task<IReadOnlyList<RecordSnapshot>> ReadAsync(
+            IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
+            => [.. (await base.ReadAsync(keys, cancellationToken)).Select(read => new RecordSnapshot(read.Record, read.Floor, read.Now))];
     }
 }

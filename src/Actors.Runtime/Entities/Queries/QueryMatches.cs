@@ -20,7 +20,7 @@ internal sealed record QueryMatches(RecordPage Page, long Count, ImmutableArray<
         if (store.Entries is not { } indexes)
         {
             throw new QueryRefusedException(
-                new Refusal(ActorsErrorCode.NotSupported, "The store has no indexes. Use SQLite or PostgreSQL."));
+                new Refusal(ActorsErrorCode.NotSupported, "The store has no indexes. Use SQLite or PostgreSQL without a wrapper."));
         }
 
         var reads = await store.AskAsync(_ => indexes.ReadAsync(query, cancellationToken));
