@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Actors.Feed;
 using Actors.Subscriptions;
 using Actors.Tests.Records;
 using Actors.Tests.Support;

@@ -5,7 +5,6 @@ using Actors.Storage.Postgres;
 using Actors.Storage.Sqlite;
 using Actors.Testing;
 using Actors.Tests.Storage;
-using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Testing;
