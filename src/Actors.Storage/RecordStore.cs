@@ -51,6 +51,9 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     internal ILogger Logger { get; }
 
+    /// <summary>Stays false if a user's store keeps the records elsewhere. A record is read before its epoch is taken.</summary>
+    internal bool WasRead { get; private set; }
+
     internal SlotMap Map => _router.Map;
 
     internal StoreGrowth Growth { get; }
@@ -110,6 +113,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     public async Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken)
     {
+        WasRead = true;
         var reading = _router.AskOwnerAsync(key, database => _readers[database].ReadAsync(key, cancellationToken), cancellationToken);
         var read = await reading.ConfigureAwait(false);
         return read.Record is { } record ? read with { Record = _cipher.Decrypt(record) } : read;
@@ -245,7 +249,10 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     private async Task<RecordPage> PageOfAllAsync(RecordQuery query, CancellationToken cancellationToken)
     {
         var part = query.SharedBy(Map.Shares.Length);
-        var lists = await AskAllAsync(part, (database, share) => database.ListAsync(share, cancellationToken), cancellationToken)
+
+        // A wrapper that decodes states changes their sizes, so a page that has ended at its bytes would look like the last one.
+        var asked = HasLimits ? part with { BytesMax = null } : part;
+        var lists = await AskAllAsync(asked, (database, share) => database.ListAsync(share, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
         return RecordPage.Merge([.. lists.Select(list => RecordPage.Take(list, part))], RecordOrder.ByKey, query);
     }

@@ -87,6 +87,32 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
     }
 
     [Fact]
+    public async Task A_wrapper_that_decodes_states_does_not_end_a_list_early()
+    {
+        await using var silo = await OpenStore.OfAsync(TimeProvider.System, new Trimming(new MemoryDatabase(TimeProvider.System)));
+        RecordWrite[] writes = [await silo.DecideAsync("a"), await silo.DecideAsync("b")];
+        foreach (var write in writes) await silo.Store.CommitAsync(write with { State = "{}".PadRight(10_000) });
+
+        var page = await silo.Store.PageAsync(new RecordQuery { Kind = writes[0].Key.Kind, BytesMax = 5_000 }, Cancel);
+
+        Assert.Equal(2, page.Records.Count);
+    }
+
+    [Fact]
+    public async Task A_store_of_its_own_is_not_judged_by_the_database_that_it_leaves_unused()
+    {
+        var log = new FakeLogger<RecordStore>();
+        await using var unused = new RecordStore([Sqlite()], new RecordStoreOptions(), TimeProvider.System, log);
+        await unused.RecoverAsync(hold: null, above: null, Cancel);
+        await using var own = await OpenStore.OfAsync(TimeProvider.System, new Rebuilding(new MemoryDatabase(TimeProvider.System)));
+        var records = new StoreRecords(new StoreWrapper(own.Store), unused);
+        var write = await own.DecideAsync("k");
+
+        Assert.Equal((0, WriteResult.Committed), (records.EpochOf(write.Key), await records.CommitAsync(write)));
+        Assert.DoesNotContain(log.Collector.GetSnapshot(), entry => entry.Level == LogLevel.Error);
+    }
+
+    [Fact]
     public async Task A_wrapper_that_hides_our_database_is_refused() => await AssertRefusedAsync(new OwnId(Sqlite()), "its Id");
 
     [Fact]
@@ -145,6 +171,12 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
 
         private static RecordWrite Rebuild(RecordWrite write)
             => new() { Key = write.Key, Action = write.Action, ExpectedVersion = write.ExpectedVersion };
+    }
+
+    private sealed class Trimming(IRecordDatabase inner) : DatabaseWrapper(inner)
+    {
+        public override async Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken)
+            => [.. (await base.ListAsync(query, cancellationToken)).Select(row => row with { State = row.State.Trim() })];
     }
 
     private sealed class RebuildingReads(IRecordDatabase inner) : DatabaseWrapper(inner)
