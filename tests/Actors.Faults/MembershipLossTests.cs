@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Actors.Tests.Support;
-using Npgsql;
 using StackExchange.Redis;
 
 namespace Actors.Faults;
@@ -69,12 +68,8 @@ public sealed class MembershipLossTests
         await server.GetDatabase().ExecuteAsync("FLUSHALL");
     }
 
-    private static async Task LoseAsync(string postgres)
-    {
-        await using var source = NpgsqlDataSource.Create(postgres);
-        await using var command = source.CreateCommand("drop schema actors_membership cascade");
-        await command.ExecuteNonQueryAsync(TestContext.Current.CancellationToken);
-    }
+    private static Task LoseAsync(string postgres)
+        => PostgresServer.DropSchemaAsync(postgres, "actors_membership", TestContext.Current.CancellationToken);
 
     private static Task<JsonElement[]> AddAsync(NodeProcess node, string request) => Task.WhenAll(Enumerable.Range(0, 24).Select(i =>
         node.Http.OkAsync(HttpMethod.Post, $"/v1/entities/counter/c-{i}/commands/add", new { amount = 1 }, ("Idempotency-Key", request))));

@@ -37,6 +37,30 @@ public sealed class PostgresServer : ServerProcess
         }
     }
 
+    /// <summary>
+    /// Drops a schema that running silos may read. They lock its tables in another order than the drop, so PostgreSQL can end the drop
+    /// as a deadlock. It has then changed nothing, and is repeated.
+    /// </summary>
+    public static Task DropSchemaAsync(string address, string schema, CancellationToken cancellationToken)
+    {
+        return Eventually.HoldsAsync(TryDropAsync, $"the schema '{schema}' is dropped without a deadlock");
+
+        async Task<bool> TryDropAsync()
+        {
+            await using var source = NpgsqlDataSource.Create(address + Patient);
+            await using var command = source.CreateCommand($"drop schema if exists {schema} cascade");
+            try
+            {
+                await command.ExecuteNonQueryAsync(cancellationToken);
+                return true;
+            }
+            catch (PostgresException exception) when (exception.SqlState == PostgresErrorCodes.DeadlockDetected)
+            {
+                return false;
+            }
+        }
+    }
+
     /// <summary>Creates an empty database and returns how to connect to it.</summary>
     public async Task<string> CreateDatabaseAsync(string name, CancellationToken cancellationToken)
     {

@@ -142,7 +142,7 @@ public sealed class MemberTests(SharedPostgres postgres)
         await using var silo = await OnPostgresAsync(address);
         var insert = await silo.DecideAsync("a");
 
-        await SqlAsync(address, "drop schema actors cascade");
+        await PostgresServer.DropSchemaAsync(address, "actors", Cancel);
         var empty = await Assert.ThrowsAsync<ActorsSetupException>(() => silo.Store.ReadAsync(Key("a"), Cancel));
         Assert.Contains("is empty", empty.Message, StringComparison.Ordinal);
 

@@ -41,7 +41,7 @@ internal static class ServerCopies
     /// <summary>Replaces the schema with a dump, and leaves the server's transaction numbers as they are.</summary>
     internal static async Task LoadAsync(byte[] dump, string address)
     {
-        await OpenStore.SqlAsync(address, "drop schema if exists actors cascade");
+        await PostgresServer.DropSchemaAsync(address, "actors", Cancel);
         var file = Path.GetTempFileName();
         try
         {
