@@ -122,9 +122,14 @@ internal sealed class RecordCommits<TState>(
         while (_waiting.Count > 0)
         {
             var batch = TakeBatch();
-            if (FindBreach(batch) is { } breach)
+            try
             {
-                var fault = RecordFaults.Fenced(key, $"of a defect in Actors: {breach}", new UnreachableException(breach));
+                if (FindBreach(batch) is { } breach) throw new UnreachableException(breach);
+            }
+            catch (Exception defect)
+            {
+                var cause = new UnreachableException(defect.Message, defect);
+                var fault = RecordFaults.Fenced(key, $"of a defect in Actors: {cause.Message}", cause);
                 End(batch, fault, fault);
                 return;
             }

@@ -37,7 +37,7 @@ internal static class RecordWrites
             _ = Events([command]);
             _ = command.Receipts();
             if (command.After.State is not { } state) return null;
-            _ = type.Facets(state);
+            _ = (type.Facets(state), type.SortKey(state));
             var large = TooLarge(type.Write(state), type.ReservedBytes(state));
             return large is null ? null : new RecordTooLargeException(large.Value, RecordWrite.StateBytesMax);
         }

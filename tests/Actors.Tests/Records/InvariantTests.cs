@@ -8,6 +8,7 @@ using Actors.Storage;
 using Actors.Storage.Memory;
 using Actors.Testing.Storage;
 using Actors.Tests.Storage;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Records;
 
@@ -31,6 +32,24 @@ public sealed class InvariantTests
         Assert.Equal("the sum is negative", Assert.IsType<UnreachableException>(fault.Cause).Message);
         Assert.Equal((ActorsErrorCode.Fenced, 1, 1), (fault.Code, cell.Deactivations, bench.Commits));
         Assert.Equal(3, await (await bench.ActivateAsync(type: type)).AddAsync(2, "request"));
+    }
+
+    [Theory]
+    [InlineData(nameof(RecordType<>.FindBreach))]
+    [InlineData(nameof(RecordType<>.SortKey))]
+    public async Task A_record_type_that_throws_fails_the_command_and_writes_nothing(string member)
+    {
+        await using var bench = new CellBench();
+        await bench.StartAsync();
+        var type = member == nameof(RecordType<>.SortKey)
+            ? new RecordType<Tally> { SortKey = _ => throw new FormatException("A defect.") }
+            : new RecordType<Tally> { FindBreach = _ => throw new FormatException("A defect.") };
+        var cell = await bench.ActivateAsync(type: type);
+
+        var adding = Task.Run(() => cell.AddAsync(1)).WaitAsync(Eventually.DefaultTimeout, TestContext.Current.CancellationToken);
+
+        Assert.Contains("A defect.", (await Assert.ThrowsAnyAsync<Exception>(() => adding)).Message, StringComparison.Ordinal);
+        Assert.Equal(0, bench.Commits);
     }
 
     [Fact]
