@@ -47,7 +47,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver
 
     public int Lanes { get; }
 
-    public string Id => WrapperProbe.ReportId(_member, _member.Id);
+    public string Id => WrapperProbe.ReportId(this, _member.Id);
 
     IDatabaseEraser IStoreDriver.Eraser => new PostgresEraser(_lists);
 

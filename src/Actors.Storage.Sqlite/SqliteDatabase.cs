@@ -22,7 +22,7 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
 
     public int Lanes => 1;
 
-    public string Id => WrapperProbe.ReportId(Member, _id);
+    public string Id => WrapperProbe.ReportId(this, _id);
 
     IStartIndex IStoreDriver.Starts => new SqliteStartIndex(Open.Lister, Open.Writer);
 

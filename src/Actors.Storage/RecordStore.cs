@@ -52,7 +52,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     internal ILogger Logger { get; }
 
     /// <summary>Stays false if a user's store keeps the records elsewhere. A record is read before its epoch is taken.</summary>
-    internal bool WasRead { get; private set; }
+    internal bool IsInUse { get; set; }
 
     internal SlotMap Map => _router.Map;
 
@@ -113,7 +113,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     public async Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken)
     {
-        WasRead = true;
+        IsInUse = true;
         var reading = _router.AskOwnerAsync(key, database => _readers[database].ReadAsync(key, cancellationToken), cancellationToken);
         var read = await reading.ConfigureAwait(false);
         return read.Record is { } record ? read with { Record = _cipher.Decrypt(record) } : read;

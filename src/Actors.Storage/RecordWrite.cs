@@ -31,7 +31,7 @@ public sealed record RecordWrite
     /// </summary>
     internal long? Epoch { get; init; }
 
-    internal Action? OnEpochChecked { get; init; }
+    internal Action<RecordWrite>? OnEpochChecked { get; init; }
 
     /// <summary>The state as JSON text, at most <see cref="StateBytesMax"/> bytes. Ignored by a delete.</summary>
     public string State { get; init; } = "";
@@ -66,9 +66,13 @@ public sealed record RecordWrite
     /// <summary>Whether a database in this epoch must refuse the write as a conflict.</summary>
     internal bool IsOutdatedIn(long epoch)
     {
-        OnEpochChecked?.Invoke();
+        OnEpochChecked?.Invoke(this);
         return Epoch is { } decided && decided != epoch;
     }
+
+    /// <summary>Whether it has kept the epoch and the ids of events, which a wrapper cannot set. A wrapper may add or drop events.</summary>
+    internal bool IsCopyOf(RecordWrite sent) => Epoch == sent.Epoch
+        && (Events.Length != sent.Events.Length || sent.Events.All(one => one.Id is null || Events.Any(kept => kept.Id == one.Id)));
 }
 
 public enum WriteAction

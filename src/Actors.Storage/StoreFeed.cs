@@ -40,7 +40,7 @@ internal sealed class StoreFeed(
         List<int>? held = null;
         foreach (var i in map.Feeds)
         {
-            var (id, database) = (databases[i].Id, databases[i]);
+            var (id, database) = (drivers[i].Id, databases[i]);
             var position = cursor.Positions.GetValueOrDefault(id);
             var page = await Tails[i].TryReadAsync(position, filter, limit, cancellationToken).ConfigureAwait(false)
                 ?? await queries[i].AskAsync(() => database.ReadFeedAsync(position, filter, limit, cancellationToken))
@@ -65,7 +65,7 @@ internal sealed class StoreFeed(
             more |= page.More;
         }
 
-        more |= held?.Exists(i => !(BarrierOf(i, cursor) <= cursor.Positions.GetValueOrDefault(databases[i].Id))) is true;
+        more |= held?.Exists(i => !(BarrierOf(i, cursor) <= cursor.Positions.GetValueOrDefault(drivers[i].Id))) is true;
         more |= !router.Map.Feeds.SequenceEqual(map.Feeds);
         return new FeedRead(events, cursor, Gone: false, more);
     }
@@ -82,7 +82,7 @@ internal sealed class StoreFeed(
         }
 
         var tails = map.Feeds.Select(
-            i => Tails[i].WaitAsync(after.Positions.GetValueOrDefault(databases[i].Id), filter, limit, cancellationToken));
+            i => Tails[i].WaitAsync(after.Positions.GetValueOrDefault(drivers[i].Id), filter, limit, cancellationToken));
 
         // A database can be added meanwhile.
         var first = await Task.WhenAny(databases.Count > 1 ? tails.Append(changed) : tails).ConfigureAwait(false);
@@ -101,7 +101,7 @@ internal sealed class StoreFeed(
             var now = router.Map;
             if (!now.MemberIds.SequenceEqual(map.MemberIds) || !now.Feeds.SequenceEqual(map.Feeds)) continue;
 
-            var named = map.Feeds.Select(i => databases[i].Id).Zip(positions, KeyValuePair.Create).Concat(now.Roster?.Removed ?? []);
+            var named = map.Feeds.Select(i => drivers[i].Id).Zip(positions, KeyValuePair.Create).Concat(now.Roster?.Removed ?? []);
             var cursor = named.Aggregate(FeedCursor.Start, (all, one) => all.With(one.Key, OrOrigin(one.Value)));
             return Handovers.Raise(cursor, now.Layouts);
         }
@@ -119,7 +119,7 @@ internal sealed class StoreFeed(
 
     private bool NamesStranger(SlotMap map, FeedCursor cursor)
     {
-        var members = map.Roster?.Members.Concat(map.Roster.Removed.Keys) ?? map.Members.Select(i => databases[i].Id);
+        var members = map.Roster?.Members.Concat(map.Roster.Removed.Keys) ?? map.Members.Select(i => drivers[i].Id);
         return cursor.Positions.Keys.Except(members).Any();
     }
 
@@ -147,7 +147,7 @@ internal sealed class StoreFeed(
         Task<FeedPosition> OldestAsync(string id)
         {
             if (roster.Removed.TryGetValue(id, out var last)) return Task.FromResult(last);
-            var i = map.Members.First(member => databases[member].Id == id);
+            var i = map.Members.First(member => drivers[member].Id == id);
             return queries[i].AskAsync(() => databases[i].FeedStartAsync(Oldest, cancellationToken));
         }
     }

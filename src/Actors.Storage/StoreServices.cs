@@ -25,7 +25,7 @@ internal sealed class StoreRecords(IRecordStore store, RecordStore wrapped) : St
     internal int WaitingCommandsMax => Store.WaitingCommandsMax;
 
     /// <summary>Returns the epoch of a record's database. Take it after the record was read, and set it in the record's writes.</summary>
-    internal long EpochOf(RecordKey key) => IsOurs || Ours.WasRead ? Ours.EpochOf(key) : 0;
+    internal long EpochOf(RecordKey key) => IsOurs || Ours.IsInUse ? Ours.EpochOf(key) : 0;
 
     /// <summary>Returns zero if leases may be granted in this epoch, and otherwise an estimate of how long they may not.</summary>
     internal TimeSpan HoldLeft(long epoch) => Ours.HoldLeft(epoch);

@@ -18,7 +18,11 @@ internal sealed partial class StorageStartup(RecordStore store, IRecordStore reg
         using var reminder = new Timer(_ => LogPreparing(), null, LogPeriod, LogPeriod);
         await store.MigrateAsync(cancellationToken);
         if (registered is RecordStore) return;
-        LogLimits(await WrapperProbe.Begin().CheckAsync(registered.GetType(), store.FirstMember, registered.CommitAsync, Remedy));
+        var probe = WrapperProbe.Begin();
+        LogLimits(await probe.CheckAsync(registered.GetType(), store.FirstMember, registered.CommitAsync, Remedy));
+
+        // A second store on the same databases has the same epochs, although this one is never read.
+        if (probe.HasReached(store.FirstMember)) store.IsInUse = true;
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Still preparing the store. After an upgrade, a large one can take minutes.")]

@@ -8,11 +8,13 @@ namespace Actors.Storage;
 /// </summary>
 internal sealed class ForeignDriver(IRecordDatabase database) : IStoreDriver
 {
-    private const string Remedy = "Let it wrap one database of Actors from its constructor on, and return its Id on each call.";
+    private const string Remedy = "Let it wrap one database of Actors from its constructor on, and return its Id.";
+
+    private readonly IStoreDriver? _wrapped = WrapperProbe.FindBehind(database);
 
     public string Limits { get; private set; } = $"{database.GetType()} is not open.";
 
-    public IStoreMember Member { get; } = WrapperProbe.FindBehind(database) ?? new PlainMember();
+    public IStoreMember Member => field ??= _wrapped?.Member ?? new PlainMember();
 
     public IStartIndex? Starts => null;
 
@@ -20,7 +22,8 @@ internal sealed class ForeignDriver(IRecordDatabase database) : IStoreDriver
 
     public IDatabaseEraser Eraser => throw new NotSupportedException(Limits);
 
-    public string Id => database.Id;
+    // The wrapper may have kept the empty id that it read for the probe.
+    public string Id => database.Id is "" && _wrapped is not null ? _wrapped.Id : database.Id;
 
     internal static IStoreDriver Of(IRecordDatabase database) => database as IStoreDriver ?? new ForeignDriver(database);
 

@@ -9,6 +9,8 @@ namespace Actors.Storage;
 /// </summary>
 internal sealed class WrapperProbe
 {
+    internal const string CopyRemedy = "Copy a RecordWrite, and each NewEvent in it, with 'with'.";
+
     private static readonly AsyncLocal<WrapperProbe?> Current = new();
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
@@ -20,11 +22,12 @@ internal sealed class WrapperProbe
         ExpectedVersion = 1L << 53,
         Epoch = -1,
         State = "{}",
+        Events = [new NewEvent("probe", "{}") { Id = Guid.NewGuid() }],
     };
 
     private readonly ConcurrentDictionary<IStoreMember, bool> _reached = new();
     private volatile RecordWrite? _arrived;
-    private IStoreMember? _named;
+    private IStoreDriver? _named;
 
     /// <summary>The probe lasts until the calling async method returns.</summary>
     internal static WrapperProbe Begin() => Current.Value = new WrapperProbe();
@@ -37,14 +40,14 @@ internal sealed class WrapperProbe
     }
 
     /// <summary>Does not count as a call, because the store reads the ids of all databases whenever one opens.</summary>
-    internal static string ReportId(IStoreMember asked, string id)
+    internal static string ReportId(IStoreDriver asked, string id)
     {
         Current.Value?._named = asked;
         return id;
     }
 
     /// <summary>Returns the database whose id a wrapper forwards, or null.</summary>
-    internal static IStoreMember? FindBehind(IRecordDatabase wrapper)
+    internal static IStoreDriver? FindBehind(IRecordDatabase wrapper)
     {
         var (outer, probe) = (Current.Value, Begin());
         try
@@ -62,6 +65,8 @@ internal sealed class WrapperProbe
 
     internal static bool CanBeRestored(IStoreMember member) => member is not (MemoryMember or PlainMember);
 
+    internal bool HasReached(IStoreMember member) => _arrived is not null && _reached.ContainsKey(member);
+
     /// <summary>Refuses a wrapper that would lose the epoch of one of our databases. Returns what it lacks otherwise.</summary>
     internal async Task<string> CheckAsync(Type wrapper, IStoreMember expected, Func<RecordWrite, Task> commit, string remedy)
     {
@@ -69,15 +74,14 @@ internal sealed class WrapperProbe
         await Task.Run(() => commit(Conflicting)).WaitAsync(AnswerTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var restorable in _reached.Keys.Where(CanBeRestored))
         {
-            var danger = $"{restorable.Place} could not be recovered after a restore, because {wrapper}";
+            var danger = $"{restorable.Place} would lose its safeguards, because {wrapper}";
             if (restorable != expected) throw restorable.Refuse($"{danger} hides it. {remedy}");
-            if (_arrived is { Epoch: null }) throw restorable.Refuse($"{danger} rebuilds its writes. Copy a RecordWrite with 'with'.");
+            if (_arrived?.IsCopyOf(Conflicting) is false) throw restorable.Refuse($"{danger} rebuilds its writes. {CopyRemedy}");
         }
 
         var limits = $"{wrapper} is no part of Actors, so purges and queries by index are refused, and sagas are sorted without an index.";
-        var isVerified = _arrived is not null && expected is not PlainMember && _reached.ContainsKey(expected);
-        return isVerified
-            ? limits
-            : $"{limits} Its test write was not seen in a database of Actors. Without one, tokens and versions can repeat after a restore.";
+        if (expected is not PlainMember && HasReached(expected)) return limits;
+        return $"{limits} Its test write was not seen in a database of Actors. Without one, tokens and versions can repeat after a "
+            + "restore, and subscriptions that cause each other's events are not stopped.";
     }
 }

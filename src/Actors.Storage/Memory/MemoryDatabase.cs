@@ -25,7 +25,7 @@ public sealed class MemoryDatabase : IRecordDatabase, IStoreDriver
 
     public int Lanes => 1;
 
-    public string Id => WrapperProbe.ReportId(_member, _id);
+    public string Id => WrapperProbe.ReportId(this, _id);
 
     IStartIndex IStoreDriver.Starts => new MemoryStartIndex(_tables, _gate);
 

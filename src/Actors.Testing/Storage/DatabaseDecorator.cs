@@ -13,7 +13,7 @@ public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase
 
     public int Lanes => Inner.Lanes;
 
-    public string Id => Inner.Id;
+    public string Id => _driver.Id;
 
     IStartIndex? IStoreDriver.Starts => _driver.Starts;
 

@@ -21,11 +21,17 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Theory]
-    [InlineData(true)]
-    [SecondTierData(false)]
-    public async Task A_node_with_a_wrapper_writes_and_holds_grants_after_a_restore(bool wrapsDatabase)
+    [InlineData("the database")]
+    [SecondTierData("the store")]
+    [SecondTierData("a second store on the same database")]
+    public async Task A_node_with_a_wrapper_writes_and_holds_grants_after_a_restore(string wrapped)
     {
-        await using var node = await RestoredNode.StartAsync(wrapsDatabase ? WrapDatabase : WrapStore(store => new StoreWrapper(store)));
+        await using var node = await RestoredNode.StartAsync(wrapped switch
+        {
+            "the database" => WrapDatabase,
+            "the store" => WrapStore(services => services.GetRequiredService<RecordStore>()),
+            _ => WrapStore(services => new RecordStore([.. services.GetServices<IRecordDatabase>()], new(), TimeProvider.System)),
+        });
         node.BackUp();
         var lost = await AcquireAsync();
         await node.RestoreAsync();
@@ -70,20 +76,42 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
     }
 
     [Fact]
-    public async Task A_wrapper_that_rebuilds_only_some_writes_is_reported_and_confirms_none_after_a_recovery()
+    public async Task A_wrapper_that_keeps_the_first_id_it_has_read_leaves_the_store_and_its_cursors_as_they_are()
+    {
+        FeedCursor cursor;
+        await using (var wrapped = await OpenStore.OfAsync(TimeProvider.System, new CachingId(Sqlite())))
+        {
+            await wrapped.WriteAsync("a", "first");
+            cursor = await wrapped.Store.FeedEndAsync(Cancel);
+            await wrapped.WriteAsync("a", "second");
+            Assert.Equal(["second"], await wrapped.EventsAfterAsync(cursor));
+        }
+
+        await using var plain = await OpenStore.OfAsync(TimeProvider.System, Sqlite());
+        Assert.Equal(["second"], await plain.EventsAfterAsync(cursor));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_wrapper_that_rebuilds_only_some_writes_is_reported_and_confirms_none_after_a_recovery(bool onlyEvents)
     {
         var log = new FakeLogger<RecordStore>();
-        await using var silo = new OpenStore(new RecordStore([new Rebuilding(Sqlite(), spared: "probe")], new(), TimeProvider.System, log));
+        var wrapper = new Rebuilding(Sqlite(), spared: "probe", onlyEvents);
+        await using var silo = new OpenStore(new RecordStore([wrapper], new(), TimeProvider.System, log));
         await silo.Store.MigrateAsync(Cancel);
         var records = new StoreRecords(silo.Store, silo.Store);
 
-        Assert.Equal(WriteResult.Committed, await records.CommitAsync(await silo.DecideAsync("k")));
+        Assert.Equal(WriteResult.Committed, await records.CommitAsync(await DecideAsync()));
         Assert.Equal(LogLevel.Error, log.LatestRecord.Level);
 
         await silo.Store.RecoverAsync(hold: null, above: null, Cancel);
-        var write = await silo.DecideAsync("k");
+        var write = await DecideAsync();
         await Assert.ThrowsAsync<StoreOverloadedException>(() => records.CommitAsync(write));
         await Assert.ThrowsAsync<CommitUnknownException>(() => new StoreRecords(silo.Store, silo.Store).CommitAsync(write));
+
+        async Task<RecordWrite> DecideAsync()
+            => await silo.DecideAsync("k") with { Events = [new NewEvent("changed", "{}") { Id = Guid.NewGuid() }] };
     }
 
     [Fact]
@@ -115,15 +143,18 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
     [Fact]
     public async Task A_wrapper_that_hides_our_database_is_refused() => await AssertRefusedAsync(new OwnId(Sqlite()), "its Id");
 
-    [Fact]
-    public async Task A_wrapper_that_rebuilds_writes_is_refused() => await AssertRefusedAsync(new Rebuilding(Sqlite()), "'with'");
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_wrapper_that_rebuilds_writes_or_their_events_is_refused(bool onlyEvents)
+        => await AssertRefusedAsync(new Rebuilding(Sqlite(), onlyEvents: onlyEvents), "'with'");
 
     [Fact]
     public async Task A_store_that_wraps_another_than_the_registered_one_is_refused()
     {
         await using var other = await OpenStore.OfAsync(TimeProvider.System, Sqlite());
         var refusal = await Assert.ThrowsAsync<ActorsSetupException>(
-            () => ActorsTestHost.StartAsync(silo: WrapStore(_ => new StoreWrapper(other.Store))));
+            () => ActorsTestHost.StartAsync(silo: WrapStore(_ => other.Store)));
         Assert.Contains("GetRequiredService<RecordStore>()", refusal.Message, StringComparison.Ordinal);
     }
 
@@ -154,8 +185,8 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
             provider => new DatabaseWrapper((IRecordDatabase)ours.ImplementationFactory!(provider)));
     }
 
-    private static Action<ISiloBuilder> WrapStore(Func<IRecordStore, IRecordStore> wrap)
-        => silo => silo.Services.AddSingleton(provider => wrap(provider.GetRequiredService<RecordStore>()));
+    private static Action<ISiloBuilder> WrapStore(Func<IServiceProvider, IRecordStore> inner)
+        => silo => silo.Services.AddSingleton<IRecordStore>(provider => new StoreWrapper(inner(provider)));
 
     private SqliteDatabase Sqlite() => new(new SqliteStorageOptions { Path = Path.Combine(_folder.FullName, "a.db") }, TimeProvider.System);
 
@@ -164,13 +195,19 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
         public override string Id => "0000000a";
     }
 
-    private sealed class Rebuilding(IRecordDatabase inner, string? spared = null) : DatabaseWrapper(inner)
+    private sealed class CachingId(IRecordDatabase inner) : DatabaseWrapper(inner)
+    {
+        public override string Id => field ??= base.Id;
+    }
+
+    private sealed class Rebuilding(IRecordDatabase inner, string? spared = null, bool onlyEvents = false) : DatabaseWrapper(inner)
     {
         public override Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
             => base.CommitAsync([.. writes.Select(write => write.Key.Kind == spared ? write : Rebuild(write))]);
 
-        private static RecordWrite Rebuild(RecordWrite write)
-            => new() { Key = write.Key, Action = write.Action, ExpectedVersion = write.ExpectedVersion };
+        private RecordWrite Rebuild(RecordWrite write) => onlyEvents
+            ? write with { Events = [.. write.Events.Select(one => new NewEvent(one.Type, one.Data, one.By))] }
+            : new() { Key = write.Key, Action = write.Action, ExpectedVersion = write.ExpectedVersion };
     }
 
     private sealed class Trimming(IRecordDatabase inner) : DatabaseWrapper(inner)
