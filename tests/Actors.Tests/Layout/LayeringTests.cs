@@ -101,7 +101,10 @@ public sealed partial class LayeringTests
     [Fact]
     public void No_type_of_the_kernel_reaches_a_feature_through_other_types()
     {
-        var paths = Paths(KernelFolders, [.. Pillars, "Schedules", "Streams", "Subscriptions", "RateLimits"]).ToList();
+        // Every other folder is a feature, so that a new one is checked too.
+        string[] helpers = ["Compatibility", "Contracts", "Hosting", "Memory", "Placement", "Telemetry"];
+        var folders = new DirectoryInfo(Path.Combine(Repository.Root, "src", "Actors.Runtime")).GetDirectories();
+        var paths = Paths(KernelFolders, [.. folders.Select(folder => folder.Name).Except([.. KernelFolders, .. helpers])]).ToList();
         Assert.True(paths.Count == 0, string.Join('\n', paths));
     }
 
