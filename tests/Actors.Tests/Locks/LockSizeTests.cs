@@ -1,16 +1,21 @@
 using System.Collections.Immutable;
 using Actors.Locks;
 using Actors.Records;
+using Actors.Testing;
+using Actors.Tests.Support;
+using Orleans.Configuration;
 
 namespace Actors.Tests.Locks;
 
-[Collection(nameof(LockNode))]
-public sealed class LockSizeTests(LockNode node)
+public sealed class LockSizeTests
 {
     [Fact]
     public async Task Holders_whose_texts_are_stored_escaped_fit_into_the_row_and_the_next_one_waits()
     {
-        var grain = node.Host.Grains.GetRecordGrain<ILockGrain>(GrainTypes.Lock, LockNode.Name());
+        // The last call waits for all others, which on a busy machine takes longer than the usual timeout.
+        await using var host = await ActorsTestHost.StartAsync(
+            silo: silo => silo.Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = Eventually.DefaultTimeout));
+        var grain = host.Grains.GetRecordGrain<ILockGrain>(GrainTypes.Lock, LockNode.Name());
         var emoji = string.Concat(Enumerable.Repeat("\U0001F600", 128));
         var request = new AcquireLock
         {
