@@ -50,11 +50,9 @@ internal sealed class SqliteListing
     internal static IReadOnlyList<StatusCount> CountByStatus(SqliteSession session, RecordQuery query)
     {
         var listing = new SqliteListing(query with { After = null, Before = null });
-        var counts = new List<StatusCount>();
         listing._where.And("r.status > ''");
         var rows = $"select r.kind, r.status from {listing._from} where {listing._where}{listing._where.CountLimit(query)}";
-        using var row = session.Query($"select kind, status, count(*) from ({rows}) group by kind, status", [.. listing._where.Arguments]);
-        while (row.Read()) counts.Add(new StatusCount(row.GetString(0), row.GetString(1), row.GetInt64(2)));
-        return counts;
+        var sql = $"select kind, status, count(*) from ({rows}) group by kind, status";
+        return [.. session.Rows(sql, row => new StatusCount(row.GetString(0), row.GetString(1), row.GetInt64(2)), [.. listing._where.Arguments])];
     }
 }

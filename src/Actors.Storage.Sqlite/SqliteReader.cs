@@ -31,14 +31,10 @@ internal static class SqliteReader
         => (long?)session.Scalar("select floor from slot_floor where kind = $1 and slot = $2", key.Kind, key.Slot) ?? 0;
 
     internal static IReadOnlyList<DueRecord> ScanDue(SqliteSession session, SlotRange slots, int limit, DateTimeOffset now)
-    {
-        var due = new List<DueRecord>();
-        using var row = session.Query(
+        => [.. session.Rows(
             "select kind, key, due_at from record where due_at is not null and due_at <= $1 and slot between $2 and $3 order by due_at limit $4",
-            SqliteValues.Micros(now), slots.First, slots.Last, limit);
-        while (row.Read()) due.Add(new DueRecord(RecordKey.Create(row.GetString(0), row.GetString(1)), SqliteValues.Instant(row.GetInt64(2))));
-        return due;
-    }
+            row => new DueRecord(RecordKey.Create(row.GetString(0), row.GetString(1)), SqliteValues.Instant(row.GetInt64(2))),
+            SqliteValues.Micros(now), slots.First, slots.Last, limit)];
 
     internal static FeedPosition FeedEnd(SqliteSession session)
         => Position(session, "select position, id from event order by position desc limit 1") ?? Purged(session);

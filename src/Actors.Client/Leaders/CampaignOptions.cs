@@ -51,11 +51,9 @@ public sealed record CampaignOptions
         Labels = Labels,
     };
 
-    internal Refusal? Validate()
-    {
-        var allowance = StopAllowanceOrDefault;
-        return allowance >= TimeSpan.Zero && allowance <= Ttl / 2
-            ? null
-            : new Refusal(ActorsErrorCode.InvalidRequest, $"The stop allowance is {allowance.TotalSeconds} s. Use 0 to half of the TTL ({Ttl.TotalSeconds / 2} s).");
-    }
+    internal Refusal? Validate() => ValidateAllowance(StopAllowanceOrDefault, Ttl);
+
+    internal static Refusal? ValidateAllowance(TimeSpan allowance, TimeSpan ttl) => allowance >= TimeSpan.Zero && allowance <= ttl / 2
+        ? null
+        : new Refusal(ActorsErrorCode.InvalidRequest, $"The stop allowance is {allowance.TotalSeconds} s. Use 0 to half of the TTL ({ttl.TotalSeconds / 2} s).");
 }

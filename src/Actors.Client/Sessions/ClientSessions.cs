@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Actors.Hosting;
-using Microsoft.Extensions.Hosting;
 
 namespace Actors.Sessions;
 
@@ -63,11 +62,10 @@ internal sealed class ClientSessions(
 /// Ends the session while the service can still be reached; the container disposes of the client too late for that. It runs after the hosted
 /// services that were added later have stopped, or before the process's silo or Orleans client stops, whichever is first.
 /// </summary>
-internal sealed class SessionCloser(ActorsClient client) : IHostedService, ISiloStoppingHandler, ILifecycleParticipant<IClusterClientLifecycle>
+internal sealed class SessionCloser(ActorsClient client)
+    : LifecycleService, ISiloStoppingHandler, ILifecycleParticipant<IClusterClientLifecycle>
 {
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => client.DisposeAsync().AsTask();
+    public override Task StopAsync(CancellationToken cancellationToken) => client.DisposeAsync().AsTask();
 
     public void Participate(IClusterClientLifecycle lifecycle)
         => lifecycle.Subscribe(nameof(SessionCloser), ServiceLifecycleStage.Last, StartAsync, StopAsync);

@@ -10,9 +10,6 @@ public static class ClusterInstruments
 {
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Actors.Cluster";
-
-    internal static Measurement<int> Silos(SiloStatus status, int count)
-        => new(count, new KeyValuePair<string, object?>("status", WireNames.Of(status)));
 }
 
 /// <summary>Connects the gauges of the cluster to the membership that this silo sees.</summary>
@@ -35,6 +32,7 @@ internal sealed class ClusterGauges(IClusterMembershipService membership) : Life
     private IEnumerable<Measurement<int>> Count()
     {
         var members = membership.CurrentSnapshot.Members.Values;
-        return Statuses.Select(status => ClusterInstruments.Silos(status, members.Count(member => member.Status == status)));
+        return Statuses.Select(status => new Measurement<int>(
+            members.Count(member => member.Status == status), new KeyValuePair<string, object?>("status", WireNames.Of(status))));
     }
 }

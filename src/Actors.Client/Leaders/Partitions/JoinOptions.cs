@@ -41,11 +41,5 @@ public sealed record JoinOptions
         Metadata = Metadata,
     };
 
-    internal Refusal? Validate()
-    {
-        var allowance = StopAllowanceOrDefault;
-        return allowance >= TimeSpan.Zero && allowance <= Ttl / 2
-            ? null
-            : new Refusal(ActorsErrorCode.InvalidRequest, $"The stop allowance is {allowance.TotalSeconds} s. Use 0 to half of the TTL ({Ttl.TotalSeconds / 2} s).");
-    }
+    internal Refusal? Validate() => CampaignOptions.ValidateAllowance(StopAllowanceOrDefault, Ttl);
 }
