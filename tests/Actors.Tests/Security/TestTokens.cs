@@ -7,6 +7,8 @@ namespace Actors.Tests.Security;
 /// <summary>Signs tokens as honest and other callers would.</summary>
 internal static class TestTokens
 {
+    private static readonly Lazy<RSAParameters> Stranger = new(() => NewKey(null).Rsa.ExportParameters(true));
+
     private static readonly JsonWebTokenHandler Handler = new() { SetDefaultTimesOnTokenCreation = false };
 
     /// <summary>Creates a token.</summary>
@@ -37,6 +39,9 @@ internal static class TestTokens
 
     /// <summary>A new RSA key with an id of choice.</summary>
     internal static RsaSecurityKey NewKey(string? id, int bits = 2048) => new(RSA.Create(bits)) { KeyId = id };
+
+    /// <summary>Signs with a key that no node knows. All tests share it, because finding an RSA key takes a third of a second.</summary>
+    internal static SigningCredentials Forged(string? id) => Rs256(new RsaSecurityKey(Stranger.Value) { KeyId = id });
 
     internal static SigningCredentials Rs256(SecurityKey key) => new(key, SecurityAlgorithms.RsaSha256);
 
