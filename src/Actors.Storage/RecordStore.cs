@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Actors.Storage.Queries;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -7,6 +8,10 @@ namespace Actors.Storage;
 /// <summary>The record store over one or more databases. A new store divides the slots evenly among them, in the given order.</summary>
 public sealed class RecordStore : IRecordStore, IAsyncDisposable
 {
+    // By database, because a user's store can wrap a second RecordStore on the same ones.
+    private static readonly ConditionalWeakTable<IStoreMember, StrongBox<bool>> Uses = [];
+
+    private readonly StrongBox<bool> _isInUse;
     private readonly IReadOnlyList<IRecordDatabase> _databases;
     private readonly IReadOnlyList<IStoreDriver> _drivers;
     private readonly SlotRouter _router;
@@ -31,6 +36,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         WaitingCommandsMax = options.WaitingCommandsMax;
         Logger = logger ??= NullLogger<RecordStore>.Instance;
         _router = new SlotRouter(_drivers, logger);
+        _isInUse = Uses.GetOrCreateValue(FirstMember);
         _readers = [.. databases.Select(database => new ReadLane(database, options.WaitingReadsMax))];
         _queries = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
         _cipher = new SecretCipher(options.SecretKeys, logger);
@@ -52,7 +58,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     internal ILogger Logger { get; }
 
     /// <summary>Stays false if a user's store keeps the records elsewhere. A record is read before its epoch is taken.</summary>
-    internal bool IsInUse { get; set; }
+    internal bool IsInUse => _isInUse.Value;
 
     internal SlotMap Map => _router.Map;
 
@@ -113,7 +119,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     public async Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken)
     {
-        IsInUse = true;
+        _isInUse.Value = true;
         var reading = _router.AskOwnerAsync(key, database => _readers[database].ReadAsync(key, cancellationToken), cancellationToken);
         var read = await reading.ConfigureAwait(false);
         return read.Record is { } record ? read with { Record = _cipher.Decrypt(record) } : read;

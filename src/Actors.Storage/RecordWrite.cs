@@ -71,8 +71,10 @@ public sealed record RecordWrite
     }
 
     /// <summary>Whether it has kept the epoch and the ids of events, which a wrapper cannot set. A wrapper may add or drop events.</summary>
-    internal bool IsCopyOf(RecordWrite sent) => Epoch == sent.Epoch
-        && (Events.Length != sent.Events.Length || sent.Events.All(one => one.Id is null || Events.Any(kept => kept.Id == one.Id)));
+    internal bool IsCopyOf(RecordWrite sent) => Epoch == sent.Epoch && !sent.Events.Any(HasRebuilt);
+
+    private bool HasRebuilt(NewEvent sent)
+        => sent.Id is not null && Events.All(one => one.Id != sent.Id) && Events.Any(one => one.Id is null && one.Type == sent.Type);
 }
 
 public enum WriteAction

@@ -18,11 +18,7 @@ internal sealed partial class StorageStartup(RecordStore store, IRecordStore reg
         using var reminder = new Timer(_ => LogPreparing(), null, LogPeriod, LogPeriod);
         await store.MigrateAsync(cancellationToken);
         if (registered is RecordStore) return;
-        var probe = WrapperProbe.Begin();
-        LogLimits(await probe.CheckAsync(registered.GetType(), store.FirstMember, registered.CommitAsync, Remedy));
-
-        // A second store on the same databases has the same epochs, although this one is never read.
-        if (probe.HasReached(store.FirstMember)) store.IsInUse = true;
+        LogLimits(await WrapperProbe.Begin().CheckAsync(registered.GetType(), store.FirstMember, registered.CommitAsync, Remedy));
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Still preparing the store. After an upgrade, a large one can take minutes.")]

@@ -8,7 +8,7 @@ namespace Actors.Storage;
 /// </summary>
 internal sealed class ForeignDriver(IRecordDatabase database) : IStoreDriver
 {
-    private const string Remedy = "Let it wrap one database of Actors from its constructor on, and return its Id.";
+    private const string Remedy = "Let it wrap one database of Actors from its constructor on, and return its Id on each call.";
 
     private readonly IStoreDriver? _wrapped = WrapperProbe.FindBehind(database);
 

@@ -65,8 +65,6 @@ internal sealed class WrapperProbe
 
     internal static bool CanBeRestored(IStoreMember member) => member is not (MemoryMember or PlainMember);
 
-    internal bool HasReached(IStoreMember member) => _arrived is not null && _reached.ContainsKey(member);
-
     /// <summary>Refuses a wrapper that would lose the epoch of one of our databases. Returns what it lacks otherwise.</summary>
     internal async Task<string> CheckAsync(Type wrapper, IStoreMember expected, Func<RecordWrite, Task> commit, string remedy)
     {
@@ -80,7 +78,7 @@ internal sealed class WrapperProbe
         }
 
         var limits = $"{wrapper} is no part of Actors, so purges and queries by index are refused, and sagas are sorted without an index.";
-        if (expected is not PlainMember && HasReached(expected)) return limits;
+        if (_arrived is not null && expected is not PlainMember && _reached.ContainsKey(expected)) return limits;
         return $"{limits} Its test write was not seen in a database of Actors. Without one, tokens and versions can repeat after a "
             + "restore, and subscriptions that cause each other's events are not stopped.";
     }

@@ -5,8 +5,8 @@ namespace Actors.Storage;
 /// <summary>Notices a wrapper that has passed its <see cref="WrapperProbe"/>, but rebuilds other writes.</summary>
 internal sealed partial class WrapperWatch(IRecordStore store, RecordStore wrapped)
 {
-    private const string Fault = "Your IRecordDatabase or IRecordStore has rebuilt a write, which has lost its epoch or the ids of "
-        + $"its events. It cannot be used after a restore. {WrapperProbe.CopyRemedy}";
+    private const string Fault = "Your IRecordDatabase or IRecordStore has rebuilt a write or an event. Loops of events are not "
+        + $"stopped then, and it cannot be used after a restore. {WrapperProbe.CopyRemedy}";
 
     private bool _rebuilds;
 

@@ -23,14 +23,15 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
     [Theory]
     [InlineData("the database")]
     [SecondTierData("the store")]
-    [SecondTierData("a second store on the same database")]
+    [SecondTierData("a second store on the same database, behind a queue")]
     public async Task A_node_with_a_wrapper_writes_and_holds_grants_after_a_restore(string wrapped)
     {
         await using var node = await RestoredNode.StartAsync(wrapped switch
         {
             "the database" => WrapDatabase,
             "the store" => WrapStore(services => services.GetRequiredService<RecordStore>()),
-            _ => WrapStore(services => new RecordStore([.. services.GetServices<IRecordDatabase>()], new(), TimeProvider.System)),
+            _ => WrapStore(services
+                => new Queueing(new RecordStore([.. services.GetServices<IRecordDatabase>()], new(), TimeProvider.System))),
         });
         node.BackUp();
         var lost = await AcquireAsync();
@@ -150,6 +151,17 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
         => await AssertRefusedAsync(new Rebuilding(Sqlite(), onlyEvents: onlyEvents), "'with'");
 
     [Fact]
+    public async Task A_wrapper_may_add_and_drop_events_but_not_rebuild_one()
+    {
+        await using var silo = await OpenStore.OfAsync(TimeProvider.System, new MemoryDatabase(TimeProvider.System));
+        var (own, audit) = (new NewEvent("changed", "{}") { Id = Guid.NewGuid() }, new NewEvent("audit", "{}"));
+        var sent = await silo.DecideAsync("k") with { Events = [own] };
+        NewEvent[][] passed = [[], [audit], [audit, own with { Data = "[]" }], [new NewEvent(own.Type, own.Data), audit]];
+
+        Assert.Equal([true, true, true, false], passed.Select(events => (sent with { Events = [.. events] }).IsCopyOf(sent)));
+    }
+
+    [Fact]
     public async Task A_store_that_wraps_another_than_the_registered_one_is_refused()
     {
         await using var other = await OpenStore.OfAsync(TimeProvider.System, Sqlite());
@@ -193,6 +205,15 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
     private sealed class OwnId(IRecordDatabase inner) : DatabaseWrapper(inner)
     {
         public override string Id => "0000000a";
+    }
+
+    private sealed class Queueing(IRecordStore inner) : StoreWrapper(inner)
+    {
+        public override Task<WriteResult> CommitAsync(RecordWrite write)
+        {
+            using var flow = ExecutionContext.SuppressFlow();
+            return Task.Run(() => base.CommitAsync(write));
+        }
     }
 
     private sealed class CachingId(IRecordDatabase inner) : DatabaseWrapper(inner)
