@@ -57,7 +57,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     internal ILogger Logger { get; }
 
-    /// <summary>Stays false if a user's store keeps the records elsewhere. A record is read before its epoch is taken.</summary>
+    /// <summary>Stays false if a user's store keeps the records elsewhere. The probe of a wrapper, or the first read, sets it.</summary>
     internal bool IsInUse => _isInUse.Value;
 
     internal SlotMap Map => _router.Map;
@@ -110,6 +110,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     public Task<WriteResult> CommitAsync(RecordWrite write)
     {
         ArgumentNullException.ThrowIfNull(write);
+        _isInUse.Value = true;
         WrapperProbe.Report(FirstMember, write);
         WriteRules.Check(write);
         write = _cipher.Encrypt(ReceiptMarks.Add(write));

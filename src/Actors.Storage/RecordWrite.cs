@@ -70,11 +70,10 @@ public sealed record RecordWrite
         return Epoch is { } decided && decided != epoch;
     }
 
-    /// <summary>Whether it has kept the epoch and the ids of events, which a wrapper cannot set. A wrapper may add or drop events.</summary>
-    internal bool IsCopyOf(RecordWrite sent) => Epoch == sent.Epoch && !sent.Events.Any(HasRebuilt);
+    /// <summary>Whether it has kept what a wrapper cannot set: the epoch, and the ids of events. A new event may replace none.</summary>
+    internal bool IsCopyOf(RecordWrite sent) => Epoch == sent.Epoch && !(Lacks(sent.Events) && Events.Any(one => one.Id is null));
 
-    private bool HasRebuilt(NewEvent sent)
-        => sent.Id is not null && Events.All(one => one.Id != sent.Id) && Events.Any(one => one.Id is null && one.Type == sent.Type);
+    private bool Lacks(ImmutableArray<NewEvent> sent) => sent.Any(one => one.Id is not null && Events.All(kept => kept.Id != one.Id));
 }
 
 public enum WriteAction

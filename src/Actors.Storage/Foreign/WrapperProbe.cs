@@ -9,7 +9,7 @@ namespace Actors.Storage;
 /// </summary>
 internal sealed class WrapperProbe
 {
-    internal const string CopyRemedy = "Copy a RecordWrite, and each NewEvent in it, with 'with'.";
+    internal const string CopyRemedy = "Copy a RecordWrite, and each NewEvent that you change or replace, with 'with'.";
 
     private static readonly AsyncLocal<WrapperProbe?> Current = new();
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);

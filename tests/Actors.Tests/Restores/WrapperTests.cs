@@ -23,6 +23,7 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
     [Theory]
     [InlineData("the database")]
     [SecondTierData("the store")]
+    [SecondTierData("the store, but reads from the database")]
     [SecondTierData("a second store on the same database, behind a queue")]
     public async Task A_node_with_a_wrapper_writes_and_holds_grants_after_a_restore(string wrapped)
     {
@@ -30,6 +31,8 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
         {
             "the database" => WrapDatabase,
             "the store" => WrapStore(services => services.GetRequiredService<RecordStore>()),
+            "the store, but reads from the database" => WrapStore(services
+                => new ReadingPast(services.GetRequiredService<RecordStore>(), services.GetRequiredService<IRecordDatabase>())),
             _ => WrapStore(services
                 => new Queueing(new RecordStore([.. services.GetServices<IRecordDatabase>()], new(), TimeProvider.System))),
         });
@@ -151,14 +154,16 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
         => await AssertRefusedAsync(new Rebuilding(Sqlite(), onlyEvents: onlyEvents), "'with'");
 
     [Fact]
-    public async Task A_wrapper_may_add_and_drop_events_but_not_rebuild_one()
+    public async Task A_wrapper_may_add_or_drop_events_but_replace_one_only_with_its_copy()
     {
         await using var silo = await OpenStore.OfAsync(TimeProvider.System, new MemoryDatabase(TimeProvider.System));
         var (own, audit) = (new NewEvent("changed", "{}") { Id = Guid.NewGuid() }, new NewEvent("audit", "{}"));
         var sent = await silo.DecideAsync("k") with { Events = [own] };
-        NewEvent[][] passed = [[], [audit], [audit, own with { Data = "[]" }], [new NewEvent(own.Type, own.Data), audit]];
+        NewEvent[][] copied = [[], [audit, own], [audit, own with { Type = "acme.changed", Data = "[]" }]];
+        NewEvent[][] rebuilt = [[new(own.Type, own.Data), audit], [new("acme.changed", own.Data)], [new("acme.changed", "[]")]];
 
-        Assert.Equal([true, true, true, false], passed.Select(events => (sent with { Events = [.. events] }).IsCopyOf(sent)));
+        Assert.All(copied, events => Assert.True((sent with { Events = [.. events] }).IsCopyOf(sent)));
+        Assert.All(rebuilt, events => Assert.False((sent with { Events = [.. events] }).IsCopyOf(sent)));
     }
 
     [Fact]
@@ -214,6 +219,12 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
             using var flow = ExecutionContext.SuppressFlow();
             return Task.Run(() => base.CommitAsync(write));
         }
+    }
+
+    private sealed class ReadingPast(IRecordStore inner, IRecordDatabase database) : StoreWrapper(inner)
+    {
+        public override async Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken)
+            => (await database.ReadAsync([key], cancellationToken))[0];
     }
 
     private sealed class CachingId(IRecordDatabase inner) : DatabaseWrapper(inner)
