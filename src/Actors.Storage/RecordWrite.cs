@@ -71,9 +71,9 @@ public sealed record RecordWrite
     }
 
     /// <summary>Whether it has kept what a wrapper cannot set: the epoch, and the ids of events. A new event may replace none.</summary>
-    internal bool IsCopyOf(RecordWrite sent) => Epoch == sent.Epoch && !(Lacks(sent.Events) && Events.Any(one => one.Id is null));
-
-    private bool Lacks(ImmutableArray<NewEvent> sent) => sent.Any(one => one.Id is not null && Events.All(kept => kept.Id != one.Id));
+    internal bool IsCopyOf(RecordWrite sent) => Epoch == sent.Epoch
+        && (Events.Count(one => one.Id is null) <= sent.Events.Count(one => one.Id is null)
+            || sent.Events.All(one => one.Id is null || Events.Any(kept => kept.Id == one.Id)));
 }
 
 public enum WriteAction

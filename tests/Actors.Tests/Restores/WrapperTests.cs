@@ -167,6 +167,28 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
     }
 
     [Fact]
+    public async Task A_wrapper_may_drop_and_change_events_of_a_commit_that_a_subscription_shares_with_a_caller()
+    {
+        await using var silo = await OpenStore.OfAsync(TimeProvider.System, new MemoryDatabase(TimeProvider.System));
+        var (caused, called) = (new NewEvent("put", "{}") { Id = Guid.NewGuid() }, new NewEvent("patched", "{}"));
+        var sent = await silo.DecideAsync("k") with { Events = [caused, called] };
+        NewEvent[][] copied = [[caused], [called], [called with { Type = "acme.patched" }]];
+
+        Assert.All(copied, events => Assert.True((sent with { Events = [.. events] }).IsCopyOf(sent)));
+        Assert.False((sent with { Events = [new(caused.Type, caused.Data), called] }).IsCopyOf(sent));
+    }
+
+    [Fact]
+    public async Task The_log_says_that_loops_through_events_of_a_wrapper_are_not_stopped()
+    {
+        var log = new FakeLogger<RecordStore>();
+        await using var store = new RecordStore([new DatabaseWrapper(Sqlite())], new RecordStoreOptions(), TimeProvider.System, log);
+        await store.MigrateAsync(Cancel);
+
+        Assert.Contains("loops through events that it adds", Assert.Single(log.Collector.GetSnapshot()).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_store_that_wraps_another_than_the_registered_one_is_refused()
     {
         await using var other = await OpenStore.OfAsync(TimeProvider.System, Sqlite());
