@@ -218,11 +218,8 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     public Task<bool> WaitForEventsAsync(FeedCursor after, TimeSpan limit, CancellationToken cancellationToken)
         => WaitForMatchAsync(after, new FeedFilter(), limit, cancellationToken);
 
-    internal async Task<bool> WaitForMatchAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(after);
-        return await _feed.WaitAsync(after, filter, limit, cancellationToken).ConfigureAwait(false);
-    }
+    internal Task<bool> WaitForMatchAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
+        => _feed.WaitAsync(after, filter, limit, cancellationToken);
 
     public Task<FeedCursor> FeedEndAsync(CancellationToken cancellationToken)
         => _feed.CursorAsync(database => database.FeedEndAsync(cancellationToken));

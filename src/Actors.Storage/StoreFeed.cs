@@ -72,6 +72,7 @@ internal sealed class StoreFeed(
 
     internal async Task<bool> WaitAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
     {
+        ArgumentNullException.ThrowIfNull(after);
         var changed = router.Changed;
         var map = router.Map;
         after = LegacyCursors.Resolve(after, map.Founders);
