@@ -30,12 +30,22 @@ const pages = {
   '/cluster': ['td', 'active'],
 };
 
+/** axe reports these only while their content overflows, which depends on the names and times that they show. */
+function findScrollersWithoutFocus() {
+  const focusable = 'a[href], :is(button, input, select, textarea):enabled, [tabindex="0"]';
+  return [...document.querySelectorAll('main *')]
+    .filter(element => getComputedStyle(element).overflowX === 'auto')
+    .filter(element => !element.matches(focusable) && !element.querySelector(focusable))
+    .map(element => element.outerHTML.slice(0, 120));
+}
+
 /** Fails if a person with a disability, or anybody on a phone, could not use the page. */
 async function check(page) {
   if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(axe);
   const { violations, width } = await page.evaluate(async () => ({ ...await window.axe.run({ resultTypes: ['violations'] }), width: document.documentElement.scrollWidth - innerWidth }));
   const found = violations.map(({ id, nodes }) => `${id}: ${nodes.map(node => node.html).slice(0, 3).join(' ')}`);
   if (width > 0) found.push(`The page is ${width} px wider than the window.`);
+  for (const element of await page.evaluate(findScrollersWithoutFocus)) found.push(`A keyboard cannot scroll ${element}`);
   assert.deepEqual(found, [], page.url());
 }
 
@@ -49,6 +59,25 @@ for (const [window, options] of Object.entries({ 'a large window': {}, 'a phone,
     }
   });
 }
+
+test('No time of an axis reaches beyond its table on a phone', async t => {
+  // The fifth time, 12:00:00, is then close to the right edge.
+  const now = Date.parse('2026-01-01T12:00:12.500Z');
+  const before = async page => {
+    // page.clock would stop the time of all later pages too.
+    await page.addInitScript(at => { Date.now = () => at; }, now);
+    await page.route('**/v1/locks/report*', async route => {
+      const response = await route.fetch();
+      const json = await response.json();
+      json.holders[0].acquiredAt = new Date(now - 72_000);
+      return route.fulfill({ response, json });
+    });
+  };
+  const page = await open(t, '/locks/report:daily', { before, width: 390, height: 844 });
+  await sees(page, '.timelines td', '1 min');
+  await sees(page, '.axis b', ':59:30');
+  assert.equal(await page.locator('.details .scroll').evaluate(table => table.scrollWidth - table.clientWidth), 0);
+});
 
 test('The cluster page leads to the dashboard of Orleans where it is served', async t => {
   const before = page => page.route('**/orleans/', route => route.fulfill({ contentType: 'text/html', body: '<h1>Orleans</h1>' }));

@@ -27,6 +27,10 @@ export function DetailsHeader({ kind, name, status = null, children = null }) {
 export const NoDetails = ({ kind, name, problem }) => html`
   <${DetailsHeader} kind=${kind} name=${name} />${problem ? html`<${Problem} problem=${problem} />` : html`<${Loading} />`}`;
 
+/** A table in the details. It scrolls sideways if it is too wide, so it takes the focus for the arrow keys. */
+export const DetailsTable = ({ label, kind = undefined, children }) => html`
+  <div class="scroll" tabindex="0" role="region" aria-label=${label}><table class=${kind}>${children}</table></div>`;
+
 /** The link in a row that opens its details. The whole row can be clicked, and the keys j and k move between rows. */
 export function RowLink({ names, children }) {
   const { page, names: open, filter } = useObservable(route);

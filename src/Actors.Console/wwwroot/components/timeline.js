@@ -34,10 +34,10 @@ function ticks({ from, to }) {
   return found;
 }
 
-/** The times above a column of timelines. */
+/** The times above a column of timelines. The style sheet hides one that has no room before the right edge. */
 export const TimeAxis = ({ of }) => html`<span class="hidden">Timeline</span><div class="axis" aria-hidden="true">
-  ${ticks(of).filter(tick => of.percent(tick.at) < 84).map(tick => html`
-    <span key=${tick.at} style=${{ left: `${of.percent(tick.at)}%` }}>${tick.text}</span>`)}
+  ${ticks(of).map(tick => html`
+    <span key=${tick.at} style=${{ left: `${of.percent(tick.at)}%` }}><b>${tick.text}</b></span>`)}
 </div>`;
 
 /**

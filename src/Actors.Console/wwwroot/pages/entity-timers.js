@@ -1,5 +1,6 @@
 import { confirmAction } from '../components/action-dialog.js';
 import { ActionButton } from '../components/controls.js';
+import { DetailsTable } from '../components/layout.js';
 import { Status } from '../components/status.js';
 import { execute, useData } from '../lib/data.js';
 import { writeJson } from '../lib/json.js';
@@ -28,9 +29,9 @@ export function Timers({ type, id, path }) {
   if (all.length === 0) return null;
   const shown = [...all.filter(timer => timer.failure), ...all.filter(timer => !timer.failure)].slice(0, timersMax);
   const needs = `entities:operate:${type}/${id}`;
-  return html`<section class="block timers"><h2>Timers</h2><div class="scroll"><table>
+  return html`<section class="block timers"><h2>Timers</h2><${DetailsTable} label="Timers">
     <thead><tr><th>Timer</th><th>Command</th><th class="number">Due</th><th><span class="hidden">Actions</span></th></tr></thead>
-    <tbody>${shown.map(timer => html`<${Row} key=${timer.name} timer=${timer} path=${path} needs=${needs} />`)}</tbody></table></div>
+    <tbody>${shown.map(timer => html`<${Row} key=${timer.name} timer=${timer} path=${path} needs=${needs} />`)}</tbody><//>
     ${all.length > shown.length && html`<p class="more">The first ${timersMax} of ${all.length} are shown.</p>`}</section>`;
 }
 

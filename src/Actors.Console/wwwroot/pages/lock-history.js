@@ -1,3 +1,4 @@
+import { DetailsTable } from '../components/layout.js';
 import { Status } from '../components/status.js';
 import { TimeAxis, Timeline, periodSince } from '../components/timeline.js';
 import { useObservable } from '../lib/observable.js';
@@ -20,10 +21,10 @@ export function LockHistory({ lock: { holders, history } }) {
   if (leases.length === 0) return null;
   return html`<section class="block">
     <h2>History</h2>
-    <div class="scroll"><table class="timelines">
+    <${DetailsTable} label="History" kind="timelines">
       <thead><tr><th class="number">Token</th><th>Holder</th><th class="w1">Ended</th><th class="number">Held for</th><th class="grow"><${TimeAxis} of=${shown} /></th></tr></thead>
       <tbody>${leases.map(lease => html`<${Lease} key=${lease.fencingToken} lease=${lease} shown=${shown} />`)}</tbody>
-    </table></div>
+    <//>
   </section>`;
 }
 

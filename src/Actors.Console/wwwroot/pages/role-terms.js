@@ -1,3 +1,4 @@
+import { DetailsTable } from '../components/layout.js';
 import { Status } from '../components/status.js';
 import { TimeAxis, Timeline, periodSince } from '../components/timeline.js';
 import { useObservable } from '../lib/observable.js';
@@ -12,18 +13,18 @@ export function Terms({ role, terms }) {
   const candidates = [...new Set([...terms.map(term => term.leader), ...role.candidates.map(one => one.id)])].sort();
   return html`<section class="block">
     <h2>Terms</h2>
-    <div class="scroll"><table class="timelines candidates">
+    <${DetailsTable} label="Terms of each candidate" kind="timelines candidates">
       <thead><tr><th>Candidate</th><th class="grow"><${TimeAxis} of=${shown} /></th></tr></thead>
       <tbody>${candidates.map(candidate => {
         const own = terms.filter(term => term.leader === candidate);
         return html`<tr key=${candidate}><td class="cut">${candidate}</td>
           <td class="grow"><${Timeline} of=${shown} label=${`${own.length} terms of ${candidate}`} bars=${[...gaps, ...own.map(barOf)]} /></td></tr>`;
       })}</tbody>
-    </table></div>
-    <div class="scroll"><table>
+    <//>
+    <${DetailsTable} label="Terms">
       <thead><tr><th class="number">Term</th><th>Leader</th><th>Ended</th><th class="number">Duration</th><th class="number">No leader before</th><th class="w1 number">Began</th></tr></thead>
       <tbody>${terms.map(term => html`<${Term} key=${term.term} term=${term} />`)}</tbody>
-    </table></div>
+    <//>
   </section>`;
 }
 

@@ -2,7 +2,7 @@ import { confirmAction } from '../components/action-dialog.js';
 import { ActionButton, ApiCall } from '../components/controls.js';
 import { Loading } from '../components/feedback.js';
 import { Json } from '../components/json.js';
-import { DetailsHeader, NoDetails } from '../components/layout.js';
+import { DetailsHeader, DetailsTable, NoDetails } from '../components/layout.js';
 import { RecentEvents } from '../components/recent-events.js';
 import { SagaSteps } from '../components/saga-steps.js';
 import { Status, sagaStatus } from '../components/status.js';
@@ -68,12 +68,12 @@ const planFrom = (history, step) => ({
 });
 
 const History = ({ items }) => html`<details class="block"><summary><h2>History</h2> <small>${items.length}</small></summary>
-  <div class="scroll"><table>
+  <${DetailsTable} label="History">
     <thead><tr><th>Time</th><th>Step</th><th>Outcome</th><th class="number">Attempt</th><th class="w1">Error</th></tr></thead>
     <tbody>${items.map((entry, i) => html`<tr key=${i}>
       <td class="soft"><${Time} at=${entry.at} /></td><td>${entry.step}${entry.item !== undefined && `, item ${entry.item}`}</td><td>${entry.op} ${entry.outcome}${entry.by && ` by ${entry.by}`}</td><td class="number">${entry.attempt || ''}</td>
       <td class="w1 soft">${[entry.code, entry.detail].filter(Boolean).join(': ')}</td></tr>`)}</tbody>
-  </table></div>
+  <//>
 </details>`;
 
 function Actions({ path, saga, plan }) {

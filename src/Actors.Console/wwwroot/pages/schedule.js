@@ -1,6 +1,6 @@
 import { confirmAction } from '../components/action-dialog.js';
 import { ActionButton, ApiCall } from '../components/controls.js';
-import { DetailsHeader, NoDetails } from '../components/layout.js';
+import { DetailsHeader, DetailsTable, NoDetails } from '../components/layout.js';
 import { RecentEvents } from '../components/recent-events.js';
 import { Status } from '../components/status.js';
 import { execute, useData } from '../lib/data.js';
@@ -74,9 +74,9 @@ export function Schedule({ name }) {
     <${DetailsHeader} kind="Schedule" name=${name} status=${sentence}><${Actions} schedule=${schedule} path=${path} /><//>
     ${schedule.next.length > 0 && html`<section class="block"><h2>Next runs</h2>
       <ul class="recent">${schedule.next.map(at => html`<li key=${at}><${Time} at=${at} /></li>`)}</ul></section>`}
-    ${schedule.runs.length > 0 && html`<section class="block"><h2>Last runs</h2><div class="scroll"><table>
+    ${schedule.runs.length > 0 && html`<section class="block"><h2>Last runs</h2><${DetailsTable} label="Last runs">
       <thead><tr><th>Due</th><th>Status</th><th>Details</th></tr></thead>
-      <tbody>${schedule.runs.map(run => html`<${RunRow} key=${run.id} run=${run} />`)}</tbody></table></div></section>`}
+      <tbody>${schedule.runs.map(run => html`<${RunRow} key=${run.id} run=${run} />`)}</tbody><//></section>`}
     <${RecentEvents} kind="schedule" name=${name} onlyByCallers=${true} />
     <${ApiCall} path=${path} />`;
 }

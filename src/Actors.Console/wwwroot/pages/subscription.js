@@ -1,6 +1,6 @@
 import { confirmAction } from '../components/action-dialog.js';
 import { ActionButton, ApiCall } from '../components/controls.js';
-import { DetailsHeader, NoDetails } from '../components/layout.js';
+import { DetailsHeader, DetailsTable, NoDetails } from '../components/layout.js';
 import { Status } from '../components/status.js';
 import { execute, useData } from '../lib/data.js';
 import { encode } from '../lib/route.js';
@@ -50,7 +50,7 @@ export function Subscription({ name }) {
     <//>
     ${warning && html`<p class="problem" role="alert">${warning}</p>`}
     ${eventsKeptSince && html`<p class="soft">The oldest event that is kept is from <${Since} at=${eventsKeptSince} />.</p>`}
-    ${failed.length > 0 && html`<section class="block"><h2>Failed events</h2><div class="scroll"><table>
+    ${failed.length > 0 && html`<section class="block"><h2>Failed events</h2><${DetailsTable} label="Failed events">
       <thead><tr><th>Event</th><th>Error</th><th class="w1 number">Waiting behind it</th><th class="number">Happened</th><th><span class="hidden">Actions</span></th></tr></thead>
       <tbody>${failed.map(event => {
         const skip = act('skip', {
@@ -63,6 +63,6 @@ export function Subscription({ name }) {
         return html`<tr key=${event.id}><td class="cut"><b>${event.key}</b> ${event.type}</td><td class="cut rest" title=${event.error}>${event.error}</td>
           <td class="w1 number">${event.waiting}</td><td class="number soft"><${Since} at=${event.at} /></td>
           <td><${ActionButton} needs=${needs} class="danger" onClick=${skip}>Skip…<//></td></tr>`;
-      })}</tbody></table></div></section>`}
+      })}</tbody><//></section>`}
     <${ApiCall} path=${path} />`;
 }
