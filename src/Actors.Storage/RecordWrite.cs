@@ -50,7 +50,7 @@ public sealed record RecordWrite
 
     public DueChange Due { get; init; }
 
-    public ImmutableArray<NewEvent> Events { get; init; } = [];
+    public ImmutableArray<NewEvent> Events { get; init => field = DistinctEventIds.Ensure(value, originals: field); } = [];
 
     /// <summary>
     /// Receipts to write. The write is refused with <see cref="WriteResult.ReceiptExists"/> if one of them already exists.

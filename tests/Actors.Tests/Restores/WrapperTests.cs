@@ -1,3 +1,4 @@
+using Actors.Feed;
 using Actors.Hosting;
 using Actors.Storage;
 using Actors.Storage.Memory;
@@ -178,6 +179,24 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
         Assert.False((sent with { Events = [new(caused.Type, caused.Data), called] }).IsCopyOf(sent));
     }
 
+    // Subscriptions take a second event with the same id for a repeat, and give it no effect.
+    [Fact]
+    public async Task A_copy_that_a_wrapper_adds_beside_an_event_gets_its_own_id_with_the_same_hops()
+    {
+        await using var silo = await OpenStore.OfAsync(TimeProvider.System, new Auditing(Sqlite()));
+        var cursor = await silo.Store.FeedEndAsync(Cancel);
+        var caused = new NewEvent("put", "{}") { Id = EventIds.Create(hops: 3) };
+
+        await silo.Store.CommitAsync(await silo.DecideAsync("k") with { Events = [caused] });
+
+        var read = await silo.Store.ReadFeedAsync(cursor, new FeedFilter(), 10, Cancel);
+        var events = read.Events.Select(one => one.Event).ToList();
+        Assert.Equal(["before", "put", "after"], events.Select(one => one.Type));
+        Assert.Equal(caused.Id, events[1].Id);
+        Assert.Distinct(events.Select(one => one.Id));
+        Assert.All(events, one => Assert.Equal(3, EventIds.HopsOf(one.Id)));
+    }
+
     [Fact]
     public async Task The_log_says_that_loops_through_events_of_a_wrapper_are_not_stopped()
     {
@@ -262,6 +281,14 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
         private RecordWrite Rebuild(RecordWrite write) => onlyEvents
             ? write with { Events = [.. write.Events.Select(one => new NewEvent(one.Type, one.Data, one.By))] }
             : new() { Key = write.Key, Action = write.Action, ExpectedVersion = write.ExpectedVersion };
+    }
+
+    private sealed class Auditing(IRecordDatabase inner) : DatabaseWrapper(inner)
+    {
+        public override Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
+            => base.CommitAsync([.. writes.Select(write => write with { Events = [.. write.Events.SelectMany(Surround)] })]);
+
+        private static NewEvent[] Surround(NewEvent one) => [one with { Type = "before" }, one, one with { Type = "after" }];
     }
 
     private sealed class Trimming(IRecordDatabase inner) : DatabaseWrapper(inner)
