@@ -13,7 +13,7 @@ const pages = {
   '/locks': ['td', 'deploy:checkout'],
   '/locks/deploy:checkout': ['.queue li', 'ci-4191'],
   '/leaders': ['td', 'mailer-a'],
-  '/leaders/mailer': ['.queue li', 'mailer-b'],
+  '/leaders/mailer': ['.details:has(.timelines) .queue li', 'mailer-b'],
   '/leaders/groups/ingest': ['.members li', 'ingest-2'],
   '/sagas?status=stuck': ['td', 'stuck'],
   '/sagas/ship-parcel/o-5': ['.steps td', 'no-address'],
@@ -60,8 +60,8 @@ for (const [window, options] of Object.entries({ 'a large window': {}, 'a phone,
   });
 }
 
-test('No time of an axis reaches beyond its table on a phone', async t => {
-  // The fifth time, 12:00:00, is then close to the right edge.
+/** Opens a lock that has been held for some seconds at 12:00:12.5. */
+function openHeldLock(t, seconds, width, owner = 'reporter-1') {
   const now = Date.parse('2026-01-01T12:00:12.500Z');
   const before = async page => {
     // page.clock would stop the time of all later pages too.
@@ -69,14 +69,33 @@ test('No time of an axis reaches beyond its table on a phone', async t => {
     await page.route('**/v1/locks/report*', async route => {
       const response = await route.fetch();
       const json = await response.json();
-      json.holders[0].acquiredAt = new Date(now - 72_000);
+      Object.assign(json.holders[0], { owner, acquiredAt: new Date(now - seconds * 1000) });
       return route.fulfill({ response, json });
     });
   };
-  const page = await open(t, '/locks/report:daily', { before, width: 390, height: 844 });
-  await sees(page, '.timelines td', '1 min');
+  return open(t, '/locks/report:daily', { before, width, height: 844 });
+}
+
+test('A timeline needs no scrollbar on a phone, although a time is close to its edge', async t => {
+  const page = await openHeldLock(t, 72, 390);
   await sees(page, '.axis b', ':59:30');
-  assert.equal(await page.locator('.details .scroll').evaluate(table => table.scrollWidth - table.clientWidth), 0);
+  const table = page.locator('.details .scroll');
+  assert.equal(await table.evaluate(one => one.scrollWidth - one.clientWidth), 0);
+  assert.equal(await table.evaluate(one => getComputedStyle(one).overflowY), 'hidden');
+});
+
+test('The narrowest timeline still shows a time', async t => {
+  const page = await openHeldLock(t, 550, 320, 'a-holder-with-a-long-name');
+  await page.locator('.timelines').waitFor();
+  assert.ok(await page.locator('.axis b').first().isVisible());
+});
+
+test('A wide table does not widen the page', async t => {
+  await call('POST', '/v1/entities/stock/rowan/commands/restock', { quantity: 1 });
+  await call('POST', '/v1/entities/stock/rowan/commands/hold', { orderId: 'o'.repeat(62), quantity: 1 });
+  const page = await open(t, '/entities/stock/rowan', { width: 320, height: 844 });
+  await sees(page, '.timers td', 'ooo');
+  await check(page);
 });
 
 test('The cluster page leads to the dashboard of Orleans where it is served', async t => {

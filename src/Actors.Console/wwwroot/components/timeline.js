@@ -34,7 +34,7 @@ function ticks({ from, to }) {
   return found;
 }
 
-/** The times above a column of timelines. The style sheet hides one that has no room before the right edge. */
+/** The times above a column of timelines. After the first, the style sheet hides those without room before the right edge. */
 export const TimeAxis = ({ of }) => html`<span class="hidden">Timeline</span><div class="axis" aria-hidden="true">
   ${ticks(of).map(tick => html`
     <span key=${tick.at} style=${{ left: `${of.percent(tick.at)}%` }}><b>${tick.text}</b></span>`)}
