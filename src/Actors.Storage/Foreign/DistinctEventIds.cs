@@ -7,8 +7,10 @@ namespace Actors.Storage;
 /// </summary>
 internal static class DistinctEventIds
 {
-    /// <summary>The leading bytes of an id, which are random. The others carry its version and its hops.</summary>
-    private const int RandomBytes = 6;
+    // The format of EventIds in Actors.Abstractions, which the store does not reference.
+    private const int VersionByte = 6;
+    private const int VersionWithHops = 8;
+    private const int HopsBytes = 2;
 
     /// <summary>Gives each event an id of its own. An original keeps its id, under which its envelope is stored.</summary>
     internal static ImmutableArray<NewEvent> Ensure(ImmutableArray<NewEvent> events, ImmutableArray<NewEvent> originals)
@@ -21,7 +23,7 @@ internal static class DistinctEventIds
         var separate = events.ToBuilder();
         foreach (var (index, one) in originalsFirst)
         {
-            if (one.Id is { } id && !taken.Add(id)) separate[index] = one with { Id = Vary(id) };
+            if (one.Id is { } id && !taken.Add(id)) separate[index] = one with { Id = CreateForCopyOf(id) };
         }
 
         return separate.DrainToImmutable();
@@ -38,10 +40,16 @@ internal static class DistinctEventIds
         return false;
     }
 
-    private static Guid Vary(Guid id)
+    /// <summary>The hops stay, so a loop through copies is stopped. A published event's type and envelope are not the copy's.</summary>
+    private static Guid CreateForCopyOf(Guid original)
     {
-        var bytes = id.ToByteArray();
-        Random.Shared.NextBytes(bytes.AsSpan(0, RandomBytes));
-        return new Guid(bytes);
+        var hops = original.ToByteArray(bigEndian: true).AsSpan(^HopsBytes);
+        var hasHops = original.Version == VersionWithHops && hops.ContainsAnyExcept((byte)0);
+        if (!hasHops) return Guid.NewGuid();
+
+        var bytes = Guid.NewGuid().ToByteArray(bigEndian: true);
+        bytes[VersionByte] = VersionWithHops << 4;
+        hops.CopyTo(bytes.AsSpan(^HopsBytes));
+        return new Guid(bytes, bigEndian: true);
     }
 }

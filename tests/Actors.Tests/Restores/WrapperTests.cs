@@ -180,12 +180,16 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
     }
 
     // Subscriptions take a second event with the same id for a repeat, and give it no effect.
-    [Fact]
-    public async Task A_copy_that_a_wrapper_adds_beside_an_event_gets_its_own_id_with_the_same_hops()
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(3, true)]
+    [InlineData(0, false)]
+    [InlineData(0, true)]
+    public async Task A_copy_that_a_wrapper_adds_gets_its_own_id_with_the_same_hops_and_no_type(int hops, bool hasEnvelope)
     {
         await using var silo = await OpenStore.OfAsync(TimeProvider.System, new Auditing(Sqlite()));
         var cursor = await silo.Store.FeedEndAsync(Cancel);
-        var caused = new NewEvent("put", "{}") { Id = EventIds.Create(hops: 3) };
+        var caused = new NewEvent("put", "{}") { Id = EventIds.Create(hops, hasEnvelope) };
 
         await silo.Store.CommitAsync(await silo.DecideAsync("k") with { Events = [caused] });
 
@@ -194,7 +198,13 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
         Assert.Equal(["before", "put", "after"], events.Select(one => one.Type));
         Assert.Equal(caused.Id, events[1].Id);
         Assert.Distinct(events.Select(one => one.Id));
-        Assert.All(events, one => Assert.Equal(3, EventIds.HopsOf(one.Id)));
+        Assert.All([events[0].Id, events[2].Id], copy =>
+        {
+            Assert.Equal((hops, false), (EventIds.HopsOf(copy), EventIds.HasEnvelope(copy)));
+
+            // Streams look for the .NET type of an event whose id has version 8 and no hops.
+            Assert.Equal(hops > 0 ? 8 : 4, copy.Version);
+        });
     }
 
     [Fact]
