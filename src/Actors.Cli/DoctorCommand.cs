@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Actors.Cli.Api;
+using Actors.Cli.Nouns;
 using Actors.Cli.Output;
 using Actors.Cli.Store;
 
@@ -23,6 +24,10 @@ internal static class DoctorCommand
             try
             {
                 await ExamineAsync(api, Add, cancellationToken).ConfigureAwait(false);
+                foreach (var finding in await ScheduleHealth.ExamineAsync(api, cancellationToken).ConfigureAwait(false))
+                {
+                    Add(finding.IsGood, finding.Text, finding.Advice);
+                }
             }
             catch (ApiException fault)
             {

@@ -42,6 +42,9 @@ internal static partial class TimeInput
         return false;
     }
 
+    /// <summary>Whether a text that <see cref="TryRead"/> accepts says in which zone it is.</summary>
+    internal static bool HasOffset(string text) => ClockWithOffset().IsMatch(text.Trim());
+
     private static bool TryParse(string text, out DateTimeOffset time) => DateTimeOffset.TryParse(
         text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out time);
 
@@ -83,6 +86,9 @@ internal static partial class TimeInput
 
     [GeneratedRegex("^[^0-9]*(?<first>[0-9]{1,2})[^0-9A-Z]+(?<second>[0-9]{1,2})(?![0-9])", Options)]
     private static partial Regex ShortNumbers();
+
+    [GeneratedRegex(@"[T\s][0-9][0-9:.,]*(\s*[AP]M)?\s*(Z|UTC|GMT|(UTC|GMT)?\s*[-+][0-9:]+)$", Options)]
+    private static partial Regex ClockWithOffset();
 
     [GeneratedRegex("jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec", Options)]
     private static partial Regex MonthName();

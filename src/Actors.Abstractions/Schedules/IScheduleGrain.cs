@@ -10,6 +10,10 @@ internal interface IScheduleGrain : IRecordGrain
     [Alias("Put")]
     Task<ScheduleReply> PutAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken);
 
+    /// <summary>The same with a dialect, a start or an end. A silo of 0.3.0 would drop those, and lacks this method.</summary>
+    [Alias("PutExtended")]
+    Task<ScheduleReply> PutExtendedAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken);
+
     [Alias("Describe")]
     Task<ScheduleReply> DescribeAsync(CancellationToken cancellationToken);
 

@@ -16,22 +16,65 @@ public sealed record Schedule([property: Id(0)] ScheduleTarget Target)
 {
     /// <summary>
     /// A cron expression: minute, hour, day of the month, month and day of the week, optionally after the second. Or a macro such as
-    /// "@daily". Default: null.
+    /// "@daily". Expressions of other schedulers are stored in this spelling; see <see cref="Dialect"/>. Default: null.
     /// </summary>
     [Id(1)]
     public string? Cron { get; init; }
 
-    /// <summary>The IANA time zone of <see cref="Cron"/>, such as "Europe/Berlin". Default: null, UTC.</summary>
+    /// <summary>The IANA or Windows time zone of <see cref="Cron"/>, such as "Europe/Berlin". Default: null, UTC.</summary>
     [Id(2)]
     public string? TimeZone { get; init; }
 
-    /// <summary>The time between occurrences, counted from when it was set. Whole seconds, from 1 s to 3,650 days. Default: null.</summary>
+    /// <summary>
+    /// The time between occurrences, counted from <see cref="StartsAt"/>, or from when it was set. Whole seconds, from 1 s to 3,650 days.
+    /// Default: null.
+    /// </summary>
     [Id(3)]
     public TimeSpan? Interval { get; init; }
 
     /// <summary>Whether a saga is started although that of the last run has not ended. Default: false, the occurrence is skipped.</summary>
     [Id(4)]
     public bool AllowsOverlap { get; init; }
+
+    /// <summary>
+    /// The scheduler that <see cref="Cron"/> was written for. Default: null, a form that only one has is read as that one reads it. Others
+    /// are read as <see cref="CronDialect.Actors"/>, with a <see cref="ScheduleDescription.Warning"/> if that makes a difference.
+    /// </summary>
+    [Id(5)]
+    public CronDialect? Dialect { get; init; }
+
+    /// <summary>No occurrence is earlier. An interval has its first one here. Cut to whole seconds. Default: null.</summary>
+    [Id(6)]
+    public DateTimeOffset? StartsAt { get; init; }
+
+    /// <summary>No occurrence is later. Cut to whole seconds. Default: null, it does not end.</summary>
+    [Id(7)]
+    public DateTimeOffset? EndsAt { get; init; }
+}
+
+/// <summary>How a cron expression is read where schedulers disagree.</summary>
+public enum CronDialect
+{
+    /// <summary>Never used.</summary>
+    Unknown = 0,
+
+    /// <summary>As in Hangfire: Sunday is 0 or 7, and a day must match both the day of the month and the weekday.</summary>
+    Actors = 1,
+
+    /// <summary>A day may match either the day of the month or the weekday, unless one of them begins with '*'.</summary>
+    Crontab = 2,
+
+    /// <summary>A day may match either the day of the month or the weekday, also beside a step such as '*/2'.</summary>
+    Kubernetes = 3,
+
+    /// <summary>Sunday is 1, and Saturday is 7.</summary>
+    Quartz = 4,
+
+    /// <summary>As <see cref="Actors"/>, but a step over all weekdays begins on Monday.</summary>
+    Spring = 5,
+
+    /// <summary>EventBridge: Sunday is 1, and six fields end with the year instead of beginning with the second.</summary>
+    Aws = 6,
 }
 
 /// <summary>What a schedule does: it starts a saga, or sends a command to an entity.</summary>

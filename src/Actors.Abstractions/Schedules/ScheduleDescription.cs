@@ -22,7 +22,7 @@ public sealed record ScheduleDescription
     [Id(3)]
     public string? Reason { get; init; }
 
-    /// <summary>The next five occurrences; none while it is paused.</summary>
+    /// <summary>The next five occurrences; none while it is paused, or after its end.</summary>
     [Id(4)]
     public required ImmutableArray<DateTimeOffset> Next { get; init; }
 
@@ -33,6 +33,14 @@ public sealed record ScheduleDescription
     /// <summary>Rises when the schedule is replaced, paused or resumed, but not with its runs.</summary>
     [Id(6)]
     public required long Version { get; init; }
+
+    /// <summary>The times in plain words, such as "At 02:00 every day (Europe/Berlin)". Null from a silo of release 0.3.0.</summary>
+    [Id(7)]
+    public string? Meaning { get; init; }
+
+    /// <summary>Why it may not run when it was meant to, and what to do; null if there is no such sign.</summary>
+    [Id(8)]
+    public string? Warning { get; init; }
 }
 
 /// <summary>What became of an occurrence, or of a request to run now.</summary>

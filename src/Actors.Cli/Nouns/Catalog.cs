@@ -82,7 +82,7 @@ internal static class Catalog
             new("terminate", "Ends the saga as it is. Nothing is undone.", "POST /sagas/{DEFINITION}/{ID}/actions/terminate", Why, Version)),
         new(
             "schedule", "Schedules: start a saga or send a command at fixed times.", [new("NAME", "name", "/schedules?prefix=")],
-            "name status cron zone=timeZone seconds=intervalSeconds next=next.0 last=runs.0.status error=runs.0.code",
+            "name status cron zone=timeZone seconds=intervalSeconds next=next.0 last=runs.0.status error=runs.0.code meaning",
             new("list", "Lists schedules.", "GET /schedules", Prefix) { Items = "items" },
             new("get", "Shows a schedule with its next and last runs.", "GET /schedules/{NAME}"),
             new("runs", "Lists the last runs, newest first.", "GET /schedules/{NAME}")

@@ -55,9 +55,11 @@ public sealed class ScheduleClient
     {
         ArgumentNullException.ThrowIfNull(schedule);
         var grain = Grain(name);
-        var reply = await _calls.InvokeAsync(attempt => grain.PutAsync(schedule, ifVersion, attempt), repeatable: true, cancellationToken)
-            .ConfigureAwait(false);
-        return Accept(reply);
+        return Accept(await _calls.InvokeAsync(SendAsync, repeatable: true, cancellationToken).ConfigureAwait(false));
+
+        Task<ScheduleReply> SendAsync(CancellationToken attempt) => schedule is { Dialect: null, StartsAt: null, EndsAt: null }
+            ? grain.PutAsync(schedule, ifVersion, attempt)
+            : grain.PutExtendedAsync(schedule, ifVersion, attempt);
     }
 
     private static ScheduleReply.Done Accept(ScheduleReply reply)

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Actors.Input;
 using Actors.Requests;
 
 namespace Actors.Schedules;
@@ -14,17 +15,29 @@ internal static class ScheduleBodies
         var target = showsContents ? schedule.Target : schedule.Target with { Body = null };
         return new ScheduleBody(
             description.Name,
-            description.IsPaused ? ScheduleStatus.Paused : ScheduleStatus.Active,
+            StatusOf(description),
             description.Reason,
+            description.Meaning,
+            description.Warning,
             schedule.Cron,
+            schedule.Dialect,
             schedule.TimeZone,
             schedule.Interval?.TotalSeconds,
+            schedule.StartsAt,
+            schedule.EndsAt,
             schedule.AllowsOverlap,
             Of(target),
             description.Next,
             [.. description.Runs.Select(run => Of(run, showsContents))],
             description.Version);
     }
+
+    private static ScheduleStatus StatusOf(ScheduleDescription description) => description switch
+    {
+        { IsPaused: true } => ScheduleStatus.Paused,
+        { Next.IsEmpty: true } => ScheduleStatus.Ended,
+        _ => ScheduleStatus.Active,
+    };
 
     private static ScheduleRunBody Of(ScheduleRun run, bool showsContents)
         => new(run.Id, run.DueAt.ToUniversalTime(), run.Status, run.Saga, run.Missed, run.Code, showsContents ? run.Detail : null);
@@ -48,16 +61,29 @@ internal static class ScheduleBodies
 
         /// <summary>It leaves out all occurrences until it is resumed.</summary>
         Paused = 2,
+
+        /// <summary>It has an end or years, and no further occurrence.</summary>
+        Ended = 3,
     }
 
     /// <summary>What runs, and when. It has either 'cron' or 'intervalSeconds'.</summary>
     /// <param name="To">What each occurrence does.</param>
     /// <param name="Cron">Minute, hour, day of the month, month and day of the week, optionally after the second.</param>
-    /// <param name="TimeZone">The IANA time zone of 'cron', such as 'Europe/Berlin'. Default: UTC.</param>
-    /// <param name="IntervalSeconds">The time between occurrences in whole seconds, counted from now.</param>
+    /// <param name="TimeZone">The IANA or Windows time zone of 'cron', such as 'Europe/Berlin'. Default: UTC.</param>
+    /// <param name="IntervalSeconds">The time between occurrences in whole seconds, counted from 'startsAt', or from now.</param>
     /// <param name="AllowsOverlap">Whether a saga is started although that of the last run has not ended.</param>
+    /// <param name="Dialect">The scheduler that 'cron' was written for. It decides forms that schedulers read differently.</param>
+    /// <param name="StartsAt">No occurrence is earlier. A time such as '2027-01-31T12:00:00+01:00'.</param>
+    /// <param name="EndsAt">No occurrence is later.</param>
     internal sealed record PutScheduleBody(
-        ScheduleTargetBody To, string? Cron = null, string? TimeZone = null, double? IntervalSeconds = null, bool AllowsOverlap = false)
+        ScheduleTargetBody To,
+        string? Cron = null,
+        string? TimeZone = null,
+        double? IntervalSeconds = null,
+        bool AllowsOverlap = false,
+        CronDialect? Dialect = null,
+        string? StartsAt = null,
+        string? EndsAt = null)
     {
         /// <summary>Larger numbers may not fit into a TimeSpan.</summary>
         private const double SecondsMax = 1e11;
@@ -66,7 +92,7 @@ internal static class ScheduleBodies
         {
             if (Math.Abs(IntervalSeconds ?? 0) > SecondsMax)
             {
-                throw new RefusedException(ScheduleRules.Invalid("'intervalSeconds' is out of range. Use 1 second to 3,650 days."));
+                throw Refuse("'intervalSeconds' is out of range. Use 1 second to 3,650 days.");
             }
 
             var target = new ScheduleTarget
@@ -78,17 +104,45 @@ internal static class ScheduleBodies
                 Body = (To.Saga?.Input ?? To.Command?.Body)?.GetRawText(),
             };
             var interval = IntervalSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : (TimeSpan?)null;
-            return new Schedule(target) { Cron = Cron, TimeZone = TimeZone, Interval = interval, AllowsOverlap = AllowsOverlap };
+            return new Schedule(target)
+            {
+                Cron = Cron,
+                Dialect = Dialect,
+                TimeZone = TimeZone,
+                Interval = interval,
+                StartsAt = ReadTime("startsAt", StartsAt),
+                EndsAt = ReadTime("endsAt", EndsAt),
+                AllowsOverlap = AllowsOverlap,
+            };
         }
+
+        private DateTimeOffset? ReadTime(string member, string? text)
+        {
+            if (text is null) return null;
+            if (!TimeInput.TryRead(text, out var time, out var fault)) throw Refuse($"'{member}' is not valid. {fault}");
+
+            var zone = TimeZone?.Trim().ToUpperInvariant();
+            var hasZone = zone is not (null or "" or "UTC" or "ETC/UTC")
+                || Cron?.Contains("TZ=", StringComparison.OrdinalIgnoreCase) is true;
+            if (!hasZone || TimeInput.HasOffset(text)) return time;
+            throw Refuse($"'{member}' could be in UTC or in the schedule's time zone. Add the offset, as in 2027-01-31T12:00:00+01:00.");
+        }
+
+        private static RefusedException Refuse(string detail) => new(ScheduleRules.Invalid(detail));
     }
 
     /// <summary>A schedule.</summary>
     /// <param name="Name">Its name.</param>
     /// <param name="Status">Whether it runs.</param>
     /// <param name="Reason">Why it was paused.</param>
-    /// <param name="Cron">Its cron expression.</param>
+    /// <param name="Meaning">Its times in plain words.</param>
+    /// <param name="Warning">Why it may not run when it was meant to, and what to do.</param>
+    /// <param name="Cron">Its cron expression, in the spelling of Actors.</param>
+    /// <param name="Dialect">The scheduler that 'cron' was written for, if that was named or recognized.</param>
     /// <param name="TimeZone">The time zone of 'cron'. Missing: UTC.</param>
     /// <param name="IntervalSeconds">The time between its occurrences.</param>
+    /// <param name="StartsAt">No occurrence is earlier.</param>
+    /// <param name="EndsAt">No occurrence is later.</param>
     /// <param name="AllowsOverlap">Whether a saga is started although that of the last run has not ended.</param>
     /// <param name="To">What each occurrence does.</param>
     /// <param name="Next">The next five occurrences.</param>
@@ -98,9 +152,14 @@ internal static class ScheduleBodies
         string Name,
         ScheduleStatus Status,
         string? Reason,
+        string? Meaning,
+        string? Warning,
         string? Cron,
+        CronDialect? Dialect,
         string? TimeZone,
         double? IntervalSeconds,
+        DateTimeOffset? StartsAt,
+        DateTimeOffset? EndsAt,
         bool AllowsOverlap,
         ScheduleTargetBody To,
         IReadOnlyList<DateTimeOffset> Next,

@@ -19,6 +19,9 @@ internal sealed record RecordType<TState>
     /// <summary>Whether a state has members that 0.2.0 does not know, and must not drop.</summary>
     internal Func<TState, bool> NeedsSecondFormat { get; init; } = _ => false;
 
+    /// <summary>Whether a state can begin with <c>"format":3</c>, which release 0.3.0 refuses to read.</summary>
+    internal bool KnowsThirdFormat { get; init; }
+
     /// <summary>Rewrites JSON of an earlier release that could not be deserialized otherwise.</summary>
     internal Func<string, string> UpgradeJson { get; init; } = json => json;
 
@@ -33,7 +36,7 @@ internal sealed record RecordType<TState>
 
     /// <summary>Reads a row that any release has written. A reader that never writes it back can leave out the database's clock.</summary>
     internal TState Read(StoredRecord row, DateTimeOffset? now = null)
-        => Upgrade(StateJson.Read<TState>(UpgradeJson(RowFormats.Unwrap(row))), row, now ?? row.UpdatedAt);
+        => Upgrade(StateJson.Read<TState>(UpgradeJson(RowFormats.Unwrap(row, KnowsThirdFormat))), row, now ?? row.UpdatedAt);
 
     /// <summary>Returns the text of a row, in the lowest format that keeps all of the state.</summary>
     internal string Write(TState state) => NeedsSecondFormat(state) ? RowFormats.Wrap(StateJson.Write(state)) : StateJson.Write(state);

@@ -27,7 +27,7 @@ internal sealed class DeclaredScheduleValidator(
     {
         var refusal = ScheduleRules.ValidateName(name)
             ?? ScheduleRules.Validate(schedule.Target)
-            ?? Timetable.Validate(Timetable.Normalize(schedule), time.GetUtcNow());
+            ?? Timetable.Validate(Timetable.Normalize(schedule));
         if (refusal is not null) return refusal.Detail;
         if (schedule.Target.EntityType is { } type) return IsRegistered(type) ? null : $"Add the entity type '{type}' with AddEntity.";
 

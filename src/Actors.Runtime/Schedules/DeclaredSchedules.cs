@@ -43,8 +43,9 @@ internal sealed partial class DeclaredSchedules(
     {
         try
         {
-            await actors.Schedules.PutAsync(schedule.Name, schedule.Schedule, stopping).ConfigureAwait(false);
+            var stored = await actors.Schedules.PutAsync(schedule.Name, schedule.Schedule, stopping).ConfigureAwait(false);
             _unstored.Remove(schedule);
+            if (stored.Warning is { } warning) LogWarning(Logger, schedule.Name, warning);
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
@@ -52,6 +53,9 @@ internal sealed partial class DeclaredSchedules(
             LogNotStored(Logger, exception, schedule.Name);
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Check the times of the schedule '{Schedule}'. {Warning}")]
+    private static partial void LogWarning(ILogger logger, string schedule, string warning);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The schedule '{Schedule}' could not be stored. Retrying.")]
     private static partial void LogNotStored(ILogger logger, Exception exception, string schedule);

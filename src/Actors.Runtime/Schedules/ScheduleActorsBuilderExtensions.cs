@@ -12,7 +12,7 @@ public static class ScheduleActorsBuilderExtensions
     /// </summary>
     /// <param name="actors">The builder.</param>
     /// <param name="cron">The times; see <see cref="Schedule.Cron"/>.</param>
-    /// <param name="timeZone">The IANA time zone of the times. Default: null, UTC.</param>
+    /// <param name="timeZone">The IANA or Windows time zone of the times. Default: null, UTC.</param>
     /// <example>
     /// <code>
     /// builder.AddActorsServer(actors => actors.AddSchedule&lt;Report&gt;("0 2 * * *", "Europe/Berlin"));
@@ -20,12 +20,16 @@ public static class ScheduleActorsBuilderExtensions
     /// </example>
     public static ActorsBuilder AddSchedule<TDefinition>(this ActorsBuilder actors, string cron, string? timeZone = null)
         where TDefinition : SagaDefinition<Occurrence>
-    {
-        ArgumentNullException.ThrowIfNull(actors);
-        var target = ScheduleTarget.Start<TDefinition>();
-        actors.Services.AddSingleton(new SagaDefinitionType(typeof(TDefinition)));
-        return actors.AddSchedule(target.Saga!, new Schedule(target) { Cron = cron, TimeZone = timeZone });
-    }
+        => AddWithSaga<TDefinition>(actors, cron, timeZone, dialect: null);
+
+    /// <summary>Registers a saga class, and a schedule of the same name whose expression was written for another scheduler.</summary>
+    /// <param name="actors">The builder.</param>
+    /// <param name="cron">The times; see <see cref="Schedule.Cron"/>.</param>
+    /// <param name="timeZone">The IANA or Windows time zone of the times; null for UTC.</param>
+    /// <param name="dialect">The scheduler that the expression was written for.</param>
+    public static ActorsBuilder AddSchedule<TDefinition>(this ActorsBuilder actors, string cron, string? timeZone, CronDialect dialect)
+        where TDefinition : SagaDefinition<Occurrence>
+        => AddWithSaga<TDefinition>(actors, cron, timeZone, dialect);
 
     /// <summary>Registers a schedule.</summary>
     /// <param name="actors">The builder.</param>
@@ -44,5 +48,14 @@ public static class ScheduleActorsBuilderExtensions
         ArgumentNullException.ThrowIfNull(schedule);
         actors.Services.AddSingleton(new DeclaredSchedule(name, schedule));
         return actors;
+    }
+
+    private static ActorsBuilder AddWithSaga<TDefinition>(ActorsBuilder actors, string cron, string? timeZone, CronDialect? dialect)
+        where TDefinition : SagaDefinition<Occurrence>
+    {
+        ArgumentNullException.ThrowIfNull(actors);
+        var target = ScheduleTarget.Start<TDefinition>();
+        actors.Services.AddSingleton(new SagaDefinitionType(typeof(TDefinition)));
+        return actors.AddSchedule(target.Saga!, new Schedule(target) { Cron = cron, TimeZone = timeZone, Dialect = dialect });
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Erasure;
 using Actors.Records;
+using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 
@@ -8,7 +9,7 @@ namespace Actors.Schedules;
 
 /// <summary>Owns one schedule: decides each run, and sends it when that decision is durable.</summary>
 [Reentrant, GrainType(GrainTypes.Schedule)]
-internal sealed partial class ScheduleGrain(ScheduleTargets targets, ILogger<ScheduleGrain> logger)
+internal sealed partial class ScheduleGrain(ScheduleTargets targets, ClusterRelease release, ILogger<ScheduleGrain> logger)
     : RecordGrain<ScheduleState>(ScheduleState.Type), IScheduleGrain, IRereadingGrain, IVersionedGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
@@ -24,8 +25,9 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ILogger<Sch
 
     public async Task<ScheduleReply> PutAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
     {
-        var timed = Timetable.Normalize(schedule);
-        if (Timetable.Validate(timed, Cell.Now.Utc) is { } wrong) return await ReplyAsync(new ScheduleOutcome { Refusal = wrong });
+        var timed = Timetable.Normalize(schedule, Cell.Image.State?.Schedule);
+        var wrong = Timetable.Validate(timed) ?? CheckRelease(timed);
+        if (wrong is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = wrong });
         var (target, refusal) = await targets.ReadAsync(Name, timed.Target, Cell.Now.Utc, cancellationToken);
         if (refusal is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = refusal });
 
@@ -36,6 +38,9 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ILogger<Sch
         Report(outcome);
         return await ReplyAsync(outcome);
     }
+
+    public Task<ScheduleReply> PutExtendedAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
+        => PutAsync(schedule, ifVersion, cancellationToken);
 
     public Task<ScheduleReply> DescribeAsync(CancellationToken cancellationToken) => ReplyAsync(new ScheduleOutcome());
 
@@ -76,6 +81,15 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ILogger<Sch
     {
         _ = Work();
         return Task.CompletedTask;
+    }
+
+    private Refusal? CheckRelease(Schedule schedule)
+    {
+        if (!Timetable.IsNewerThanThirdRelease(schedule) || release.Supports(ClusterFeature.ScheduleTimes)) return null;
+        return new Refusal(
+            ActorsErrorCode.Unavailable,
+            "A schedule with a start, an end, a year, or days that match either field needs release 0.4.0 on every silo. "
+            + "Try again when all silos are upgraded and have started.");
     }
 
     private Task Work() => _work = _work.IsCompleted ? WorkAsync() : _work;

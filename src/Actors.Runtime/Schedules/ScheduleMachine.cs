@@ -65,7 +65,8 @@ internal static class ScheduleMachine
         if (!pauses) return Write(Continue(next, now.Utc), now, [Audit("schedule-resumed", action.Reason)]);
 
         var missed = CatchUp(state, now.Utc).Missed + (state.NextAt <= now.Utc ? 1 : 0);
-        return Write(next with { Reason = action.Reason, NextAt = null, Missed = missed }, now, [Audit("schedule-paused", action.Reason)]);
+        var paused = next with { Reason = action.Reason, NextAt = null, NextLocal = null, Missed = missed };
+        return Write(paused, now, [Audit("schedule-paused", action.Reason)]);
     }
 
     /// <summary>Handles a due row: decides a run for the last due occurrence, gives up an old run, or corrects the due time.</summary>
@@ -91,7 +92,7 @@ internal static class ScheduleMachine
         var (dueAt, missed) = (due.NextAt!.Value, due.Missed);
         var run = NewRun(state, IdOf(name, dueAt), dueAt) with { Missed = missed };
         ImmutableArray<RecordEvent> events = missed > 0 ? [EventOf("schedule-runs-missed", run)] : [];
-        var advanced = state with { NextAt = timetable.After(dueAt), Missed = 0 };
+        var advanced = state.MoveTo(timetable.After(dueAt, due.NextLocal), timetable) with { Missed = 0 };
         if (FindOverlap(state, ended) is not { } busy) return Begin(advanced, run, now, events) with { Due = DueChange.Keep };
 
         var skipped = WithRefusal(run with { Status = ScheduleRunStatus.Skipped }, busy);
@@ -122,26 +123,32 @@ internal static class ScheduleMachine
         => string.Create(CultureInfo.InvariantCulture, $"{name}-{dueAt.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}");
 
     private static bool HaveSameTimes(Schedule one, Schedule other)
-        => (one.Cron, one.TimeZone, one.Interval) == (other.Cron, other.TimeZone, other.Interval);
+        => one == other with { Target = one.Target, AllowsOverlap = one.AllowsOverlap };
 
     /// <summary>Moves on to the last occurrence that is due, and counts those before it.</summary>
     private static ScheduleState CatchUp(ScheduleState state, DateTimeOffset now)
     {
         if (!(state.NextAt <= now) || Timetable.Read(state.Schedule, state.Start, out _) is not { } timetable) return state;
-        var (last, missed) = timetable.CatchUp(state.NextAt.Value, now);
-        return state with { NextAt = last, Missed = Math.Min(state.Missed + missed, Timetable.MissedMax) };
+        var (last, missed) = timetable.CatchUp(state.NextAt.Value, now, state.NextLocal);
+        if (missed == 0) return state;
+        return state.MoveTo(last, timetable) with { Missed = Math.Min(state.Missed + missed, Timetable.MissedMax) };
     }
 
     /// <summary>What is already due by the former times still runs, or is counted.</summary>
     private static ScheduleState ChangeTimes(ScheduleState state, ScheduleState former, DateTimeOffset now)
     {
-        var changed = state with { Start = now, NextAt = former.NextAt, Missed = former.Missed };
+        // Another end must not shift an interval.
+        var isOnlyEnd = HaveSameTimes(former.Schedule with { EndsAt = state.Schedule.EndsAt }, state.Schedule);
+        var start = isOnlyEnd ? state.Start : now;
+        var changed = state with { Start = start, NextAt = former.NextAt, NextLocal = null, Missed = former.Missed };
         return state.IsPaused || state.NextAt <= now ? changed : Continue(changed, now);
     }
 
     /// <summary>Continues with the first occurrence after now. If this silo cannot read the times, the next sweep shows that.</summary>
     private static ScheduleState Continue(ScheduleState state, DateTimeOffset now)
-        => state with { NextAt = Timetable.Read(state.Schedule, state.Start, out _) is { } timetable ? timetable.After(now) : now };
+        => Timetable.Read(state.Schedule, state.Start, out _) is { } timetable
+            ? state.MoveTo(timetable.After(now), timetable)
+            : state with { NextAt = now, NextLocal = null };
 
     /// <summary>
     /// This silo lacks the time zone. The occurrence stays due, and is shown as a run that has failed until it can be decided.

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Actors.Records;
 
 namespace Actors.Schedules;
@@ -11,11 +12,15 @@ internal sealed record ScheduleState
 
     private const int NextShown = 5;
 
-    internal static RecordType<ScheduleState> Type { get; } = new() { Facets = Facets };
+    internal static RecordType<ScheduleState> Type { get; } = new() { Facets = Facets, KnowsThirdFormat = true };
+
+    /// <summary>Keeps release 0.3.0 from reading times that it would get wrong. It must be the first member of the row.</summary>
+    [JsonPropertyOrder(-1)]
+    public int? Format => Timetable.IsNewerThanThirdRelease(Schedule) ? 3 : null;
 
     public required Schedule Schedule { get; init; }
 
-    /// <summary>When the times were set. An interval counts from here.</summary>
+    /// <summary>When the times were set. An interval without a start counts from here.</summary>
     public required DateTimeOffset Start { get; init; }
 
     /// <summary>The record's version at the last change that was not a run.</summary>
@@ -26,8 +31,11 @@ internal sealed record ScheduleState
     /// <summary>Why it was paused.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>The first occurrence that has not run; null while it is paused.</summary>
+    /// <summary>The first occurrence that has not run; null while it is paused, or after its end.</summary>
     public DateTimeOffset? NextAt { get; init; }
+
+    /// <summary>The local time that <see cref="NextAt"/> stands for, so that other rules of the zone do not repeat it.</summary>
+    public DateTime? NextLocal { get; init; }
 
     /// <summary>Occurrences that were due when the times were changed or paused. The next occurrence counts them as missed.</summary>
     public int Missed { get; init; }
@@ -51,21 +59,34 @@ internal sealed record ScheduleState
         _ => new Facets("active", []),
     };
 
-    internal ScheduleDescription Describe(string name) => new()
-    {
-        Name = name,
-        Schedule = Schedule,
-        IsPaused = IsPaused,
-        Reason = Reason,
-        Next = [.. Occurrences().Take(NextShown)],
-        Runs = [.. Runs],
-        Version = Revision,
-    };
+    /// <summary>Makes an occurrence the next one.</summary>
+    internal ScheduleState MoveTo(DateTimeOffset? next, Timetable timetable)
+        => this with { NextAt = next, NextLocal = timetable.LocalOf(next) };
 
-    private IEnumerable<DateTimeOffset> Occurrences()
+    internal ScheduleDescription Describe(string name)
     {
-        var timetable = Timetable.Read(Schedule, Start, out _);
-        for (var next = NextAt; next is { } at; next = timetable?.After(at)) yield return at;
+        var timetable = Timetable.Read(Schedule, Start, out var refusal);
+        return new ScheduleDescription
+        {
+            Name = name,
+            Schedule = Schedule,
+            IsPaused = IsPaused,
+            Reason = Reason,
+            Next = [.. Occurrences(timetable).Take(NextShown)],
+            Runs = [.. Runs],
+            Version = Revision,
+            Meaning = timetable?.Meaning,
+            Warning = timetable is null ? refusal!.Detail : FindWarning(timetable),
+        };
+    }
+
+    private string? FindWarning(Timetable timetable) => Runs.IsEmpty && NextAt is null && timetable.After(Start) is null
+        ? "It has never run, and has no occurrence left. Correct its times, or delete it."
+        : timetable.Ambiguity;
+
+    private IEnumerable<DateTimeOffset> Occurrences(Timetable? timetable)
+    {
+        for (var next = NextAt; next is { } at; next = timetable?.After(at, NextLocal)) yield return at;
     }
 }
 

@@ -1,72 +1,124 @@
+using Actors.Input;
 using Actors.Records;
-using Cronos;
 
 namespace Actors.Schedules;
 
-/// <summary>The occurrences of a schedule.</summary>
+/// <summary>The occurrences of a schedule. Each is a whole second, because its id is.</summary>
 internal sealed class Timetable
 {
     /// <summary>Bounds the work after a long downtime.</summary>
     internal const int MissedMax = 10_000;
 
     private const int CronLengthMax = 500;
-    private const int FieldsWithSeconds = 6;
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan IntervalMax = TimeSpan.FromDays(3650);
 
-    private readonly Func<DateTimeOffset, DateTimeOffset?> _after;
+    private readonly Schedule _schedule;
+    private readonly DateTimeOffset _setAt;
 
-    private Timetable(Func<DateTimeOffset, DateTimeOffset?> after) => _after = after;
+    /// <summary>Null for an interval.</summary>
+    private readonly (CronPattern Pattern, Zone Zone)? _cron;
 
-    /// <summary>Returns the schedule with its times spelled in one way, so that another spelling is no change.</summary>
-    internal static Schedule Normalize(Schedule schedule)
+    private Timetable(Schedule schedule, DateTimeOffset setAt, (CronPattern, Zone)? cron)
+        => (_schedule, _setAt, _cron) = (schedule, setAt, cron);
+
+    /// <summary>The times in plain words.</summary>
+    internal string Meaning
     {
-        var zone = string.IsNullOrWhiteSpace(schedule.TimeZone) ? null : schedule.TimeZone.Trim();
-        return schedule with
+        get
         {
-            Cron = schedule.Cron is { } cron ? string.Join(' ', FieldsOf(cron)) : null,
-            TimeZone = zone is null ? null : FindZone(zone)?.Id ?? zone,
-        };
+            if (_cron is not { } cron) return $"Every {DurationText.Format(_schedule.Interval!.Value)}";
+            var words = CronWords.Describe(cron.Pattern);
+            return $"{char.ToUpperInvariant(words[0])}{words[1..]} ({cron.Zone.Id})";
+        }
     }
 
-    /// <summary>Returns what is wrong with the times of a new schedule, or null.</summary>
-    internal static Refusal? Validate(Schedule schedule, DateTimeOffset now)
+    /// <summary>Both readings of an expression that another scheduler reads differently, unless its dialect is known.</summary>
+    internal string? Ambiguity => _schedule is { Cron: { } cron, Dialect: null } ? CronWords.FindAmbiguity(cron) : null;
+
+    /// <summary>Whether release 0.3.0 would run a valid schedule at other times, or not at all.</summary>
+    internal static bool IsNewerThanThirdRelease(Schedule schedule)
     {
-        if (Read(schedule, now, out var refusal) is not { } timetable) return refusal;
-        return timetable.After(now) is null
-            ? ScheduleRules.Invalid($"The cron expression '{schedule.Cron}' never occurs. Check that its month has its day.")
-            : null;
+        if (schedule is not { StartsAt: null, EndsAt: null }) return true;
+        return schedule.Dialect is not null
+            && new CronPattern(schedule.Cron!, schedule.Dialect) is { MatchesEitherDay: true } or { HasYearField: true };
     }
+
+    internal static DateTimeOffset WholeSeconds(DateTimeOffset time)
+        => new(time.UtcTicks - (time.UtcTicks % TimeSpan.TicksPerSecond), TimeSpan.Zero);
 
     /// <summary>
-    /// Reads the times of a schedule. Returns null and a refusal if they are invalid, or this machine lacks the time zone.
+    /// Returns the schedule with its times as they are stored, so that another spelling is no change. What is not valid is left to
+    /// <see cref="Validate"/>.
     /// </summary>
-    /// <param name="schedule">The schedule.</param>
-    /// <param name="start">When the times were set. Nothing occurs before, and an interval counts from here.</param>
-    /// <param name="refusal">What is wrong.</param>
-    internal static Timetable? Read(Schedule schedule, DateTimeOffset start, out Refusal? refusal)
+    /// <param name="schedule">The schedule as the user has written it.</param>
+    /// <param name="stored">The one that it replaces. The same expression keeps its times, also if 0.3.0 has misread it.</param>
+    internal static Schedule Normalize(Schedule schedule, Schedule? stored = null)
     {
-        Timetable? timetable = null;
+        var clean = schedule with
+        {
+            Cron = schedule.Cron is { } cron ? string.Join(' ', cron.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)) : null,
+            TimeZone = NormalizeZone(schedule.TimeZone),
+            StartsAt = schedule.StartsAt is { } start ? WholeSeconds(start) : null,
+            EndsAt = schedule.EndsAt is { } end ? WholeSeconds(end) : null,
+        };
+        var isStored = (clean.Cron, clean.Dialect) == (stored?.Cron, stored?.Dialect);
+        return isStored ? clean : Translate(clean, out _);
+    }
+
+    /// <summary>Returns what is wrong with the times of a normalized schedule, or null. It is no fault that they are past.</summary>
+    internal static Refusal? Validate(Schedule schedule)
+    {
+        Translate(schedule, out var fault);
+        if ((fault ?? ValidateBounds(schedule)) is { } detail) return ScheduleRules.Invalid(detail);
+        if (Read(schedule, DateTimeOffset.UnixEpoch, out var refusal) is not { } timetable) return refusal;
+        if (schedule.Cron is null || timetable.After(DateTimeOffset.UnixEpoch) is not null) return null;
+        return ScheduleRules.Invalid(schedule is { StartsAt: null, EndsAt: null }
+            ? $"The cron expression '{schedule.Cron}' never occurs. Check that its month has its day."
+            : $"The cron expression '{schedule.Cron}' never occurs from the schedule's start to its end. Check all three.");
+    }
+
+    /// <summary>Reads the times of a stored schedule. Returns null and a refusal if they are invalid, or the zone is unknown.</summary>
+    /// <param name="schedule">The schedule.</param>
+    /// <param name="setAt">When the times were set. Nothing occurs before, and an interval without a start counts from here.</param>
+    /// <param name="refusal">What is wrong.</param>
+    internal static Timetable? Read(Schedule schedule, DateTimeOffset setAt, out Refusal? refusal)
+    {
+        (CronPattern, Zone)? times = null;
         var fault = schedule switch
         {
-            { Cron: { } cron, Interval: null } => ReadCron(cron, schedule.TimeZone, start, out timetable),
-            { Cron: null, Interval: { } interval, TimeZone: null } => ReadInterval(interval, start, out timetable),
-            { Cron: null, Interval: not null } => "An interval has no time zone. Remove the time zone, or use a cron expression.",
+            { Cron: { } cron, Interval: null } => ReadCron(cron, schedule, out times),
+            { Cron: null, Interval: { } interval, TimeZone: null, Dialect: null } => ValidateInterval(interval),
+            { Cron: null, Interval: not null } => "An interval has no time zone or dialect. Remove that, or use a cron expression.",
             _ => "A schedule needs either a cron expression or an interval.",
         };
         refusal = fault is null ? null : ScheduleRules.Invalid(fault);
-        return timetable;
+        return fault is null ? new Timetable(schedule, setAt, times) : null;
     }
 
     /// <summary>The first occurrence after a time, in UTC; null if there is none.</summary>
-    internal DateTimeOffset? After(DateTimeOffset time) => _after(time)?.ToUniversalTime();
+    /// <param name="time">The result is later than this.</param>
+    /// <param name="local">The <see cref="LocalOf"/> that time, if it is an occurrence that another silo may have found.</param>
+    internal DateTimeOffset? After(DateTimeOffset time, DateTime? local = null)
+    {
+        var from = time > _setAt ? time : _setAt;
+        if (_schedule.StartsAt is { } start && start > from) from = start - Second;
+
+        var next = _cron is { } cron ? cron.Zone.After(cron.Pattern, from, local) : AfterByInterval(from);
+        return next > _schedule.EndsAt ? null : next;
+    }
+
+    /// <summary>The local time of an occurrence in a time zone; null without one.</summary>
+    internal DateTime? LocalOf(DateTimeOffset? time) => time is { } at && _schedule.TimeZone is not null ? _cron?.Zone.LocalAt(at) : null;
 
     /// <summary>Returns the last occurrence that is due, and how many before it were missed.</summary>
     /// <param name="first">The first occurrence that has not run. It is due.</param>
     /// <param name="now">The current time.</param>
-    internal (DateTimeOffset Last, int Missed) CatchUp(DateTimeOffset first, DateTimeOffset now)
+    /// <param name="local">The <see cref="LocalOf"/> the first occurrence.</param>
+    internal (DateTimeOffset Last, int Missed) CatchUp(DateTimeOffset first, DateTimeOffset now, DateTime? local = null)
     {
         var (last, missed) = (first, 0);
-        while (After(last) is { } next && next <= now)
+        while (After(last, local) is { } next && next <= now)
         {
             last = next;
             if (++missed == MissedMax) return (FindLast(last, now), missed);
@@ -75,65 +127,100 @@ internal sealed class Timetable
         return (last, missed);
     }
 
-    /// <summary>Searches back from now, in windows that double.</summary>
-    private DateTimeOffset FindLast(DateTimeOffset known, DateTimeOffset now)
-    {
-        var window = TimeSpan.FromSeconds(1);
-        while (now - window > known && !(After(now - window) <= now)) window *= 2;
-        var last = now - window > known ? now - window : known;
-        while (After(last) is { } next && next <= now) last = next;
-        return last;
-    }
+    private static string? NormalizeZone(string? name)
+        => string.IsNullOrWhiteSpace(name) ? null : Zone.Find(name.Trim())?.Id ?? name.Trim();
 
-    private static string? ReadInterval(TimeSpan interval, DateTimeOffset start, out Timetable? timetable)
+    /// <summary>Returns the schedule unchanged if there is a fault.</summary>
+    private static Schedule Translate(Schedule schedule, out string? fault)
     {
-        timetable = null;
-        if (interval <= TimeSpan.Zero || interval > IntervalMax || interval.Ticks % TimeSpan.TicksPerSecond != 0)
+        fault = ValidateText(schedule);
+        if (fault is not null || schedule.Cron is not { } cron) return schedule;
+        try
         {
-            return FormattableString.Invariant(
-                $"The interval is {interval.TotalSeconds} s. Use whole seconds from 1 to {IntervalMax.TotalSeconds}.");
+            var translation = CronSpelling.Translate(cron, schedule.Dialect);
+            var zone = NormalizeZone(translation.Zone) ?? schedule.TimeZone;
+            if (schedule.TimeZone is null || schedule.TimeZone == zone)
+            {
+                return schedule with { Cron = translation.Cron, Dialect = translation.Dialect, TimeZone = zone };
+            }
+
+            fault = $"The cron expression '{cron}' names another time zone than the schedule. Remove one of them.";
+        }
+        catch (FormatException exception)
+        {
+            fault = Explain(cron, exception);
         }
 
-        // Occurrences are whole seconds, because their ids are.
-        var origin = start.AddTicks(-(start.UtcTicks % TimeSpan.TicksPerSecond));
-        timetable = new Timetable(time => origin.AddTicks((Math.Max(0, (time - origin).Ticks / interval.Ticks) + 1) * interval.Ticks));
-        return null;
+        return schedule;
     }
 
-    private static string? ReadCron(string cron, string? zoneId, DateTimeOffset start, out Timetable? timetable)
+    private static string? ValidateText(Schedule schedule)
     {
-        timetable = null;
-        if (cron.Length > CronLengthMax) return $"The cron expression has {cron.Length} characters. Use at most {CronLengthMax}.";
-        if (FindZone(zoneId ?? "UTC") is not { } zone)
+        if (schedule.Cron?.Length > CronLengthMax)
         {
-            return $"Unknown time zone '{FailureText.Shorten(zoneId!, 100)}'. Use an IANA name, such as 'Europe/Berlin'. "
-                + "If it is one, install the time zone database (tzdata) on every silo.";
+            return $"The cron expression has {schedule.Cron.Length} characters. Use at most {CronLengthMax}.";
+        }
+
+        var isKnown = schedule.Dialect is not { } dialect || (dialect != CronDialect.Unknown && Enum.IsDefined(dialect));
+        return isKnown ? null : "Unknown cron dialect. Use 'actors', 'crontab', 'kubernetes', 'quartz', 'spring' or 'aws'.";
+    }
+
+    private static string? ValidateBounds(Schedule schedule)
+    {
+        if (schedule.EndsAt < schedule.StartsAt) return "The schedule ends before it starts. Correct its start or its end.";
+        var yearMax = CronField.Year.Last;
+        return schedule.StartsAt?.Year > yearMax ? $"The schedule starts in {schedule.StartsAt?.Year}. Use a year until {yearMax}." : null;
+    }
+
+    private static string? ValidateInterval(TimeSpan interval)
+    {
+        if (interval > TimeSpan.Zero && interval <= IntervalMax && interval.Ticks % TimeSpan.TicksPerSecond == 0) return null;
+        return FormattableString.Invariant(
+            $"The interval is {interval.TotalSeconds} s. Use whole seconds from 1 to {IntervalMax.TotalSeconds}.");
+    }
+
+    private static string? ReadCron(string cron, Schedule schedule, out (CronPattern, Zone)? times)
+    {
+        times = null;
+        var name = schedule.TimeZone ?? "UTC";
+        if (Zone.Find(name) is not { } zone)
+        {
+            return $"Unknown time zone '{FailureText.Shorten(name, 100)}'. Use an IANA name, such as "
+                + $"'{Zone.Suggest(name) ?? "Europe/Berlin"}', or a Windows name, such as 'Eastern Standard Time'.";
         }
 
         try
         {
-            var format = FieldsOf(cron).Length == FieldsWithSeconds ? CronFormat.IncludeSeconds : CronFormat.Standard;
-            var expression = CronExpression.Parse(cron, format);
-            timetable = new Timetable(time => expression.GetNextOccurrence(time > start ? time : start, zone));
+            times = (new CronPattern(cron, schedule.Dialect), zone);
             return null;
         }
-        catch (Exception exception) when (exception is FormatException or ArgumentException or MissingSeedException)
+        catch (FormatException exception)
         {
-            return $"The cron expression '{cron}' is not valid. {exception.Message} "
-                + "Use 'minute hour day month weekday', such as '0 2 * * MON-FRI', optionally after the second.";
+            return Explain(cron, exception);
         }
     }
 
-    private static string[] FieldsOf(string cron) => cron.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+    private static string Explain(string cron, FormatException exception)
+        => $"The cron expression '{cron}' is not valid. {exception.Message}";
 
-    private static TimeZoneInfo? FindZone(string id)
+    private DateTimeOffset AfterByInterval(DateTimeOffset time)
     {
-        // Only letters, digits and a few signs: the id becomes a path. "localtime" could differ from silo to silo.
-        var isName = id.All(character => char.IsAsciiLetterOrDigit(character) || character is '/' or '_' or '-' or '+' or ' ');
-        if (!isName || id.Length > 100 || id.Equals("localtime", StringComparison.OrdinalIgnoreCase)) return null;
-        if (TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone)) return zone;
+        var origin = _schedule.StartsAt ?? WholeSeconds(_setAt);
+        var interval = _schedule.Interval!.Value.Ticks;
+        return time < origin ? origin : origin.AddTicks((((time - origin).Ticks / interval) + 1) * interval);
+    }
 
-        // Linux compares the case of the file's name.
-        return TimeZoneInfo.GetSystemTimeZones().FirstOrDefault(known => known.Id.Equals(id, StringComparison.OrdinalIgnoreCase));
+    /// <summary>Bisects the time since an occurrence, so the work does not grow with the number of occurrences.</summary>
+    private DateTimeOffset FindLast(DateTimeOffset known, DateTimeOffset now)
+    {
+        var (last, noneAfter) = (known, now);
+        while (After(last) <= now)
+        {
+            var middle = last + ((noneAfter - last) / 2);
+            if (After(middle) is { } next && next <= now) last = next;
+            else noneAfter = middle;
+        }
+
+        return last;
     }
 }

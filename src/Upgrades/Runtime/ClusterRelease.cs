@@ -25,6 +25,9 @@ internal sealed record ClusterFeature(Version Since)
     /// <summary>A lost database can be given up.</summary>
     internal static ClusterFeature Losses { get; } = new(new Version(0, 4));
 
+    /// <summary>A schedule has a start, an end or years, or runs on days that match either day field.</summary>
+    internal static ClusterFeature ScheduleTimes { get; } = new(new Version(0, 4));
+
     /// <summary>Receipts have the marks by which a purge finds them.</summary>
     internal static ClusterFeature Purges { get; } = new(new Version(0, 3));
 

@@ -6,6 +6,7 @@ using Actors.Feed;
 using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Testing;
+using Actors.Tests.Cli;
 using Actors.Tests.Support;
 using Actors.Tests.Timers;
 using Microsoft.Extensions.Options;
@@ -174,6 +175,11 @@ public sealed class ScheduleTests : IAsyncLifetime
             ($"'cron':'0 0 30 2 *',{count}", "invalid-schedule"),
             ($"'cron':'0 2 * * *','timeZone':'Berlin',{count}", "invalid-schedule"),
             ($"'intervalSeconds':1e300,{count}", "invalid-schedule"),
+            ($"'intervalSeconds':5,'dialect':'quartz',{count}", "invalid-schedule"),
+            ($"'intervalSeconds':5,'endsAt':'01.02.2030 08:00',{count}", "invalid-schedule"),
+            ($"'cron':'0 2 * * *','timeZone':'Europe/Berlin','endsAt':'2030-02-01',{count}", "invalid-schedule"),
+            ($"'cron':'TZ=Asia/Tokyo 0 2 * * *','startsAt':'2030-02-01 08:00',{count}", "invalid-schedule"),
+            ($"'cron':'0 2 * * *','dialect':'jenkins',{count}", "invalid-request"),
             ("'intervalSeconds':5,'to':{}", "invalid-schedule"),
             ("'intervalSeconds':5", "invalid-request"),
             ("'intervalSeconds':5,'to':{'saga':{'definition':'nothing'}}", "unknown-saga-definition"),
@@ -196,6 +202,38 @@ public sealed class ScheduleTests : IAsyncLifetime
         Assert.True(JsonNode.DeepEquals(created.Body, repeated.Body));
         var listed = await _host.Http.GetFromJsonAsync<JsonNode>("/v1/schedules", Cancel);
         Assert.Equal("***", (string?)listed!["items"]![0]!["to"]!["command"]!["body"]!["pin"]);
+    }
+
+    [Fact]
+    public async Task A_schedule_of_another_dialect_runs_from_its_start_to_its_end_and_says_what_it_means()
+    {
+        var first = (await Schedules.PutAsync("probe", Counting with { Interval = null, Cron = "0 0 * * *" }, Cancel)).Next[1];
+        await Schedules.DeleteAsync("probe", Cancel);
+        var bounds = $"'startsAt':'{first:O}','endsAt':'{first.AddDays(1).ToOffset(Hour * 8):O}'";
+        const string count = "'to':{'command':{'type':'counter','id':'runs','name':'add','body':{'amount':1}}}";
+
+        var (_, created) = await PutAsync($"{{'cron':'0 8 ? * 1-7 *','dialect':'aws','timeZone':'China Standard Time',{bounds},{count}}}");
+        for (var day = 0; day < 4; day++) await _host.AdvanceAsync(Hour * 24);
+
+        var ended = await _host.Http.GetFromJsonAsync<JsonNode>("/v1/schedules/one", Cancel);
+        Assert.StartsWith("At 08:00 every day (", (string?)created["meaning"], StringComparison.Ordinal);
+        Assert.Equal(("active", "ended", 2), ((string?)created["status"], (string?)ended!["status"], await CountAsync()));
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task The_command_shows_the_meaning_and_the_doctor_names_a_schedule_that_was_probably_misread()
+    {
+        var weekdays = Counting with { Interval = null, Cron = "0 30 19 ? * 2-6" };
+        await Schedules.PutAsync("unnamed", weekdays, Cancel);
+        await Schedules.PutAsync("named", weekdays with { Dialect = CronDialect.Quartz }, Cancel);
+        using var script = new Script();
+
+        var output = await script.RunAsync(_host.Http.BaseAddress!, "actors schedule list; actors doctor | grep schedule");
+
+        Assert.Matches(@"\nnamed .*At 19:30 on Monday to Friday \(UTC\)\n", output);
+        Assert.Matches("problem +Check the times of the schedule 'unnamed'.*Tuesday to Saturday.*Quartz.*Monday to Friday", output);
+        Assert.DoesNotContain("'named'", output, StringComparison.Ordinal);
     }
 
     [Fact]

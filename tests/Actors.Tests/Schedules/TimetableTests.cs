@@ -31,7 +31,7 @@ public sealed class TimetableTests
     public void Ordinary_spellings_are_valid(string cron, string zone, string cleanCron, string? cleanZone)
     {
         var schedule = Timetable.Normalize(Any with { Cron = cron, TimeZone = zone });
-        Assert.Equal((cleanCron, cleanZone, null), (schedule.Cron, schedule.TimeZone, Timetable.Validate(schedule, T0)));
+        Assert.Equal((cleanCron, cleanZone, null), (schedule.Cron, schedule.TimeZone, Timetable.Validate(schedule)));
     }
 
     [Theory]
@@ -39,7 +39,8 @@ public sealed class TimetableTests
     [InlineData("0 25 * * *", null, null, "is not valid")]
     [InlineData("", null, null, "is not valid")]
     [InlineData("H H * * *", null, null, "is not valid")]
-    [InlineData("0 0 2 * * ? 2027", null, null, "is not valid")]
+    [InlineData("0 0 2 * * ? 3027", null, null, "is not valid")]
+    [InlineData("0 2 * * *", "new york", null, "such as 'America/New_York'")]
     [InlineData("0 2 * * *", "Europe/Atlantis", null, "Unknown time zone 'Europe/Atlantis'")]
     [InlineData("0 2 * * *", "../zoneinfo/UTC", null, "Unknown time zone")]
     [InlineData("0 2 * * *", "Europe", null, "Unknown time zone")]
@@ -53,7 +54,7 @@ public sealed class TimetableTests
     public void Times_that_cannot_work_are_refused(string? cron, string? zone, double? seconds, string hint)
     {
         var schedule = Any with { Cron = cron, TimeZone = zone, Interval = seconds is { } some ? TimeSpan.FromSeconds(some) : null };
-        var refusal = Timetable.Validate(Timetable.Normalize(schedule), T0);
+        var refusal = Timetable.Validate(Timetable.Normalize(schedule));
         Assert.Equal(ActorsErrorCode.InvalidSchedule, refusal?.Code);
         Assert.Contains(hint, refusal!.Detail, StringComparison.Ordinal);
     }

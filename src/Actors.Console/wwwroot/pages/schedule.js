@@ -22,8 +22,12 @@ import { html } from '../lib/ui.js';
 /**
  * @typedef {object} ScheduleBody
  * @property {string} name
- * @property {'active' | 'paused'} status
+ * @property {'active' | 'paused' | 'ended'} status
  * @property {string} [reason]
+ * @property {string} [meaning]
+ * @property {string} [warning]
+ * @property {string} [startsAt]
+ * @property {string} [endsAt]
  * @property {string} [cron]
  * @property {string} [timeZone]
  * @property {number} [intervalSeconds]
@@ -39,9 +43,11 @@ const problems = { pending: 'retrying', done: 'active', skipped: 'last run skipp
  * Returns a schedule's icon and text.
  * @param {ScheduleBody} schedule
  */
-export function scheduleStatus({ status, runs: [last] }) {
+export function scheduleStatus({ status, warning, runs: [last] }) {
   if (status === 'paused') return { status: 'stopped', text: 'paused' };
-  return last?.code ? { status: 'attention', text: problems[last.status] } : { status: 'active', text: 'active' };
+  if (last?.code) return { status: 'attention', text: problems[last.status] };
+  if (warning) return { status: 'attention', text: 'check its times' };
+  return status === 'ended' ? { status: 'done', text: 'ended' } : { status: 'active', text: 'active' };
 }
 
 /** @param {ScheduleBody} schedule */
@@ -72,6 +78,8 @@ export function Schedule({ name }) {
     ${` It ${targetOf(schedule)}, ${schedule.cron ? 'at ' : ''}${timesOf(schedule)}.`}`;
   return html`
     <${DetailsHeader} kind="Schedule" name=${name} status=${sentence}><${Actions} schedule=${schedule} path=${path} /><//>
+    ${schedule.warning && html`<p class="problem" role="alert">${schedule.warning}</p>`}
+    ${schedule.meaning && html`<${When} schedule=${schedule} />`}
     ${schedule.next.length > 0 && html`<section class="block"><h2>Next runs</h2>
       <ul class="recent">${schedule.next.map(at => html`<li key=${at}><${Time} at=${at} /></li>`)}</ul></section>`}
     ${schedule.runs.length > 0 && html`<section class="block"><h2>Last runs</h2><${DetailsTable} label="Last runs">
@@ -79,6 +87,16 @@ export function Schedule({ name }) {
       <tbody>${schedule.runs.map(run => html`<${RunRow} key=${run.id} run=${run} />`)}</tbody><//></section>`}
     <${RecentEvents} kind="schedule" name=${name} onlyByCallers=${true} />
     <${ApiCall} path=${path} />`;
+}
+
+/** @param {{ schedule: ScheduleBody }} props */
+function When({ schedule: { meaning, startsAt, endsAt } }) {
+  return html`<section class="block"><h2>When</h2>
+    <ul class="recent">
+      <li>${meaning}</li>
+      ${startsAt && html`<li>Start: <${Time} at=${startsAt} /></li>`}
+      ${endsAt && html`<li>End: <${Time} at=${endsAt} /></li>`}
+    </ul></section>`;
 }
 
 /** @param {{ schedule: ScheduleBody, path: string }} props */

@@ -40,10 +40,11 @@ function List({ prefix }) {
 /** @param {{ schedule: ScheduleBody }} props */
 function Row({ schedule }) {
   const { status, text } = scheduleStatus(schedule);
+  const when = schedule.meaning ?? timesOf(schedule);
   return html`<tr>
     <td class="name"><${RowLink} names=${[schedule.name]}>${schedule.name}<//></td>
     <td><${Status} status=${status}>${text}<//></td>
-    <td class="w1 cut rest" title=${timesOf(schedule)}>${timesOf(schedule)}</td>
+    <td class="w1 cut rest" title=${when}>${when}</td>
     <td class="number soft">${schedule.next.length > 0 && html`<${Time} at=${schedule.next[0]} />`}</td>
   </tr>`;
 }

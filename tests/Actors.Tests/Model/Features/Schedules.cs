@@ -2,7 +2,7 @@ using Actors.Schedules;
 
 namespace Actors.Tests.Model.Features;
 
-/// <summary>Daily schedules that send a command. Each build declares its own form of the command.</summary>
+/// <summary>Daily schedules that send a command, some by a cron expression with an end. Each build declares its own form of it.</summary>
 internal sealed class Schedules : Feature
 {
     private const string Claim = "Each run of a schedule happens once";
@@ -12,7 +12,10 @@ internal sealed class Schedules : Feature
     [Step(2)]
     internal async Task Create(ModelAccount account, int choice)
     {
-        var daily = new Daily(World.NewName("schedule"), account, Reminds: choice % 2 == 0, account.Purges, World.Now);
+        var daily = new Daily(World.NewName("schedule"), account, Reminds: choice % 2 == 0, account.Purges, World.Now)
+        {
+            EndsAt = choice % 3 == 0 ? World.Now.AddDays(2) : null,
+        };
         await PutAsync(daily);
         _schedules.Add(daily);
     }
@@ -43,14 +46,18 @@ internal sealed class Schedules : Feature
 
     internal override async Task CheckAsync()
     {
-        foreach (var (name, account, _, purges, createdAt) in _schedules)
+        foreach (var daily in _schedules)
         {
+            var (name, account, _, purges, createdAt) = daily;
             var runs = (await Client.Schedules.DescribeAsync(name))!.Runs;
             var done = runs.Count(run => run.Status == ScheduleRunStatus.Done);
             var givenUp = runs.Count(run => run.Status == ScheduleRunStatus.Failed && run.Code == "outcome-unknown");
             var isDue = World.Now - createdAt > TimeSpan.FromHours(25);
             var isExplained = done + givenUp == runs.Length && (runs.Length > 0 || !isDue);
             World.Require(isExplained, "A schedule runs, or gives up after a day", $"{name}: {string.Join(' ', runs)}");
+
+            var late = runs.Where(run => run.DueAt > daily.EndsAt && !run.Id.Contains("-now-", StringComparison.Ordinal));
+            World.Require(!late.Any(), "No occurrence is after the schedule's end", $"{name}: {string.Join(' ', runs)}");
 
             // A purge removes the effects of earlier runs, and a schedule shows only its last 20.
             var count = (await World.TokensAsync(account)).Count(token => token == name);
@@ -60,8 +67,17 @@ internal sealed class Schedules : Feature
         }
     }
 
-    private Task<ScheduleDescription> PutAsync(Daily daily) => Client.Schedules.PutAsync(
-        daily.Name, new Schedule(World.Build.TargetOf(daily.Account.Id, daily.Name, daily.Reminds)) { Interval = TimeSpan.FromDays(1) });
+    private Task<ScheduleDescription> PutAsync(Daily daily)
+    {
+        var schedule = new Schedule(World.Build.TargetOf(daily.Account.Id, daily.Name, daily.Reminds));
+        var timed = daily.EndsAt is null
+            ? schedule with { Interval = TimeSpan.FromDays(1) }
+            : schedule with { Cron = "cron(0 1 * * ? *)", TimeZone = "Europe/Dublin", EndsAt = daily.EndsAt };
+        return Client.Schedules.PutAsync(daily.Name, timed);
+    }
 
-    private sealed record Daily(string Name, ModelAccount Account, bool Reminds, int Purges, DateTimeOffset CreatedAt);
+    private sealed record Daily(string Name, ModelAccount Account, bool Reminds, int Purges, DateTimeOffset CreatedAt)
+    {
+        internal DateTimeOffset? EndsAt { get; init; }
+    }
 }
