@@ -77,7 +77,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
         }
         catch
         {
-            // A silo that has not started refuses to stop, which must not hide why it has not started.
+            // A failure to clean up must not hide why the host has not started.
             await host.DisposeAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }

@@ -27,6 +27,11 @@ public static class ScheduleActorsBuilderExtensions
     /// <param name="cron">The times; see <see cref="Schedule.Cron"/>.</param>
     /// <param name="timeZone">The IANA or Windows time zone of the times; null for UTC.</param>
     /// <param name="dialect">The scheduler that the expression was written for.</param>
+    /// <example>
+    /// <code>
+    /// builder.AddActorsServer(actors => actors.AddSchedule&lt;Report&gt;("0 30 19 ? * 2-6", "Europe/Berlin", CronDialect.Quartz));
+    /// </code>
+    /// </example>
     public static ActorsBuilder AddSchedule<TDefinition>(this ActorsBuilder actors, string cron, string? timeZone, CronDialect dialect)
         where TDefinition : SagaDefinition<Occurrence>
         => AddWithSaga<TDefinition>(actors, cron, timeZone, dialect);

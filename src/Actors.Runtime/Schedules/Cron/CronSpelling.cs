@@ -99,7 +99,7 @@ internal static partial class CronSpelling
             6 when dialect == CronDialect.Aws => ["0", .. written],
             6 => [.. written, "*"],
             7 => written,
-            _ => throw new FormatException($"Use five fields, {Fields}. A second can come before them, but no command after them."),
+            _ => throw new FormatException($"Use five fields, {Fields}. A second can come before them."),
         };
         var spelled = Spell(fields, dialect, written.Length);
         var hasBothDays = fields[Day] is not ("*" or "?") && fields[Weekday] is not ("*" or "?");
@@ -190,6 +190,7 @@ internal static partial class CronSpelling
             return string.Create(CultureInfo.InvariantCulture, $"For a single run, use '{time:s m H d M} ? {time.Year}'.");
         }
 
+        if (Command().IsMatch(cron)) return "Leave out the user and the command of a crontab's line.";
         return cron.StartsWith('@') ? $"Use one of {string.Join(", ", Macros)}, or {Fields}." : null;
     }
 
@@ -204,6 +205,9 @@ internal static partial class CronSpelling
 
     [GeneratedRegex(@"^at ?\((?<time>[0-9T:-]*)\)\z", RegexOptions.IgnoreCase)]
     private static partial Regex SingleTime();
+
+    [GeneratedRegex("^([^ ]+ ){5}.*/[A-Za-z]")]
+    private static partial Regex Command();
 
     [GeneratedRegex(@"^([Ll](-[0-9]{1,2})?[Ww]?|[0-9]{1,2}[Ww])\z")]
     private static partial Regex SpecialDay();
