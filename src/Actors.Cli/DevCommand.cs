@@ -44,6 +44,9 @@ internal static class DevCommand
                 $"--Actors:Http:Urls=http://127.0.0.1:{port}",
                 $"--Actors:Data={folder}",
                 "--Logging:LogLevel:Default=Warning",
+
+                // To reload appsettings.json, ASP.NET Core would watch every folder below the current one.
+                "--hostBuilder:reloadConfigOnChange=false",
             ]);
         }
         catch (InvalidDataException fault)

@@ -17,7 +17,8 @@ internal static class OrleansLogLevels
         // A stack trace for every refused connection. ClusterTls logs the reason.
         ("Orleans.Connections.Security", LogLevel.Error),
 
-        // Orleans logs with the name of this class which grains it watches.
+        // Orleans logs with the names of these classes which grains they watch.
+        ("Actors.Cluster.DatabaseProbe", LogLevel.Warning),
         ("Actors.Cluster.StoreIdService", LogLevel.Warning),
         ("Actors.Locks.LockQueueService", LogLevel.Warning),
 

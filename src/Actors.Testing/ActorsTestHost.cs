@@ -156,7 +156,13 @@ public sealed class ActorsTestHost : IAsyncDisposable
 
     private async Task StartAsync()
     {
-        var builder = WebApplication.CreateBuilder(new WebApplicationOptions { ApplicationName = typeof(ActorsTestHost).Assembly.GetName().Name });
+        var builder = WebApplication.CreateBuilder(new WebApplicationOptions
+        {
+            ApplicationName = typeof(ActorsTestHost).Assembly.GetName().Name,
+
+            // Otherwise each host watches every folder below the current one.
+            Args = ["--hostBuilder:reloadConfigOnChange=false"],
+        });
 
         // The settings files and environment variables are meant for the application under test.
         builder.Configuration.Sources.Clear();

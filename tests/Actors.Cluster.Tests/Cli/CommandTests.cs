@@ -202,7 +202,7 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
     }
 
     [Fact]
-    public async Task A_node_for_development_keeps_its_data()
+    public async Task A_node_for_development_keeps_its_data_and_watches_no_folder()
     {
         Requires.Posix();
         var port = LoopbackPorts.Next();
@@ -213,6 +213,10 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
             await node.PrintsAsync($"Actors is ready: http://127.0.0.1:{port}");
             var reply = await ActorsProcess.RunAsync(url, "entity", "send", "counter", "runs", "add", """{"amount":1}""");
             Assert.Equal((0, $"value  {run}\n"), (reply.Code, reply.Output));
+
+            // A watcher of appsettings.json would cover every folder below the current one.
+            var files = OperatingSystem.IsLinux() ? new DirectoryInfo($"/proc/{node.Id}/fd").GetFileSystemInfos() : [];
+            Assert.DoesNotContain("anon_inode:inotify", files.Select(file => file.LinkTarget));
             node.Signal("INT");
             Assert.Equal(0, await node.EndAsync());
         }
