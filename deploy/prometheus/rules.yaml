@@ -15,6 +15,22 @@ groups:
         annotations:
           summary: Front end {{ $labels.instance }} does not respond.
           description: The load balancer sends no requests to it. Find out why it stopped, and restart it.
+      # A pod that is deleted or cannot be scheduled is no target, so the two alerts above do not see it.
+      - alert: ActorsNoSilo
+        expr: absent(up{job="actors-silo"} == 1)
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: No silo responds.
+          description: Nothing is served. Check that the silos are scheduled and can start, and that Prometheus finds them as the job actors-silo.
+      # Front ends are optional, so this needs one that was seen in the last day.
+      - alert: ActorsNoClient
+        expr: absent(up{job="actors-client"} == 1) and on () count_over_time(up{job="actors-client"}[1d])
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: No front end responds.
+          description: Check that the front ends are scheduled and can start. If you removed them on purpose, silence this alert for a day.
       - alert: ActorsTooFewSilos
         expr: max(actors_cluster_silos{status="active"}) < 3
         for: 5m

@@ -1,0 +1,41 @@
+# promtool test rules deploy/prometheus/rules.test.yaml
+rule_files: [rules.yaml]
+evaluation_interval: 1m
+
+tests:
+  # A pod that is deleted or cannot be scheduled is no target, so its series ends.
+  - name: all pods are deleted, and one of each returns
+    interval: 1m
+    input_series:
+      - {series: 'up{job="actors-silo", instance="a"}', values: 1+0x9 stale}
+      - {series: 'up{job="actors-silo", instance="b"}', values: 1+0x19 stale _x79 1+0x9}
+      - {series: 'up{job="actors-client", instance="c"}', values: 1+0x19 stale _x79 1+0x9}
+      - {series: 'up{job="orders", instance="d"}', values: 1+0x110}
+    alert_rule_test:
+      - {eval_time: 19m, alertname: ActorsNoSilo}
+      - {eval_time: 19m, alertname: ActorsNoClient}
+      - eval_time: 21m
+        alertname: ActorsNoSilo
+        exp_alerts: &no-silo
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: No silo responds.
+              description: Nothing is served. Check that the silos are scheduled and can start, and that Prometheus finds them as the job actors-silo.
+      - {eval_time: 90m, alertname: ActorsNoSilo, exp_alerts: *no-silo}
+      - eval_time: 90m
+        alertname: ActorsNoClient
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: No front end responds.
+              description: Check that the front ends are scheduled and can start. If you removed them on purpose, silence this alert for a day.
+      - {eval_time: 101m, alertname: ActorsNoSilo}
+      - {eval_time: 101m, alertname: ActorsNoClient}
+
+  - name: the only silo is down, in a cluster without front ends
+    interval: 1m
+    input_series:
+      - {series: 'up{job="actors-silo", instance="a"}', values: 1+0x4 0+0x9}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: ActorsNoSilo, exp_alerts: *no-silo}
+      - {eval_time: 10m, alertname: ActorsNoClient}
