@@ -32,7 +32,7 @@ x-member: &member
   # The API has no authentication. The network below is internal, and nginx only listens on loopback. Before you open it, put a proxy
   # that authenticates callers in front.
   Actors__Http__AllowUnauthenticated: "true"
-  ConnectionStrings__actors-redis: redis:6379
+  ConnectionStrings__actors_redis: redis:6379
   # Silos and front ends encrypt their connections with the certificates in deploy/tls.
   Actors__Security__Tls__CertificateFile: /tls/web.crt
   Actors__Security__Tls__KeyFile: /tls/web.key
@@ -41,6 +41,7 @@ x-member: &member
   OTEL_EXPORTER_OTLP_PROTOCOL: http/protobuf
   # Prometheus scrapes the metrics. Jaeger only accepts traces.
   OTEL_METRICS_EXPORTER: none
+  OTEL_LOGS_EXPORTER: none
 
 x-silo: &silo
   <<: *node
@@ -94,7 +95,7 @@ services:
       Actors__Silo__Address: 172.28.74.11
       Actors__Security__Tls__CertificateFile: /tls/silo.crt
       Actors__Security__Tls__KeyFile: /tls/silo.key
-      ConnectionStrings__actors-postgres: Host=postgres;Database=actors;Username=actors;Password=${ACTORS_POSTGRES_PASSWORD};Gss Encryption Mode=Disable
+      ConnectionStrings__actors_postgres: Host=postgres;Database=actors;Username=actors;Password=${ACTORS_POSTGRES_PASSWORD};Gss Encryption Mode=Disable
     networks: {inside: {ipv4_address: 172.28.74.11}}
   silo-2:
     <<: *silo

@@ -43,7 +43,7 @@ spec:
           envFrom:
             - configMapRef: {name: actors}
           env:
-            - name: ConnectionStrings__actors-redis_FILE
+            - name: ConnectionStrings__actors_redis_FILE
               value: /run/secrets/actors/redis
           startupProbe:
             httpGet: {path: /livez, port: http}

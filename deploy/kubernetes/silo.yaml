@@ -90,9 +90,9 @@ spec:
               value: "11111"
             - name: Actors__Silo__GatewayPort
               value: "30000"
-            - name: ConnectionStrings__actors-redis_FILE
+            - name: ConnectionStrings__actors_redis_FILE
               value: /run/secrets/actors/redis
-            - name: ConnectionStrings__actors-postgres_FILE
+            - name: ConnectionStrings__actors_postgres_FILE
               value: /run/secrets/actors/postgres
           # The first start creates the schema. A start after a crash waits until the cluster has removed the old silo.
           startupProbe:

@@ -20,11 +20,11 @@ public sealed class ClusteringOptions
     /// </summary>
     public string ServiceId { get; set; } = "actors";
 
-    /// <summary>Redis, for membership: <c>ConnectionStrings:actors-redis</c>. Needed with <see cref="ClusteringProvider.Redis"/>. Default: none.</summary>
+    /// <summary>Redis, for membership: <c>ConnectionStrings:actors_redis</c>. Needed with <see cref="ClusteringProvider.Redis"/>. Default: none.</summary>
     public string? Redis { get; set; }
 
     /// <summary>
-    /// PostgreSQL, for membership: <c>ConnectionStrings:actors-postgres</c>. Needed with <see cref="ClusteringProvider.Postgres"/>. Default: none.
+    /// PostgreSQL, for membership: <c>ConnectionStrings:actors_postgres</c>. Needed with <see cref="ClusteringProvider.Postgres"/>. Default: none.
     /// </summary>
     public string? Postgres { get; set; }
 
@@ -81,10 +81,15 @@ internal sealed class ClusteringOptionsValidator(ClusteringProvider[] allowed, I
                     "Use a duration from 0s to 1h.")
                 .Require("Clustering:AllowUnsafe", unsafely, unsafely is null || bool.TryParse(unsafely, out _), "Use true or false.")
                 .Result());
-        all.AddResult(Connection(
-            options, ClusteringProvider.Redis, "actors-redis", options.Redis, RedisAddress.Read, RedisAddress.Allowed));
-        all.AddResult(Connection(
-            options, ClusteringProvider.Postgres, "actors-postgres", options.Postgres, PostgresAddress.Read, PostgresAddress.Allowed));
+        all.AddResult(options.Provider switch
+        {
+            ClusteringProvider.Redis => Connection(
+                options.Provider, ConnectionSetting.Redis, options.Redis, RedisAddress.Read, RedisAddress.Allowed),
+            ClusteringProvider.Postgres => Connection(
+                options.Provider, ConnectionSetting.Postgres, options.Postgres, PostgresAddress.Read, PostgresAddress.Allowed),
+            _ => ValidateOptionsResult.Success,
+        });
+        foreach (var conflict in ConnectionSetting.FindConflicts(configuration)) all.AddError(conflict);
         return all.Build();
     }
 
@@ -102,11 +107,11 @@ internal sealed class ClusteringOptionsValidator(ClusteringProvider[] allowed, I
         }
     }
 
-    private static ValidateOptionsResult Connection(
-        ClusteringOptions options, ClusteringProvider provider, string name, string? value, Func<string, object> read, string allowed)
+    private ValidateOptionsResult Connection(
+        ClusteringProvider provider, ConnectionSetting setting, string? value, Func<string, object> read, string allowed)
     {
-        if (options.Provider != provider) return ValidateOptionsResult.Success;
-        var check = new SettingsCheck("ConnectionStrings");
+        var check = new SettingsCheck(ConnectionSetting.Section);
+        var name = setting.NameIn(configuration);
         return string.IsNullOrWhiteSpace(value)
             ? check.Require(name, "", false, $"It is required when Actors:Clustering:Provider is {provider}. {allowed}").Result()
             : RequireAddress(check, name, value, read, allowed).Result();

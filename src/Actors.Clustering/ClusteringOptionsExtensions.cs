@@ -17,12 +17,7 @@ internal static class ClusteringOptionsExtensions
     {
         services.AddOptions<ClusteringOptions>().Configure(Bind).ValidateOnStart();
         services.AddSingleton<IValidateOptions<ClusteringOptions>>(new EarlySettings<ClusteringOptions>(
-            configuration,
-            "Actors:Clustering:Provider",
-            "Actors:ClusterId",
-            "Actors:ServiceId",
-            "ConnectionStrings:actors-redis",
-            "ConnectionStrings:actors-postgres"));
+            configuration, ["Actors:Clustering:Provider", "Actors:ClusterId", "Actors:ServiceId", .. ConnectionSetting.Keys]));
         SettingsWarnings.AddCheck<ClusteringOptions>(services, Check);
         return services.AddSingleton<IValidateOptions<ClusteringOptions>>(new ClusteringOptionsValidator(allowed, configuration));
 
@@ -32,8 +27,8 @@ internal static class ClusteringOptionsExtensions
             if (section["Provider"] is { } word) bound.Provider = SettingsText.ReadChoice<ClusteringProvider>(word);
             bound.ClusterId = configuration["Actors:ClusterId"] ?? bound.ClusterId;
             bound.ServiceId = configuration["Actors:ServiceId"] ?? bound.ServiceId;
-            bound.Redis = configuration.GetConnectionString("actors-redis");
-            bound.Postgres = configuration.GetConnectionString("actors-postgres");
+            bound.Redis = ConnectionSetting.Redis.Read(configuration);
+            bound.Postgres = ConnectionSetting.Postgres.Read(configuration);
             bound.StartTimeout = new SettingsSection(section.Path, configuration).Get(nameof(bound.StartTimeout), bound.StartTimeout);
 
             // The validator checks the original text, and refuses values that cannot be parsed.
@@ -47,7 +42,7 @@ internal static class ClusteringOptionsExtensions
             if (options is { Provider: ClusteringProvider.Embedded, Redis.Length: > 0 })
             {
                 settings.Warnings.Add(
-                    "ConnectionStrings:actors-redis has no effect, because this is a single node. "
+                    $"ConnectionStrings:{ConnectionSetting.Redis.NameIn(configuration)} has no effect, because this is a single node. "
                     + "To join a cluster, set Actors:Clustering:Provider (Actors__Clustering__Provider) to Redis.");
             }
 

@@ -16,21 +16,21 @@ internal static class RedisFaults
         {
             return $"Redis at {place} failed the TLS handshake: {tls.Message.TrimEnd('.')}. If its certificate is not trusted, add its "
                 + "authority to this machine's certificates, or name its file in SSL_CERT_FILE. "
-                + "If the certificate has another name, add sslHost=NAME to ConnectionStrings:actors-redis.";
+                + "If the certificate has another name, add sslHost=NAME to ConnectionStrings:actors_redis.";
         }
 
         for (var inner = exception; inner is not null; inner = inner.InnerException)
         {
             if (inner is RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure } || IsRefusal(inner.Message))
             {
-                return $"Redis at {place} rejected the user name or the password. Correct them in ConnectionStrings:actors-redis (ConnectionStrings__actors-redis), "
+                return $"Redis at {place} rejected the user name or the password. Correct them in ConnectionStrings:actors_redis (ConnectionStrings__actors_redis), "
                     + "such as 127.0.0.1:6379,user=actors,password=secret.";
             }
 
             if (IsUnknownDatabase(inner.Message))
             {
                 return $"Redis at {place} has no database with that number. Correct or remove the number in "
-                    + "ConnectionStrings:actors-redis (ConnectionStrings__actors-redis). By default, Redis has the databases 0 to 15.";
+                    + "ConnectionStrings:actors_redis (ConnectionStrings__actors_redis). By default, Redis has the databases 0 to 15.";
             }
         }
 

@@ -34,7 +34,7 @@ internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, 
                 {
                     throw new ActorsSetupException(
                         $"Redis at {Place} cannot be reached (waited {options.Value.StartTimeout.TotalSeconds:0} s, Actors:Clustering:StartTimeout). "
-                        + "Check that it is running, and check ConnectionStrings:actors-redis (ConnectionStrings__actors-redis).", exception);
+                        + "Check that it is running, and check ConnectionStrings:actors_redis (ConnectionStrings__actors_redis).", exception);
                 }
 
                 if (attempt == 0) LogWaiting(logger, Place, options.Value.StartTimeout);
@@ -50,7 +50,7 @@ internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, 
         if (!servers.Exists(server => !server.IsReplica))
         {
             throw new ActorsSetupException(
-                $"Redis at {Place} is a replica, which accepts no writes. Set ConnectionStrings:actors-redis (ConnectionStrings__actors-redis) to the primary.");
+                $"Redis at {Place} is a replica, which accepts no writes. Set ConnectionStrings:actors_redis (ConnectionStrings__actors_redis) to the primary.");
         }
 
         await CheckDatabaseAsync(redis).ConfigureAwait(false);

@@ -9,7 +9,7 @@ internal sealed class StorageOptions
     /// <summary><c>Actors:Storage:Provider</c>. Default: Sqlite when embedded, else Postgres.</summary>
     internal StorageProvider Provider { get; init; }
 
-    /// <summary>The PostgreSQL databases: <c>Actors:Storage:Databases:0..n</c>, or <c>ConnectionStrings:actors-postgres</c> alone.</summary>
+    /// <summary>The PostgreSQL databases: <c>Actors:Storage:Databases:0..n</c>, or <c>ConnectionStrings:actors_postgres</c> alone.</summary>
     internal IReadOnlyList<string> Databases { get; init; } = [];
 
     /// <summary>How long to wait for PostgreSQL at the start: <c>Actors:Storage:StartTimeout</c>. 0 to 1 h. Default: 30 s.</summary>

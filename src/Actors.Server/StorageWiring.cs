@@ -67,7 +67,7 @@ internal static class StorageWiring
     {
         var embedded = clustering.Provider == ClusteringProvider.Embedded;
         var databases = settings.Get<List<string>>("Storage:Databases", []);
-        if (databases.Count == 0 && configuration.GetConnectionString("actors-postgres") is { Length: > 0 } single) databases.Add(single);
+        if (databases.Count == 0 && ConnectionSetting.Postgres.Read(configuration) is { Length: > 0 } single) databases.Add(single);
         var usual = embedded ? StorageProvider.Sqlite : StorageProvider.Postgres;
         return new StorageOptions
         {
@@ -96,7 +96,7 @@ internal static class StorageWiring
                 "Storage:Databases",
                 "",
                 options.Provider != StorageProvider.Postgres || options.Databases is { Count: > 0 and <= 1024 },
-                "PostgreSQL needs a connection string. Set ConnectionStrings:actors-postgres (ConnectionStrings__actors-postgres), "
+                "PostgreSQL needs a connection string. Set ConnectionStrings:actors_postgres (ConnectionStrings__actors_postgres), "
                 + "or list 1 to 1,024 databases here.")
             .Require("Storage:StartTimeout", configuration["Actors:Storage:StartTimeout"], isTimeoutValid, "Use a duration from 0s to 1h.")
             .Require("Storage:AllowUnsafe", configuration["Actors:Storage:AllowUnsafe"], IsTruth("AllowUnsafe"), "Use true or false.")
@@ -114,7 +114,9 @@ internal static class StorageWiring
     {
         var list = configuration.GetSection("Actors:Storage:Databases");
         var keys = list.GetChildren().Where(item => item.Value is not null).Select(item => $"Databases:{item.Key}").ToList();
-        var (section, name) = keys.Count > 0 ? ("Actors:Storage", "Databases") : ("ConnectionStrings", "actors-postgres");
+        var (section, name) = keys.Count > 0
+            ? ("Actors:Storage", "Databases")
+            : (ConnectionSetting.Section, ConnectionSetting.Postgres.NameIn(configuration));
         var settings = new SettingsSection(section, configuration);
         if (options is { Provider: StorageProvider.Sqlite or StorageProvider.Memory, Databases.Count: > 0 })
         {

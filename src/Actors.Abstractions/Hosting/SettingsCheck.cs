@@ -22,7 +22,7 @@ public sealed class SettingsCheck(string section)
     {
         if (!holds)
         {
-            var variable = $"{section}:{key}".Replace(":", "__", StringComparison.Ordinal);
+            var variable = SettingNames.VariableOf($"{section}:{key}");
             _wrong.Add(SettingsFiles.Find($"{section}:{key}") is var (named, path)
                 ? $"{section}:{key} is not valid. {allowed} Its value is in the file '{EchoedText.MaskPath(path)}', "
                     + $"which the environment variable {named} names."

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Hosting;
 namespace Actors.Hosting;
 
 /// <summary>
-/// Reads settings from files, as the secrets of Docker and Kubernetes need it. If <c>ConnectionStrings__actors-postgres_FILE</c> is the path of a file, the
-/// file contains the value of <c>ConnectionStrings__actors-postgres</c>.
+/// Reads settings from files, as the secrets of Docker and Kubernetes need it. If <c>ConnectionStrings__actors_postgres_FILE</c> is the path of a file, the
+/// file contains the value of <c>ConnectionStrings__actors_postgres</c>.
 /// </summary>
 public static class SettingsFiles
 {

@@ -158,7 +158,7 @@ internal sealed class SettingsSection(string section, IConfiguration configurati
 
     private IConfigurationSection Find(string key) => configuration.GetSection($"{section}:{key}");
 
-    private string Variable(string key) => $"{section}:{key}".Replace(":", "__", StringComparison.Ordinal);
+    private string Variable(string key) => SettingNames.VariableOf($"{section}:{key}");
 
     private static string NameOf(PropertyInfo property)
         => property.GetCustomAttribute<ConfigurationKeyNameAttribute>()?.Name ?? property.Name;

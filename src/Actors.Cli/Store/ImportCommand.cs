@@ -22,7 +22,7 @@ internal static class ImportCommand
         {
             throw new UsageException(
                 "No PostgreSQL database is named. Use --database, or set Actors__Storage__Provider to Postgres "
-                + "and ConnectionStrings__actors-postgres to its address.");
+                + "and ConnectionStrings__actors_postgres to its address.");
         }
 
         if (target.Databases.Count > 1)

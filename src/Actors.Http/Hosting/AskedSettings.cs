@@ -45,11 +45,11 @@ internal sealed class AskedSettings : ConfigurationProvider, IConfigurationSourc
     internal static string Letters(string name) => string.Concat(name.Where(char.IsAsciiLetterOrDigit)).ToUpperInvariant();
 
     private static bool IsOurs(string key) => key.StartsWith("Actors:", StringComparison.OrdinalIgnoreCase)
-        || key.StartsWith("ConnectionStrings:actors-", StringComparison.OrdinalIgnoreCase);
+        || SettingNames.Respell(key).StartsWith("ConnectionStrings:actors_", StringComparison.OrdinalIgnoreCase);
 
     private string FindNearest(string key)
     {
-        var nearest = _asked.Keys.MinBy(known => Distance(Letters(known), Letters(key))) ?? "";
+        var nearest = SettingNames.Respell(_asked.Keys.MinBy(known => Distance(Letters(known), Letters(key))) ?? "");
 
         // A list takes no value itself.
         return _asked.ContainsKey($"{nearest}:0") ? $"{nearest}:0" : nearest;

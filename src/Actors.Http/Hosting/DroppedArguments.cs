@@ -67,7 +67,7 @@ internal sealed partial class DroppedArguments(ConfigurationManager configuratio
 
     // Word processors turn hyphens into dashes.
     [GeneratedRegex(
-        @"^[\s/\p{Pd}]*(?<key>(?:Actors(?::|__)|ConnectionStrings(?::|__)actors-)[\w:.-]+)(?:=(?<value>.*)|\s.*)?\z",
+        @"^[\s/\p{Pd}]*(?<key>(?:Actors(?::|__)|ConnectionStrings(?::|__)actors[-_])[\w:.-]+)(?:=(?<value>.*)|\s.*)?\z",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.Singleline)]
     private static partial Regex Setting();
 }

@@ -12,8 +12,14 @@ public sealed class EntityOptions
     /// </summary>
     public TimeSpan RequestRetention { get; set; } = TimeSpan.FromHours(24);
 
-    /// <summary>Options of single entity types, by name. They replace those of the <see cref="EntityAttribute"/>. Default: none.</summary>
+    /// <summary>
+    /// Options of single entity types, by name, in which '_' stands for '-'. They replace those of the <see cref="EntityAttribute"/>.
+    /// Default: none.
+    /// </summary>
     public Dictionary<string, EntityTypeOptions> Types { get; } = [];
+
+    /// <summary>Returns the type that a key of <see cref="Types"/> means. A variable has no hyphens, and settings ignore case.</summary>
+    internal static string TypeOf(string key) => string.Concat(key.Select(letter => letter == '_' ? '-' : char.ToLowerInvariant(letter)));
 }
 
 /// <summary>Options of one entity type. Section <c>Actors:Entities:Types:{type}</c>.</summary>
@@ -40,7 +46,13 @@ internal sealed class EntityOptionsValidator(IEnumerable<EntityRegistration> reg
             if (own.Ttl is { } ttl) check.Range($"{nameof(options.Types)}:{type}:{nameof(own.Ttl)}", ttl, EntityRules.TtlMin, EntityRules.TtlMax);
         }
 
-        List<string> wrong = [.. check.Result().Failures ?? [], .. EntityRegistry.Check(registrations, options)];
+        List<string> wrong = [.. check.Result().Failures ?? [], .. FindConflicts(options), .. EntityRegistry.Check(registrations, options)];
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
     }
+
+    private static IEnumerable<string> FindConflicts(EntityOptions options)
+        => from spellings in options.Types.GroupBy(type => EntityOptions.TypeOf(type.Key))
+           where spellings.DistinctBy(type => (type.Value.Ttl, type.Value.Sliding)).Count() > 1
+           select string.Join(" and ", spellings.Select(type => $"Actors:Entities:Types:{type.Key}"))
+               + $" are one type, but have different values. Write {SettingNames.Underscore(spellings.Key)} in all settings and in code.";
 }

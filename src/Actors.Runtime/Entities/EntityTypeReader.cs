@@ -88,7 +88,7 @@ internal static class EntityTypeReader
     }
 
     private static EntityLifetime LifetimeOf(EntityAttribute attribute, EntityOptions options)
-        => options.Types.TryGetValue(attribute.Type, out var type)
+        => options.Types.FirstOrDefault(one => EntityOptions.TypeOf(one.Key) == attribute.Type).Value is { } type
             ? new EntityLifetime(type.Ttl, type.Sliding)
             : new EntityLifetime(attribute.TtlSeconds == 0 ? null : TimeSpan.FromSeconds(attribute.TtlSeconds), attribute.Sliding);
 

@@ -26,6 +26,7 @@ internal static class StoreSettings
         var (options, settings, addresses) = StorageWiring.ReadChecked(configuration, clustering);
         SettingsSection[] sections = [settings, addresses];
         var faults = sections.SelectMany(section => section.Check.Result().Failures ?? []).ToList();
+        faults.AddRange(ConnectionSetting.FindConflicts(configuration));
         if (faults.Count > 0) throw new ActorsSetupException(string.Join('\n', faults));
 
         foreach (var warning in sections.SelectMany(section => section.Warnings)) warn(warning);

@@ -52,7 +52,7 @@ internal sealed record Retirement(string ImportId, string Place, string Identity
 
     internal string Explain(string path) => IsComplete
         ? $"The file '{path}' is retired: its data was imported into {Place}. To use it, set Actors:Storage:Provider "
-            + "(Actors__Storage__Provider) to Postgres, and ConnectionStrings:actors-postgres to that database. "
+            + "(Actors__Storage__Provider) to Postgres, and ConnectionStrings:actors_postgres to that database. "
             + $"To start empty, move the file. {WayBack}"
         : $"The import of the file '{path}' into {Place} was interrupted. "
             + $"Run 'actors store import' again, with this file and that database. {WayBack}";

@@ -191,7 +191,7 @@ public sealed class ClusterStartupTests(StartupServers servers) : IClassFixture<
         string[] named =
         [
             "Actors__Clustering__StartTimeout", "Actors__Clustering__AllowUnsafe", "Actors__Silo__Address", "Actors__Silo__ListenAddress", "Actors__Silo__Port",
-            "Actors__Silo__GatewayPort", "Actors__Storage__AllowUnsafe", "Actors__Storage__Databases", "ConnectionStrings__actors-redis",
+            "Actors__Silo__GatewayPort", "Actors__Storage__AllowUnsafe", "Actors__Storage__Databases", "ConnectionStrings__actors_redis",
         ];
         foreach (var name in named) Assert.Contains(name, said, StringComparison.Ordinal);
     }

@@ -71,6 +71,15 @@ public sealed class EntityRegistryTests
         Assert.Equal(new EntityLifetime(TimeSpan.FromMinutes(1), Sliding: true), EntityTypeReader.Read(typeof(Counter), options, [])!.Lifetime);
     }
 
+    [Theory]
+    [InlineData("legacy_parcel")]
+    [InlineData("LEGACY_PARCEL")]
+    public void Settings_name_a_type_as_a_shell_can(string name)
+    {
+        var options = new EntityOptions { Types = { [name] = new EntityTypeOptions { Ttl = TimeSpan.FromMinutes(1) } } };
+        Assert.Equal(TimeSpan.FromMinutes(1), EntityTypeReader.Read(typeof(Hyphenated), options, [])!.Lifetime.Ttl);
+    }
+
     [Fact]
     public void Settings_out_of_range_are_told_with_their_key_and_variable()
     {
@@ -90,6 +99,14 @@ public sealed class EntityRegistryTests
     private sealed class Nameless : Entity<CounterState>, IHandle<Count, CounterValue>
     {
         public HandlerResult<CounterValue> Handle(Count command) => Reply(new CounterValue(0));
+    }
+
+    [Entity("legacy-parcel")]
+    private sealed class Hyphenated : Entity<CounterState>, IHandle<Hyphenated.Look, CounterValue>
+    {
+        public HandlerResult<CounterValue> Handle(Look command) => Reply(new CounterValue(0));
+
+        public sealed record Look : ICommand<Hyphenated, CounterValue>;
     }
 
     [Entity("Bad Name")]

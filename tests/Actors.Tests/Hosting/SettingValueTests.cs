@@ -47,7 +47,7 @@ public sealed class SettingValueTests
     [InlineData("ConnectionStrings:actors-postgres=Host=db.invalid", "Actors:Storage:Provider")]
     [InlineData("Actors:Storage:Databases:0=Host=db.invalid", "Actors:Storage:Provider")]
     [InlineData("ConnectionStrings:actors-redis=redis.invalid", "Actors:Clustering:Provider")]
-    [InlineData("ConnectionStrings:actors_postgres=Host=db.invalid", "ConnectionStrings:actors-postgres")]
+    [InlineData("ConnectionStrings:actors.postgres=Host=db.invalid", "ConnectionStrings:actors_postgres")]
     [InlineData("Actors__Locks__WaitersMax=5", "Actors:Locks:WaitersMax")]
     [InlineData("ACTORS_LOCKS_WAITERSMAX=5", "Actors__Locks__WaitersMax")]
     [InlineData("Actors:ClusterId_FILE=/run/secrets/id", "environment variable")]

@@ -23,7 +23,7 @@ public sealed class SettingsFilesTests : IDisposable
         await File.WriteAllTextAsync(_file, $"{text}\n", Cancel);
         var output = await FailAsync(new()
         {
-            ["ConnectionStrings__actors-postgres_FILE"] = _file,
+            ["ConnectionStrings__actors_postgres_FILE"] = _file,
             ["Actors:Storage:Provider"] = "Postgres",
             ["Actors:Storage:StartTimeout"] = "00:00:00",
             ["Logging:LogLevel:Default"] = "Debug",
@@ -45,6 +45,7 @@ public sealed class SettingsFilesTests : IDisposable
     [Fact]
     public async Task What_is_wrong_with_the_files_is_reported_at_the_start()
     {
+        Requires.Posix();
         await File.WriteAllTextAsync(_file, Secret, Cancel);
         var output = await FailAsync(new()
         {

@@ -60,6 +60,17 @@ public sealed class DeployBehaviorTests
     }
 
     [Fact]
+    public void Compose_sends_Jaeger_only_traces()
+    {
+        var senders = Yaml.Read("compose.yaml").Single()["services"].Values.Select(service => service["environment"])
+            .Where(variables => variables["OTEL_EXPORTER_OTLP_ENDPOINT"].Exists)
+            .ToList();
+        Assert.NotEmpty(senders);
+        Assert.All(senders, variables => Assert.Equal("none", variables["OTEL_METRICS_EXPORTER"].Text));
+        Assert.All(senders, variables => Assert.Equal("none", variables["OTEL_LOGS_EXPORTER"].Text));
+    }
+
+    [Fact]
     public void Pods_are_scraped_as_the_jobs_that_alerts_select()
     {
         var rules = Yaml.Read("prometheus/kubernetes.yaml").Single()["scrape_configs"].Items.Single()["relabel_configs"].Items;

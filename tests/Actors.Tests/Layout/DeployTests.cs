@@ -23,7 +23,7 @@ public sealed partial class DeployTests
     public void Every_setting_that_is_named_is_one()
     {
         var known = Setting().Matches(Sources).Select(match => match.Groups["key"].Value)
-            .Concat(Connection().Matches(Sources).Select(match => $"ConnectionStrings:{match.Groups["name"].Value}"))
+            .Concat(Actors.Clustering.ConnectionSetting.Keys)
             .Concat(Options().Matches(Sources).Concat(Documented().Matches(Sources)).SelectMany(match => PropertiesOf(match.Groups["type"].Value).Select(name => $"{match.Groups["section"].Value}:{name}")))
             .ToHashSet();
         var named = Directory.EnumerateFiles(Yaml.Folder, "*", SearchOption.AllDirectories)
@@ -165,9 +165,6 @@ public sealed partial class DeployTests
     [GeneratedRegex(@"""(?<key>Actors:[A-Za-z:]+[A-Za-z])""")]
     private static partial Regex Setting();
 
-    [GeneratedRegex(@"GetConnectionString\(""(?<name>[a-z-]+)""\)")]
-    private static partial Regex Connection();
-
     [GeneratedRegex(@"AddActorsOptions<(?<type>\w+), \w+>\(""(?<section>[A-Za-z:]+)""\)")]
     private static partial Regex Options();
 
@@ -177,7 +174,7 @@ public sealed partial class DeployTests
     [GeneratedRegex(@"public [^\n({=]*?(?<name>\w+) \{ get; (set|init); \}")]
     private static partial Regex Property();
 
-    [GeneratedRegex(@"\b(Actors(__[A-Za-z]+)+|ConnectionStrings__[a-z-]+)")]
+    [GeneratedRegex(@"\b(Actors(__[A-Za-z]+)+|ConnectionStrings__[a-z]+[-_][a-z]+)")]
     private static partial Regex Variable();
 
     [GeneratedRegex(@"ShutdownTimeout = TimeSpan\.FromSeconds\((?<seconds>\d+)\)")]

@@ -25,7 +25,8 @@ public sealed partial class SettingReferenceTests
 {
     private const string Page = "settings.md";
 
-    private static readonly string[] OlderSpellings = ["Actors:Sessions:HoldsMax"];
+    private static readonly string[] OlderSpellings =
+        ["Actors:Sessions:HoldsMax", "ConnectionStrings:actors-postgres", "ConnectionStrings:actors-redis"];
 
     // These defaults depend on the heap, and on whether there is a cluster.
     private static readonly string[] Computed = ["Actors:Http:BodyBytesMax", "Actors:Storage:Provider"];
@@ -148,6 +149,6 @@ public sealed partial class SettingReferenceTests
         Assert.Equal(text, documented);
     }
 
-    [GeneratedRegex(@"\bActors((:|__)[A-Za-z0-9-]+)+")]
+    [GeneratedRegex(@"\bActors((:|__)[A-Za-z0-9-]+(_[a-z]+)*)+")]
     private static partial Regex Setting();
 }

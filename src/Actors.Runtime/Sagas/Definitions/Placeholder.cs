@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
+using Actors.Hosting;
 using Actors.Records;
 
 namespace Actors.Sagas.Definitions;
@@ -43,6 +44,8 @@ internal sealed class Placeholder
     /// <summary>Whether the value comes from the response of a service.</summary>
     internal bool IsResponse { get; }
 
+    private string Variable => SettingNames.Underscore(_path[1]);
+
     internal ResultUse UseOf(string step)
     {
         if (_path is not ["results", var source, .. var members] || source != step) return ResultUse.Stored;
@@ -61,7 +64,7 @@ internal sealed class Placeholder
         if (value.ValueKind == JsonValueKind.Undefined)
         {
             return _use == PlaceholderUse.Condition ? JsonElement.Parse("null")
-                : throw Fault(IsSetting ? $"has no value. Add the setting Actors__Sagas__Secrets__{_path[1]} to all silos." : "has no value.");
+                : throw Fault(IsSetting ? $"has no value. Add the setting Actors__Sagas__Secrets__{Variable} to all silos." : "has no value.");
         }
 
         var wrong = _use switch
@@ -91,6 +94,7 @@ internal sealed class Placeholder
             isSecret = true;
         }
 
+        if (IsSetting && value.ValueKind == JsonValueKind.Undefined) value = Find(Find(values.Root, _path[0]), Variable);
         return (value, isSecret);
     }
 
