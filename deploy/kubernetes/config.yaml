@@ -6,7 +6,8 @@ data:
   Actors__Clustering__Provider: Redis
   Actors__ClusterId: actors
   Actors__Logging__Format: Json
-  Actors__Http__Urls: http://0.0.0.0:7400
+  # IPv6 and IPv4, or only IPv4 if the kernel has no IPv6.
+  Actors__Http__Urls: http://*:7400
   # The API has no authentication. The ingress or service mesh in front of it must authenticate callers. network.yaml blocks all other
   # connections.
   Actors__Http__AllowUnauthenticated: "true"
@@ -18,3 +19,4 @@ data:
   # OTEL_EXPORTER_OTLP_ENDPOINT: http://collector.observability:4318
   # OTEL_EXPORTER_OTLP_PROTOCOL: http/protobuf
   # OTEL_METRICS_EXPORTER: none
+  # OTEL_LOGS_EXPORTER: none

@@ -1,5 +1,10 @@
 # docs/kubernetes.md shows these values in use. Only silo.image is required.
 
+# The Service has the name of the release, and all other names start with it. A dependency adds "-actors" or its alias.
+# nameOverride replaces that ending, and fullnameOverride the whole name.
+nameOverride: ""
+fullnameOverride: ""
+
 # The name of your Secret with the keys "postgres" and "owner-token", and "redis" if clustering is Redis. The chart never writes it.
 secret: actors
 # More of its keys that all pods get as files in /run/secrets/actors, such as the authority of PostgreSQL's certificate.

@@ -104,6 +104,23 @@ public sealed class ChartTests
         Assert.Equal("good", (await _cluster.Api.GetAsync("/api/v1/namespaces/refused/configmaps/actors-settings")).Text("data/Text"));
     }
 
+    // The chart of 0.3.0 gave a dependency the name of the release.
+    [Fact]
+    public async Task An_upgrade_of_a_parent_renames_nothing_unless_asked()
+    {
+        await new Release(_cluster, "parent").PrepareAsync();
+        var parent = _cluster.Tools.WriteParent("{name: actors, version: '*'}", "actors: {silo: {image: 'silo:1', replicas: 0}}");
+        string[] install = ["helm", "upgrade", "--install", "shop", parent, "-n", "parent", "--reset-values"];
+        await _cluster.Tools.RunAsync([.. install, "--set", "actors.fullnameOverride=shop"]);
+
+        var (code, output) = await _cluster.Tools.TryAsync(install);
+
+        Assert.NotEqual(0, code);
+        Assert.Contains("Set fullnameOverride to 'shop'", output, StringComparison.Ordinal);
+        await _cluster.Tools.RunAsync([.. install, "--set", "actors.fullnameOverride=shop-actors"]);
+        await _cluster.Api.GetAsync("/apis/apps/v1/namespaces/parent/deployments/shop-actors-silo");
+    }
+
     [Fact]
     public async Task Helm_neither_copies_nor_changes_the_secret()
     {

@@ -30,6 +30,9 @@ public sealed class ChartValueTests
     [InlineData("settings: {ASPNETCORE_ACTORS__HTTP__ALLOWUNAUTHENTICATED: 'true'}", "callers always need a token")]
     [InlineData("silo: {secretSettings: {Actors__Security__OwnerTokenFile: other}}", "callers always need a token")]
     [InlineData("settings: {Actors__Silo__AllowPlain: 'true'}", "is set by the chart")]
+    [InlineData("silo: {secretSettings: {ConnectionStrings__actors_postgres: other}}", "is set by the chart")]
+    [InlineData("enabled: false", "condition: actors.enabled")]
+    [InlineData("fullnameOverride: My_Name", "'My_Name' must start with a letter")]
     [InlineData("settings: {Actors__Storage__SecretKeys__0: abc}", "is a secret")]
     [InlineData("silo: {secretSettings: {Actors__Storage__SecretKeys__0_FILE: key}}", "ends in _FILE")]
     public async Task A_mistake_is_named(string values, string message)

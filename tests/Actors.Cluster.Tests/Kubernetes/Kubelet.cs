@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.NetworkInformation;
 using System.Text;
 using System.Text.Json.Nodes;
 using Actors.Tests.Support;
@@ -9,6 +11,14 @@ internal sealed class Kubelet(ControlPlane cluster, string space) : IAsyncDispos
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("actors-pods-").FullName;
     private readonly List<PodProcess> _processes = [];
+
+    /// <summary>IPv6's loopback address, or IPv4's on a machine without one.</summary>
+    public static IPAddress Ipv6Address { get; } = NetworkInterface.GetAllNetworkInterfaces()
+        .SelectMany(card => card.GetIPProperties().UnicastAddresses)
+        .Select(unicast => unicast.Address)
+        .FirstOrDefault(IPAddress.IPv6Loopback.Equals, IPAddress.Loopback);
+
+    public IPAddress PodAddress { get; init; } = IPAddress.Loopback;
 
     private KubernetesApi Api => cluster.Api;
 
@@ -72,7 +82,7 @@ internal sealed class Kubelet(ControlPlane cluster, string space) : IAsyncDispos
         foreach (var variable in container.Spec.Items("env"))
         {
             var isAddress = variable.At("valueFrom/fieldRef/fieldPath")?.ToString() == "status.podIP";
-            container.Set(variable.Text("name"), isAddress ? "127.0.0.1" : variable.Text("value"));
+            container.Set(variable.Text("name"), isAddress ? $"{PodAddress}" : variable.Text("value"));
         }
 
         return container;

@@ -15,7 +15,9 @@ internal sealed class PodProcess : ServerProcess
         var probe = container.Spec.At("readinessProbe/httpGet")!;
         var port = container.Spec.Items("ports").Single(one => one.Text("name") == probe.Text("port")).Text("containerPort");
         var scheme = probe.Text("scheme").ToLowerInvariant();
-        Assert.Equal($"{scheme}://0.0.0.0:{port}", container.Variables["Actors__Http__Urls"]);
+
+        // Only this form listens on both families, and also starts on a kernel without IPv6.
+        Assert.Equal($"{scheme}://*:{port}", container.Variables["Actors__Http__Urls"]);
 
         Url = $"{scheme}://127.0.0.1:{Port}";
         Http = KubernetesApi.CreateClient(Url, authority);

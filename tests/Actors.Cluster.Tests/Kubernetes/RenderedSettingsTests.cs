@@ -28,7 +28,7 @@ public sealed class RenderedSettingsTests
     public async Task The_chart_requires_tokens_survives_a_killed_silo_and_backs_up()
     {
         await using var postgres = await StartPostgresAsync();
-        await using var kubelet = new Kubelet(_cluster, "chart");
+        await using var kubelet = new Kubelet(_cluster, "chart") { PodAddress = Kubelet.Ipv6Address };
         var release = new Release(_cluster, "chart");
         await release.PrepareAsync(new() { ["postgres"] = postgres.ConnectionString });
         await release.InstallAsync("--set", Release.FrontImage, "--set", Release.Backups, "--set", "backup.keep=2");
@@ -116,7 +116,7 @@ public sealed class RenderedSettingsTests
     public async Task The_manifests_roll_out_beside_a_tainted_node_and_serve()
     {
         var manifests = Path.Combine(Repository.Root, "deploy", "kubernetes");
-        await using var kubelet = new Kubelet(_cluster, "actors");
+        await using var kubelet = new Kubelet(_cluster, "actors") { PodAddress = Kubelet.Ipv6Address };
         await _cluster.Tools.RunAsync("kubectl", "apply", "--validate=strict", "-k", manifests);
         var space = await _cluster.Api.GetAsync("/api/v1/namespaces/actors");
         Assert.Equal("restricted", (string?)space.At("metadata/labels")!["pod-security.kubernetes.io/enforce"]);

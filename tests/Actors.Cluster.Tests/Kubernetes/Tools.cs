@@ -20,6 +20,21 @@ internal sealed class Tools : IDisposable
         return path;
     }
 
+    /// <summary>Writes the chart 'shop', which depends on a copy of ours, and returns its folder.</summary>
+    public string WriteParent(string dependencies, string values)
+    {
+        Requires.Posix("helm");
+        foreach (var file in Directory.GetFiles(Chart, "*", SearchOption.AllDirectories))
+        {
+            var copy = Path.Combine(Home, "shop", "charts", "actors", Path.GetRelativePath(Chart, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy, overwrite: true);
+        }
+
+        Write("shop/Chart.yaml", $"{{apiVersion: v2, name: shop, version: 1.0.0, dependencies: [{dependencies}]}}");
+        return Path.GetDirectoryName(Write("shop/values.yaml", values))!;
+    }
+
     /// <summary>Skips a test of the schema's messages with an older Helm, which words them differently.</summary>
     public async Task RequireHelm4Async()
     {

@@ -1,12 +1,22 @@
 {{/* Templates with a role take (dict "root" $ "role" ROLE). The roles are silo, client (a front end) and backup. */}}
 
+{{/* The name of the Service, and the start of all other names. A dependency leaves the name of the release to its parent. */}}
+{{- define "actors.fullname" -}}
+{{- $suffix := .Values.nameOverride | default (ternary "" .Chart.Name .Chart.IsRoot) }}
+{{- .Values.fullnameOverride | default (list .Release.Name $suffix | compact | join "-") }}
+{{- end }}
+
+{{- define "actors.configMap" -}}
+{{ printf "%s-settings" (include "actors.fullname" .) | quote }}
+{{- end }}
+
 {{- define "actors.name" -}}
-{{ printf "%s-%s" .root.Release.Name .role | quote }}
+{{ printf "%s-%s" (include "actors.fullname" .root) .role | quote }}
 {{- end }}
 
 {{/* The first label is also the job's name in Prometheus, which the alerts select. */}}
 {{- define "actors.selector" -}}
-{app.kubernetes.io/name: actors-{{ .role }}, app.kubernetes.io/instance: {{ .root.Release.Name | quote }}}
+{app.kubernetes.io/name: actors-{{ .role }}, app.kubernetes.io/instance: {{ include "actors.fullname" .root | quote }}}
 {{- end }}
 
 {{- define "actors.roles" -}}
@@ -23,7 +33,7 @@ silo{{ if .Values.front.image }} client{{ end }}
 
 {{- define "actors.tlsSecret" -}}
 {{- $own := ternary .root.Values.tls.siloSecret .root.Values.tls.frontSecret (eq .role "silo") -}}
-{{ $own | default (printf "%s-%s-tls" .root.Release.Name .role) }}
+{{ $own | default (printf "%s-%s-tls" (include "actors.fullname" .root) .role) }}
 {{- end }}
 
 {{/* The settings that a role reads from the Secret, as JSON of setting and key. A role gets no secret that it does not need. */}}
@@ -31,10 +41,10 @@ silo{{ if .Values.front.image }} client{{ end }}
 {{- $values := .root.Values }}
 {{- $settings := dict }}
 {{- if or (ne .role "client") (eq $values.clustering "Postgres") }}
-  {{- $_ := set $settings "ConnectionStrings__actors-postgres" "postgres" }}
+  {{- $_ := set $settings "ConnectionStrings__actors_postgres" "postgres" }}
 {{- end }}
 {{- if and (ne .role "backup") (eq $values.clustering "Redis") }}
-  {{- $_ := set $settings "ConnectionStrings__actors-redis" "redis" }}
+  {{- $_ := set $settings "ConnectionStrings__actors_redis" "redis" }}
 {{- end }}
 {{- range $name, $key := $values.silo.secretSettings }}
   {{- $isDatabase := hasPrefix "actors__storage__databases__" (lower $name) }}
@@ -58,6 +68,11 @@ silo{{ if .Values.front.image }} client{{ end }}
 {{- range $name, $key := include "actors.secretSettings" . | fromJson }}
 - name: {{ printf "%s_FILE" $name | quote }}
   value: {{ printf "/run/secrets/actors/%s" $key | quote }}
+{{- /* A host with the packages of 0.3.0 or earlier reads only the name with a hyphen. */}}
+{{- if hasPrefix "ConnectionStrings__actors_" $name }}
+- name: {{ printf "%s_FILE" (replace "actors_" "actors-" $name) | quote }}
+  value: {{ printf "/run/secrets/actors/%s" $key | quote }}
+{{- end }}
 {{- end }}
 {{- end }}
 

@@ -26,9 +26,9 @@ spec:
             - name: backup
               image: {{ .Values.backup.image | quote }}
               command: [actors, store, backup]
-              args: [{{ printf "/backups/%s" .Release.Name | quote }}, --keep, {{ int .Values.backup.keep | quote }}]
+              args: [{{ printf "/backups/%s" (include "actors.fullname" .) | quote }}, --keep, {{ int .Values.backup.keep | quote }}]
               envFrom:
-                - configMapRef: {name: {{ printf "%s-settings" .Release.Name | quote }}}
+                - configMapRef: {name: {{ include "actors.configMap" . }}}
               env:
                 {{- include "actors.secretVariables" $job | trim | nindent 16 }}
               resources: {{ .Values.backup.resources | default dict | toJson }}

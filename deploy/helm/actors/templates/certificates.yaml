@@ -1,5 +1,5 @@
 {{- if not .Values.tls.siloSecret }}
-{{- $name := .Release.Name }}
+{{- $name := include "actors.fullname" . }}
 {{- $authority := printf "%s-authority" $name | quote }}
 {{- $host := printf "%s.%s" $name .Release.Namespace }}
 apiVersion: cert-manager.io/v1

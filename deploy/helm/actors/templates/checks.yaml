@@ -1,8 +1,14 @@
 {{- /* Checks what values.schema.json cannot explain well. Renders nothing. Helm changes nothing in the cluster after a failure here. */}}
 {{- $errors := list }}
+{{- $fullname := include "actors.fullname" . }}
 
-{{- if not (regexMatch "^[a-z][-a-z0-9]{0,44}$" .Release.Name) }}
-  {{- $errors = append $errors "The release's name must start with a letter, and have at most 45 letters, digits and hyphens." }}
+{{- if not (regexMatch "^[a-z]([-a-z0-9]{0,43}[a-z0-9])?$" $fullname) }}
+  {{- $rule := "must start with a letter, end with no hyphen, and have at most 45 small letters, digits and hyphens" }}
+  {{- $errors = append $errors (printf "The name '%s' %s. Rename the release, or set fullnameOverride." $fullname $rule) }}
+{{- end }}
+{{- if eq (toString .Values.enabled) "false" }}
+  {{- $advice := printf "Add 'condition: %s.enabled' to the dependency in the parent chart, or remove the value." .Chart.Name }}
+  {{- $errors = append $errors (printf "enabled is false, but the chart would be installed. %s" $advice) }}
 {{- end }}
 {{- if not .Values.silo.image }}
   {{- $errors = append $errors "silo.image is missing. Set it to an image with a tag, such as registry.example.com/actors-silo:0.4.0." }}
@@ -22,7 +28,7 @@
 {{- $start := "(?i)^(dotnet_|aspnetcore_)?" }}
 {{- $authentication := print $start "actors__(http__allowunauthenticated|security__ownertokenfile)" }}
 {{- $cluster := "clusterid|(clustering|storage)__provider|silo__|security__tls__|http__(urls|allowplain)" }}
-{{- $owned := print $start "(connectionstrings__actors-|actors__(" $cluster "))" }}
+{{- $owned := print $start "(connectionstrings__actors[-_]|actors__(" $cluster "))" }}
 {{- $secret := print $start "(connectionstrings__|actors__(storage__(databases|secretkeys)|outbound__signingkeys))" }}
 {{- $settings := .Values.settings | default dict }}
 {{- $secretSettings := .Values.silo.secretSettings | default dict }}
@@ -49,12 +55,22 @@
 {{- end }}
 
 {{- /* Pods are replaced one at a time, so the old and the new ones would form two clusters. */}}
-{{- with lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" .Release.Name) }}
+{{- $current := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" $fullname) }}
+{{- with $current }}
   {{- $installed := dict "clustering" .data.Actors__Clustering__Provider "clusterId" .data.Actors__ClusterId }}
   {{- range $name, $value := $installed }}
     {{- if ne $value (get $.Values $name) }}
       {{- $errors = append $errors (printf "%s cannot change from '%s' in an upgrade. Keep it, or uninstall the release first." $name $value) }}
     {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- /* The chart of 0.3.0 gave a dependency the name of the release. A new name changes the API's address and the authority. */}}
+{{- if not (or $current .Values.fullnameOverride) }}
+  {{- $former := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" .Release.Name) }}
+  {{- if dig "data" "Actors__Security__OwnerTokenFile" "" ($former | default dict) }}
+    {{- $advice := printf "Set fullnameOverride to '%s' to keep them, or to '%s' to replace them." .Release.Name $fullname }}
+    {{- $errors = append $errors (printf "This upgrade would rename the Service and all other objects. %s" $advice) }}
   {{- end }}
 {{- end }}
 

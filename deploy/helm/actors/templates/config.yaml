@@ -1,11 +1,12 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ printf "%s-settings" .Release.Name | quote }}
+  name: {{ include "actors.configMap" . }}
 data:
   Actors__ClusterId: {{ .Values.clusterId | quote }}
   Actors__Clustering__Provider: {{ .Values.clustering | quote }}
-  Actors__Http__Urls: {{ include "actors.scheme" . }}://0.0.0.0:7400
+  # IPv6 and IPv4, or only IPv4 if the kernel has no IPv6.
+  Actors__Http__Urls: {{ include "actors.scheme" . }}://*:7400
   {{- if not .Values.tls.https }}
   Actors__Http__AllowPlain: "true"
   {{- end }}

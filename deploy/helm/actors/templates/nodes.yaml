@@ -72,7 +72,7 @@ spec:
             - {name: gateway, containerPort: 30000}
             {{- end }}
           envFrom:
-            - configMapRef: {name: {{ printf "%s-settings" $.Release.Name | quote }}}
+            - configMapRef: {name: {{ include "actors.configMap" $ }}}
           env:
             {{- if $isSilo }}
             - name: Actors__Silo__Address

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name | quote }}
+  name: {{ include "actors.fullname" . | quote }}
 spec:
   selector: {{ include "actors.selector" (dict "root" . "role" (include "actors.apiRole" .)) }}
   ports:
