@@ -2,6 +2,7 @@ namespace Actors.Storage.Sqlite;
 
 /// <summary>
 /// Creates files and folders that only the node's own user can read. Existing ones keep their mode, which may have been set on purpose.
+/// On Windows they inherit the access list of their folder, as the manual says.
 /// </summary>
 internal static class PrivateFiles
 {

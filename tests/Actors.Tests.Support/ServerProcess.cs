@@ -158,6 +158,8 @@ public abstract class ServerProcess : IAsyncDisposable
     /// <summary>Sends a signal to processes, whose ids are separated by spaces.</summary>
     protected static async Task SignalAsync(string signal, string processes, CancellationToken cancellationToken)
     {
+        Tier.RequireSecond("signals");
+
         // The shell has kill built in. Minimal systems lack the program.
         using var kill = Process.Start("sh", ["-c", $"kill -s {signal} {processes}"]);
         await kill.WaitForExitAsync(cancellationToken);

@@ -50,7 +50,14 @@ public sealed class TestAuthority : IDisposable
     public SslStreamCertificateContext Certificate(string name, string[]? usages = null, int validFrom = -1, int validTo = 1)
     {
         var (certificate, key) = Issue(name, usages, validFrom, validTo);
-        return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(certificate, key), [_issuing, _root], offline: true);
+        return SslStreamCertificateContext.Create(Load(certificate, key), [_issuing, _root], offline: true);
+    }
+
+    /// <summary>Loads a certificate for TLS. Windows cannot use the key of one that was read from PEM.</summary>
+    public static X509Certificate2 Load(string certificate, string key)
+    {
+        using var pair = X509Certificate2.CreateFromPem(certificate, key);
+        return X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12), null);
     }
 
     public void Dispose()

@@ -38,7 +38,9 @@ public sealed class RotationTests(SharedPostgres server) : IAsyncLifetime
         File.WriteAllText(Path.Combine(PathOf(1), "notes.txt"), "mine");
         File.WriteAllText(Path.Combine(PathOf(3), BackupManifest.FileName), "{");
         Directory.Move(PathOf(4), Path.Combine(_store.Folder, "by-hand"));
-        Directory.CreateSymbolicLink(PathOf(4), "by-hand");
+
+        // Windows needs a privilege for a link.
+        if (!OperatingSystem.IsWindows()) Directory.CreateSymbolicLink(PathOf(4), "by-hand");
         Directory.CreateDirectory(PathOf(6));
         Directory.CreateDirectory(Path.Combine($"{PathOf(7)}.partial", "database-1.dump"));
         var before = Names();

@@ -89,7 +89,7 @@ public sealed class CallerCertificateTests : IDisposable
             var issuers = new X509Certificate2Collection();
             issuers.ImportFromPem(pem.Certificate);
             handler.SslOptions.ClientCertificateContext = System.Net.Security.SslStreamCertificateContext.Create(
-                X509Certificate2.CreateFromPem(pem.Certificate, pem.Key), issuers, offline: true);
+                TestAuthority.Load(pem.Certificate, pem.Key), issuers, offline: true);
         }
 
         return new HttpClient(handler) { BaseAddress = host.Http.BaseAddress };
