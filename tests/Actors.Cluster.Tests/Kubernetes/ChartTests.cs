@@ -113,8 +113,10 @@ public sealed class ChartTests
         string[] install = ["helm", "upgrade", "--install", "shop", parent, "-n", "parent", "--reset-values"];
         await _cluster.Tools.RunAsync([.. install, "--set", "actors.fullnameOverride=shop"]);
 
-        var (code, output) = await _cluster.Tools.TryAsync(install);
+        await _cluster.Tools.RunAsync(install);
+        var (code, output) = await _cluster.Tools.TryAsync([.. install, "--set", "actors.nameOverride=locks"]);
 
+        await _cluster.Api.GetAsync("/apis/apps/v1/namespaces/parent/deployments/shop-silo");
         Assert.NotEqual(0, code);
         Assert.Contains("Set fullnameOverride to 'shop'", output, StringComparison.Ordinal);
         await _cluster.Tools.RunAsync([.. install, "--set", "actors.fullnameOverride=shop-actors"]);

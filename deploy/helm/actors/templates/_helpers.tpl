@@ -2,8 +2,14 @@
 
 {{/* The name of the Service, and the start of all other names. A dependency leaves the name of the release to its parent. */}}
 {{- define "actors.fullname" -}}
-{{- $suffix := .Values.nameOverride | default (ternary "" .Chart.Name .Chart.IsRoot) }}
+{{- $hasReleaseName := or .Chart.IsRoot (and (eq .Chart.Name "actors") (ne (include "actors.isInstalledAsRelease" .) "")) }}
+{{- $suffix := .Values.nameOverride | default (ternary "" .Chart.Name $hasReleaseName) }}
 {{- .Values.fullnameOverride | default (list .Release.Name $suffix | compact | join "-") }}
+{{- end }}
+
+{{/* Not empty if the cluster has our objects under the name of the release, which the chart of 0.3.0 gave to a dependency too. */}}
+{{- define "actors.isInstalledAsRelease" -}}
+{{- lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" .Release.Name) | dig "data" "Actors__Security__OwnerTokenFile" "" }}
 {{- end }}
 
 {{- define "actors.configMap" -}}

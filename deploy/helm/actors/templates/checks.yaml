@@ -65,13 +65,10 @@
   {{- end }}
 {{- end }}
 
-{{- /* The chart of 0.3.0 gave a dependency the name of the release. A new name changes the API's address and the authority. */}}
-{{- if not (or $current .Values.fullnameOverride) }}
-  {{- $former := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" .Release.Name) }}
-  {{- if dig "data" "Actors__Security__OwnerTokenFile" "" ($former | default dict) }}
-    {{- $advice := printf "Set fullnameOverride to '%s' to keep them, or to '%s' to replace them." .Release.Name $fullname }}
-    {{- $errors = append $errors (printf "This upgrade would rename the Service and all other objects. %s" $advice) }}
-  {{- end }}
+{{- /* A new name changes the API's address and the authority. An alias cannot tell whether the installed objects are its own. */}}
+{{- if and (not $current) (not .Values.fullnameOverride) (include "actors.isInstalledAsRelease" .) }}
+  {{- $advice := printf "Set fullnameOverride to '%s' to keep them, or to '%s' to get new ones." .Release.Name $fullname }}
+  {{- $errors = append $errors (printf "This upgrade could rename the Service and all other objects. %s" $advice) }}
 {{- end }}
 
 {{- if $errors }}
