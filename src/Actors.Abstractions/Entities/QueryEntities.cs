@@ -11,7 +11,8 @@ public sealed record QueryEntities
     public required string Type { get; init; }
 
     /// <summary>
-    /// Conditions, such as <c>city = "New York" and free > 0</c>. Write text from users as a JSON string. Default: null, no condition.
+    /// Conditions, such as <c>city in (Berlin, "New York") and free > 0</c> or <c>city != null</c>. Write text from users as a JSON string.
+    /// Default: null, no condition.
     /// </summary>
     [Id(1)]
     public string? Where { get; init; }

@@ -36,7 +36,7 @@ internal static class Catalog
             "id version state tags updated=updatedAt",
             new("types", "Lists the types and their commands.", "GET /entity-types") { Items = "items", Columns = "type commands=commands.name" },
             new("list", "Lists the entities of a type.", "GET /entities/{TYPE}", Prefix, Tag,
-                new(Query, "where", "Only those that match, such as 'city = Berlin and free > 0'. The type needs an index."),
+                new(Query, "where", "Only those that match, such as 'city in (Berlin, Oslo) and free > 0'. The type needs an index."),
                 new(Query, "order-by", "Sorts by an indexed member, such as 'placedAt desc'.", "orderBy")) { Items = "items" },
             new("get", "Shows an entity.", "GET /entities/{TYPE}/{ID}"),
             new("timers", "Lists the timers of an entity, the next one first.", "GET /entities/{TYPE}/{ID}/timers")

@@ -25,8 +25,11 @@ public sealed class EntityQuery<TState>
 
     internal EntityQuery(EntityClient entities, QueryEntities request) => (_entities, _request) = (entities, request);
 
-    /// <summary>Adds conditions: members that are compared with values by ==, &lt;, &lt;=, &gt; or &gt;=, joined by &amp;&amp;.</summary>
-    /// <exception cref="ArgumentException">The expression has another form.</exception>
+    /// <summary>
+    /// Adds conditions, joined by &amp;&amp;: a member that is compared with a value by ==, !=, &lt;, &lt;=, &gt; or &gt;=,
+    /// a test for null, or <c>values.Contains(member)</c>. The values are read now.
+    /// </summary>
+    /// <exception cref="ArgumentException">The expression has another form, or a list has more than 100 values.</exception>
     public EntityQuery<TState> Where(Expression<Func<TState, bool>> condition)
     {
         ArgumentNullException.ThrowIfNull(condition);

@@ -123,15 +123,21 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
         var isOwned = filters
             ? $" and (select true from actors.record r where r.kind = t.kind and r.key = t.key{OwnedRows.And(filters, "r")})"
             : "";
-        var (range, direction) = query.IsDescending
-            ? ("(t.tag, t.kind, t.key) < ($6, $1, $7) and t.tag >= $8", "desc")
-            : ("(t.tag, t.kind, t.key) > ($6, $1, $7) and t.tag < $9", "asc");
-        var page = Rows(Part.Page, range + isOwned, $"tag {direction}, kind {direction}, key {direction}", "$10");
-        var isMarked = $"t.tag = {Registration}::json ->> 'mark' and t.kind = $1";
-        var marked = Rows(Part.Marked, isMarked + isOwned, "key", $"{EntryQuery.MarkedMax}");
+        var page = PageRows(query, isOwned);
+        var marks =
+            $"""
+            select * from actors.record_tag t where t.tag = {Registration}::json ->> 'mark' and t.kind = $1 and {InPrefix}{isOwned}
+            order by key limit {EntryQuery.MarkedMax}
+            """;
+        var marked = Rows(Part.Marked, marks, "key");
         var count = query.Counts
-            ? $"(select count(*) from actors.record_tag t where t.tag >= $8 and t.tag < $9 and {InPrefix}{isOwned})"
+            ? $"""
+              (select coalesce(sum((
+                  select count(*) from actors.record_tag t where t.tag >= b.low and t.tag < b.high and {InPrefix}{isOwned})), 0)::bigint
+              from unnest($12, $13) b (low, high))
+              """
             : "0::bigint";
+        var seeks = query.Seeks();
         var prefixEnd = new NpgsqlParameter<string?> { TypedValue = TextPrefix.EndOf(query.KeyPrefix), DataTypeName = "text" };
         return Sql.Command(
             $"""
@@ -145,20 +151,43 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
             prefixEnd,
             Sql.Text(IndexRegistration.KeyOf(query.Kind, query.Index)),
             Sql.Text(EntryTags.Unreadable(query.Index)),
-            Sql.Text(query.Seek.Entry),
-            Sql.Text(query.Seek.Key),
-            Sql.Text(query.From),
-            Sql.Text(query.To),
+            Sql.Texts([.. seeks.Select(seek => seek.After.Entry)]),
+            Sql.Texts([.. seeks.Select(seek => seek.After.Key)]),
+            Sql.Texts([.. seeks.Select(seek => seek.End)]),
+            Sql.Shorts([.. seeks.Select(seek => (short)seek.Skipped)]),
             Sql.Long(query.Limit),
-            Sql.Long(query.BytesMax));
+            Sql.Long(query.BytesMax),
+            Sql.Texts([.. query.Ranges.Select(range => range.From)]),
+            Sql.Texts([.. query.Ranges.Select(range => range.To)]));
     }
 
-    private static string Rows(Part part, string condition, string order, string limit)
+    // Each range is a scan of the index that ends after a page. States are only read for the entries that are left after the sort.
+    private static string PageRows(EntryQuery query, string isOwned)
+    {
+        var (range, direction) = query.IsDescending
+            ? ("(t.tag, t.kind, t.key) < (s.entry, $1, s.key) and t.tag >= s.bound", "desc")
+            : ("(t.tag, t.kind, t.key) > (s.entry, $1, s.key) and t.tag < s.bound", "asc");
+        var order = $"sorted {direction}, key {direction}";
+
+        // Ranges that follow each other are sorted one at a time, so those after a full page are not read.
+        var byRange = query.IsMerged ? "" : "s.place, ";
+        var entries =
+            $"""
+            select t.kind, t.key, substr(t.tag, s.skipped + 1) as sorted
+            from unnest($6, $7, $8, $9) with ordinality s (entry, key, bound, skipped, place)
+            cross join lateral (
+                select * from actors.record_tag t where {range} and {InPrefix}{isOwned}
+                order by t.tag {direction}, t.kind {direction}, t.key {direction} limit $10) t
+            order by {byRange}{order} limit $10
+            """;
+        return Rows(Part.Page, entries, order);
+    }
+
+    private static string Rows(Part part, string entries, string order)
     {
         var rows =
             $"""
-            select t.tag, t.kind, t.key, r.version, r.state, r.status, r.due_at, r.tags, r.updated_at
-            from (select * from actors.record_tag t where {condition} and {InPrefix} order by {order} limit {limit}) t
+            select t.*, r.version, r.state, r.status, r.due_at, r.tags, r.updated_at from ({entries}) t
             cross join lateral (select * from actors.record r where r.kind = t.kind and r.key = t.key limit 1) r
             """;
         var sized = PostgresPages.WithinBytes(rows, order, "$11");

@@ -6,11 +6,7 @@ namespace Actors.Storage.Sqlite.Queries;
 internal sealed class SqliteEntryIndex(SqliteThread lister, SqliteThread writer, TimeProvider clock) : IEntryIndex
 {
     private const string IsRegistration = $"m.key glob '{IndexRegistration.KeyPrefix}*'";
-    private const string Rows = $"select {SqliteReader.Columns} from record_tag t cross join record r on r.kind = t.kind and r.key = t.key";
-
-    // A blob sorts after every text, so it stands for a prefix without an end.
-    private const string InPrefix = "t.key >= $1 and t.key < coalesce($2, x'00')";
-    private const string WithTag = $"{InPrefix} and t.kind = $3 and t.tag = $4 order by t.key";
+    private const string WithTag = $"{SqliteEntryScan.InPrefix} and t.kind = $3 and t.tag = $4 order by t.key";
 
     public Task<IReadOnlyList<IndexRegistration>> ListRegistrationsAsync(CancellationToken cancellationToken)
         => lister.RunAsync<IReadOnlyList<IndexRegistration>>(Registrations, cancellationToken);
@@ -52,29 +48,17 @@ internal sealed class SqliteEntryIndex(SqliteThread lister, SqliteThread writer,
         var stored = SqliteSchema.Meta(session, IndexRegistration.KeyOf(query.Kind, query.Index));
         var registration = stored is null ? null : IndexRegistration.Parse(stored);
         object?[] prefix = [query.KeyPrefix, TextPrefix.EndOf(query.KeyPrefix)];
-
-        // The plus keeps SQLite from planning with the prefix, which does not limit the range of the index.
-        var inPrefix = InPrefix.Replace("t.key", "+t.key", StringComparison.Ordinal);
-        var (range, end) = query.IsDescending
-            ? ("(t.tag, t.kind, t.key) < ($4, $3, $5) and t.tag >= $6 order by t.tag desc, t.kind desc, t.key desc", query.From)
-            : ("(t.tag, t.kind, t.key) > ($4, $3, $5) and t.tag < $6 order by t.tag, t.kind, t.key", query.To);
-        var page = Page(
-            session,
-            $"{Rows} where {inPrefix} and {range} limit $7",
-            [.. prefix, query.Kind, query.Seek.Entry, query.Seek.Key, end, query.Limit],
-            query.PageSize);
-        var marked = Page(session, $"{Rows} where {WithTag}", [.. prefix, query.Kind, registration?.Mark], query.MarkedSize);
+        var page = RecordPage.Take(SqliteEntryScan.Read(session, query), query.PageSize);
+        var marked = RecordPage.Take(
+            session.Rows($"{SqliteEntryScan.Rows} where {WithTag}", SqliteValues.Record, [.. prefix, query.Kind, registration?.Mark]),
+            query.MarkedSize);
         var unreadable = Texts(
             session,
             $"select t.key from record_tag t where {WithTag} limit {EntryQuery.UnreadableMax}",
             [.. prefix, query.Kind, EntryTags.Unreadable(query.Index)]);
-        var counting = $"select count(*) from record_tag t where {inPrefix} and t.tag >= $3 and t.tag < $4";
-        var count = query.Counts ? (long)session.Scalar(counting, [.. prefix, query.From, query.To])! : 0;
+        var count = query.Counts ? SqliteEntryScan.Count(session, query) : 0;
         return new EntrySnapshot(registration, clock.GetUtcNow(), page, marked, unreadable, count);
     }
-
-    private static RecordPage Page(SqliteSession session, string sql, object?[] arguments, RecordQuery size)
-        => RecordPage.Take(session.Rows(sql, SqliteValues.Record, arguments), size);
 
     private static List<string> Texts(SqliteSession session, string sql, object?[] arguments)
         => [.. session.Rows(sql, row => row.GetString(0), arguments)];

@@ -7,9 +7,8 @@ namespace Actors.Entities.Queries;
 /// <summary>Writes lambdas as the text of <see cref="QueryEntities"/>. Every value becomes a JSON string, so it stays a value.</summary>
 internal sealed class QueryExpressions
 {
-    private static readonly Dictionary<ExpressionType, (string Text, string Mirrored)> Operators = new()
+    private static readonly Dictionary<ExpressionType, (string Text, string Mirrored)> Bounds = new()
     {
-        [ExpressionType.Equal] = ("=", "="),
         [ExpressionType.LessThan] = ("<", ">"),
         [ExpressionType.LessThanOrEqual] = ("<=", ">="),
         [ExpressionType.GreaterThan] = (">", "<"),
@@ -26,9 +25,44 @@ internal sealed class QueryExpressions
         ?? throw new ArgumentException(
             $"'{member.Body}' is not a member of the state. Select one, such as order => order.PlacedAt.", nameof(member));
 
+    internal static object? Evaluate(Expression value)
+    {
+        // The interpreter is faster for one call, but cannot hold the spans that C# 14 makes of arrays.
+        var hasSpan = NodeFinder.Finds(value, node => node.Type.IsByRefLike);
+        return Expression.Lambda<Func<object?>>(Expression.Convert(value, typeof(object))).Compile(preferInterpretation: !hasSpan)();
+    }
+
     private static ArgumentException Unsupported(Expression part) => new(
-        $"'{part}' cannot be a condition of a query. Compare members of the state with values by ==, <, <=, > or >=, and join the "
-        + "comparisons with &&. For a range of text, compare string.CompareOrdinal(member, value) with 0.");
+        $"'{part}' cannot be a condition of a query. Compare members of the state with values by ==, !=, <, <=, > or >=, or by "
+        + "values.Contains(member), and join the conditions with &&. || can only join values that one member may equal, and ! cannot "
+        + "negate a range. For a range of text, compare string.CompareOrdinal(member, value) with 0.");
+
+    private static ValueTest Test(Member member, IEnumerable<object?> values)
+        => new(member.Path, Distinct(member.Path, values.Select(value => WriteValue(value, member.Type))));
+
+    private static List<string> Distinct(string path, IEnumerable<string> values)
+    {
+        var distinct = values.Distinct().Take(QueryLimits.ValuesMax + 1).ToList();
+        return distinct.Count <= QueryLimits.ValuesMax ? distinct : throw new ArgumentException(QueryLimits.TooManyValues(path));
+    }
+
+    // Without recursion, because a program can build a chain of any length.
+    private static IEnumerable<Expression> Alternatives(Expression condition)
+    {
+        var open = new Stack<Expression>([condition]);
+        while (open.TryPop(out var next))
+        {
+            if (next is BinaryExpression { NodeType: ExpressionType.OrElse } either)
+            {
+                open.Push(either.Right);
+                open.Push(either.Left);
+            }
+            else
+            {
+                yield return next;
+            }
+        }
+    }
 
     private static string WriteValue(object? value, Type member)
     {
@@ -70,13 +104,66 @@ internal sealed class QueryExpressions
     private string Write(Expression condition) => condition switch
     {
         BinaryExpression { NodeType: ExpressionType.AndAlso } both => $"{Write(both.Left)} and {Write(both.Right)}",
-        BinaryExpression comparison when Operators.ContainsKey(comparison.NodeType) => WriteComparison(comparison),
-        UnaryExpression { NodeType: ExpressionType.Not } not when FindMember(not.Operand) is { } flag => $"{flag.Path} = false",
-        _ when FindMember(condition) is { } flag => $"{flag.Path} = true",
-        _ => throw Unsupported(condition),
+        BinaryExpression bound when Bounds.ContainsKey(bound.NodeType) => WriteBound(bound),
+        _ => FindTest(condition)?.Write() ?? throw Unsupported(condition),
     };
 
-    private string WriteComparison(BinaryExpression comparison)
+    private string WriteBound(BinaryExpression bound)
+    {
+        var (member, value, isMirrored) = FindComparison(bound) ?? throw Unsupported(bound);
+        var (text, mirrored) = Bounds[bound.NodeType];
+        return $"{member.Path} {(isMirrored ? mirrored : text)} {WriteValue(value, member.Type)}";
+    }
+
+    /// <summary>Returns null if the condition does not ask whether one member has one of some values.</summary>
+    private ValueTest? FindTest(Expression condition) => condition switch
+    {
+        UnaryExpression { NodeType: ExpressionType.Not } not when FindMember(not.Operand) is { } flag => new(flag.Path, ["false"]),
+        UnaryExpression { NodeType: ExpressionType.Not } not => FindTest(not.Operand)?.Negate(),
+        BinaryExpression { NodeType: ExpressionType.Equal } equal => FindEquality(equal),
+        BinaryExpression { NodeType: ExpressionType.NotEqual } unequal => FindEquality(unequal)?.Negate(),
+        BinaryExpression { NodeType: ExpressionType.OrElse } => FindUnion(condition),
+        MethodCallExpression call => FindCall(call),
+        _ when FindMember(condition) is { } flag => new(flag.Path, ["true"]),
+        MemberExpression { Member.Name: nameof(Nullable<>.HasValue), Expression: { } owner } when FindMember(owner) is { } member
+            => Test(member, [null]).Negate(),
+        TypeBinaryExpression { NodeType: ExpressionType.TypeIs } type
+            when FindMember(type.Expression) is { } member && type.TypeOperand.IsAssignableFrom(member.Type)
+            => Test(member, [null]).Negate(),
+        _ => null,
+    };
+
+    private ValueTest? FindEquality(BinaryExpression comparison)
+        => FindComparison(comparison) is { } found ? Test(found.Member, [found.Value]) : null;
+
+    private ValueTest? FindUnion(Expression condition)
+    {
+        ValueTest? union = null;
+        foreach (var alternative in Alternatives(condition))
+        {
+            if (FindTest(alternative) is not { IsNegated: false } test) return null;
+            union ??= test;
+            if (test.Path != union.Path) return null;
+            union = union with { Values = Distinct(union.Path, union.Values.Concat(test.Values)) };
+        }
+
+        return union;
+    }
+
+    private ValueTest? FindCall(MethodCallExpression call)
+    {
+        if (call.Method.DeclaringType == typeof(string))
+        {
+            var isEmptyTest = call.Method.Name == nameof(string.IsNullOrEmpty);
+            return isEmptyTest && FindMember(call.Arguments[0]) is { } text ? Test(text, [null, ""]) : null;
+        }
+
+        if (ContainsCall.Find(call) is not { } contains || FindMember(contains.Item) is not { } member) return null;
+        if (UsesState(contains.Collection) || UsesState(contains.Comparer)) return null;
+        return Test(member, contains.ReadValues());
+    }
+
+    private Comparison? FindComparison(BinaryExpression comparison)
     {
         var (left, right) = (comparison.Left, comparison.Right);
         if (left is MethodCallExpression { Method.Name: nameof(string.CompareOrdinal), Arguments: [var first, var second] } call
@@ -86,13 +173,9 @@ internal sealed class QueryExpressions
             (left, right) = (first, second);
         }
 
-        var (text, mirrored) = Operators[comparison.NodeType];
-        if (FindMember(left) is { } member && !UsesState(right)) return $"{member.Path} {text} {WriteValue(Evaluate(right), member.Type)}";
-        if (FindMember(right) is { } other && !UsesState(left)) return $"{other.Path} {mirrored} {WriteValue(Evaluate(left), other.Type)}";
-        throw Unsupported(comparison);
-
-        static object? Evaluate(Expression value)
-            => Expression.Lambda<Func<object?>>(Expression.Convert(value, typeof(object))).Compile(preferInterpretation: true)();
+        if (FindMember(left) is { } member && !UsesState(right)) return new Comparison(member, Evaluate(right), IsMirrored: false);
+        if (FindMember(right) is { } other && !UsesState(left)) return new Comparison(other, Evaluate(left), IsMirrored: true);
+        return null;
     }
 
     /// <summary>Returns null if the expression is not a member of the state, or of a record in it.</summary>
@@ -110,23 +193,38 @@ internal sealed class QueryExpressions
         return access.Member.Name == nameof(Nullable<>.Value) ? outer : null;
     }
 
-    private bool UsesState(Expression expression)
-    {
-        var finder = new ParameterFinder(_state);
-        finder.Visit(expression);
-        return finder.IsFound;
-    }
+    private bool UsesState(Expression expression) => NodeFinder.Finds(expression, node => node == _state);
 
     private sealed record Member(string Path, Type Type);
 
-    private sealed class ParameterFinder(ParameterExpression wanted) : ExpressionVisitor
-    {
-        internal bool IsFound { get; private set; }
+    private sealed record Comparison(Member Member, object? Value, bool IsMirrored);
 
-        protected override Expression VisitParameter(ParameterExpression node)
+    /// <summary>A member has one of the values, which are JSON, or none of them.</summary>
+    private sealed record ValueTest(string Path, List<string> Values, bool IsNegated = false)
+    {
+        internal ValueTest Negate() => this with { IsNegated = !IsNegated };
+
+        // One value is written with =, which silos of every release read.
+        internal string Write() => Values is [var only]
+            ? $"{Path} {(IsNegated ? "!=" : "=")} {only}"
+            : $"{Path} {(IsNegated ? "not in" : "in")} ({string.Join(", ", Values)})";
+    }
+
+    private sealed class NodeFinder(Func<Expression, bool> isWanted) : ExpressionVisitor
+    {
+        private bool _isFound;
+
+        internal static bool Finds(Expression expression, Func<Expression, bool> isWanted)
         {
-            IsFound |= node == wanted;
-            return node;
+            var finder = new NodeFinder(isWanted);
+            finder.Visit(expression);
+            return finder._isFound;
+        }
+
+        public override Expression? Visit(Expression? node)
+        {
+            _isFound |= node is not null && isWanted(node);
+            return base.Visit(node);
         }
     }
 }

@@ -30,7 +30,8 @@ internal sealed record EntityFilter(string? Where, string? OrderBy) : IRequestPa
 
     public static IEnumerable<ParameterDescription> Describe(string name) =>
     [
-        ParameterDescription.Query<string>("where", "Conditions on indexed members, such as: city = \"New York\" and free > 0"),
+        ParameterDescription.Query<string>(
+            "where", "Conditions on indexed members, such as: city in (Berlin, \"New York\") and free != 0"),
         ParameterDescription.Query<string>("orderBy", "The indexed member to sort by, such as 'placedAt' or 'placedAt desc'."),
     ];
 

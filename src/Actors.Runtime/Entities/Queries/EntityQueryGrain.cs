@@ -13,13 +13,13 @@ internal sealed class EntityQueryGrain(StoreListings store, EntityRegistry regis
     public Task<QueryReply> QueryAsync(QueryEntities request, CancellationToken cancellationToken)
         => AnswerAsync(request, request.Limit, request.Cursor, async (type, plan) =>
         {
-            var range = plan.Entries;
-            var query = range with { Limit = request.Limit, After = request.Cursor is { } cursor ? QueryCursor.Read(range, cursor) : null };
+            var all = plan.Entries;
+            var query = all with { Limit = request.Limit, After = request.Cursor is { } cursor ? QueryCursor.Read(all, cursor) : null };
             var found = await QueryMatches.ReadAsync(store, type, plan with { Entries = query }, cancellationToken);
             return new QueryReply
             {
                 Items = [.. found.Describe().Select(entity => request.IsSummary ? entity with { State = "" } : entity)],
-                NextCursor = found.Page.HasMore ? QueryCursor.Write(range, range.PositionOf(found.Page.Records[^1])) : null,
+                NextCursor = found.Page.HasMore ? QueryCursor.Write(all, all.PositionOf(found.Page.Records[^1])) : null,
                 Unreadable = found.Unreadable,
             };
         });

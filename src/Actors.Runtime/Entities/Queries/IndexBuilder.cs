@@ -47,7 +47,7 @@ internal sealed partial class IndexBuilder(
     }
 
     private Task<EntrySnapshot> ReadAsync(CancellationToken cancellationToken)
-        => database.ReadAsync(_unreadable ?? new EntryQuery(type.Kind, index.Id, From: "", To: ""), cancellationToken);
+        => database.ReadAsync(_unreadable ?? new EntryQuery(type.Kind, index.Id, Ranges: []), cancellationToken);
 
     /// <summary>Gives each of the next rows its entry or a mark. A row that was written meanwhile gets the mark if it needs one.</summary>
     private async Task<bool> BuildAsync(IndexRegistration registration, CancellationToken cancellationToken)

@@ -59,7 +59,10 @@ internal static class QueryCursor
 
     private static string HashOf(EntryQuery query)
     {
-        var text = string.Join(Separator, query.From, query.To, query.KeyPrefix, query.IsDescending);
+        // For one range, this must stay the text that 0.3.0 hashes.
+        var ranges = string.Join(Separator, query.Ranges.Select(range => $"{range.From}{Separator}{range.To}"));
+        var text = string.Join(Separator, ranges, query.KeyPrefix, query.IsDescending);
+        if (query.IsMerged) text += $"{Separator}{query.Ranges[0].Skipped:D}";
         return Convert.ToHexStringLower(SHA256.HashData(Utf8.GetBytes(text)), 0, 8);
     }
 }

@@ -5,7 +5,7 @@ using Actors.Storage.Queries;
 
 namespace Actors.Entities.Queries;
 
-/// <summary>What all databases have for a query: the rows of its range, together with those marked rows that belong into it.</summary>
+/// <summary>What all databases have for a query: the rows of its ranges, together with those marked rows that belong into them.</summary>
 /// <param name="Page">The first rows, in order. It can have entities that have expired.</param>
 /// <param name="Count">The number of all matches, if the query counts.</param>
 /// <param name="Unreadable">The first ids of the entities that could not be read.</param>

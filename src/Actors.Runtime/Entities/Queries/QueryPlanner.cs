@@ -3,16 +3,22 @@ using Actors.Storage.Queries;
 
 namespace Actors.Entities.Queries;
 
-/// <summary>Turns a query into one range of each index that fits.</summary>
+/// <summary>Turns a query into ranges of each index that fits.</summary>
 internal sealed class QueryPlanner
 {
-    private readonly IndexedType _type;
-    private readonly List<(StateMember Member, string Value)> _equal = [];
+    private const int RangesMax = 200;
 
-    // The member of the range or the order, and the encoded bounds of its values.
+    private readonly IndexedType _type;
+
+    // By the names of their members, in the order of the filter.
+    private readonly OrderedDictionary<string, (StateMember Member, ValueSet Values)> _conditions = [];
+
+    // The members whose values are listed. An index that fits begins with them.
+    private readonly List<StateMember> _listed = [];
+
+    // The member after those, which has the range or the order.
     private StateMember? _next;
-    private string _from = "";
-    private string _to = EntryTags.Top;
+    private StateMember? _sorted;
 
     private QueryPlanner(IndexedType type) => _type = type;
 
@@ -28,70 +34,36 @@ internal sealed class QueryPlanner
         }
 
         var planner = new QueryPlanner(type);
-        foreach (var condition in conditions.Where(condition => condition.Operator == "=")) planner.AddEquality(condition);
-        foreach (var condition in conditions.Where(condition => condition.Operator != "=")) planner.AddBound(condition);
-        if (order is not null) planner.AddOrder(order);
+        foreach (var condition in conditions) planner.AddCondition(condition);
+        planner.ArrangeMembers(order);
 
         var fitting = type.Indexes.Where(planner.Fits).OrderBy(index => index.Members.Length).ToList();
         if (fitting.Count == 0) throw planner.Missing();
-        return fitting.ConvertAll(index => planner.PlanOn(index, request.Prefix, order));
-    }
-
-    private QueryPlan PlanOn(IndexDefinition index, string prefix, SortOrder? order)
-    {
-        var values = index.Members.Take(_equal.Count).Select(EqualValueOf);
-        var start = EntryTags.Values(index.Id) + string.Concat(values);
-        return new QueryPlan(index, new EntryQuery(_type.Kind, index.Id, start + _from, start + _to)
+        planner.CheckRangeCount();
+        return fitting.ConvertAll(index => new QueryPlan(index, new EntryQuery(type.Kind, index.Id, [.. planner.RangesOn(index)])
         {
-            KeyPrefix = prefix,
+            KeyPrefix = request.Prefix,
             IsDescending = order?.IsDescending is true,
-        });
+        }));
     }
 
-    private static object? ValueOf(StateMember member, Condition condition)
+    private void AddCondition(Condition condition)
     {
-        if (condition.Value is not { } text) return null;
-        return member.Codec.Parse(text) ?? throw QueryRefusedException.Invalid(
-            $"'{member.Name}' cannot be compared with '{QueryText.Shorten(text)}'. Use {member.Codec.Allowed}.");
+        var member = Find(condition.Member);
+        _conditions[member.Name] = (member, ValuesOf(member).Intersect(ValueSet.Of(member, condition)));
     }
 
-    private void AddEquality(Condition condition)
+    private void ArrangeMembers(SortOrder? order)
     {
-        var member = FindUnused(condition.Member);
-        _equal.Add((member, member.Codec.Encode(ValueOf(member, condition))));
-    }
-
-    private void AddBound(Condition condition)
-    {
-        var member = FindUnused(condition.Member);
-        SetNext(member);
-        var value = ValueOf(member, condition)
-            ?? throw QueryRefusedException.Invalid($"'{member.Name} {condition.Operator} null' is never true. Compare with null by '='.");
-        if (!ValueCodec.IsOrdered(value))
+        foreach (var (member, values) in _conditions.Values)
         {
-            throw QueryRefusedException.Invalid(
-                $"A bound of '{member.Name}' is too long. Use at most {ValueCodec.TextBytesMax} bytes of UTF-8, or compare by '='.");
+            if (values.IsList) _listed.Add(member);
+            else SetNext(member);
         }
 
-        var before = member.Codec.Encode(value);
-        var after = before + EntryTags.Top;
-
-        // Null is neither less nor greater than a value.
-        var (from, to) = condition.Operator switch
-        {
-            ">" => (after, EntryTags.Top),
-            ">=" => (before, EntryTags.Top),
-            "<" => (ValueCodec.NotNull, before),
-            _ => (ValueCodec.NotNull, after),
-        };
-        if (string.CompareOrdinal(from, _from) > 0) _from = from;
-        if (string.CompareOrdinal(to, _to) < 0) _to = to;
-    }
-
-    private void AddOrder(SortOrder order)
-    {
-        var member = Find(order.Member);
-        if (EqualValueOf(member) is null) SetNext(member);
+        if (order is null) return;
+        _sorted = Find(order.Member);
+        if (!ValuesOf(_sorted).IsList) SetNext(_sorted);
     }
 
     private void SetNext(StateMember member)
@@ -99,8 +71,8 @@ internal sealed class QueryPlanner
         if (_next is { } other && other.Name != member.Name)
         {
             throw QueryRefusedException.Invalid(
-                $"The query has a range or an order of both '{other.Name}' and '{member.Name}'. "
-                + "Use the same member for the range and the order.");
+                $"The query has a range, a '!=' or an order of both '{other.Name}' and '{member.Name}'. "
+                + "Use the same member for these, and list the values of the other with 'in'.");
         }
 
         _next = member;
@@ -108,29 +80,56 @@ internal sealed class QueryPlanner
 
     private bool Fits(IndexDefinition index)
     {
-        if (index.Members.Length < _equal.Count) return false;
-        if (index.Members.Take(_equal.Count).Any(member => EqualValueOf(member) is null)) return false;
-        return _next is null || index.Members.ElementAtOrDefault(_equal.Count)?.Name == _next.Name;
+        if (index.Members.Length < _listed.Count) return false;
+        if (index.Members.Take(_listed.Count).Any(member => !ValuesOf(member).IsList)) return false;
+        return _next is null || index.Members.ElementAtOrDefault(_listed.Count)?.Name == _next.Name;
     }
 
-    private string? EqualValueOf(StateMember member) => _equal.Find(equal => equal.Member.Name == member.Name).Value;
+    // An empty list counts as one value, because the combinations of the members before it are still formed.
+    private void CheckRangeCount()
+    {
+        var count = _conditions.Values.Aggregate(1L, (product, condition) => product * Math.Max(1, condition.Values.Ranges.Count));
+        if (count <= RangesMax) return;
+        throw QueryRefusedException.Invalid(
+            $"The query reads {count} ranges of its index, one for each combination of values. Use at most {RangesMax}: "
+            + "shorten the lists, or send several queries.");
+    }
+
+    private IEnumerable<EntryRange> RangesOn(IndexDefinition index)
+    {
+        // The values of the members before the sorted one must not decide the order. If they differ, the ranges are merged.
+        var listed = index.Members.Take(_listed.Count).ToList();
+        var leading = _sorted is null ? 0 : listed.TakeWhile(member => member.Name != _sorted.Name).Count();
+        var groups = Combine(EntryTags.Values(index.Id), listed[..leading]);
+        var last = _next is null ? ValueSet.All : ValuesOf(_next);
+        return from beginning in groups
+               from start in Combine(beginning, listed[leading..])
+               from range in last.Ranges
+               select new EntryRange(start + range.From, start + range.To, Skipped: groups.Count > 1 ? beginning.Length : 0);
+    }
+
+    /// <summary>Appends each combination of the members' values, in ascending order.</summary>
+    private List<string> Combine(string start, List<StateMember> members)
+    {
+        List<string> combined = [start];
+        foreach (var member in members)
+        {
+            combined = [.. from before in combined from value in ValuesOf(member).Ranges select before + value.From];
+        }
+
+        return combined;
+    }
+
+    private ValueSet ValuesOf(StateMember member) => _conditions.TryGetValue(member.Name, out var found) ? found.Values : ValueSet.All;
 
     private StateMember Find(string path)
         => StateMember.TryFind(_type.State, path, out var member, out var fault)
             ? member
             : throw QueryRefusedException.Invalid($"{fault}.");
 
-    private StateMember FindUnused(string path)
-    {
-        var member = Find(path);
-        return EqualValueOf(member) is null
-            ? member
-            : throw QueryRefusedException.Invalid($"'{member.Name}' is compared by '=' and has another condition. Remove one of them.");
-    }
-
     private QueryRefusedException Missing()
     {
-        var members = _equal.Select(equal => equal.Member).Append(_next).OfType<StateMember>().ToList();
+        var members = _listed.Append(_next).OfType<StateMember>().ToList();
         if (members.Count > IndexDefinition.MembersMax)
         {
             return QueryRefusedException.Invalid($"The query uses {members.Count} members. Use at most {IndexDefinition.MembersMax}.");
@@ -143,5 +142,5 @@ internal sealed class QueryPlanner
     }
 }
 
-/// <summary>The index of a query, and the range of its entries that match.</summary>
+/// <summary>The index of a query, and the ranges of its entries that match.</summary>
 internal sealed record QueryPlan(IndexDefinition Index, EntryQuery Entries);

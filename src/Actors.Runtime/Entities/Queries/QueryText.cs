@@ -12,8 +12,11 @@ internal static partial class QueryText
     private const int ConditionsMax = 16;
     private const int ShownMax = 50;
 
-    private const string Syntax = "Write conditions such as: city = \"New York\" and free > 0. The operators are =, <, <=, > and >=. "
+    private const string Syntax = "Write conditions such as: city in (Berlin, Oslo) and free > 0. Test for null with city = null or "
+        + "city != null. The operators are =, !=, <, <=, >, >=, in and not in. "
         + "Put text with spaces or quotes into a JSON string.";
+
+    private const string Quoted = """(?<json>"(?>[^"\\]+|\\.)*")|'(?<single>(?>[^']+|'')*)'""";
 
     /// <exception cref="QueryRefusedException">The text is invalid.</exception>
     internal static List<Condition> ReadConditions(string? where)
@@ -28,17 +31,10 @@ internal static partial class QueryText
         var at = 0;
         while (true)
         {
-            var match = Comparison().Match(where, at);
-            if (!match.Success) throw Unexpected(where, at);
-            var comparison = match.Groups["operator"].Value.Replace("==", "=", StringComparison.Ordinal);
-            conditions.Add(new Condition(match.Groups["member"].Value, comparison, ValueOf(match)));
+            conditions.Add(ReadComparison(where, ref at) ?? ReadList(where, ref at));
             if (conditions.Count > ConditionsMax) throw QueryRefusedException.Invalid($"Use at most {ConditionsMax} conditions.");
-            at += match.Length;
             if (at == where.Length) return conditions;
-
-            var and = Conjunction().Match(where, at);
-            if (!and.Success) throw Unexpected(where, at);
-            at += and.Length;
+            Expect(Conjunction(), where, ref at);
         }
     }
 
@@ -59,6 +55,42 @@ internal static partial class QueryText
         var shown = text.EnumerateRunes().Take(ShownMax).Select(rune => Rune.IsControl(rune) ? $"\\u{rune.Value:x4}" : $"{rune}");
         return string.Concat(shown) + (text.EnumerateRunes().Skip(ShownMax).Any() ? "..." : "");
     }
+
+    private static Condition? ReadComparison(string where, ref int at)
+    {
+        if (Accept(Comparison(), where, ref at) is not { } match) return null;
+        var comparison = match.Groups["operator"].Value switch
+        {
+            "==" => "=",
+            "<>" => "!=",
+            var other => other,
+        };
+        return new Condition(match.Groups["member"].Value, comparison, [ValueOf(match)]);
+    }
+
+    private static Condition ReadList(string where, ref int at)
+    {
+        var start = Expect(ListStart(), where, ref at);
+        var member = start.Groups["member"].Value;
+        var values = new List<string?>();
+        while (Accept(ListEnd(), where, ref at) is null)
+        {
+            if (values.Count > 0) Expect(Comma(), where, ref at);
+            values.Add(ValueOf(Expect(ListValue(), where, ref at)));
+            if (values.Count > QueryLimits.ValuesMax) throw QueryRefusedException.Invalid(QueryLimits.TooManyValues(Shorten(member)));
+        }
+
+        return new Condition(member, start.Groups["not"].Success ? "!=" : "=", values);
+    }
+
+    private static Match? Accept(Regex part, string where, ref int at)
+    {
+        var match = part.Match(where, at);
+        at += match.Length;
+        return match.Success ? match : null;
+    }
+
+    private static Match Expect(Regex part, string where, ref int at) => Accept(part, where, ref at) ?? throw Unexpected(where, at);
 
     private static string? ValueOf(Match match)
     {
@@ -84,11 +116,25 @@ internal static partial class QueryText
         ? $"The filter ends too early. {Syntax}"
         : $"The filter is not valid at character {at + 1}: '{Shorten(where[at..])}'. {Syntax}");
 
-    [GeneratedRegex("""
-        \G\s*(?<member>[^\s=<>!'"]+)\s*(?<operator>(?>==|<=|>=|=|<|>))\s*
-        ((?<json>"(?>[^"\\]+|\\.)*")|'(?<single>(?>[^']+|'')*)'|(?<word>((?!&&)[^\s=<>'"])+))\s*
+    [GeneratedRegex($"""
+        \G\s*(?<member>[^\s=<>!'"]+)\s*(?<operator>(?>==|!=|<>|<=|>=|=|<|>))\s*
+        ({Quoted}|(?<word>((?!&&)[^\s=<>'"])+))\s*
         """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
     private static partial Regex Comparison();
+
+    [GeneratedRegex("""\G\s*(?<member>[^\s=<>!'"]+)\s+(?<not>not\s+)?in\s*\(\s*""",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex ListStart();
+
+    // Only here do commas and parentheses end a word. In a comparison, they are part of it.
+    [GeneratedRegex($"""\G({Quoted}|(?<word>[^\s=<>'",()]+))\s*""", RegexOptions.ExplicitCapture)]
+    private static partial Regex ListValue();
+
+    [GeneratedRegex(@"\G,\s*")]
+    private static partial Regex Comma();
+
+    [GeneratedRegex(@"\G\)\s*")]
+    private static partial Regex ListEnd();
 
     [GeneratedRegex(@"\G(and(\s|$)|&&)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Conjunction();
@@ -98,8 +144,8 @@ internal static partial class QueryText
     private static partial Regex Order();
 }
 
-/// <summary>A comparison of a member with a value, which is null for the word null.</summary>
-internal sealed record Condition(string Member, string Operator, string? Value);
+/// <summary>A comparison of a member with a value, which is null for the word null. With = and !=, it is a list of any length.</summary>
+internal sealed record Condition(string Member, string Operator, IReadOnlyList<string?> Values);
 
 internal sealed record SortOrder(string Member, bool IsDescending);
 

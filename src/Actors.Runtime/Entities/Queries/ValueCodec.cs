@@ -39,7 +39,10 @@ internal sealed record ValueCodec(string Signature, string Allowed, Func<string,
 
     private static readonly Dictionary<Type, ValueCodec> Others = new()
     {
-        [typeof(bool)] = new("bool", "true or false", text => ParseAs<bool>(text), value => (bool)value ? "t" : "f"),
+        [typeof(bool)] = new("bool", "true or false", text => ParseAs<bool>(text), value => (bool)value ? "t" : "f")
+        {
+            AllValues = [null, false, true],
+        },
         [typeof(Guid)] = new("guid", "a GUID", text => ParseAs<Guid>(text), value => $"{value:N}"),
         [typeof(DateTimeOffset)] = Instant,
         [typeof(DateOnly)] = new(
@@ -49,6 +52,9 @@ internal sealed record ValueCodec(string Signature, string Allowed, Func<string,
         [typeof(TimeSpan)] = new(
             "duration", "a duration, such as 01:30:00 or 2.01:30:00", text => ParseSpan(text), value => EncodeWhole(((TimeSpan)value).Ticks)),
     };
+
+    /// <summary>All values of a type that has only a few, or null. Not those of an enum, whose member can hold any number.</summary>
+    internal object?[]? AllValues { get; private init; }
 
     /// <summary>Returns null if the type cannot be indexed.</summary>
     internal static ValueCodec? Of(Type type)

@@ -71,6 +71,8 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
         string[] expected = ["kept", "absent", "created", "changed"];
         Assert.Equal(expected, await FindAsync(host, null, "price", limit: 1));
         Assert.Equal(expected.Reverse(), await FindAsync(host, null, "price desc", limit: 3));
+        Assert.Equal(["kept", "created", "changed"], await FindAsync(host, "price != 3", limit: 1));
+        Assert.Equal(["changed", "absent", "kept"], await FindAsync(host, "price in (1, 2, 3, 5)", "price desc", limit: 2));
         Assert.Equal(["created"], await FindAsync(host, "price < 5", prefix: "c"));
         Assert.Equal(3, (await host.Client.Entities.Query<ShowByPrice>().Where(show => show.Price > 1).CountAsync(Cancel)).Count);
         if (provider != "memory") Assert.Empty(await store.Copy.QueryAsync("select tag from record_tag where key in ('gone', 'deleted')"));

@@ -27,6 +27,17 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
     [InlineData("isOpen = true and starts >= 2026-01-31T13:00+01:00", null, "us-1")]
     [InlineData("isOpen = True and starts < 2026-01-31", null, "")]
     [InlineData("venue.name = Hall", null, "us-1")]
+    [InlineData("city = a,b", null, "")]
+    [InlineData("city = (Berlin)", null, "")]
+    [InlineData("city != null", null, "de-1 de-2 de-3 us-1")]
+    [InlineData("city!=Berlin", null, "none us-1")]
+    [InlineData("city <> 'Berlin' and city != null", null, "us-1")]
+    [InlineData("city in (Berlin, null, 'O''Neil Town') and free < 5", "free desc", "de-2 us-1 none de-3")]
+    [InlineData("city IN(\"Berlin\",Berlin)&&free Not  In ( 3,4 )", null, "de-3 de-1")]
+    [InlineData("city in (\"Berlin, null\", 'x) and (y', \"null\")", null, "")]
+    [InlineData("city in ()", null, "")]
+    [InlineData("city not in ( )", null, "none de-1 de-2 de-3 us-1")]
+    [InlineData("genre in (free-jazz, Rock) and genre > unknown", null, "us-1")]
     public async Task Ordinary_spellings_find_the_same(string where, string? orderBy, string ids)
         => Assert.Equal(ids, Ids(await _node.OkAsync($"GET entities/show?{Parameters(where, orderBy)}")));
 
@@ -36,8 +47,14 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
     [InlineData("city = New York", null, "Put text with spaces or quotes into a JSON string")]
     [InlineData("city=x&&free>many", null, "'free' cannot be compared with 'many'")]
     [InlineData("city = x>y", null, "Put text with spaces or quotes into a JSON string")]
-    [InlineData("city != x", null, "The operators are")]
-    [InlineData("city <> x", null, "The operators are")]
+    [InlineData("city = x or city = y", null, "city in (Berlin, Oslo)")]
+    [InlineData("city is null", null, "city != null")]
+    [InlineData("city in x", null, "not valid at character 1")]
+    [InlineData("city in (x", null, "ends too early")]
+    [InlineData("city in (x,)", null, "not valid at character 12")]
+    [InlineData("city in (New York)", null, "not valid at character 14")]
+    [InlineData("price in (1, cheap)", null, "'price' cannot be compared with 'cheap'")]
+    [InlineData("city != x and free > 0", null, "list the values of the other with 'in'")]
     [InlineData("city = \"x", null, "not valid at character 1")]
     [InlineData("city = \"\\q\"", null, "is not a JSON string")]
     [InlineData("city = \"\\ud800\"", null, "is not a JSON string")]
@@ -52,7 +69,6 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
     [InlineData("genre = pop", null, "Use one of")]
     [InlineData("day = 01/02/2026", null, "Use a date")]
     [InlineData("price > null", null, "never true")]
-    [InlineData("price = 1 and price > 0", null, "has another condition")]
     [InlineData("price > 1", "day", "Use the same member")]
     [InlineData(null, "price, day", "Name one member")]
     [InlineData(null, "price; drop table record", "is not an order")]
@@ -76,6 +92,44 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
     }
 
     [Theory]
+    [InlineData(100, 2, null)]
+    [InlineData(101, 1, "at most 100 values")]
+    [InlineData(67, 3, "201 ranges")]
+    public async Task Lists_and_their_combinations_have_a_limit(int cities, int seats, string? reason)
+    {
+        var where = $"city in ({Numbers(cities)}) and free in ({Numbers(seats)})";
+
+        var (status, body) = await _node.SendAsync($"GET entities/show?{Parameters(where, "free")}");
+
+        Assert.Equal(reason is null ? 200 : 400, status);
+        Assert.Contains(reason ?? "", (string?)body!["detail"] ?? "", StringComparison.Ordinal);
+
+        static string Numbers(int count) => string.Join(',', Enumerable.Range(0, count));
+    }
+
+    [Theory]
+    [InlineData("city = Berlin and free > 0", null, "YmMyODY3YjkxZGFhOTI4NgoxQmVybGluITEwODAwMDAwMDAwMDAwMDAwMwpkZS0y", "de-1")]
+    [InlineData("city = Berlin", "-free", "ZGZiZTExMjE5NzY3MDNjMQoxQmVybGluITEwODAwMDAwMDAwMDAwMDAwYQpkZS0x", "de-2 de-3")]
+    [InlineData("city = Berlin and free <= 3", "city", "ZGYyZTExNjQ4OGE4ZGYyOAoxQmVybGluITEwODAwMDAwMDAwMDAwMDAwMApkZS0z", "de-2")]
+    public async Task A_cursor_of_0_3_0_continues_its_query(string where, string? orderBy, string cursor, string ids)
+        => Assert.Equal(ids, Ids(await _node.OkAsync($"GET entities/show?{Parameters(where, orderBy)}&cursor={cursor}")));
+
+    [Theory]
+    [InlineData("city in (Oslo, Berlin, Berlin) and free >= 0", "free", 200)]
+    [InlineData("city in (Berlin, Oslo) and free >= 0", "city", 400)]
+    [InlineData("city in (Berlin, Paris) and free >= 0", "free", 400)]
+    public async Task A_cursor_belongs_to_the_values_of_its_list_and_to_its_order(string where, string orderBy, int status)
+    {
+        var first = await _node.OkAsync($"GET entities/show?{Parameters("city in (Berlin, Oslo) and free >= 0", "free")}&limit=1");
+
+        var next = await _node.SendAsync($"GET entities/show?{Parameters(where, orderBy)}&cursor={first["nextCursor"]}");
+
+        Assert.Equal(status, next.Status);
+    }
+
+    [Theory]
+    [InlineData("free != 0", null, "[Indexed(nameof(ShowState.Free))]")]
+    [InlineData("day != null and price in (1, 2)", null, "[Indexed(nameof(ShowState.Price), nameof(ShowState.Day))]")]
     [InlineData("free > 0", null, "[Indexed(nameof(ShowState.Free))]")]
     [InlineData("city = x", "price", "[Indexed(nameof(ShowState.City), nameof(ShowState.Price))]")]
     [InlineData("day > 2026-01-01 and venue.name = x", null, "[Indexed(\"Venue.Name\", nameof(ShowState.Day))]")]
@@ -114,8 +168,14 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
     {
         Expression<Func<ShowState, bool>>[] conditions =
         [
-            show => show.Free != 1,
-            show => show.Free == 1 || show.Free == 2,
+            show => show.Free == 1 || show.Price == 2,
+            show => show.Free == 1 || show.Free > 2,
+            show => show.Free == 1 || show.Free != 2,
+            show => !(show.Starts < DateTimeOffset.UnixEpoch),
+            show => !(show.Free == 1 && show.IsOpen),
+            show => "Berlin, Oslo".Contains(show.City!),
+            show => show.City!.Contains("Berlin"),
+            show => new[] { show.Note }.Contains(show.City),
             show => show.Free > show.Price,
             show => show.Free + 1 > 2,
             show => (int)show.Price == 2,

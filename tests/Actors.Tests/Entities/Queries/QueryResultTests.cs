@@ -62,6 +62,24 @@ public sealed class QueryResultTests(SharedPostgres postgres)
         await CheckAsync(show => show.Venue!.Name == LongName + "1", show => show.Venue!.Name, ByBytes);
         await CheckAsync(show => show.Price > 0, show => show.Price, prefix: "😀");
 
+        string?[] some = ["😀", null, "Berlin", "Berlin", "Nowhere", Cities[^2]];
+        Genre[] genres = [Genre.Classical, Genre.Rock];
+        List<decimal> prices = [2.5m, 2.50m, -10m];
+        await CheckAsync(show => show.City != null, show => show.City, ByBytes);
+        await CheckAsync(show => show.City != "Berlin", show => show.City, ByBytes);
+        await CheckAsync(show => !some.Contains(show.City), show => show.City, ByBytes);
+        await CheckAsync(show => some.Contains(show.City), show => show.Free);
+        await CheckAsync(show => some.Contains(show.City) && show.Free != 0, show => show.Free, prefix: "😀");
+        await CheckAsync(show => show.City == "Berlin" || string.IsNullOrEmpty(show.City), show => show.City, ByBytes);
+        await CheckAsync(show => Array.Empty<string>().Contains(show.City), show => show.Free);
+        await CheckAsync(show => genres.Contains(show.Genre), show => show.Genre);
+        await CheckAsync(show => prices.Contains(show.Price), show => show.Price);
+        await CheckAsync(show => show.IsOpen && !show.Starts.HasValue, show => show.Starts);
+        await CheckAsync(show => show.IsOpen && show.Starts.HasValue && show.Starts.Value < evening, show => show.Starts);
+        await CheckAsync(show => show.IsOpen != true && show.Starts != evening, show => show.Starts);
+        await CheckAsync(show => show.Venue!.Name != LongName + "1" && show.Venue.Name != LongName + "2", show => show.Venue!.Name);
+        await CheckRandomListsAsync(host, model);
+
         async Task CheckAsync<T>(
             Expression<Func<ShowState, bool>>? where, Expression<Func<ShowState, T>> order,
             IComparer<T>? comparer = null, string prefix = "")
@@ -129,19 +147,51 @@ public sealed class QueryResultTests(SharedPostgres postgres)
         foreach (var id in ids) await ShowStore.PutAsync(host, id, new ShowState { Note = new string('x', 900_000) });
 
         Assert.Equal(ids.Reverse(), await ShowStore.FindWhenBuiltAsync(host, null, "price desc"));
+        Assert.Equal(ids, await ShowStore.FindAsync(host, "city in (null, Oslo)", "free"));
         Assert.Equal(
             5, (await host.Client.Entities.Query<Show>().OrderBy(show => show.Price).ListAsync(cancellationToken: Cancel)).Items.Length);
     }
 
+    /// <summary>Lists of cities with any condition on the next member of their index, in each order, on pages of any size.</summary>
+    private static async Task CheckRandomListsAsync(ActorsTestHost host, Dictionary<string, ShowState> model)
+    {
+        var random = new Random(50);
+        for (var round = 0; round < Effort.Times(12); round++)
+        {
+            var cities = random.GetItems(Cities, random.Next(1, 8));
+            var (seats, bound) = (random.GetItems([-3, -2, -1, 0, 1, 2, 3], random.Next(5)), random.Next(-3, 4));
+            Expression<Func<ShowState, bool>>[] conditions =
+            [
+                show => cities.Contains(show.City) && show.Free >= bound,
+                show => seats.Contains(show.Free) && cities.Contains(show.City),
+                show => cities.Contains(show.City) && !seats.Contains(show.Free) && show.Free <= bound,
+                show => cities.Contains(show.City) && show.City != cities[0] && show.Free != bound,
+            ];
+            var where = conditions[round % conditions.Length];
+            var matches = where.Compile();
+            var found = model.Where(show => matches(show.Value)).OrderBy(show => show.Value.Free).ThenBy(show => show.Key, ByBytes);
+            var byFree = found.Select(show => show.Key).ToList();
+            var byCity = byFree.OrderBy(id => model[id].City, ByBytes).ToList();
+            var query = host.Client.Entities.Query<Show>().Where(where);
+            var limit = random.Next(3, 15);
+
+            Assert.Equal(byCity, await IdsAsync(query, limit));
+            Assert.Equal(Enumerable.Reverse(byCity), await IdsAsync(query.OrderByDescending(show => show.City), limit));
+            Assert.Equal(byFree, await IdsAsync(query.OrderBy(show => show.Free), limit));
+            Assert.Equal(Enumerable.Reverse(byFree), await IdsAsync(query.OrderByDescending(show => show.Free), limit));
+            Assert.Equal(byFree.Count, (await query.CountAsync(Cancel)).Count);
+        }
+    }
+
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
 
-    private static async Task<List<string>> IdsAsync(EntityQuery<ShowState> query)
+    private static async Task<List<string>> IdsAsync(EntityQuery<ShowState> query, int limit = 7)
     {
         var ids = new List<string>();
         string? cursor = null;
         do
         {
-            var page = await query.ListAsync(limit: 7, cursor, Cancel);
+            var page = await query.ListAsync(limit, cursor, Cancel);
             ids.AddRange(page.Items.Select(show => show.Id));
             cursor = page.NextCursor;
         }

@@ -1,0 +1,64 @@
+using Actors.Storage.Queries;
+using Microsoft.Data.Sqlite;
+
+namespace Actors.Storage.Sqlite.Queries;
+
+/// <summary>Reads the ranges of a query from the table of tags. The caller holds a snapshot.</summary>
+internal static class SqliteEntryScan
+{
+    internal const string Rows =
+        $"select {SqliteReader.Columns} from record_tag t cross join record r on r.kind = t.kind and r.key = t.key";
+
+    // A blob sorts after every text, so it stands for a prefix without an end.
+    internal const string InPrefix = "t.key >= $1 and t.key < coalesce($2, x'00')";
+
+    // The plus keeps SQLite from planning with the prefix, which does not limit the range of the index.
+    private const string HasPrefix = "+t.key >= $1 and +t.key < coalesce($2, x'00')";
+
+    /// <summary>Returns the rows in order. A row is only read when it is enumerated.</summary>
+    internal static IEnumerable<StoredRecord> Read(SqliteSession session, EntryQuery query)
+    {
+        var rows = query.IsMerged
+            ? Merge(session, query)
+            : query.Seeks().SelectMany(seek => Scan(session, query, seek, Rows, SqliteValues.Record));
+        return rows.Take(query.Limit);
+    }
+
+    internal static long Count(SqliteSession session, EntryQuery query)
+    {
+        const string sql = $"select count(*) from record_tag t where {HasPrefix} and t.tag >= $3 and t.tag < $4";
+        var prefixEnd = TextPrefix.EndOf(query.KeyPrefix);
+        return query.Ranges.Sum(range => (long)session.Scalar(sql, query.KeyPrefix, prefixEnd, range.From, range.To)!);
+    }
+
+    // It keeps the next position of each range, and no states, which can be large.
+    private static IEnumerable<StoredRecord> Merge(SqliteSession session, EntryQuery query)
+    {
+        const string rowByKey = $"select {SqliteReader.Columns} from record r where r.kind = $1 and r.key = $2";
+        var heads = new PriorityQueue<EntrySeek, EntryPosition>(Comparer<EntryPosition>.Create(query.Compare));
+        foreach (var seek in query.Seeks()) Advance(seek);
+        while (heads.TryDequeue(out var seek, out var position))
+        {
+            yield return session.Rows(rowByKey, SqliteValues.Record, query.Kind, position.Key).Single();
+            Advance(seek with { After = position });
+        }
+
+        void Advance(EntrySeek seek)
+        {
+            var positions = Scan(session, query, seek, "select t.tag, t.key from record_tag t", ReadPosition);
+            foreach (var next in positions.Take(1)) heads.Enqueue(seek, next);
+        }
+
+        static EntryPosition ReadPosition(SqliteDataReader row) => new(row.GetString(0), row.GetString(1));
+    }
+
+    private static IEnumerable<T> Scan<T>(
+        SqliteSession session, EntryQuery query, EntrySeek seek, string select, Func<SqliteDataReader, T> read)
+    {
+        var range = query.IsDescending
+            ? "(t.tag, t.kind, t.key) < ($4, $3, $5) and t.tag >= $6 order by t.tag desc, t.kind desc, t.key desc"
+            : "(t.tag, t.kind, t.key) > ($4, $3, $5) and t.tag < $6 order by t.tag, t.kind, t.key";
+        object?[] arguments = [query.KeyPrefix, TextPrefix.EndOf(query.KeyPrefix), query.Kind, seek.After.Entry, seek.After.Key, seek.End];
+        return session.Rows($"{select} where {HasPrefix} and {range}", read, arguments);
+    }
+}
