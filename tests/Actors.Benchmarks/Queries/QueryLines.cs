@@ -111,6 +111,10 @@ internal static class QueryLines
             ("its next page", newest with { Cursor = (await actors.Entities.QueryAsync(newest, cancellationToken)).NextCursor }),
             ("one customer, from the middle on", all with { Where = Invariant($"customer = c42 and number >= {bookings / 2}") }),
             ("all customers from one on", all with { Where = "customer >= c5" }),
+            ("all customers but two", all with { Where = "customer not in (c0, c42)" }),
+            ("3 customers, newest first", newest with { Where = $"customer in ({Customers(3)})" }),
+            ("100 customers, one after the other", all with { Where = $"customer in ({Customers(100)})" }),
+            ("100 customers, newest first", newest with { Where = $"customer in ({Customers(100)})" }),
         ];
         for (var i = 0; i < WarmUps; i++) await TimeAsync(pages[i % pages.Length].Query);
 
@@ -123,6 +127,8 @@ internal static class QueryLines
         }
 
         return medians;
+
+        static string Customers(int count) => string.Join(", ", Enumerable.Range(0, count).Select(number => Invariant($"c{number}")));
 
         async Task<double> TimeAsync(QueryEntities query)
         {
