@@ -35,6 +35,13 @@ public sealed class QueryTests
         Assert.Equal(2, count);
         Assert.Equal(["sold-out", "large"], ids);
 
+        string[] cities = ["Berlin", "Oslo"];
+        var nearby = actors.Entities.Query<Concert>()
+            .Where(concert => cities.Contains(concert.City) && concert.Free != 0)
+            .OrderByDescending(concert => concert.Free);
+
+        Assert.Equal(["large", "abroad", "small"], (await nearby.ListAsync()).Items.Select(concert => concert.Id));
+
         var query = new QueryEntities { Type = "concert", Where = "city = Berlin and free > 0", OrderBy = "free desc" };
         QueryPage<EntityDescription> found = await actors.Entities.QueryAsync(query);
         QueryCount matches = await actors.Entities.CountMatchesAsync(query);
