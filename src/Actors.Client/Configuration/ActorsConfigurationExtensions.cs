@@ -13,7 +13,10 @@ public static class ActorsConfigurationExtensions
     /// host starts: before the web server, and before hosted services that are added later. While the document cannot be read or is
     /// invalid, the last good settings stay.
     /// </summary>
-    /// <remarks>Call it after <c>AddActorsClient</c> or <c>AddActorsServer</c>.</remarks>
+    /// <remarks>
+    /// Call it after <c>AddActorsClient</c> or <c>AddActorsServer</c>. Objects merge with those of earlier sources. Any other value, also
+    /// a list, replaces all that they have at its key.
+    /// </remarks>
     /// <param name="builder">A web application, or another host.</param>
     /// <param name="document">The id of an entity of the type <c>document</c>. Its value is a JSON object.</param>
     /// <param name="optional">
@@ -49,7 +52,7 @@ public static class ActorsConfigurationExtensions
                 + "UseOrleans or UseOrleansClient.");
         }
 
-        var provider = new DocumentConfigurationProvider(document, optional, section);
+        var provider = new DocumentConfigurationProvider(builder.Configuration.Build(), document, optional, section);
         builder.Configuration.Add(provider);
         builder.Services.AddActorsClient();
         builder.Services.AddSingleton<IHostedService>(services => ActivatorUtilities.CreateInstance<DocumentFollower>(services, provider));

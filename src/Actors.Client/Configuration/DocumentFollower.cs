@@ -95,7 +95,7 @@ internal sealed partial class DocumentFollower(
             return;
         }
 
-        Dictionary<string, string?> settings;
+        DocumentSettings settings;
         try
         {
             settings = DocumentSettings.Read(document.State, provider.Section);
@@ -117,7 +117,7 @@ internal sealed partial class DocumentFollower(
         LogRefused(Logger, provider.Document, reason);
     }
 
-    private void Apply(Dictionary<string, string?> settings)
+    private void Apply(DocumentSettings settings)
     {
         try
         {

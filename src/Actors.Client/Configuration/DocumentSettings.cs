@@ -13,9 +13,19 @@ internal sealed class DocumentSettings
     private const int KeyLengthMax = 1_024;
 
     private readonly Dictionary<string, string?> _settings = new(StringComparer.OrdinalIgnoreCase);
+    private readonly HashSet<string> _lists = new(StringComparer.OrdinalIgnoreCase);
+    private readonly HashSet<string> _scalars = new(StringComparer.OrdinalIgnoreCase);
+
+    internal IReadOnlyDictionary<string, string?> Values => _settings;
+
+    /// <summary>The keys whose value is a list.</summary>
+    internal IReadOnlySet<string> Lists => _lists;
+
+    /// <summary>The keys whose value is a string, a number, a Boolean or null.</summary>
+    internal IReadOnlySet<string> Scalars => _scalars;
 
     /// <exception cref="FormatException">The document is invalid. The message has no value of the document.</exception>
-    internal static Dictionary<string, string?> Read(string json, string? section)
+    internal static DocumentSettings Read(string json, string? section)
     {
         using var document = JsonDocument.Parse(json);
         var (root, isSecret) = Reveal(document.RootElement, isSecret: false);
@@ -23,7 +33,7 @@ internal sealed class DocumentSettings
 
         var reader = new DocumentSettings();
         foreach (var member in root.EnumerateObject()) reader.Visit(Combine(section, member.Name), member.Value, isSecret);
-        return reader._settings;
+        return reader;
     }
 
     private static (JsonElement Value, bool IsSecret) Reveal(JsonElement value, bool isSecret)
@@ -35,6 +45,9 @@ internal sealed class DocumentSettings
     {
         if (key.Length > KeyLengthMax) throw new FormatException($"A key has more than {KeyLengthMax} characters. Use shorter names.");
         var (value, isSecret) = Reveal(marked, isKeySecret);
+        if (value.ValueKind == JsonValueKind.Array) _lists.Add(key);
+        else if (value.ValueKind != JsonValueKind.Object) _scalars.Add(key);
+
         switch (value.ValueKind)
         {
             case JsonValueKind.Object when value.GetPropertyCount() > 0:

@@ -21,6 +21,8 @@ public sealed class SettingsNode : IAsyncLifetime
 
     public ActorsClient Client => _node.Services.GetRequiredService<ActorsClient>();
 
+    public IClusterClient Orleans => _node.Services.GetRequiredService<IClusterClient>();
+
     public Task PutAsync(string document, string json, double? ttlSeconds = null)
         => Client.Entities.Get<Document>(document).ExecuteAsync(new Document.Put(JsonElement.Parse(json), TtlSeconds: ttlSeconds));
 
