@@ -2,6 +2,7 @@ using Actors;
 using Actors.Calls;
 using Actors.Cluster;
 using Actors.Hosting;
+using Actors.RateLimits;
 using Actors.Sessions;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
@@ -33,6 +34,7 @@ public static class ActorsClientServiceCollectionExtensions
         services.AddHostedService<SessionCloser>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ISiloStoppingHandler, SessionCloser>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<IClusterClientLifecycle>, SessionCloser>());
+        GlobalLimiterSetup.Register(services);
         return services;
     }
 

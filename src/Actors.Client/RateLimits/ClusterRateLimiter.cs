@@ -2,14 +2,32 @@ using System.Threading.RateLimiting;
 
 namespace Actors.RateLimits;
 
-/// <summary>One bucket behind .NET's interface. It has no state, so it also works after a partitioned limiter has disposed it.</summary>
-internal sealed class ClusterRateLimiter(RateLimitClient client, RateLimit limit, string key) : RateLimiter
+/// <summary>One bucket behind .NET's interface. It holds no permits, so it works after a partitioned limiter has disposed it.</summary>
+internal sealed class ClusterRateLimiter(RateLimitClient client, RateLimit limit, string key, TimeProvider time) : RateLimiter
 {
-    private static readonly Lease Acquired = new(isAcquired: true);
-    private static readonly Lease NotAsked = new(isAcquired: false, reason: "A cluster-wide rate limit needs AcquireAsync.");
+    internal static readonly RateLimitLease NotAsked = new Lease(
+        isAcquired: false, reason: "A cluster-wide rate limit needs AcquireAsync.");
 
-    /// <summary>Lets a partitioned limiter drop this object at its next sweep, so that many keys do not fill the process.</summary>
-    public override TimeSpan? IdleDuration => TimeSpan.MaxValue;
+    private static readonly Lease Acquired = new(isAcquired: true);
+
+    private long _lastUsed = time.GetTimestamp();
+
+    /// <summary>Whether a partitioned limiter may drop this object at its next sweep, so that many keys do not fill the process.</summary>
+    internal bool IsWholePartition { get; init; }
+
+    /// <summary>
+    /// Like a token bucket of .NET, it is idle once it has refilled. A chain that looks idle is dropped with all its limiters, and the
+    /// application's own would start again with all permits.
+    /// </summary>
+    public override TimeSpan? IdleDuration
+    {
+        get
+        {
+            if (IsWholePartition) return TimeSpan.MaxValue;
+            var idle = time.GetElapsedTime(Volatile.Read(ref _lastUsed)) - limit.Period;
+            return idle < TimeSpan.Zero ? null : idle;
+        }
+    }
 
     public override RateLimiterStatistics? GetStatistics() => null;
 
@@ -18,6 +36,7 @@ internal sealed class ClusterRateLimiter(RateLimitClient client, RateLimit limit
 
     protected override async ValueTask<RateLimitLease> AcquireAsyncCore(int permitCount, CancellationToken cancellationToken)
     {
+        Volatile.Write(ref _lastUsed, time.GetTimestamp());
         var decision = await client.AcquireAsync(limit, key, permitCount, cancellationToken).ConfigureAwait(false);
         if (decision.IsAllowed) return Acquired;
 

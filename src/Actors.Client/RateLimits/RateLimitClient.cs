@@ -12,6 +12,7 @@ public sealed class RateLimitClient
         "The silo has no room for another key of a rate limit. Use fewer keys or shorter periods, or give the silo more memory.");
 
     private readonly ShardQueue[] _shards;
+    private readonly TimeProvider _time;
 
     internal RateLimitClient(GrainCalls calls, TimeProvider time)
         : this((shard, requests, cancellationToken) => CallAsync(calls, shard, requests, cancellationToken), calls.AttemptTimeout, time)
@@ -20,6 +21,7 @@ public sealed class RateLimitClient
 
     internal RateLimitClient(ShardCall call, TimeSpan timeout, TimeProvider time)
     {
+        _time = time;
         _shards = [.. Enumerable.Range(0, RateLimitRules.Shards).Select(shard => new ShardQueue($"{shard}", call, timeout, time))];
         RateLimitClientInstruments.Begin();
     }
@@ -58,7 +60,7 @@ public sealed class RateLimitClient
     {
         ArgumentNullException.ThrowIfNull(limit);
         ArgumentNullException.ThrowIfNull(key);
-        return new ClusterRateLimiter(this, limit, key);
+        return new ClusterRateLimiter(this, limit, key, _time);
     }
 
     /// <summary>Returns a key's bucket for a policy of ASP.NET Core's middleware, or a <see cref="PartitionedRateLimiter"/>.</summary>
@@ -66,7 +68,9 @@ public sealed class RateLimitClient
     /// <param name="key">Whose bucket it is.</param>
     public RateLimitPartition<string> GetPartition(RateLimit limit, string key)
     {
-        var limiter = CreateLimiter(limit, key);
+        ArgumentNullException.ThrowIfNull(limit);
+        ArgumentNullException.ThrowIfNull(key);
+        var limiter = new ClusterRateLimiter(this, limit, key, _time) { IsWholePartition = true };
 
         // The middleware keeps the first limiter of a partition, so the partition's key has everything in which limiters differ.
         return new($"{limit.Name}/{limit.Limit}/{limit.Period.Ticks}/{limit.AllowWhenUnavailable}/{key}", _ => limiter);

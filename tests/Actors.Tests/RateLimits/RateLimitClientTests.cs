@@ -99,10 +99,27 @@ public sealed class RateLimitClientTests
         await using var limiter = PartitionedRateLimiter.Create<string, string>(key => RateLimitPartition.Get(key, _ =>
         {
             created++;
-            return _client.CreateLimiter(Strict, key);
+            return _client.GetPartition(Strict, key).Factory(key);
         }));
 
         await Eventually.HoldsAsync(() => !limiter.AttemptAcquire("alice").IsAcquired && created > 1);
+    }
+
+    [Fact]
+    public async Task A_chain_with_a_limiter_is_idle_only_after_the_bucket_has_refilled()
+    {
+        using var own = new FixedWindowRateLimiter(new() { PermitLimit = 10, Window = TimeSpan.FromDays(1) });
+        using var ours = _client.CreateLimiter(Strict, "alice");
+        using var chain = RateLimiter.CreateChained(own, ours);
+        _time.Advance(TimeSpan.FromHours(1));
+        var acquiring = chain.AcquireAsync(1, Cancel);
+        (await NextCallAsync()).Allow();
+        using var lease = await acquiring;
+        Assert.Null(chain.IdleDuration);
+
+        _time.Advance(Strict.Period + TimeSpan.FromSeconds(3));
+
+        Assert.Equal(TimeSpan.FromSeconds(3), ours.IdleDuration);
     }
 
     [Theory]
