@@ -31,14 +31,22 @@ internal static class JsonInput
     /// <summary>Reads a text that is decoded already.</summary>
     internal static bool TryRead(string text, out ReadOnlyMemory<byte> json, [NotNullWhen(false)] out string? fault)
     {
+        json = default;
+        return TryEncode(text, out var bytes, out fault) && TryRead(bytes, charset: null, out json, out fault);
+    }
+
+    internal static bool TryEncode(string text, out ReadOnlyMemory<byte> bytes, [NotNullWhen(false)] out string? fault)
+    {
         try
         {
             // The mark keeps a text with zero characters from being taken for UTF-16.
-            return TryRead(StrictUtf8.GetBytes($"\uFEFF{text.TrimStart('\uFEFF')}"), charset: null, out json, out fault);
+            bytes = StrictUtf8.GetBytes($"\uFEFF{text.TrimStart('\uFEFF')}");
+            fault = null;
+            return true;
         }
         catch (EncoderFallbackException)
         {
-            json = default;
+            bytes = default;
             fault = "The text has half of a surrogate pair. Use whole characters.";
             return false;
         }

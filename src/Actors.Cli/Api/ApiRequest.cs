@@ -5,7 +5,7 @@ using Actors.Cli.Output;
 namespace Actors.Cli.Api;
 
 /// <summary>A request to the HTTP API.</summary>
-/// <param name="Method">GET, PUT, POST or DELETE.</param>
+/// <param name="Method">GET, PUT, PATCH, POST or DELETE.</param>
 /// <param name="Path">The path and the query, with escaped names: see <see cref="PathOf"/>.</param>
 /// <param name="Body">The JSON to send, if any.</param>
 internal sealed record ApiRequest(HttpMethod Method, string Path, JsonNode? Body = null)

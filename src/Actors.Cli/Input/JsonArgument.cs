@@ -25,7 +25,7 @@ internal static class JsonArgument
 
         if (argument == "-") return Read("Standard input", Console.OpenStandardInput);
         if (argument.StartsWith('@')) return ReadFile(argument[1..]);
-        if (JsonInput.TryRead(argument, out var json, out var fault)) return JsonNode.Parse(json.Span);
+        if (RelaxedJson.TryRead(argument, out var json, out var fault)) return JsonNode.Parse(json.Span);
         if (Path.Exists(argument)) return ReadFile(argument);
 
         throw new UsageException(argument.AsSpan().IndexOfAny("{[\"") >= 0
@@ -44,7 +44,7 @@ internal static class JsonArgument
     private static JsonNode? Read(string what, Func<Stream> open)
     {
         var bytes = InputFile.Read(what, open, BytesMax);
-        return JsonInput.TryRead(bytes, charset: null, out var json, out var fault)
+        return RelaxedJson.TryRead(bytes, out var json, out var fault)
             ? JsonNode.Parse(json.Span)
             : throw new UsageException($"{what} is not valid JSON. {fault}");
     }

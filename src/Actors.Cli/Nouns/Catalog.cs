@@ -47,6 +47,8 @@ internal static class Catalog
             new("retry-timer", "Tries a failed timer again now.", "POST /entities/{TYPE}/{ID}/timers/{TIMER}/actions/retry", Why),
             new("cancel-timer", "Removes a timer without firing it.", "POST /entities/{TYPE}/{ID}/timers/{TIMER}/actions/cancel", Why),
             PurgeVerbs.Entity,
+            DocumentVerbs.Put,
+            DocumentVerbs.Patch,
             new("send", "Sends a command to an entity, and prints its reply.", "POST /entities/{TYPE}/{ID}/commands/{COMMAND}", Version) { Json = "" }),
         new(
             "saga", "Sagas: steps that all complete, or are undone.", [new("DEFINITION", "definition", "/saga-definitions"), new("ID", "id", "/sagas?definition={DEFINITION}")],

@@ -37,6 +37,9 @@ internal sealed record Verb(string Name, string Description, string Request, par
     /// <summary>The member of the body that takes the argument JSON; empty if it is the whole body, null if there is no such argument.</summary>
     internal string? Json { get; init; }
 
+    /// <summary>Whether it writes a document: then JSON has no default, which would empty it, and a repetition needs a key.</summary>
+    internal bool WritesDocument { get; init; }
+
     /// <summary>Returns a message if a successful answer describes a failure. The command then prints both, and fails.</summary>
     internal Func<JsonNode, string?>? FindFailure { get; init; }
 

@@ -19,12 +19,7 @@ internal sealed partial class VerbCommand
     private readonly Verb _verb;
     private readonly List<Argument<string>> _arguments;
     private readonly List<(Part Part, Option<string?> Option)> _options;
-    private readonly Argument<string?> _json = new("JSON")
-    {
-        Description = "The JSON to send, its file, or '-' for standard input. [default: {}]",
-        Arity = ArgumentArity.ZeroOrOne,
-    };
-
+    private readonly Argument<string?> _json;
     private readonly Option<int> _limit = new("--limit") { Description = "How many to list at most.", DefaultValueFactory = _ => 100 };
 
     private VerbCommand(GlobalOptions global, Noun noun, Verb verb)
@@ -32,6 +27,11 @@ internal sealed partial class VerbCommand
         (_global, _noun, _verb) = (global, noun, verb);
         _arguments = [.. Placeholders().Matches(verb.Path).Select(match => Completion.Argument(global, noun, match.Groups[1].Value))];
         _options = [.. verb.Options.Select(part => (part, ToOption(part)))];
+        _json = new("JSON")
+        {
+            Description = "The JSON to send, its file, or '-' for standard input." + (verb.WritesDocument ? "" : " [default: {}]"),
+            Arity = verb.WritesDocument ? ArgumentArity.ExactlyOne : ArgumentArity.ZeroOrOne,
+        };
     }
 
     internal static Command Create(GlobalOptions global, Noun noun, Verb verb)
@@ -77,9 +77,10 @@ internal sealed partial class VerbCommand
     }
 
     /// <summary>Repeats a request whose outcome is unknown, as after the end of a silo. It is carried out once.</summary>
-    private static async Task<JsonNode?> SendAsync(ApiClient api, ApiRequest request, CancellationToken cancellationToken)
+    private async Task<JsonNode?> SendAsync(ApiClient api, ApiRequest request, CancellationToken cancellationToken)
     {
-        if (request.Method == HttpMethod.Post) request = request.WithHeader("Idempotency-Key", Guid.NewGuid().ToString("N"));
+        var needsKey = request.Method == HttpMethod.Post || _verb.WritesDocument;
+        if (needsKey) request = request.WithHeader("Idempotency-Key", Guid.NewGuid().ToString("N"));
         for (var attempt = 1; ; attempt++)
         {
             try

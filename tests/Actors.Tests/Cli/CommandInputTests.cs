@@ -37,6 +37,7 @@ public sealed class CommandInputTests(HttpNode node) : IClassFixture<HttpNode>, 
     [InlineData("""{ sleep 1; echo '{"a":1}'; } | actors entity send counter c get""", "Add the argument '-'", 2)]
     [InlineData("timeout 20 actors entity send document d put - <&-", "Standard input is closed", 2)]
     [InlineData("actors entity send document d put null", "The argument JSON is null", 2)]
+    [InlineData("actors entity put document d", "Required argument missing", 2)]
     [InlineData("actors lock list ada:secret@host:7400", "'***@host:7400'", 2)]
     [InlineData("actors lock run a --ttl soon -- true", "'soon' is not a ", 125)]
     [InlineData("actors lock list -o xml", "Must be one of: 'table' 'json'", 2)]
@@ -59,6 +60,18 @@ public sealed class CommandInputTests(HttpNode node) : IClassFixture<HttpNode>, 
     [InlineData("echo '{}' | { actors entity send counter a get; cat; }", Warning + "value  0\n{}\n")]
     public async Task Input_that_the_command_has_inherited_is_left_alone(string script, string expected)
         => Assert.Equal(expected, await RunAsync(script));
+
+    [Fact]
+    public async Task A_settings_file_is_put_as_it_is()
+    {
+        var output = await RunAsync("""
+            printf '// Shop\r\n{"url":"http://a/*b*/", /* id */ "id":12345678901234567890123,"old":[1,],}' | iconv -t utf-16 > in.json
+            actors entity put document commented in.json > /dev/null
+            actors entity patch document commented '{"old":null,}' --version 1 > /dev/null
+            actors entity get document commented -o json | tr -d ' \n'
+            """);
+        Assert.Contains("""{"url":"http://a/*b*/","id":12345678901234567890123}""", output, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task An_emoji_is_shown_and_an_invisible_character_is_escaped()
