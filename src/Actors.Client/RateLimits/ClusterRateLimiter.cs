@@ -10,7 +10,13 @@ internal sealed class ClusterRateLimiter(RateLimitClient client, RateLimit limit
 
     private static readonly Lease Acquired = new(isAcquired: true);
 
+    [ThreadStatic]
+    private static int _attemptsOnThread;
+
     private long _lastUsed = time.GetTimestamp();
+
+    /// <summary>Changes with each call of <c>AttemptAcquire</c>, so a caller further up can tell that one of ours was asked.</summary>
+    internal static int AttemptsOnThread => _attemptsOnThread;
 
     /// <summary>Whether a partitioned limiter may drop this object at its next sweep, so that many keys do not fill the process.</summary>
     internal bool IsWholePartition { get; init; }
@@ -32,7 +38,11 @@ internal sealed class ClusterRateLimiter(RateLimitClient client, RateLimit limit
     public override RateLimiterStatistics? GetStatistics() => null;
 
     /// <summary>ASP.NET Core's middleware calls this first, and <c>AcquireAsync</c> if it fails. So a request is counted once.</summary>
-    protected override RateLimitLease AttemptAcquireCore(int permitCount) => NotAsked;
+    protected override RateLimitLease AttemptAcquireCore(int permitCount)
+    {
+        _attemptsOnThread++;
+        return NotAsked;
+    }
 
     protected override async ValueTask<RateLimitLease> AcquireAsyncCore(int permitCount, CancellationToken cancellationToken)
     {

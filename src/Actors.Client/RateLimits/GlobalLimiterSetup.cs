@@ -1,43 +1,58 @@
+using System.Reflection;
+using System.Threading.RateLimiting;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Actors.RateLimits;
 
 /// <summary>
-/// Gives ASP.NET Core's middleware the application's global limiter as a <see cref="SinglePassLimiter{TResource}"/>. It uses reflection,
+/// Gives ASP.NET Core's middleware the application's global limiter as a <see cref="CountOnceLimiter{TRequest}"/>. The middleware keeps
+/// the limiter that it finds while the host starts; before and after, the options have the application's own. This uses reflection,
 /// because a reference would make every client need the ASP.NET Core runtime.
 /// </summary>
-internal static class GlobalLimiterSetup
+internal sealed class GlobalLimiterSetup(IServiceProvider services) : IHostedLifecycleService
 {
-    private static readonly Type? OptionsType = Type.GetType(
-        "Microsoft.AspNetCore.RateLimiting.RateLimiterOptions, Microsoft.AspNetCore.RateLimiting", throwOnError: false);
+    private const string OptionsType = "Microsoft.AspNetCore.RateLimiting.RateLimiterOptions, Microsoft.AspNetCore.RateLimiting";
 
-    internal static void Register(IServiceCollection services)
+    private Action? _restore;
+
+    public Task StartingAsync(CancellationToken cancellationToken)
     {
-        if (OptionsType is null) return;
-        services.TryAddEnumerable(ServiceDescriptor.Singleton(
-            typeof(IPostConfigureOptions<>).MakeGenericType(OptionsType), typeof(Setup<>).MakeGenericType(OptionsType)));
+        if (Type.GetType(OptionsType, throwOnError: false) is not { } type) return Task.CompletedTask;
+
+        var options = ((IOptions<object>)services.GetRequiredService(typeof(IOptions<>).MakeGenericType(type))).Value;
+        var property = type.GetProperty("GlobalLimiter")!;
+        if (property.GetValue(options) is not { } own) return Task.CompletedTask;
+
+        var wrap = typeof(GlobalLimiterSetup).GetMethod(nameof(Wrap), BindingFlags.NonPublic | BindingFlags.Static)!;
+        var wrapped = wrap.MakeGenericMethod(property.PropertyType.GenericTypeArguments).Invoke(null, [own]);
+        property.SetValue(options, wrapped);
+        _restore = () =>
+        {
+            if (property.GetValue(options) == wrapped) property.SetValue(options, own);
+        };
+        return Task.CompletedTask;
     }
 
-    private sealed class Setup<TOptions>(IHostApplicationLifetime? lifetime = null) : IPostConfigureOptions<TOptions>
-        where TOptions : class
+    public Task StartedAsync(CancellationToken cancellationToken)
     {
-        public void PostConfigure(string? name, TOptions options)
-        {
-            var property = typeof(TOptions).GetProperty("GlobalLimiter");
-            if (property?.GetValue(options) is not { } own) return;
+        _restore?.Invoke();
+        return Task.CompletedTask;
+    }
 
-            var type = typeof(SinglePassLimiter<>).MakeGenericType(property.PropertyType.GenericTypeArguments);
-            var singlePass = Activator.CreateInstance(type, own);
-            property.SetValue(options, singlePass);
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-            // The middleware keeps the limiter that it finds while the host starts. Other code gets the application's own.
-            lifetime?.ApplicationStarted.Register(() =>
-            {
-                if (property.GetValue(options) == singlePass) property.SetValue(options, own);
-            });
-        }
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private static CountOnceLimiter<TContext> Wrap<TContext>(PartitionedRateLimiter<TContext> own)
+    {
+        var response = typeof(TContext).GetProperty("Response")!;
+        var register = response.PropertyType.GetMethod("RegisterForDispose")!;
+        return new CountOnceLimiter<TContext>(own, (context, lease) => register.Invoke(response.GetValue(context), [lease]));
     }
 }

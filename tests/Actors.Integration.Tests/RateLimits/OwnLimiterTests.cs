@@ -76,6 +76,18 @@ public sealed class OwnLimiterTests(SettingsNode node) : IClassFixture<SettingsN
         Assert.Equal(1_000 - Requests, await RemainingAsync(ours));
     }
 
+    [Fact]
+    public async Task A_request_whose_caller_has_left_still_passes_limiters_that_are_not_ours()
+        => Assert.Equal(10, await CountPassedAsync(Partitioned(Own("fixed", 10)), RateLimitPartition.GetNoLimiter(""), isAborted: true));
+
+    [Fact]
+    public async Task A_request_that_is_aborted_before_ours_is_asked_returns_its_permit()
+    {
+        var global = Partitioned(Own("concurrency", 1));
+        Assert.Equal(0, await CountPassedAsync(global, policy: Ours(Limit(10)), isAborted: true));
+        Assert.Equal(1, global.GetStatistics(new DefaultHttpContext())!.CurrentAvailablePermits);
+    }
+
     private static RateLimit Limit(int permits) => new("own", permits, Day) { AllowWhenUnavailable = false };
 
     private static PartitionedRateLimiter<HttpContext> Partitioned(RateLimitPartition<string> partition)
@@ -95,25 +107,30 @@ public sealed class OwnLimiterTests(SettingsNode node) : IClassFixture<SettingsN
 
     private async Task<int> RemainingAsync(RateLimit limit) => (await node.Client.RateLimits.AcquireAsync(limit, _key, 0)).Remaining;
 
-    private async Task<int> CountPassedAsync(PartitionedRateLimiter<HttpContext>? global, RateLimitPartition<string> policy)
+    private async Task<int> CountPassedAsync(
+        PartitionedRateLimiter<HttpContext>? global, RateLimitPartition<string> policy, bool isAborted = false)
     {
         var builder = SettingsApplication.NewBuilder();
         builder.Services.AddSingleton(node.Orleans).AddSingleton<IGrainFactory>(node.Orleans).AddActorsClient();
         builder.Services.AddRateLimiter(options => options.AddPolicy("policy", _ => policy).GlobalLimiter = global);
         await using var app = builder.Build();
+        var options = app.Services.GetRequiredService<IOptions<RateLimiterOptions>>().Value;
+        Assert.Same(global, options.GlobalLimiter);
+
+        var passed = 0;
+        app.Use((context, next) =>
+        {
+            if (isAborted) context.RequestAborted = new CancellationToken(canceled: true);
+            return next(context);
+        });
         app.UseRateLimiter();
-        app.MapGet("/", () => "").RequireRateLimiting("policy");
+        app.MapGet("/", void () => Interlocked.Increment(ref passed)).RequireRateLimiting("policy");
         await app.StartAsync();
 
         using var http = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };
-        var passed = 0;
-        for (var request = 0; request < Requests; request++)
-        {
-            using var response = await http.GetAsync("/");
-            if (response.IsSuccessStatusCode) passed++;
-        }
+        for (var request = 0; request < Requests; request++) (await http.GetAsync("/")).Dispose();
 
-        Assert.Same(global, app.Services.GetRequiredService<IOptions<RateLimiterOptions>>().Value.GlobalLimiter);
+        Assert.Same(global, options.GlobalLimiter);
         await app.StopAsync();
         return passed;
     }
