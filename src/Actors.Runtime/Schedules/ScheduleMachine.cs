@@ -13,6 +13,7 @@ internal static class ScheduleMachine
 
     private const int RunsMax = 20;
     private const int DetailLengthMax = 500;
+    private static readonly TimeSpan WaitMax = TimeSpan.FromDays(3650);
     private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
 
     /// <summary>Creates or replaces the schedule, whose times and target are valid.</summary>
@@ -139,8 +140,8 @@ internal static class ScheduleMachine
     {
         // Another end must not shift an interval.
         var isOnlyEnd = HaveSameTimes(former.Schedule with { EndsAt = state.Schedule.EndsAt }, state.Schedule);
-        var start = isOnlyEnd ? state.Start : now;
-        var changed = state with { Start = start, NextAt = former.NextAt, NextLocal = null, Missed = former.Missed };
+        var changed = state with { NextAt = former.NextAt, NextLocal = former.NextLocal, Missed = former.Missed };
+        if (!isOnlyEnd) changed = changed with { Start = now, NextLocal = null };
         return state.IsPaused || state.NextAt <= now ? changed : Continue(changed, now);
     }
 
@@ -221,8 +222,10 @@ internal static class ScheduleMachine
 
     private static Decision<ScheduleState, ScheduleOutcome> Write(
         ScheduleState next, Moment now, ImmutableArray<RecordEvent> events, ScheduleOutcome? outcome = null)
-        => Decide.Write(
-            next, outcome ?? new ScheduleOutcome(), events, next.DueAt is { } at ? DueChange.In(at - now.Utc) : DueChange.Never);
+        => Decide.Write(next, outcome ?? new ScheduleOutcome(), events, DueOf(next.DueAt - now.Utc));
+
+    /// <summary>A store takes no due time that is a century away. One that is early is corrected when it comes.</summary>
+    private static DueChange DueOf(TimeSpan? wait) => wait is { } some ? DueChange.In(some < WaitMax ? some : WaitMax) : DueChange.Never;
 
     private static Decision<ScheduleState, ScheduleOutcome> Keep() => Decide.Keep<ScheduleState, ScheduleOutcome>(new ScheduleOutcome());
 

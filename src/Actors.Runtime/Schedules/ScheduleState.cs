@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Actors.Records;
+using Actors.Upgrades;
 
 namespace Actors.Schedules;
 
@@ -12,7 +13,12 @@ internal sealed record ScheduleState
 
     private const int NextShown = 5;
 
-    internal static RecordType<ScheduleState> Type { get; } = new() { Facets = Facets, KnowsThirdFormat = true };
+    internal static RecordType<ScheduleState> Type { get; } = new()
+    {
+        Facets = Facets,
+        KnowsThirdFormat = true,
+        Upgrade = (state, _, _) => LegacySchedules.Upgrade(state),
+    };
 
     /// <summary>Keeps release 0.3.0 from reading times that it would get wrong. It must be the first member of the row.</summary>
     [JsonPropertyOrder(-1)]
@@ -80,8 +86,8 @@ internal sealed record ScheduleState
         };
     }
 
-    private string? FindWarning(Timetable timetable) => Runs.IsEmpty && NextAt is null && timetable.After(Start) is null
-        ? "It has never run, and has no occurrence left. Correct its times, or delete it."
+    private string? FindWarning(Timetable timetable) => timetable.After(Start) is null
+        ? "It had no occurrence left when its times were set. Correct them, or delete it."
         : timetable.Ambiguity;
 
     private IEnumerable<DateTimeOffset> Occurrences(Timetable? timetable)

@@ -52,7 +52,7 @@ internal sealed class Timetable
     /// <see cref="Validate"/>.
     /// </summary>
     /// <param name="schedule">The schedule as the user has written it.</param>
-    /// <param name="stored">The one that it replaces. The same expression keeps its times, also if 0.3.0 has misread it.</param>
+    /// <param name="stored">The one that it replaces. Its expression keeps its times, unless another dialect is named.</param>
     internal static Schedule Normalize(Schedule schedule, Schedule? stored = null)
     {
         var clean = schedule with
@@ -62,8 +62,8 @@ internal sealed class Timetable
             StartsAt = schedule.StartsAt is { } start ? WholeSeconds(start) : null,
             EndsAt = schedule.EndsAt is { } end ? WholeSeconds(end) : null,
         };
-        var isStored = (clean.Cron, clean.Dialect) == (stored?.Cron, stored?.Dialect);
-        return isStored ? clean : Translate(clean, out _);
+        var isStored = stored is not null && clean.Cron == stored.Cron && (clean.Dialect ?? stored.Dialect) == stored.Dialect;
+        return isStored ? clean with { Dialect = stored!.Dialect } : Translate(clean, out _);
     }
 
     /// <summary>Returns what is wrong with the times of a normalized schedule, or null. It is no fault that they are past.</summary>
@@ -128,7 +128,7 @@ internal sealed class Timetable
     }
 
     private static string? NormalizeZone(string? name)
-        => string.IsNullOrWhiteSpace(name) ? null : Zone.Find(name.Trim())?.Id ?? name.Trim();
+        => string.IsNullOrWhiteSpace(name) ? null : Zones.Find(name.Trim())?.Id ?? name.Trim();
 
     /// <summary>Returns the schedule unchanged if there is a fault.</summary>
     private static Schedule Translate(Schedule schedule, out string? fault)
@@ -183,10 +183,10 @@ internal sealed class Timetable
     {
         times = null;
         var name = schedule.TimeZone ?? "UTC";
-        if (Zone.Find(name) is not { } zone)
+        if (Zones.Find(name) is not { } zone)
         {
             return $"Unknown time zone '{FailureText.Shorten(name, 100)}'. Use an IANA name, such as "
-                + $"'{Zone.Suggest(name) ?? "Europe/Berlin"}', or a Windows name, such as 'Eastern Standard Time'.";
+                + $"'{Zones.Suggest(name) ?? "Europe/Berlin"}', or a Windows name, such as 'Eastern Standard Time'.";
         }
 
         try

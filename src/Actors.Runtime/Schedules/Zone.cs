@@ -1,6 +1,3 @@
-using NodaTime;
-using NodaTime.TimeZones;
-
 namespace Actors.Schedules;
 
 /// <summary>
@@ -10,7 +7,6 @@ namespace Actors.Schedules;
 /// <param name="offsetAt">The offset from UTC at an instant.</param>
 internal sealed class Zone(string id, Func<DateTimeOffset, TimeSpan> offsetAt)
 {
-    private const int NameLengthMax = 100;
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     /// <summary>No zone changes its offset twice within this time, or by more.</summary>
@@ -18,23 +14,8 @@ internal sealed class Zone(string id, Func<DateTimeOffset, TimeSpan> offsetAt)
 
     internal string Id => id;
 
-    /// <summary>Finds a zone by its IANA or Windows name. The machine's rules come first, because its updates keep them current.</summary>
-    internal static Zone? Find(string name) => Find(name, FindOnMachine);
-
-    internal static Zone? Find(string name, Func<string, Zone?> findOnMachine)
-    {
-        if (name.Length > NameLengthMax) return null;
-        if (findOnMachine(name) is { } known) return known;
-        if (FindIanaName(name) is not { } iana) return null;
-        return findOnMachine(iana) ?? FindInLibrary(iana);
-    }
-
-    /// <summary>Returns the IANA name of a city, such as "Berlin", or null.</summary>
-    internal static string? Suggest(string city) => TzdbDateTimeZoneSource.Default.GetIds()
-        .FirstOrDefault(iana => iana.EndsWith($"/{city.Replace(' ', '_')}", StringComparison.OrdinalIgnoreCase));
-
     /// <summary>What the zone's clocks show at an instant.</summary>
-    internal DateTime LocalAt(DateTimeOffset time) => time.ToOffset(offsetAt(time)).DateTime;
+    internal DateTime LocalAt(DateTimeOffset time) => new(time.UtcTicks + offsetAt(time).Ticks);
 
     /// <summary>The first instant after a time at which the clocks show a time of the pattern, or jump over one.</summary>
     /// <param name="pattern">The local times.</param>
@@ -63,28 +44,6 @@ internal sealed class Zone(string id, Func<DateTimeOffset, TimeSpan> offsetAt)
         }
 
         return null;
-    }
-
-    private static Zone? FindOnMachine(string name)
-    {
-        // Only letters, digits and a few signs: the name becomes a path. "localtime" could differ from silo to silo.
-        var isName = name.All(character => char.IsAsciiLetterOrDigit(character) || character is '/' or '_' or '-' or '+' or ' ');
-        if (!isName || name.Equals("localtime", StringComparison.OrdinalIgnoreCase)) return null;
-        return TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) ? new Zone(zone.Id, zone.GetUtcOffset) : null;
-    }
-
-    private static string? FindIanaName(string name)
-    {
-        var tables = TzdbDateTimeZoneSource.Default;
-        return tables.GetIds().FirstOrDefault(IsName) ?? tables.WindowsToTzdbIds.FirstOrDefault(pair => IsName(pair.Key)).Value;
-
-        bool IsName(string known) => known.Equals(name, StringComparison.OrdinalIgnoreCase);
-    }
-
-    private static Zone FindInLibrary(string iana)
-    {
-        var zone = DateTimeZoneProviders.Tzdb[iana];
-        return new Zone(iana, time => zone.GetUtcOffset(Instant.FromDateTimeOffset(time)).ToTimeSpan());
     }
 
     /// <summary>After clocks were set back, the latest time that they have shown is later than the present one.</summary>

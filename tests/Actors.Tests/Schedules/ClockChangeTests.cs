@@ -12,7 +12,8 @@ public sealed class ClockChangeTests
     public void In_every_zone_each_occurrence_happens_once_at_each_change_of_three_years()
     {
         var changes = TimeZoneInfo.GetSystemTimeZones()
-            .Where(zone => zone.HasIanaId || Zone.Find(zone.Id)?.Id == zone.Id)
+            .Select(zone => Zones.Find(zone.Id))
+            .OfType<Zone>()
             .SelectMany(zone => DaysOfChange(zone).Select(day => (Zone: zone, Day: day)))
             .ToList();
         var wrong = new SortedSet<string>(StringComparer.Ordinal);
@@ -30,14 +31,16 @@ public sealed class ClockChangeTests
         Assert.True(wrong.Count == 0, $"{wrong.Count} differ: {string.Join(", ", wrong.Take(20))}");
     }
 
-    private static IEnumerable<DateTimeOffset> DaysOfChange(TimeZoneInfo zone) => Enumerable.Range(0, 3 * 365)
+    private static TimeSpan OffsetOf(Zone zone, DateTimeOffset time) => zone.LocalAt(time) - time.UtcDateTime;
+
+    private static IEnumerable<DateTimeOffset> DaysOfChange(Zone zone) => Enumerable.Range(0, 3 * 365)
         .Select(days => T0.AddDays(days))
-        .Where(day => zone.GetUtcOffset(day) != zone.GetUtcOffset(day.AddDays(1)));
+        .Where(day => OffsetOf(zone, day) != OffsetOf(zone, day.AddDays(1)));
 
     /// <summary>The readings from before a day until after it.</summary>
-    private static List<DateTimeOffset> ReadClock(TimeZoneInfo zone, DateTimeOffset day) => [.. Enumerable.Range(-12, 120)
+    private static List<DateTimeOffset> ReadClock(Zone zone, DateTimeOffset day) => [.. Enumerable.Range(-12, 120)
         .Select(steps => day.AddMinutes(steps * StepMinutes))
-        .Select(time => time.ToOffset(zone.GetUtcOffset(time)))];
+        .Select(time => time.ToOffset(OffsetOf(zone, time)))];
 
     private static IEnumerable<Pattern> PatternsAround(int hourBefore, int hourAfter)
     {
@@ -51,7 +54,7 @@ public sealed class ClockChangeTests
         }
     }
 
-    private static bool Agrees(TimeZoneInfo zone, Pattern pattern, List<DateTimeOffset> clock)
+    private static bool Agrees(Zone zone, Pattern pattern, List<DateTimeOffset> clock)
     {
         var schedule = new Schedule(new ScheduleTarget { Saga = "any" }) { Cron = pattern.Cron, TimeZone = zone.Id };
         var timetable = Timetable.Read(schedule, T0.AddYears(-1), out _)!;

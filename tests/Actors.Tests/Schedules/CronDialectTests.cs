@@ -109,6 +109,22 @@ public sealed class CronDialectTests
         Assert.Equal(T0.AddHours(10), Accept(stored with { Dialect = CronDialect.Aws }, stored).Timetable.After(T0));
     }
 
+    [Theory]
+    [InlineData("0 10 * * ? *", CronDialect.Actors)]
+    [InlineData("30 4 13 * FRI", CronDialect.Crontab)]
+    public void The_stored_text_without_a_dialect_keeps_the_stored_one(string cron, CronDialect dialect)
+    {
+        var stored = Any with { Cron = cron, Dialect = dialect };
+        Assert.Equal(stored, Timetable.Normalize(stored with { Dialect = null }, stored));
+    }
+
+    [Fact]
+    public void In_a_crontab_a_list_that_begins_with_a_star_must_match_together_with_the_weekday()
+    {
+        var timetable = Accept(Any with { Cron = "0 0 */15,4 * FRI", Dialect = CronDialect.Crontab }).Timetable;
+        Assert.Equal("At 00:00 on days 1, 4, 16 and 31 of the month, if that is Friday (UTC)", timetable.Meaning);
+    }
+
     [Fact]
     public void What_looks_like_AWS_but_is_valid_only_with_a_second_is_read_so_with_a_warning()
     {

@@ -10,7 +10,7 @@ public sealed class CronerTests
 {
     private const int Count = 8;
     private static readonly NodeJs Node = new("typescript");
-    private static readonly string[] Zones = ["UTC", "Europe/Dublin", "America/New_York", "Asia/Kolkata", "Australia/Lord_Howe"];
+    private static readonly string[] ZoneNames = ["UTC", "Europe/Dublin", "America/New_York", "Asia/Kolkata", "Australia/Lord_Howe"];
     private static readonly CronDialect[] Dialects = [CronDialect.Actors, CronDialect.Kubernetes, CronDialect.Quartz, CronDialect.Aws];
 
     private readonly Random _random = new(50);
@@ -41,7 +41,7 @@ public sealed class CronerTests
     /// <summary>Each library has its own rule for the hours of a clock change. <see cref="ClockChangeTests"/> has ours.</summary>
     private static List<DateTimeOffset> Comparable(List<DateTimeOffset> times, string name, DateTimeOffset? until)
     {
-        var zone = Zone.Find(name)!;
+        var zone = Zones.Find(name)!;
         var margin = TimeSpan.FromHours(2);
         return times.FindAll(time => !(time > until) && zone.LocalAt(time + margin) - zone.LocalAt(time - margin) == margin * 2);
     }
@@ -97,7 +97,7 @@ public sealed class CronerTests
             _ => Pick(fields, $"{Field(0, 59)} {fields}"),
         };
         var from = new DateTimeOffset(2027, 1, 1, 0, 0, 0, TimeSpan.Zero).AddSeconds(_random.Next(365 * 86_400));
-        return new Case(cron, dialect, Pick(Zones), from);
+        return new Case(cron, dialect, Pick(ZoneNames), from);
     }
 
     private string Field(int first, int last)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Actors.Records;
 using Actors.Schedules;
 using Actors.Storage;
@@ -62,7 +63,40 @@ public sealed class ScheduleBoundsTests
     public void A_schedule_that_has_ended_before_it_was_set_is_stored_with_a_warning()
     {
         Put(Hourly with { EndsAt = Hour(-1) }, at: 0);
-        Assert.StartsWith("It has never run", Described.Warning, StringComparison.Ordinal);
+        Assert.StartsWith("It had no occurrence left", Described.Warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_single_run_that_is_moved_into_the_past_has_that_warning_too()
+    {
+        Put(EveryTwoHours with { StartsAt = Hour(1), EndsAt = Hour(1) }, at: 0);
+        Assert.Equal((Hour(1), null), (Run(at: 1)?.DueAt, Described.Warning));
+
+        Put(EveryTwoHours with { StartsAt = Hour(2), EndsAt = Hour(2) }, at: 3);
+
+        Assert.NotNull(Described.Warning);
+    }
+
+    [Fact]
+    public void A_row_is_not_due_later_than_a_store_allows()
+    {
+        var decision = ScheduleMachine.Put(_image, Hourly with { StartsAt = T0.AddYears(170) }, null, At(0));
+        Assert.InRange(decision.Due.After!.Value, TimeSpan.FromDays(1), TimeSpan.FromDays(36_500));
+    }
+
+    [Theory]
+    [InlineData("20 11 1 * * *", "Europe/Dublin", "2027-03-28T00:11:20Z", "2027-03-28T01:00:00Z")]
+    [InlineData("0 2 * * *", "Etc/GMT+8", "2027-03-28T09:00:00Z", "2027-03-28T10:00:00Z")]
+    [InlineData("0 2,5 * * *", "Etc/GMT+6", "2027-03-28T09:00:00Z", "2027-03-28T09:00:00Z")]
+    [InlineData("0 2,3 * * *", "Etc/GMT+7", "2027-03-28T09:00:00Z", "2027-03-28T09:00:00Z")]
+    public void A_next_time_that_the_third_release_has_stored_too_early_is_corrected(string cron, string zone, string stored, string next)
+    {
+        var schedule = Any with { Cron = cron, TimeZone = zone };
+        var state = new ScheduleState { Schedule = schedule, Start = T0, Revision = 1, NextAt = Parse(stored) };
+
+        Assert.Equal(Parse(next), ScheduleState.Type.Read(RowOf(state)).NextAt);
+
+        static DateTimeOffset Parse(string time) => DateTimeOffset.Parse(time, CultureInfo.InvariantCulture);
     }
 
     [Fact]

@@ -19,13 +19,32 @@ public sealed class ZoneTests
     public void IANA_and_Windows_names_work_also_on_a_machine_that_knows_no_zone(string name, double hours)
     {
         var expected = Summer.DateTime.AddHours(hours);
-        Assert.Equal((expected, expected), (Zone.Find(name)?.LocalAt(Summer), Zone.Find(name, _ => null)?.LocalAt(Summer)));
+        Assert.Equal((expected, expected), (Zones.Find(name)?.LocalAt(Summer), Zones.Find(name, _ => null)?.LocalAt(Summer)));
     }
+
+    [Theory]
+    [InlineData("Asia/Jerusalem", 3, 22, 2)]
+    [InlineData("Asia/Jerusalem", 3, 23, 3)]
+    [InlineData("America/Santiago", 4, 7, -3)]
+    [InlineData("America/Santiago", 4, 8, -4)]
+    public void A_change_at_an_hour_beyond_its_day_is_on_the_right_day_after_the_listed_years(string name, int month, int day, int hours)
+    {
+        var noon = new DateTimeOffset(2040, month, day, 12, 0, 0, TimeSpan.Zero);
+        Assert.Equal(noon.DateTime.AddHours(hours), Zones.Find(name)!.LocalAt(noon));
+    }
+
+    [Fact]
+    public void An_offset_can_have_seconds()
+        => Assert.Equal(DateTime.UnixEpoch.AddSeconds(-2670), Zones.Find("Africa/Monrovia", _ => null)!.LocalAt(DateTimeOffset.UnixEpoch));
+
+    // 'Etc/GMT+2' is two hours behind UTC.
+    [Fact]
+    public void No_zone_is_suggested_for_an_offset() => Assert.Null(Zones.Suggest("GMT+2"));
 
     [Fact]
     public void The_rules_of_the_machine_come_first_also_for_a_Windows_name()
     {
         var updated = new Zone("Europe/Berlin", _ => TimeSpan.FromHours(1));
-        Assert.Same(updated, Zone.Find("W. Europe Standard Time", name => name == updated.Id ? updated : null));
+        Assert.Same(updated, Zones.Find("W. Europe Standard Time", name => name == updated.Id ? updated : null));
     }
 }

@@ -113,8 +113,12 @@ internal static partial class CronSpelling
         var cron = string.Join(' ', needsYear ? spelled : spelled[(hasSeconds ? 0 : 1)..^1]);
 
         // Cronos checks what is left: the numbers beside L, W and #.
-        _ = new CronPattern(cron, dialect);
-        return new Translation(cron, dialect);
+        var pattern = new CronPattern(cron, dialect);
+
+        // A list loses its leading star in our spelling, and in a crontab that star makes both day fields count.
+        var hadStar = fields[Day][0] == '*' || fields[Weekday][0] == '*';
+        var hasLostStar = hadStar && dialect == CronDialect.Crontab && pattern.MatchesEitherDay;
+        return new Translation(cron, hasLostStar ? CronDialect.Actors : dialect);
     }
 
     private static string[] Spell(string[] fields, CronDialect? dialect, int written)

@@ -1,0 +1,69 @@
+using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
+using NodaTime;
+using NodaTime.TimeZones;
+
+namespace Actors.Schedules;
+
+/// <summary>Finds time zones by IANA and Windows names. The machine's rules come first, because its updates keep them current.</summary>
+internal static partial class Zones
+{
+    private const int NameLengthMax = 100;
+
+    private static readonly ConcurrentDictionary<string, Zone> OfMachine = new();
+
+    internal static Zone? Find(string name) => Find(name, FindOnMachine);
+
+    internal static Zone? Find(string name, Func<string, Zone?> findOnMachine)
+    {
+        if (name.Length > NameLengthMax) return null;
+        if (findOnMachine(name) is { } known) return known;
+        if (FindIanaName(name) is not { } iana) return null;
+        return findOnMachine(iana) ?? new Zone(iana, OffsetsInLibrary(iana));
+    }
+
+    /// <summary>Returns the IANA name of a city, such as "Berlin", or null. Not that of "GMT+2", which has the opposite offset.</summary>
+    internal static string? Suggest(string city) => TzdbDateTimeZoneSource.Default.GetIds()
+        .Where(iana => !iana.StartsWith("Etc/", StringComparison.Ordinal))
+        .FirstOrDefault(iana => iana.EndsWith($"/{city.Replace(' ', '_')}", StringComparison.OrdinalIgnoreCase));
+
+    private static Zone? FindOnMachine(string name)
+    {
+        // Only letters, digits and a few signs: the name becomes a path. "localtime" could differ from silo to silo.
+        var isName = name.All(character => char.IsAsciiLetterOrDigit(character) || character is '/' or '_' or '-' or '+' or ' ');
+        if (!isName || name.Equals("localtime", StringComparison.OrdinalIgnoreCase)) return null;
+        return TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) ? OfMachine.GetOrAdd(zone.Id, _ => Read(zone)) : null;
+    }
+
+    /// <summary>
+    /// A zone's file lists its changes until some year, and ends with a rule for later ones. If that rule has an hour such as 24 or -1,
+    /// as in Chile or Greenland, .NET changes the clocks on the wrong day. A "slim" file lists no change that its rule gives.
+    /// </summary>
+    private static Zone Read(TimeZoneInfo zone)
+    {
+        var path = Path.Combine(Environment.GetEnvironmentVariable("TZDIR") ?? "/usr/share/zoneinfo", zone.Id);
+        var isMisread = File.Exists(path) && RuleWithOddHour().IsMatch(File.ReadLines(path).Last());
+        if (!isMisread || FindIanaName(zone.Id) is not { } iana) return new Zone(zone.Id, zone.GetUtcOffset);
+
+        var ruleStart = zone.GetAdjustmentRules()[^1].DateStart;
+        var inLibrary = OffsetsInLibrary(iana);
+        return new Zone(zone.Id, time => time.UtcDateTime < ruleStart ? zone.GetUtcOffset(time) : inLibrary(time));
+    }
+
+    private static string? FindIanaName(string name)
+    {
+        var tables = TzdbDateTimeZoneSource.Default;
+        return tables.GetIds().FirstOrDefault(IsName) ?? tables.WindowsToTzdbIds.FirstOrDefault(pair => IsName(pair.Key)).Value;
+
+        bool IsName(string known) => known.Equals(name, StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static Func<DateTimeOffset, TimeSpan> OffsetsInLibrary(string iana)
+    {
+        var zone = DateTimeZoneProviders.Tzdb[iana];
+        return time => zone.GetUtcOffset(Instant.FromDateTimeOffset(time)).ToTimeSpan();
+    }
+
+    [GeneratedRegex("/(-|2[4-9]|[3-9][0-9]|[0-9]{3})")]
+    private static partial Regex RuleWithOddHour();
+}

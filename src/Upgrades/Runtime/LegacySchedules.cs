@@ -1,0 +1,25 @@
+using Actors.Schedules;
+
+namespace Actors.Upgrades;
+
+/// <summary>
+/// 0.3.0 stored no local time with the next occurrence. If it has found that occurrence too early, as at a clock change in Ireland or by
+/// other rules of the zone, the right one would run as well.
+/// </summary>
+internal static class LegacySchedules
+{
+    private static readonly TimeSpan ShiftMax = TimeSpan.FromHours(2);
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    /// <summary>Moves the next time to the occurrence after it, unless another one is as near.</summary>
+    internal static ScheduleState Upgrade(ScheduleState state)
+    {
+        // One that is not after the start is left from former times.
+        if (state is not { Schedule.TimeZone: not null, NextLocal: null, NextAt: { } stored } || stored <= state.Start) return state;
+        if (Timetable.Read(state.Schedule, state.Start, out _) is not { } timetable) return state;
+        if (timetable.After(stored - Second) is not { } next || next - stored > ShiftMax) return state;
+
+        var isNearest = timetable.After(stored - (next - stored) - Second) == next;
+        return isNearest ? state.MoveTo(next, timetable) : state;
+    }
+}
