@@ -39,7 +39,8 @@ internal static class RelaxedJson
             {
                 var (line, column) = TextPosition.After(text[..^rest.Length]);
                 json = default;
-                fault = $"Line {line}, column {column}: The comment has no end. Close it with */.";
+                var cause = rest.StartsWith("/*"u8) ? "The comment has no end. Close it with */." : "A comment begins with // or /*.";
+                fault = $"Line {line}, column {column}: {cause}";
                 return false;
             }
 
@@ -60,7 +61,7 @@ internal static class RelaxedJson
         return JsonInput.TryRead(plain.ToArray(), charset: null, out json, out fault);
     }
 
-    /// <summary>A token is a comment, a string, or any other byte. Returns null for a comment without an end.</summary>
+    /// <summary>A token is a comment, a string, or any other byte. Returns null for a slash that begins no whole comment.</summary>
     private static int? LengthOfToken(ReadOnlySpan<byte> text)
     {
         if (text.StartsWith("//"u8))
@@ -75,6 +76,7 @@ internal static class RelaxedJson
             return inside < 0 ? null : inside + "/**/".Length;
         }
 
+        if (text[0] == '/') return null;
         if (text[0] != '"') return 1;
         var end = 1;
         while (end < text.Length && text[end] != '"') end += text[end] == '\\' ? 2 : 1;

@@ -28,12 +28,7 @@ internal sealed class DocumentConfigurationProvider : ConfigurationProvider, ICo
         get
         {
             var overlay = Volatile.Read(ref _overlay);
-            if (!overlay.IsOutdated) return overlay;
-
-            // A document that has arrived meanwhile must stay.
-            var renewed = new SettingsOverlay(overlay.Settings, Section, _earlier);
-            Interlocked.CompareExchange(ref _overlay, renewed, overlay);
-            return renewed;
+            return overlay.IsOutdated ? Renew(overlay) : overlay;
         }
     }
 
@@ -47,12 +42,21 @@ internal sealed class DocumentConfigurationProvider : ConfigurationProvider, ICo
         return overlay.Hides(key) && !_earlier.TryHide(key);
     }
 
+    // Earlier providers have just loaded, and not all of them signal a change.
+    public override void Load()
+    {
+        var overlay = Volatile.Read(ref _overlay);
+        if (overlay.HasFlags) Renew(overlay);
+    }
+
     public override void Set(string key, string? value) => Overlay.Set(key, value);
 
     public override IEnumerable<string> GetChildKeys(IEnumerable<string> earlierKeys, string? parentPath)
         => Overlay.GetChildKeys(earlierKeys, parentPath);
 
     public override string ToString() => $"Actors document '{Document}'";
+
+    internal bool Has(string key) => Overlay.TryGet(key, out _);
 
     internal bool Hides(string key) => Overlay.Hides(key);
 
@@ -63,6 +67,14 @@ internal sealed class DocumentConfigurationProvider : ConfigurationProvider, ICo
         Data = new Dictionary<string, string?>(settings.Values, StringComparer.OrdinalIgnoreCase);
         Volatile.Write(ref _overlay, new SettingsOverlay(settings, Section, _earlier));
         OnReload();
+    }
+
+    private SettingsOverlay Renew(SettingsOverlay overlay)
+    {
+        // A document that has arrived meanwhile must stay.
+        var renewed = new SettingsOverlay(overlay.Settings, Section, _earlier);
+        Interlocked.CompareExchange(ref _overlay, renewed, overlay);
+        return renewed;
     }
 
     /// <summary>The document in another builder that was given the host's sources. Its providers are out of reach, so null hides.</summary>

@@ -45,10 +45,14 @@ internal sealed class EarlierProviders(IConfigurationRoot root, DocumentConfigur
         foreach (ref var provider in CollectionsMarshal.AsSpan(list))
         {
             if (FilteredProvider.Unwrap(provider) == document) break;
-            if (!provider.TryGet(key, out _)) continue;
+            if (!Has(provider, key)) continue;
             lock (Gate) provider = FilteredProvider.Wrap(provider, document);
         }
 
         return true;
     }
+
+    // An earlier document would filter its own earlier providers, which doubles the work with each document.
+    private static bool Has(IConfigurationProvider provider, string key)
+        => FilteredProvider.Unwrap(provider) is DocumentConfigurationProvider earlier ? earlier.Has(key) : provider.TryGet(key, out _);
 }

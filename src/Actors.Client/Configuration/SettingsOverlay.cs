@@ -32,6 +32,9 @@ internal sealed class SettingsOverlay : ConfigurationProvider
 
     internal DocumentSettings Settings { get; }
 
+    /// <summary>Whether it has flags, whose places depend on the earlier sources.</summary>
+    internal bool HasFlags => _haveEarlierFlagsChanged is not null;
+
     /// <summary>Whether the flags need new places, because an earlier source has changed.</summary>
     internal bool IsOutdated => _haveEarlierFlagsChanged?.Invoke() ?? false;
 

@@ -101,6 +101,40 @@ public sealed class OverrideTests(SettingsNode node) : IClassFixture<SettingsNod
     }
 
     [Fact]
+    public async Task The_work_of_a_read_does_not_double_with_each_document()
+    {
+        var first = new CountingProvider();
+        await StartAsync("{}", "{'Map':{'A':1}}", builder =>
+        {
+            builder.Configuration.Sources.Insert(0, first);
+            for (var count = 0; count < 10; count++) builder.AddActorsConfiguration(_document);
+        });
+
+        first.Reads = 0;
+
+        Assert.Null(_settings["Map"]);
+        Assert.InRange(first.Reads, 1, 100);
+    }
+
+    [Fact]
+    public async Task A_flag_that_a_source_gains_without_a_signal_is_there_after_a_reload()
+    {
+        var first = new CountingProvider();
+        await StartAsync("{}", "{'feature_management':{'feature_flags':[{'id':'New','enabled':true}]}}", builder =>
+        {
+            // In the place of the file, which would signal a change.
+            builder.Configuration.Sources[^2] = first;
+            builder.Services.AddFeatureManagement();
+        });
+        first.Set("feature_management:feature_flags:0:id", "Earlier");
+        first.Set("feature_management:feature_flags:0:enabled", "true");
+
+        ((IConfigurationRoot)_settings).Reload();
+
+        Assert.Equal("Earlier New", await EnabledAsync());
+    }
+
+    [Fact]
     public async Task A_flag_with_filters_can_be_turned_off_and_a_plain_flag_can_get_filters()
     {
         await StartAsync(
@@ -189,6 +223,19 @@ public sealed class OverrideTests(SettingsNode node) : IClassFixture<SettingsNod
         configure?.Invoke(builder);
         _host = builder.Build();
         await _host.StartAsync();
+    }
+
+    private sealed class CountingProvider : ConfigurationProvider, IConfigurationSource
+    {
+        internal int Reads { get; set; }
+
+        public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
+
+        public override bool TryGet(string key, out string? value)
+        {
+            Reads++;
+            return base.TryGet(key, out value);
+        }
     }
 
     public sealed class Pool

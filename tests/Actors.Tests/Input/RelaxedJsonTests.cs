@@ -35,6 +35,7 @@ public sealed class RelaxedJsonTests
     [Theory]
     [InlineData("/* ü\n漢 */ {oops}", "Line 2, column 7: This character is unexpected")]
     [InlineData("{\n\"a\":1 /* why }", "Line 2, column 7: The comment has no end")]
+    [InlineData("{} /", "Line 1, column 4: A comment begins with")]
     [InlineData("// nothing", "The text is empty")]
     [InlineData("[,]", "Line 1, column 2")]
     [InlineData("[1,,]", "Line 1, column 4")]
