@@ -134,7 +134,11 @@ internal sealed class QueryExpressions
     };
 
     private ValueTest? FindEquality(BinaryExpression comparison)
-        => FindComparison(comparison) is { } found ? Test(found.Member, [found.Value]) : null;
+    {
+        if (FindComparison(comparison) is { } found) return Test(found.Member, [found.Value]);
+        if (comparison.Right is not ConstantExpression { Value: bool holds }) return null;
+        return holds ? FindTest(comparison.Left) : FindTest(comparison.Left)?.Negate();
+    }
 
     private ValueTest? FindUnion(Expression condition)
     {

@@ -65,6 +65,11 @@ internal static partial class QueryText
             "<>" => "!=",
             var other => other,
         };
+        if (comparison == "!=" && match.Groups["word"].Value.StartsWith('('))
+        {
+            throw QueryRefusedException.Invalid("'!=' takes one value. For a list, use 'not in'. Put text that begins with '(' in quotes.");
+        }
+
         return new Condition(match.Groups["member"].Value, comparison, [ValueOf(match)]);
     }
 

@@ -40,6 +40,8 @@ public sealed partial class QueryExpressionTests
         AssertText("Kind != null", task => task.Kind != null, task => null != task.Kind, task => task.Kind.HasValue);
         AssertText("Kind != null", task => !(task.Kind == null), task => task.Kind is Genre);
         AssertText("Kind = null", task => task.Kind == null, task => !task.Kind.HasValue, task => !(task.Kind != null));
+        AssertText("Kind = null", task => task.Kind.HasValue == false, task => task.Kind.HasValue != true);
+        AssertText("Kind != null", task => task.Kind.HasValue == true);
         AssertText("""City not in (null, "")""", task => !string.IsNullOrEmpty(task.City));
     }
 
@@ -53,7 +55,7 @@ public sealed partial class QueryExpressionTests
         AssertRefused(
             "comparer",
             task => set.Contains(task.City),
-            task => keys.Contains(task.City),
+            task => keys.Contains(task.City!),
             task => byParity.Contains(task.Size),
             task => new[] { "a" }.Contains(task.City, StringComparer.OrdinalIgnoreCase));
     }

@@ -48,6 +48,7 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
     [InlineData("city=x&&free>many", null, "'free' cannot be compared with 'many'")]
     [InlineData("city = x>y", null, "Put text with spaces or quotes into a JSON string")]
     [InlineData("city = x or city = y", null, "city in (Berlin, Oslo)")]
+    [InlineData("city != (a,b)", null, "use 'not in'")]
     [InlineData("city is null", null, "city != null")]
     [InlineData("city in x", null, "not valid at character 1")]
     [InlineData("city in (x", null, "ends too early")]
