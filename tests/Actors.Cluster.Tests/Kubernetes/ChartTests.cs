@@ -124,6 +124,20 @@ public sealed class ChartTests
     }
 
     [Fact]
+    public async Task A_new_dependency_does_not_take_the_objects_of_an_alias_for_its_own()
+    {
+        const string alias = "{name: actors, version: '*', alias: locks}";
+        const string values = "locks: {fullnameOverride: shop, silo: &silo {image: 'silo:1', replicas: 0}}\nactors: {silo: *silo}";
+        await new Release(_cluster, "aliased").PrepareAsync();
+        string[] install = ["helm", "upgrade", "--install", "shop", "-n", "aliased"];
+        await _cluster.Tools.RunAsync([.. install, _cluster.Tools.WriteParent(alias, values)]);
+
+        await _cluster.Tools.RunAsync([.. install, _cluster.Tools.WriteParent($"{alias}, {{name: actors, version: '*'}}", values)]);
+
+        await _cluster.Api.GetAsync("/apis/apps/v1/namespaces/aliased/deployments/shop-actors-silo");
+    }
+
+    [Fact]
     public async Task Helm_neither_copies_nor_changes_the_secret()
     {
         const string path = "/api/v1/namespaces/secrets/secrets/actors";

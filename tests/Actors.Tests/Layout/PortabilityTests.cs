@@ -43,8 +43,8 @@ public sealed partial class PortabilityTests
     [SecondTier]
     public async Task Git_ignores_the_store_and_no_source(string file)
     {
-        string[] sources = ["Bank/Data/AppDbContext.cs", "Bank/Data/Bank.DbContext.cs", "Bank.User/User.cs", "Bank/Packages/Parcel.cs"];
-        string[] others = ["Bank/data/actors.db", "Bank/data/actors.db-wal", "Bank/Bank.csproj.user", "Bank/bin/Bank.dll"];
+        string[] sources = ["Bank/Data/AppDbContext.cs", "Bank/Data/Actors.DbContext.cs", "Bank.User/User.cs", "Bank/Packages/Parcel.cs"];
+        string[] others = ["App/data/actors.db", "App/data/actors.db-wal", "App/data/actors.db.lock", "App/App.csproj.user", "App/bin/A"];
         Requires.Programs("git");
         using var script = new Cli.Script();
 

@@ -9,7 +9,10 @@
 
 {{/* Not empty if the cluster has our objects under the name of the release, which the chart of 0.3.0 gave to a dependency too. */}}
 {{- define "actors.isInstalledAsRelease" -}}
-{{- lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" .Release.Name) | dig "data" "Actors__Security__OwnerTokenFile" "" }}
+{{- $settings := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" .Release.Name) }}
+{{- if eq (dig "metadata" "annotations" "actors/chart" .Chart.Name $settings) .Chart.Name }}
+{{- dig "data" "Actors__Security__OwnerTokenFile" "" $settings }}
+{{- end }}
 {{- end }}
 
 {{- define "actors.configMap" -}}

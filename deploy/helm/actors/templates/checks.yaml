@@ -28,7 +28,7 @@
 {{- $start := "(?i)^(dotnet_|aspnetcore_)?" }}
 {{- $authentication := print $start "actors__(http__allowunauthenticated|security__ownertokenfile)" }}
 {{- $cluster := "clusterid|(clustering|storage)__provider|silo__|security__tls__|http__(urls|allowplain)" }}
-{{- $owned := print $start "(connectionstrings__actors[-_]|actors__(" $cluster "))" }}
+{{- $owned := print $start "(connectionstrings__actors(-|_postgres|_redis)|actors__(" $cluster "))" }}
 {{- $secret := print $start "(connectionstrings__|actors__(storage__(databases|secretkeys)|outbound__signingkeys))" }}
 {{- $settings := .Values.settings | default dict }}
 {{- $secretSettings := .Values.silo.secretSettings | default dict }}

@@ -2,6 +2,8 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ include "actors.configMap" . }}
+  # Tells the dependencies of one parent apart.
+  annotations: {actors/chart: {{ .Chart.Name | quote }}}
 data:
   Actors__ClusterId: {{ .Values.clusterId | quote }}
   Actors__Clustering__Provider: {{ .Values.clustering | quote }}
