@@ -34,7 +34,7 @@ public static class ActorsClientServiceCollectionExtensions
         services.AddHostedService<SessionCloser>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ISiloStoppingHandler, SessionCloser>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<IClusterClientLifecycle>, SessionCloser>());
-        services.AddHostedService<GlobalLimiterSetup>();
+        GlobalLimiterSetup.Register(services);
         return services;
     }
 

@@ -16,20 +16,22 @@ internal sealed class CountOnceLimiter<TRequest>(PartitionedRateLimiter<TRequest
     [ThreadStatic]
     private static FirstLease? _latest;
 
-    private volatile bool _hasBegun;
+    // The first request finds out whether a limiter of .NET contains ours. One of the application's own could count that question.
+    private volatile bool _mayProbe = inner.GetType().Assembly == typeof(RateLimiter).Assembly;
     private volatile bool _containsOurs;
 
     public override RateLimiterStatistics? GetStatistics(TRequest resource) => inner.GetStatistics(resource);
 
     protected override RateLimitLease AttemptAcquireCore(TRequest resource, int permitCount)
     {
-        _latest = null;
+        // A request that is executed again must not wait for a permit that was kept for it.
+        TakeKept(resource)?.Dispose();
 
         // A chain with ours loses the permits of its earlier limiters, so it skips the first pass. Asking for no permit reveals one.
-        if (_containsOurs || !_hasBegun)
+        if (_containsOurs || _mayProbe)
         {
             using var probe = Attempt(resource, permitCount: 0, out var hasMetOurs);
-            _hasBegun = true;
+            _mayProbe = false;
             if (hasMetOurs) return ClusterRateLimiter.NotAsked;
         }
 
@@ -38,11 +40,7 @@ internal sealed class CountOnceLimiter<TRequest>(PartitionedRateLimiter<TRequest
     }
 
     protected override ValueTask<RateLimitLease> AcquireAsyncCore(TRequest resource, int permitCount, CancellationToken cancellationToken)
-    {
-        var kept = _latest?.Take(this, resource);
-        _latest = null;
-        return kept is null ? inner.AcquireAsync(resource, permitCount, cancellationToken) : ValueTask.FromResult(kept);
-    }
+        => TakeKept(resource) is { } kept ? ValueTask.FromResult(kept) : inner.AcquireAsync(resource, permitCount, cancellationToken);
 
     protected override void Dispose(bool disposing)
     {
@@ -54,6 +52,13 @@ internal sealed class CountOnceLimiter<TRequest>(PartitionedRateLimiter<TRequest
     {
         await inner.DisposeAsync().ConfigureAwait(false);
         await base.DisposeAsyncCore().ConfigureAwait(false);
+    }
+
+    private RateLimitLease? TakeKept(TRequest request)
+    {
+        var kept = _latest?.Take(this, request);
+        _latest = null;
+        return kept;
     }
 
     private RateLimitLease Attempt(TRequest request, int permitCount, out bool hasMetOurs)

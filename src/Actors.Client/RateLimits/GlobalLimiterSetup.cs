@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Threading.RateLimiting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
@@ -11,33 +12,51 @@ namespace Actors.RateLimits;
 /// the limiter that it finds while the host starts; before and after, the options have the application's own. This uses reflection,
 /// because a reference would make every client need the ASP.NET Core runtime.
 /// </summary>
-internal sealed class GlobalLimiterSetup(IServiceProvider services) : IHostedLifecycleService
+internal sealed class GlobalLimiterSetup : IHostedLifecycleService
 {
-    private const string OptionsType = "Microsoft.AspNetCore.RateLimiting.RateLimiterOptions, Microsoft.AspNetCore.RateLimiting";
+    private static readonly Type? OptionsType = Type.GetType(
+        "Microsoft.AspNetCore.RateLimiting.RateLimiterOptions, Microsoft.AspNetCore.RateLimiting", throwOnError: false);
 
+    private readonly Lock _gate = new();
+    private readonly List<object> _readBeforeStart = [];
+    private Phase _phase;
     private Action? _restore;
+
+    private enum Phase
+    {
+        Before,
+        Starting,
+        Started,
+    }
+
+    internal static void Register(IServiceCollection services)
+    {
+        if (OptionsType is null) return;
+        services.TryAddSingleton<GlobalLimiterSetup>();
+        services.AddHostedService(provider => provider.GetRequiredService<GlobalLimiterSetup>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton(
+            typeof(IValidateOptions<>).MakeGenericType(OptionsType), typeof(Observer<>).MakeGenericType(OptionsType)));
+    }
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
-        if (Type.GetType(OptionsType, throwOnError: false) is not { } type) return Task.CompletedTask;
-
-        var options = ((IOptions<object>)services.GetRequiredService(typeof(IOptions<>).MakeGenericType(type))).Value;
-        var property = type.GetProperty("GlobalLimiter")!;
-        if (property.GetValue(options) is not { } own) return Task.CompletedTask;
-
-        var wrap = typeof(GlobalLimiterSetup).GetMethod(nameof(Wrap), BindingFlags.NonPublic | BindingFlags.Static)!;
-        var wrapped = wrap.MakeGenericMethod(property.PropertyType.GenericTypeArguments).Invoke(null, [own]);
-        property.SetValue(options, wrapped);
-        _restore = () =>
+        lock (_gate)
         {
-            if (property.GetValue(options) == wrapped) property.SetValue(options, own);
-        };
+            _phase = Phase.Starting;
+            _readBeforeStart.ForEach(WrapLimiterOf);
+        }
+
         return Task.CompletedTask;
     }
 
     public Task StartedAsync(CancellationToken cancellationToken)
     {
-        _restore?.Invoke();
+        lock (_gate)
+        {
+            _phase = Phase.Started;
+            _restore?.Invoke();
+        }
+
         return Task.CompletedTask;
     }
 
@@ -54,5 +73,42 @@ internal sealed class GlobalLimiterSetup(IServiceProvider services) : IHostedLif
         var response = typeof(TContext).GetProperty("Response")!;
         var register = response.PropertyType.GetMethod("RegisterForDispose")!;
         return new CountOnceLimiter<TContext>(own, (context, lease) => register.Invoke(response.GetValue(context), [lease]));
+    }
+
+    private void Observe(object options)
+    {
+        lock (_gate)
+        {
+            if (_phase == Phase.Before) _readBeforeStart.Add(options);
+            if (_phase == Phase.Starting) WrapLimiterOf(options);
+        }
+    }
+
+    private void WrapLimiterOf(object options)
+    {
+        var property = OptionsType!.GetProperty("GlobalLimiter")!;
+        if (property.GetValue(options) is not { } own) return;
+
+        var wrap = typeof(GlobalLimiterSetup).GetMethod(nameof(Wrap), BindingFlags.NonPublic | BindingFlags.Static)!;
+        var wrapped = wrap.MakeGenericMethod(property.PropertyType.GenericTypeArguments).Invoke(null, [own]);
+        property.SetValue(options, wrapped);
+        _restore += () =>
+        {
+            if (property.GetValue(options) == wrapped) property.SetValue(options, own);
+        };
+    }
+
+    /// <summary>
+    /// A validator sees the options after all of the application's callbacks. Reading them ourselves would run those too early, before
+    /// live settings have arrived.
+    /// </summary>
+    private sealed class Observer<TOptions>(GlobalLimiterSetup setup) : IValidateOptions<TOptions>
+        where TOptions : class
+    {
+        public ValidateOptionsResult Validate(string? name, TOptions options)
+        {
+            setup.Observe(options);
+            return ValidateOptionsResult.Skip;
+        }
     }
 }

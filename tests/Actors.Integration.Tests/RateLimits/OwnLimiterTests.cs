@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.RateLimiting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Integration.Tests.RateLimits;
@@ -88,6 +89,23 @@ public sealed class OwnLimiterTests(SettingsNode node) : IClassFixture<SettingsN
         Assert.Equal(1, global.GetStatistics(new DefaultHttpContext())!.CurrentAvailablePermits);
     }
 
+    [Fact]
+    public async Task The_options_of_the_middleware_are_read_after_live_settings()
+    {
+        await node.PutAsync(_key, """{"Limit":"3"}""");
+        var builder = NewBuilder();
+        builder.AddActorsConfiguration(_key);
+        string? seen = null;
+        builder.Services.AddRateLimiter(_ => seen = builder.Configuration["Limit"]);
+        await using var app = builder.Build();
+        app.UseRateLimiter();
+
+        await app.StartAsync();
+        await app.StopAsync();
+
+        Assert.Equal("3", seen);
+    }
+
     private static RateLimit Limit(int permits) => new("own", permits, Day) { AllowWhenUnavailable = false };
 
     private static PartitionedRateLimiter<HttpContext> Partitioned(RateLimitPartition<string> partition)
@@ -103,6 +121,13 @@ public sealed class OwnLimiterTests(SettingsNode node) : IClassFixture<SettingsN
         _ => RateLimitPartition.GetConcurrencyLimiter("", _ => new() { PermitLimit = permits }),
     };
 
+    private WebApplicationBuilder NewBuilder()
+    {
+        var builder = SettingsApplication.NewBuilder();
+        builder.Services.AddSingleton(node.Orleans).AddSingleton<IGrainFactory>(node.Orleans).AddActorsClient();
+        return builder;
+    }
+
     private RateLimitPartition<string> Ours(RateLimit limit) => node.Client.RateLimits.GetPartition(limit, _key);
 
     private async Task<int> RemainingAsync(RateLimit limit) => (await node.Client.RateLimits.AcquireAsync(limit, _key, 0)).Remaining;
@@ -110,8 +135,7 @@ public sealed class OwnLimiterTests(SettingsNode node) : IClassFixture<SettingsN
     private async Task<int> CountPassedAsync(
         PartitionedRateLimiter<HttpContext>? global, RateLimitPartition<string> policy, bool isAborted = false)
     {
-        var builder = SettingsApplication.NewBuilder();
-        builder.Services.AddSingleton(node.Orleans).AddSingleton<IGrainFactory>(node.Orleans).AddActorsClient();
+        var builder = NewBuilder();
         builder.Services.AddRateLimiter(options => options.AddPolicy("policy", _ => policy).GlobalLimiter = global);
         await using var app = builder.Build();
         var options = app.Services.GetRequiredService<IOptions<RateLimiterOptions>>().Value;

@@ -35,6 +35,18 @@ public sealed class RateLimitClientTests
     }
 
     [Fact]
+    public void A_request_that_is_executed_again_does_not_wait_for_its_own_permit_of_the_global_limiter()
+    {
+        var oneAtATime = PartitionedRateLimiter.Create<string, string>(
+            key => RateLimitPartition.GetConcurrencyLimiter(key, _ => new() { PermitLimit = 1 }));
+        using var global = new CountOnceLimiter<string>(oneAtATime, disposeAtEnd: (_, _) => { });
+        using var ours = _client.CreateLimiter(Lenient, "key");
+        using (global.AttemptAcquire("request")) ours.AttemptAcquire().Dispose();
+
+        Assert.True(global.AttemptAcquire("request").IsAcquired);
+    }
+
+    [Fact]
     public async Task A_call_without_a_reply_gives_each_waiting_request_its_own_fallback()
     {
         var sent = AskAsync(Lenient);
