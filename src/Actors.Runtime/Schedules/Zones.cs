@@ -10,6 +10,9 @@ internal static partial class Zones
 {
     private const int NameLengthMax = 100;
 
+    /// <summary>More than the error that <see cref="Read"/> describes.</summary>
+    private static readonly TimeSpan Margin = TimeSpan.FromDays(2);
+
     private static readonly ConcurrentDictionary<string, Zone> OfMachine = new();
 
     internal static Zone? Find(string name) => Find(name, FindOnMachine);
@@ -47,7 +50,16 @@ internal static partial class Zones
 
         var ruleStart = zone.GetAdjustmentRules()[^1].DateStart;
         var inLibrary = OffsetsInLibrary(iana);
-        return new Zone(zone.Id, time => time.UtcDateTime < ruleStart ? zone.GetUtcOffset(time) : inLibrary(time));
+        Func<DateTimeOffset, TimeSpan> onMachine = zone.GetUtcOffset;
+        return new Zone(zone.Id, time => time.UtcDateTime < ruleStart ? onMachine(time) : Correct(onMachine, inLibrary, time));
+    }
+
+    /// <summary>The library decides only the moment of a change that both know, because the machine's rule may be newer.</summary>
+    internal static TimeSpan Correct(Func<DateTimeOffset, TimeSpan> machine, Func<DateTimeOffset, TimeSpan> library, DateTimeOffset time)
+    {
+        var (before, after) = (time - Margin, time + Margin);
+        var isSameChange = machine(before) == library(before) && machine(after) == library(after);
+        return isSameChange ? library(time) : machine(time);
     }
 
     private static string? FindIanaName(string name)

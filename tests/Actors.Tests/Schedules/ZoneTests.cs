@@ -33,6 +33,18 @@ public sealed class ZoneTests
         Assert.Equal(noon.DateTime.AddHours(hours), Zones.Find(name)!.LocalAt(noon));
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(28, 0)]
+    public void The_library_corrects_a_change_by_a_day_but_not_a_newer_rule(int daysLaterInLibrary, int expectedDays)
+    {
+        var hours = Enumerable.Range(-24 * 5, 24 * 40).Select(hour => Summer.AddHours(hour));
+
+        Assert.All(hours, time => Assert.Equal(From(expectedDays)(time), Zones.Correct(From(0), From(daysLaterInLibrary), time)));
+
+        static Func<DateTimeOffset, TimeSpan> From(int days) => time => TimeSpan.FromHours(time < Summer.AddDays(days) ? 2 : 3);
+    }
+
     [Fact]
     public void An_offset_can_have_seconds()
         => Assert.Equal(DateTime.UnixEpoch.AddSeconds(-2670), Zones.Find("Africa/Monrovia", _ => null)!.LocalAt(DateTimeOffset.UnixEpoch));

@@ -2,7 +2,7 @@
 
 {{/* The name of the Service, and the start of all other names. A dependency leaves the name of the release to its parent. */}}
 {{- define "actors.fullname" -}}
-{{- $hasReleaseName := or .Chart.IsRoot (and (eq .Chart.Name "actors") (ne (include "actors.isInstalledAsRelease" .) "")) }}
+{{- $hasReleaseName := or .Chart.IsRoot (eq (include "actors.ownsInstalled" .) "true") }}
 {{- $suffix := .Values.nameOverride | default (ternary "" .Chart.Name $hasReleaseName) }}
 {{- .Values.fullnameOverride | default (list .Release.Name $suffix | compact | join "-") }}
 {{- end }}
@@ -12,6 +12,16 @@
 {{- $settings := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" .Release.Name) }}
 {{- if eq (dig "metadata" "annotations" "actors/chart" .Chart.Name $settings) .Chart.Name }}
 {{- dig "data" "Actors__Security__OwnerTokenFile" "" $settings }}
+{{- end }}
+{{- end }}
+
+{{/* "true" if those objects are surely of this dependency. 0.3.0 did not record which one made them, but each has its own Secret. */}}
+{{- define "actors.ownsInstalled" -}}
+{{- if include "actors.isInstalledAsRelease" . }}
+{{- $settings := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" .Release.Name) }}
+{{- $silos := lookup "apps/v1" "Deployment" .Release.Namespace (printf "%s-silo" .Release.Name) }}
+{{- $hasOurSecret := contains (printf "\"secretName\":%q" .Values.secret) (toJson $silos) }}
+{{- or $hasOurSecret (ne (dig "metadata" "annotations" "actors/chart" "" $settings) "") }}
 {{- end }}
 {{- end }}
 

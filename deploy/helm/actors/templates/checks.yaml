@@ -28,7 +28,7 @@
 {{- $start := "(?i)^(dotnet_|aspnetcore_)?" }}
 {{- $authentication := print $start "actors__(http__allowunauthenticated|security__ownertokenfile)" }}
 {{- $cluster := "clusterid|(clustering|storage)__provider|silo__|security__tls__|http__(urls|allowplain)" }}
-{{- $owned := print $start "(connectionstrings__actors(-|_postgres|_redis)|actors__(" $cluster "))" }}
+{{- $owned := print $start "(connectionstrings__actors(-|_(postgres|redis)(_file)?$)|actors__(" $cluster "))" }}
 {{- $secret := print $start "(connectionstrings__|actors__(storage__(databases|secretkeys)|outbound__signingkeys))" }}
 {{- $settings := .Values.settings | default dict }}
 {{- $secretSettings := .Values.silo.secretSettings | default dict }}
@@ -65,7 +65,7 @@
   {{- end }}
 {{- end }}
 
-{{- /* A new name changes the API's address and the authority. An alias cannot tell whether the installed objects are its own. */}}
+{{- /* A new name changes the API's address and the authority. The installed objects may be this dependency's, with another Secret. */}}
 {{- if and (not $current) (not .Values.fullnameOverride) (include "actors.isInstalledAsRelease" .) }}
   {{- $advice := printf "Set fullnameOverride to '%s' to keep them, or to '%s' to get new ones." .Release.Name $fullname }}
   {{- $errors = append $errors (printf "This upgrade could rename the Service and all other objects. %s" $advice) }}
