@@ -3,6 +3,8 @@ namespace Actors.Sagas;
 /// <summary>What a saga knows about one attempt of an HTTP request. The meaning of the response depends on it.</summary>
 internal sealed record HttpAttempt
 {
+    public required string IdempotencyKey { get; init; }
+
     /// <summary>Names the step or undo, and its host. Its calls share a circuit breaker and a concurrency limit.</summary>
     public required string Destination { get; init; }
 

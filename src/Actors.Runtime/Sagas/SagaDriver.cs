@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Actors.Commands;
 using Actors.Records;
+using Actors.Sagas.Targets;
 using Actors.Security;
 using Actors.Storage;
 using Actors.Upgrades;
@@ -24,7 +25,7 @@ internal sealed partial class SagaDriver(
     SagaLimits? limits = null)
     : IDisposable
 {
-    private readonly SagaCalls _calls = new(key.Key, host, time, legacyReceipts, limits);
+    private readonly SagaCalls _calls = new(new StepSender(host, time), legacyReceipts, limits);
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -199,7 +200,7 @@ internal sealed partial class SagaDriver(
         };
         using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
         _wait = interrupted;
-        _calls.Interrupted = interrupted.Token;
+        _calls.Services.Interrupted = interrupted.Token;
         try
         {
             return await Task.WhenAll(attempts.Select(one => AttemptAsync(blueprint, state, one, batch)));
@@ -230,7 +231,7 @@ internal sealed partial class SagaDriver(
     private Task<SagaOutcome> StartLoopAsync(SagaBlueprint blueprint, SagaState state, SagaAttempt attempt)
     {
         var plan = blueprint.Plan;
-        return _calls.MakeList(blueprint, state, attempt, out var items) is { } failure
+        return StepCommands.MakeList(new StepCall(key.Key, blueprint, state, attempt, cell.Now.Utc), out var items) is { } failure
             ? StoreAsync(plan, [new FinishedCall(attempt, Reply: null, failure, Span: null)], batch: null)
             : StoreAsync(plan, attempt, (image, now) => SagaLoopMachine.Start(image, plan, attempt, items, now));
     }
@@ -274,7 +275,7 @@ internal sealed partial class SagaDriver(
         var span = SagaTrace.StartStep(key.Key, state, step.Name, attempt);
         using var interrupted = span is null ? default : _stopping.Token.Register(span.Dispose);
         var started = time.GetTimestamp();
-        var (reply, failure) = await _calls.AttemptAsync(blueprint, state, attempt, cell.Now.Utc, _stopping.Token);
+        var (reply, failure) = await _calls.AttemptAsync(new StepCall(key.Key, blueprint, state, attempt, cell.Now.Utc), _stopping.Token);
         _stopping.Token.ThrowIfCancellationRequested();
         SagaTrace.End(span, reply is null ? failure : null);
         SagaInstruments.Called(state.Definition, reply is null ? failure : null, time.GetElapsedTime(started));

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Security.Cryptography;
 using System.Text;
 using Actors.Commands;
 using Actors.Outbound;
@@ -14,37 +12,17 @@ internal sealed class SagaParticipants(
 {
     internal SagaLimits Limits => limits;
 
-    internal Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, CancellationToken cancellationToken)
-        => command.Kind == SagaCommand.HttpKind ? RequestAsync(command, call, cancellationToken) : CallAsync(command, cancellationToken);
+    internal Task<CommandReply> SendAsync(SagaCommand command, CancellationToken cancellationToken)
+        => command.Kind == SagaCommand.HttpKind ? RequestAsync(command, cancellationToken) : CallAsync(command, cancellationToken);
 
-    /// <summary>A short key of ASCII characters, because services limit it: the id of a saga can have any characters.</summary>
-    internal static string IdempotencyKey(string requestId) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(requestId)).AsSpan(0, 16));
-
-    /// <summary>Adds the headers that say what the request belongs to.</summary>
-    /// <param name="command">The request.</param>
-    /// <param name="saga">The definition and the id.</param>
-    /// <param name="step">The step.</param>
-    /// <param name="undone">The request id of the step's command, if the request undoes it.</param>
-    /// <param name="inDoubt">Whether it is unknown if the step was executed.</param>
-    internal static SagaCommand Describe(SagaCommand command, string saga, SagaPlanStep step, string? undone, bool inDoubt)
-    {
-        var headers = (command.Headers ?? ImmutableDictionary<string, string>.Empty)
-            .SetItem("Actors-Saga", string.Join('/', saga.Split('/').Select(Uri.EscapeDataString)))
-            .SetItem("Actors-Step", step.Name);
-        if (step.Class == SagaStepClass.Pivot) headers = headers.SetItem("Actors-Pivot", "true");
-        if (undone is not null) headers = headers.SetItem("Actors-Undoes", IdempotencyKey(undone));
-        return command with { Headers = inDoubt ? headers.SetItem("Actors-In-Doubt", "true") : headers };
-    }
-
-    private async Task<CommandReply> RequestAsync(SagaCommand command, CommandCall call, CancellationToken cancellationToken)
+    private async Task<CommandReply> RequestAsync(SagaCommand command, CancellationToken cancellationToken)
     {
         // The slot is released in the turn of the grain. Otherwise large replies would pile up while the grain waits for a thread.
         using var slot = limits.LargeBodySlotOf(command.Attempt!.Destination);
-        return await ExchangeAsync(command, call, slot, cancellationToken).ConfigureAwait(true);
+        return await ExchangeAsync(command, slot, cancellationToken).ConfigureAwait(true);
     }
 
-    private async Task<CommandReply> ExchangeAsync(
-        SagaCommand command, CommandCall call, LargeBodySlot slot, CancellationToken cancellationToken)
+    private async Task<CommandReply> ExchangeAsync(SagaCommand command, LargeBodySlot slot, CancellationToken cancellationToken)
     {
         var address = new Uri(command.Key);
         if (caller.CheckEncryption(address) is { } refusal) return new CommandReply.Refused(refusal);
@@ -59,7 +37,7 @@ internal sealed class SagaParticipants(
 
         using var request = new HttpRequestMessage(HttpMethod.Parse(command.Name), address) { Content = ContentOf(command) };
         foreach (var (name, value) in command.Headers ?? []) request.Headers.TryAddWithoutValidation(name, value);
-        request.Headers.Add("Idempotency-Key", IdempotencyKey(call.RequestId!));
+        request.Headers.TryAddWithoutValidation("Idempotency-Key", attempt.IdempotencyKey);
         var reply = await caller.SendWithSlotAsync(request, attempt.Timeout, slot, cancellationToken).ConfigureAwait(false);
 
         // A service that is down needs no sparing, and its sagas must be able to use up their attempts.

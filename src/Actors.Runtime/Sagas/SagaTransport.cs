@@ -21,7 +21,7 @@ internal class SagaTransport(IGrainFactory grains, SagaParticipants participants
         }
 
         // A method of the application acts for the whole process, which must be able to use its locks later.
-        if (command.Kind is SagaCommand.HttpKind or SagaCommand.MethodKind) return await participants.SendAsync(command, call, cancellationToken);
+        if (command.Kind is SagaCommand.HttpKind or SagaCommand.MethodKind) return await participants.SendAsync(command, cancellationToken);
 
         // The saga's own events say who has started and retried it.
         new CalledBy($"{saga}").Enter();

@@ -1,5 +1,6 @@
 using Actors.Commands;
 using Actors.Sagas;
+using Actors.Sagas.Targets;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Actors.Tests.Sagas;
@@ -31,8 +32,9 @@ public sealed class SagaBreakpointTests : ISagaHost
             StartedAt = time.GetUtcNow(),
             UpdatedAt = time.GetUtcNow(),
         };
-        var calls = new SagaCalls("t", this, time) { IsDebugged = () => debugged };
-        var attempt = calls.AttemptAsync(TripSaga.Blueprint, state, new SagaAttempt(1, Undo: false, 1, InDoubt: false), time.GetUtcNow(), TestContext.Current.CancellationToken);
+        var calls = new SagaCalls(new StepSender(this, time) { IsDebugged = () => debugged });
+        var call = new StepCall("t", TripSaga.Blueprint, state, new SagaAttempt(1, Undo: false, 1, InDoubt: false), time.GetUtcNow());
+        var attempt = calls.AttemptAsync(call, TestContext.Current.CancellationToken);
 
         time.Advance(SagaRetry.DefaultTimeout * 2);
         _reply.SetResult(new CommandReply.Done("{}", 1, Replayed: false));

@@ -1,0 +1,98 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
+using Actors.Commands;
+using Actors.Sagas.Definitions;
+
+namespace Actors.Sagas.Targets;
+
+/// <summary>Steps that send a request to a service. docs/sagas-over-http.md has the contract.</summary>
+internal sealed class HttpSteps(StepSender sender, SagaLimits? limits) : StepTarget(sender)
+{
+    /// <summary>The code with which a service says that it cannot know whether another host has executed a step.</summary>
+    internal const string NoReceipt = "no-receipt";
+
+    /// <summary>An HTTP call ends by its own timeout, because only it knows whether the request has left.</summary>
+    private static readonly TimeSpan TimeoutMargin = TimeSpan.FromSeconds(1);
+
+    /// <summary>Ends the waits of requests for a slot, because the saga has changed. Requests that were sent continue.</summary>
+    internal CancellationToken Interrupted { get; set; }
+
+    /// <summary>The request's <c>Idempotency-Key</c>.</summary>
+    internal static string KeyOf(StepCall call, SagaCommand command) => GeneratedKey(call.RequestId);
+
+    /// <summary>A short key of ASCII characters, because services limit it: the id of a saga can have any characters.</summary>
+    internal static string GeneratedKey(string requestId)
+        => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(requestId)).AsSpan(0, 16));
+
+    /// <summary>Returns the undo for a host that did not get the step.</summary>
+    internal static SagaCommand ToOtherHost(SagaCommand undo)
+        => undo with { Headers = (undo.Headers ?? []).SetItem("Actors-Other-Host", "true") };
+
+    internal override async Task<CommandReply> SendAsync(StepCall call, SagaCommand command, bool needsReceipt, CancellationToken stopping)
+    {
+        var request = StepSender.Describe(call, command, needsReceipt);
+        command = command with { Headers = HeadersOf(call, command, needsReceipt), Attempt = AttemptOf(call, command) };
+        if (limits is null) return await Sender.SendAsync(command, request, call.Step.Timeout, stopping);
+
+        using var slot = await limits.TakeSlotAsync(command.Attempt.Destination, command.Http!.ConcurrencyMax, Interrupted);
+        if (slot is not null) return await Sender.SendAsync(command, request, call.Step.Timeout + TimeoutMargin, stopping);
+
+        var detail = $"Too many requests of this step to {HostOf(command)} are in progress. "
+            + "If the service can take more, raise the step's limit or Actors:Sagas:ConcurrencyMax.";
+        return new CommandReply.Refused(new Refusal(ActorsErrorCode.Unavailable, detail) { Reason = SagaErrorCodes.HeldBack });
+    }
+
+    internal override DoubtRemedy RemedyOf(StepCall call, SagaCommand undo)
+    {
+        if (undo.Kind != SagaCommand.HttpKind) return DoubtRemedy.Undo;
+        if (StepCommands.Make(call.Undone(), out var command) is not null) return DoubtRemedy.Undo;
+
+        // A status such as 404 says that there is nothing to undo yet. It does not stop a step that is still in progress.
+        if (undo.Http!.DoneStatuses.Any(status => status >= 400)) return DoubtRemedy.RepeatAndUndo;
+
+        // Two hosts of one service can share their receipts.
+        return HostOf(command) == HostOf(undo) ? DoubtRemedy.Undo : DoubtRemedy.AskOtherHost;
+    }
+
+    private static string HostOf(SagaCommand command) => new Uri(command.Key).Authority;
+
+    /// <summary>Adds the headers that say what the request belongs to.</summary>
+    private static ImmutableDictionary<string, string> HeadersOf(StepCall call, SagaCommand command, bool needsReceipt)
+    {
+        var headers = (command.Headers ?? [])
+            .SetItem("Actors-Saga", $"{Uri.EscapeDataString(call.State.Definition)}/{Uri.EscapeDataString(call.Id)}")
+            .SetItem("Actors-Step", call.Step.Name);
+        if (call.Attempt.Item is { } item) headers = headers.SetItem("Actors-Item", $"{item}");
+        if (call.Attempt.Undo) headers = headers.SetItem("Actors-Undoes", GeneratedKey(call.Undone().RequestId));
+        if (needsReceipt) headers = headers.SetItem("Actors-In-Doubt", "true");
+        return NeedsLastingRefusal(call) ? headers.SetItem("Actors-Pivot", "true") : headers;
+    }
+
+    /// <summary>No undo follows a refusal of these requests to their service, so it must also refuse attempts that arrive later.</summary>
+    private static bool NeedsLastingRefusal(StepCall call)
+    {
+        if (call.Attempt.Undo) return false;
+        var decidesDoubt = !call.IsForward;
+        return decidesDoubt || call.Step.Class == SagaStepClass.Pivot;
+    }
+
+    private HttpAttempt AttemptOf(StepCall call, SagaCommand command)
+    {
+        var (state, attempt, step) = (call.State, call.Attempt, call.Step);
+        var use = call.Blueprint is JsonBlueprint json ? json.UseOf(step.Name) : ResultUse.Stored;
+        var latest = state.History.LastOrDefault(entry => entry.Op is "do" or "undo" or "retry");
+        return new HttpAttempt
+        {
+            IdempotencyKey = KeyOf(call, command),
+            Destination = $"{state.Definition}/{step.Name}/{(attempt.Undo ? "undo" : "do")}/{HostOf(command)}",
+            Timeout = Sender.IsDebugged() ? Timeout.InfiniteTimeSpan : step.Timeout,
+            InDoubt = attempt.InDoubt && step.Class != SagaStepClass.Query,
+            IsRetry = attempt.Number > 1,
+            IsForced = attempt.Number == 1 && latest?.Op == "retry",
+            InProgressFor = call.Now - (state.InProgressSince?.GetValueOrDefault(step.Name, call.Now) ?? call.Now),
+            ResultUse = call.IsForward ? use : ResultUse.Discarded,
+            Values = state.Values(),
+        };
+    }
+}

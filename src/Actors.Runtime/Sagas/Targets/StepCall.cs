@@ -1,0 +1,44 @@
+using Actors.Upgrades;
+
+namespace Actors.Sagas.Targets;
+
+/// <summary>One attempt of a step or of its undo, with the saga that makes it.</summary>
+/// <param name="Id">The saga's id.</param>
+/// <param name="Blueprint">The saga's definition.</param>
+/// <param name="State">The saga.</param>
+/// <param name="Attempt">The attempt.</param>
+/// <param name="Now">The current time.</param>
+internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState State, SagaAttempt Attempt, DateTimeOffset Now)
+{
+    internal SagaPlanStep Step => Blueprint.Plan.Steps[Attempt.Step];
+
+    internal bool IsForward => State.Direction == SagaDirection.Forward;
+
+    /// <summary>The codes of the refusals after which the same request is sent again.</summary>
+    internal IReadOnlyList<string> RetriedCodes
+    {
+        get
+        {
+            if (Attempt.Undo) return Step.UndoRetry.RetriedCodes;
+
+            // A saga that compensates does not wait for a refused step to succeed.
+            return IsForward ? Step.Retry.RetriedCodes : [];
+        }
+    }
+
+    /// <summary>The same for all attempts of the request.</summary>
+    internal string RequestId
+    {
+        get
+        {
+            var name = Attempt.NameOf(Step);
+            if (LegacyStepIds.Of(State, Id, name, Attempt.Undo) is { } legacy) return legacy;
+            return Attempt.Undo
+                ? SagaKeys.Undo(State.Definition, Id, State.NonceOf(undo: true), name)
+                : SagaKeys.Do(State.Definition, Id, State.NonceOf(undo: false), name);
+        }
+    }
+
+    /// <summary>For an undo: the step's own call, as the saga made it on its way forward.</summary>
+    internal StepCall Undone() => this with { State = State with { Cause = null }, Attempt = Attempt with { Undo = false, InDoubt = true } };
+}

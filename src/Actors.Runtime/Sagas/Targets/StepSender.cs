@@ -1,0 +1,40 @@
+using System.Diagnostics;
+using Actors.Commands;
+
+namespace Actors.Sagas.Targets;
+
+/// <summary>Sends a command through the saga's grain, and waits for its reply until the timeout.</summary>
+internal sealed class StepSender(ISagaHost host, TimeProvider time)
+{
+    /// <summary>Whether a debugger is attached to this process. An unanswered call then has no time limit.</summary>
+    internal Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
+
+    /// <summary>What every target gets.</summary>
+    internal static CommandCall Describe(StepCall call, SagaCommand command, bool needsReceipt) => new()
+    {
+        Command = command.Name,
+        Body = command.Body,
+        RequestId = call.RequestId,
+        Undoes = needsReceipt ? call.Undone().RequestId : null,
+    };
+
+    /// <exception cref="TimeoutException">There is no reply in time.</exception>
+    internal async Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
+    {
+        using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        var answer = host.SendAsync(command, call, abandoned.Token);
+        try
+        {
+            return await answer.WaitAsync(timeout, time, stopping);
+        }
+        catch (TimeoutException) when (!answer.IsFaulted && IsDebugged())
+        {
+            return await answer.WaitAsync(stopping);
+        }
+        catch (TimeoutException)
+        {
+            await abandoned.CancelAsync();
+            throw;
+        }
+    }
+}
