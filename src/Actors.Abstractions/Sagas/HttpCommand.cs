@@ -20,7 +20,10 @@ namespace Actors.Sagas;
 /// </example>
 public sealed record HttpCommand(string Method, string Address, object? Body = null)
 {
-    /// <summary>More headers, such as Authorization. They are not stored. Default: none.</summary>
+    /// <summary>
+    /// More headers, such as Authorization. They are not stored. An <c>Idempotency-Key</c> of 1 to 255 printable ASCII characters replaces
+    /// the generated one, so a saga that runs again after a restore repeats no effect. Default: none.
+    /// </summary>
     public ImmutableDictionary<string, string> Headers { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>Whether the body, an object, is sent as <c>application/x-www-form-urlencoded</c>. Default: false.</summary>

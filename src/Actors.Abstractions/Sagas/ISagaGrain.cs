@@ -24,6 +24,10 @@ public interface ISagaGrain : IRecordGrain
     [Alias("Signal")]
     Task<SagaReply> SignalAsync(SignalSaga request, CancellationToken cancellationToken);
 
+    /// <summary>Sends a signal, and starts the saga in the same write if it does not exist. Returns when that is durable.</summary>
+    [Alias("SignalOrStart")]
+    Task<SagaReply> SignalOrStartAsync(SignalSaga signal, StartSaga start, CancellationToken cancellationToken);
+
     /// <summary>Returns the saga when it has ended, or after <paramref name="wait"/>, at most 5 s.</summary>
     [Alias("Await")]
     Task<SagaReply> AwaitAsync(TimeSpan wait, CancellationToken cancellationToken);

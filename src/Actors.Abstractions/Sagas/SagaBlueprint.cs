@@ -99,7 +99,7 @@ public abstract class SagaBlueprint
     /// <summary>Returns a refusal if no step waits for the signal, or null.</summary>
     internal Refusal? ValidateSignal(string signal)
     {
-        var waits = Plan.Steps.Where(step => step.Do == SagaCommand.SignalKind).Select(step => step.Name).ToList();
+        var waits = Plan.Signals.ToList();
         return waits.Contains(signal) ? null : new Refusal(ActorsErrorCode.InvalidRequest, waits.Count == 0
             ? $"Sagas of '{Plan.Definition}' wait for no signals."
             : $"Sagas of '{Plan.Definition}' do not wait for the signal '{signal}'. Use one of: {string.Join(", ", waits)}.");
@@ -199,7 +199,8 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
     private protected override string Normalize(string id, string json)
         => ActorsJson.Write((TInput)ActorsJson.ReadSent(json, typeof(TInput)));
 
-    private protected override string NormalizeSignal(string signal, string json) => steps.First(step => step.ToPlan().Name == signal).ReadSignal(json);
+    private protected override string NormalizeSignal(string signal, string json)
+        => steps.First(step => step.ToPlan().Signal == signal).ReadSignal(json);
 
     private protected override string Explain(string what, string json, JsonException exception)
         => JsonErrors.ExplainSent(typeof(TInput), what, json, exception);

@@ -60,6 +60,17 @@ public sealed class SagaBuilder<TInput>
         where TSignal : class
         => Add(name, SagaStepClass.Wait, step => step.Timeout(timeout).Wait(typeof(TSignal)));
 
+    /// <summary>
+    /// Waits for a signal like <see cref="WaitFor{TSignal}(string, TimeSpan)"/>. If there is none in time, the saga goes on, and the step
+    /// has no result.
+    /// </summary>
+    /// <typeparam name="TSignal">The payload.</typeparam>
+    /// <param name="name">The name of the step and of the signal.</param>
+    /// <param name="timeout">How long the saga waits. 1 s to 365 days.</param>
+    public SagaBuilder<TInput> WaitForOptional<TSignal>(string name, TimeSpan timeout)
+        where TSignal : class
+        => Add(name, SagaStepClass.Wait, step => step.Timeout(timeout).ContinueOn(SagaErrorCodes.NoSignal).Wait(typeof(TSignal)));
+
     /// <summary>Waits for a time, also if all silos are stopped meanwhile.</summary>
     /// <param name="name">The name of the step.</param>
     /// <param name="time">How long. 1 s to 365 days.</param>
@@ -137,7 +148,16 @@ public sealed class SagaBuilder<TInput>
         return this;
     }
 
-    internal SagaBlueprint ToBlueprint(SagaAttribute attribute) => new SagaBlueprint<TInput>(attribute, _deadline, [.. _steps]);
+    internal SagaBlueprint ToBlueprint(SagaAttribute attribute)
+    {
+        var signals = _steps.Where(step => step.SignalType is not null).GroupBy(step => step.ToPlan().Signal);
+        if (signals.FirstOrDefault(steps => steps.DistinctBy(step => step.SignalType).Count() > 1) is { } mixed)
+        {
+            throw new InvalidOperationException($"The signal '{mixed.Key}' has different payloads in different steps. Use one type.");
+        }
+
+        return new SagaBlueprint<TInput>(attribute, _deadline, [.. _steps]);
+    }
 
     private SagaBuilder<TInput> Add(string name, SagaStepClass stepClass, Action<SagaStepBuilder<TInput>> configure)
     {

@@ -28,6 +28,15 @@ public class SagaContext<TInput>
     /// <summary>Why the saga compensates; null while it goes forward.</summary>
     public SagaError? Error => _context.Error;
 
+    /// <summary>
+    /// How often this step was refused and then tried again, if it has <c>ContinueOn</c>, <c>Until</c> or delays above an hour; else 0.
+    /// Put it into an own <c>Idempotency-Key</c> if the service stores refusals.
+    /// </summary>
+    public int Refusals => _context.Refusals;
+
+    /// <summary>The code of the refusal after which the saga went on without an earlier step; null if it did not.</summary>
+    public string? RefusalOf(string step) => _context.Refused.GetValueOrDefault(step);
+
     /// <summary>Whether an earlier step was done and has a result.</summary>
     public bool HasResult(string step) => _context.Results.ContainsKey(step);
 
@@ -69,6 +78,12 @@ public sealed record SagaContext(string Id, string Input, ImmutableDictionary<st
 {
     /// <summary>The item that the command is for; null outside of a loop.</summary>
     internal LoopItem? Item { get; init; }
+
+    /// <summary>How often the step of the command was refused and tried again.</summary>
+    internal int Refusals { get; init; }
+
+    /// <summary>The codes of the refusals after which the saga went on, by step.</summary>
+    internal ImmutableDictionary<string, string> Refused { get; init; } = [];
 
     /// <summary>The steps whose results are responses of other services, in which unknown and absent members are normal.</summary>
     internal ImmutableHashSet<string> Responses { get; init; } = [];

@@ -41,6 +41,9 @@ public static class SagaErrorCodes
     /// <summary>The definition's code threw an exception instead of making the command.</summary>
     public const string DefinitionFailed = "definition-failed";
 
+    /// <summary>The step's own <c>Idempotency-Key</c> cannot be used, for example because it is empty. The request was not sent.</summary>
+    public const string InvalidKey = "invalid-idempotency-key";
+
     /// <summary>This build does not have the definition in the version of the saga.</summary>
     public const string DefinitionMissing = "definition-missing";
 

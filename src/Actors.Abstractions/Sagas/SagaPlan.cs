@@ -18,8 +18,8 @@ public sealed record SagaPlan
     public required int Version { get; init; }
 
     /// <summary>
-    /// The hash of the steps: their order, names, classes, targets, groups, branches and loops. A change of these needs a new version.
-    /// Timeouts, retries and the parallelism of a loop can change without one.
+    /// The hash of the steps: their order, names, classes, targets, groups, branches, loops, and the ways to go on without a result.
+    /// A change of these needs a new version. Timeouts, retries and the parallelism of a loop can change without one.
     /// </summary>
     [Id(2)]
     public required string Hash { get; init; }
@@ -50,6 +50,9 @@ public sealed record SagaPlan
         }
     }
 
+    /// <summary>The names of the signals that the saga takes.</summary>
+    internal IEnumerable<string> Signals => Steps.Select(step => step.Signal).OfType<string>().Distinct();
+
     internal static SagaPlan Create(SagaAttribute attribute, TimeSpan? deadline, ImmutableArray<SagaPlanStep> steps) => new()
     {
         Deadline = deadline,
@@ -68,6 +71,8 @@ public sealed record SagaPlan
             text.Append(CultureInfo.InvariantCulture, $"{step.Name}\n{(int)step.Class}\n{step.Do}\n{step.Undo}\n");
             if ((step.Group ?? step.When) is not null) text.Append(CultureInfo.InvariantCulture, $"in {step.Group} {step.When} {step.IsOtherwise}\n");
             if (step.Parallelism is not null) text.Append("for each\n");
+            if (step.ContinueOn is not null) text.Append("continues\n");
+            if (step.Until is not null) text.Append(CultureInfo.InvariantCulture, $"until {step.Until}\n");
         }
 
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())).AsSpan(0, 16));
@@ -136,6 +141,20 @@ public sealed record SagaPlanStep
     [Id(12)]
     public SagaItems? Items { get; init; }
 
+    /// <summary>The codes of the refusals after which the saga goes on without a result of the step; null if there are none.</summary>
+    [Id(13)]
+    public ImmutableArray<string>? ContinueOn { get; init; }
+
+    /// <summary>The signal that ends the attempts of the step, or null.</summary>
+    [Id(14)]
+    public string? Until { get; init; }
+
+    /// <summary>The signal that the step waits for, or that ends its attempts; null if there is none.</summary>
+    internal string? Signal => Do == SagaCommand.SignalKind ? Name : Until;
+
+    /// <summary>Whether a refusal is an outcome that the step plans for. Each one is then final, and a later attempt is a new request.</summary>
+    internal bool ExpectsRefusals => ContinueOn is not null || Until is not null || Retry.SpansDays;
+
     /// <summary>A step with the default timeout and retries of its class.</summary>
     internal static SagaPlanStep Create(string name, SagaStepClass stepClass) => new()
     {
@@ -165,7 +184,7 @@ public enum SagaStepStatus
     /// <summary>The step is left out because of a condition, or because it has only an undo.</summary>
     Skipped = 4,
 
-    /// <summary>The saga compensates, and the step was refused or not reached.</summary>
+    /// <summary>The saga went on without the step. Or it compensates, and the step was refused or not reached.</summary>
     NotDone = 5,
 
     /// <summary>The step is still to be undone.</summary>

@@ -7,7 +7,9 @@ namespace Actors.Sagas;
 
 /// <summary>
 /// How often a command is tried, and how long the saga waits between two attempts. The delay begins with <see cref="Delay"/> and grows by
-/// <see cref="DelayFactor"/> up to <see cref="DelayMax"/>. Each delay is shortened at random by up to a half.
+/// <see cref="DelayFactor"/> up to <see cref="DelayMax"/>. Each delay of up to an hour is shortened at random by up to a half.
+/// With <see cref="RetriedCodes"/> and a <see cref="DelayMax"/> above an hour, the attempts and delays of a step apply to these refusals.
+/// Its other failures are retried in between as by <see cref="Patient"/>, so that a doubt does not last for days.
 /// </summary>
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaRetry")]
 public sealed record SagaRetry
@@ -24,7 +26,7 @@ public sealed record SagaRetry
     [Id(0)]
     public int Attempts { get; init; } = 10;
 
-    /// <summary>The delay after the first attempt. 1 ms to 1 h. Default: 0.2 s.</summary>
+    /// <summary>The delay after the first attempt. 1 ms to 30 days. Default: 0.2 s.</summary>
     [Id(1)]
     public TimeSpan Delay { get; init; } = TimeSpan.FromMilliseconds(200);
 
@@ -32,7 +34,7 @@ public sealed record SagaRetry
     [Id(2)]
     public double DelayFactor { get; init; } = 2;
 
-    /// <summary>The longest delay. From <see cref="Delay"/> to 1 h. Default: 30 s.</summary>
+    /// <summary>The longest delay. From <see cref="Delay"/> to 30 days. Default: 30 s.</summary>
     [Id(3)]
     public TimeSpan DelayMax { get; init; } = TimeSpan.FromSeconds(30);
 
@@ -42,6 +44,9 @@ public sealed record SagaRetry
     /// </summary>
     [Id(4)]
     public ImmutableArray<string> RetriedCodes { get; init; } = [];
+
+    /// <summary>Whether refusals are retried after delays that are too long for a doubt: services forget idempotency keys.</summary>
+    internal bool SpansDays => DelayMax > SagaRules.DurationMax && !RetriedCodes.IsDefaultOrEmpty;
 
     [JsonIgnore, IgnoreDataMember]
     [Obsolete("Use Delay."), EditorBrowsable(EditorBrowsableState.Never)]

@@ -33,6 +33,7 @@ public static class SagaRules
     internal static readonly TimeSpan WaitMin = TimeSpan.FromSeconds(1);
     internal static readonly TimeSpan WaitMax = TimeSpan.FromDays(365);
     internal static readonly TimeSpan DelayMin = TimeSpan.FromMilliseconds(1);
+    internal static readonly TimeSpan DelayMax = TimeSpan.FromDays(30);
     internal static readonly TimeSpan DurationMax = TimeSpan.FromHours(1);
 
     /// <summary>Returns what is wrong with the tags, or null.</summary>
@@ -81,6 +82,7 @@ public static class SagaRules
             faults.AddRange(Validate(step, afterPivot: i > plan.Pivot).Select(fault => $"The step '{step.Name}' {fault}"));
         }
 
+        faults.AddRange(RefusalRules.ValidateSignals(plan));
         return faults.ToImmutable();
     }
 
@@ -106,7 +108,7 @@ public static class SagaRules
             yield return $"cannot run in parallel: only compensatable and retriable steps and queries can. Move it out of the group '{step.Group}'.";
         }
 
-        foreach (var fault in ValidateLoop(step)) yield return fault;
+        foreach (var fault in ValidateLoop(step).Concat(RefusalRules.Validate(step))) yield return fault;
         if (step.Class == SagaStepClass.Wait && (step.Timeout < WaitMin || step.Timeout > WaitMax)) yield return $"waits for {step.Timeout}. Use 1 s to 365 days.";
         if (step.Class != SagaStepClass.Wait && (step.Timeout < TimeoutMin || step.Timeout > DurationMax)) yield return $"has a timeout of {step.Timeout}. Use 10 ms to 1 h.";
         foreach (var fault in Validate(step.Retry)) yield return $"has a retry with {fault}";
@@ -127,8 +129,12 @@ public static class SagaRules
     private static IEnumerable<string> Validate(SagaRetry retry)
     {
         if (retry.Attempts is < 1 or > AttemptsMax) yield return $"{retry.Attempts} attempts. Use 1 to 10,000.";
-        if (retry.Delay < DelayMin || retry.Delay > DurationMax) yield return $"a delay of {retry.Delay}. Use 1 ms to 1 h.";
-        if (retry.DelayMax < retry.Delay || retry.DelayMax > DurationMax) yield return $"a maximum delay of {retry.DelayMax}. Use the first delay to 1 h.";
+        if (retry.Delay < DelayMin || retry.Delay > DelayMax) yield return $"a delay of {retry.Delay}. Use 1 ms to 30 days.";
+        if (retry.DelayMax < retry.Delay || retry.DelayMax > DelayMax)
+        {
+            yield return $"a maximum delay of {retry.DelayMax}. Set DelayMax between the first delay and 30 days.";
+        }
+
         if (!(retry.DelayFactor is >= 1 and <= DelayFactorMax)) yield return $"a delay factor of {retry.DelayFactor}. Use 1 to 10.";
     }
 

@@ -20,6 +20,9 @@ public sealed class SagaStepBuilder<TInput>
     /// <summary>The type that the step's method returns; null if its command is no method.</summary>
     internal Type? ResultType { get; private set; }
 
+    /// <summary>The payload of the signal that the step waits for, or that ends its attempts; null if there is none.</summary>
+    internal Type? SignalType => _signal;
+
     /// <summary>The items, if the step is a loop.</summary>
     internal LoopSource<TInput>? Loop { get; set; }
 
@@ -143,6 +146,34 @@ public sealed class SagaStepBuilder<TInput>
     {
         ArgumentNullException.ThrowIfNull(retry);
         _plan = _plan with { Retry = retry };
+        return this;
+    }
+
+    /// <summary>
+    /// Lets the saga go on if the target refuses the step with one of these codes, and no retry is left for it. The step then has no
+    /// result, and <see cref="SagaContext{TInput}.RefusalOf(string)"/> has the code. A step in doubt never counts as refused.
+    /// </summary>
+    /// <param name="codes">Codes of refusals, such as "card-declined" or "http-402".</param>
+    public SagaStepBuilder<TInput> ContinueOn(params string[] codes)
+    {
+        ArgumentNullException.ThrowIfNull(codes);
+        _plan = _plan with { ContinueOn = [.. _plan.ContinueOn ?? [], .. codes] };
+        return this;
+    }
+
+    /// <summary>
+    /// Tries the step only until a signal arrives. Then the saga goes on without a result of the step, and the payload is a result with the
+    /// signal's name. An attempt that is in progress or in doubt is decided first, so the saga can have both results.
+    /// </summary>
+    /// <typeparam name="TSignal">The payload.</typeparam>
+    /// <param name="name">The name of the signal. A later step can wait for it too.</param>
+    /// <exception cref="InvalidOperationException">The step already has such a signal.</exception>
+    public SagaStepBuilder<TInput> Until<TSignal>(string name)
+        where TSignal : class
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        if (_plan.Until is { } first) throw new InvalidOperationException($"The step '{_plan.Name}' already ends by '{first}'. Use one signal.");
+        (_plan, _signal) = (_plan with { Until = name }, typeof(TSignal));
         return this;
     }
 

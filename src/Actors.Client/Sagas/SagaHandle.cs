@@ -77,6 +77,27 @@ public sealed class SagaHandle
     }
 
     /// <summary>
+    /// Sends a signal, and starts the saga in the same write if it does not exist yet. So a signal that is early is not refused, and the
+    /// saga has it before its first step. It can be repeated with the same payload and input.
+    /// </summary>
+    /// <param name="name">The name of the signal.</param>
+    /// <param name="payload">The payload.</param>
+    /// <param name="input">The saga's input. It must be the same in every start of the saga.</param>
+    /// <param name="tags">Tags to find the saga by, if this call starts it.</param>
+    /// <param name="cancellationToken">Stops waiting. The signal may still arrive.</param>
+    /// <exception cref="ActorsException">The start or the signal was refused. Nothing was changed.</exception>
+    public async Task<SagaDescription> SignalOrStartAsync(
+        string name, object payload, object input, IEnumerable<string>? tags = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(payload);
+        ArgumentNullException.ThrowIfNull(input);
+        var signal = new SignalSaga(name, ActorsJson.WriteRequest(payload));
+        var start = new StartSaga { Input = ActorsJson.WriteRequest(input), Tags = [.. tags ?? []] };
+        var done = await InvokeAsync((grain, attempt) => grain.SignalOrStartAsync(signal, start, attempt), cancellationToken).ConfigureAwait(false);
+        return done.Saga;
+    }
+
+    /// <summary>
     /// Cancels the saga and undoes its steps. Possible before the pivot. Returns when the cancellation is durable, before the steps are
     /// undone.
     /// </summary>

@@ -73,7 +73,8 @@ internal static class SagaBodies
 
     /// <summary>A signal.</summary>
     /// <param name="Payload">What the step that waits for it takes.</param>
-    internal sealed record SignalSagaBody(JsonElement Payload);
+    /// <param name="Start">Starts the saga in the same write if it does not exist. An existing saga must have this input.</param>
+    internal sealed record SignalSagaBody(JsonElement Payload, StartSagaBody? Start = null);
 
     /// <summary>An operator's action on a saga.</summary>
     /// <param name="Reason">Why. Kept in the history.</param>

@@ -33,9 +33,7 @@ internal static class SagaEndpoints
             .WithSummary("Executes an operator's action on a saga. The verb is 'cancel', 'compensate', 'retry', 'pause', 'resume', 'mark-done' or 'terminate'.")
             .Produces<SagaBody>(StatusCodes.Status202Accepted)
             .ProducesProblems(ActorsErrorCode.NotFound, SagaNotCancellable, SagaActionConflict, PreconditionFailed, RequestIdReused);
-        sagas.MapPost("/{definition}/{id}/signals/{name}", SignalAsync).WithName("SignalSaga")
-            .WithSummary("Sends a signal to the step of a saga that waits for it, or will. It can be repeated with the same payload.")
-            .Produces<SagaBody>(StatusCodes.Status202Accepted).ProducesProblems(ActorsErrorCode.NotFound, SagaActionConflict, TooLarge);
+        sagas.MapSagaSignals();
         sagas.MapGet("", ListAsync).WithName("ListSagas")
             .WithSummary("Lists sagas by definition, id prefix, status, current step, error code, tag, and start time. Their inputs and results are only included with 'view=full'.").ProducesProblems(InvalidCursor);
         sagas.MapGet("/count", CountAsync).WithName("CountSagas").WithSummary("Counts sagas by status, with the same filters as the list.");
@@ -135,10 +133,6 @@ internal static class SagaEndpoints
         async Task<long?> ReadAsync() => (await handle.DescribeAsync(cancellationToken).ConfigureAwait(false)).Version;
     }
 
-    private static async Task<Versioned<SagaBody>> SignalAsync(
-        ActorsClient actors, string definition, string id, string name, Body<SignalSagaBody> body, CancellationToken cancellationToken)
-        => Answer(await actors.Sagas.Get(definition, id).SignalAsync(name, body.Value.Payload, cancellationToken).ConfigureAwait(false), StatusCodes.Status202Accepted);
-
     private static SagaVerb Read(string verb) => WireWords.Read<SagaVerb>(verb)
         ?? throw new RefusedException(new Refusal(ActorsErrorCode.NotFound, $"Unknown saga action '{verb}'. Use {WireWords.Of(typeof(SagaVerb))}."));
 
@@ -217,5 +211,6 @@ internal static class SagaEndpoints
         return TypedResults.Ok(new SagaCountBody(counts.Sum(one => one.Count), counts.ToDictionary(one => WireNames.Of(one.Status), one => one.Count)));
     }
 
-    private static Versioned<SagaBody> Answer(SagaDescription saga, int status = StatusCodes.Status200OK) => new(Of(saga), saga.Version, status: status);
+    internal static Versioned<SagaBody> Answer(SagaDescription saga, int status = StatusCodes.Status200OK)
+        => new(Of(saga), saga.Version, status: status);
 }

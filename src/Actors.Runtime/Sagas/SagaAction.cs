@@ -49,6 +49,9 @@ internal readonly record struct SagaFailure(string Code, string Detail, bool May
     /// <summary>The target asks not to be called again before this time. Zero: at any time.</summary>
     public TimeSpan RetryAfter { get; init; }
 
+    /// <summary>Whether the target has decided against the request, and so against all of its attempts.</summary>
+    public bool IsRefusal { get; init; }
+
     /// <summary>Whether the saga may neither continue nor compensate.</summary>
     public bool NeedsOperator { get; init; }
 
@@ -70,3 +73,8 @@ internal sealed record SagaResult(string Step, JsonText Value)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Unchanged { get; init; }
 }
+
+/// <summary>The final refusals of a step.</summary>
+/// <param name="Count">How many had a code that is retried. The step's next request has this number in its id.</param>
+/// <param name="Code">The code of the refusal after which the saga went on; null if it did not.</param>
+internal readonly record struct StepRefusals(int Count, string? Code);

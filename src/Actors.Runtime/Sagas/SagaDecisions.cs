@@ -13,12 +13,15 @@ internal static class SagaDecisions
         => Decide.Keep<SagaState, SagaOutcome>(new SagaOutcome(image, SagaAction.None.Instance) { Refusal = refusal });
 
     internal static Decision<SagaState, SagaOutcome> Write(
-        RecordImage<SagaState> image, SagaState next, SagaAction action, DueChange due, string? @event = null, bool created = false)
+        RecordImage<SagaState> image, SagaState next, SagaAction action, DueChange due, string? @event = null)
         => Decide.Write(
             next,
-            new SagaOutcome(image.After(next), action) { Created = created },
-            @event is null ? [] : [new RecordEvent(@event, new SagaChanged(WireNames.Of(next.Status), next.Step, next.LastError ?? next.Cause))],
+            new SagaOutcome(image.After(next), action),
+            @event is null ? [] : [EventOf(@event, next)],
             due);
+
+    internal static RecordEvent EventOf(string type, SagaState state)
+        => new(type, new SagaChanged(WireNames.Of(state.Status), state.Step, state.LastError ?? state.Cause));
 
     /// <summary>Ends the saga with a final status. Its event is named after the status, such as "saga-completed".</summary>
     internal static Decision<SagaState, SagaOutcome> End(RecordImage<SagaState> image, SagaState state, SagaStatus status, SagaPlan? plan)

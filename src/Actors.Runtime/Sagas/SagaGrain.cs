@@ -21,6 +21,7 @@ internal sealed class SagaGrain(
     SagaTransport transport,
     IClusterMembershipService membership,
     ILocalSiloDetails local,
+    ClusterRelease release,
     ILogger<SagaGrain> logger)
     : RecordGrain<SagaState>(SagaState.Type), ISagaGrain, IClearedGrain, ISagaHost, IDisposable
 {
@@ -70,36 +71,12 @@ internal sealed class SagaGrain(
 
     public override Task WakeAsync(CancellationToken cancellationToken) => Driver.WakeAsync();
 
-    public async Task<SagaReply> StartAsync(StartSaga request, CancellationToken cancellationToken)
+    public Task<SagaReply> StartAsync(StartSaga request, CancellationToken cancellationToken) => StartAsync(request, signal: null, cancellationToken);
+
+    public async Task<SagaReply> SignalOrStartAsync(SignalSaga signal, StartSaga start, CancellationToken cancellationToken)
     {
-        if ((await catalog.NewestAsync(Definition, cancellationToken) ?? await OwnBlueprintAsync()) is not { } newest)
-        {
-            return new SagaReply.Refused(registry.RefuseUnknown(Definition));
-        }
-
-        if (SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
-
-        // A new saga needs a valid input. For an existing one, only the hash of the input is compared with that of the first start.
-        var (input, refusal) = newest.ReadInput(Key.Key, request.Input);
-        var hash = LegacySagas.MatchInput(Cell.Image.State, registry, Key.Key, request.Input)
-            ?? SagaRepeats.HashOfInput(Cell.Image.State, newest, request.Input);
-        var nonce = request.Nonce is { } bits ? SagaNonces.From(bits) : SagaNonces.New();
-        var origin = new SagaOrigin(nonce, SagaTrace.Current, CalledBy.Current.Name);
-        var outcome = await Cell.ExecuteAsync((image, now) => refusal is null || image.Exists
-            ? SagaMachine.Start(image, newest.Plan, request with { Input = input }, hash, _options, Process, now, origin)
-            : SagaDecisions.Refuse(image, refusal));
-        if (outcome.Created)
-        {
-            SagaInstruments.Started(Definition);
-            Driver.Drive();
-        }
-        else
-        {
-            await Cell.ConfirmAsync();
-        }
-
-        // An earlier attempt of the same call may have started it.
-        return ReplyOf(outcome with { Created = outcome.Image.State?.Start == nonce });
+        var started = await StartAsync(start, signal, cancellationToken);
+        return started is SagaReply.Done { Created: false } ? await SignalAsync(signal, cancellationToken) : started;
     }
 
     public async Task<SagaReply> DescribeAsync(CancellationToken cancellationToken)
@@ -147,7 +124,7 @@ internal sealed class SagaGrain(
         var by = CalledBy.Current.Name;
         var hadEnded = Cell.Image.State?.IsFinal();
         var outcome = await Cell.ExecuteAsync(
-            (image, now) => SagaWaits.Signal(image, blueprint?.Plan, request, _options, Process, now, by));
+            (image, now) => SagaSignals.Signal(image, blueprint?.Plan, request, _options, Process, now, by));
         if (outcome.Action is not SagaAction.None || outcome.Image.State?.IsFinal() != hadEnded) Driver.Drive();
         else await Cell.ConfirmAsync();
         return ReplyOf(outcome);
@@ -195,6 +172,51 @@ internal sealed class SagaGrain(
     }
 
     public void Deactivate() => DeactivateOnIdle();
+
+    private async Task<SagaReply> StartAsync(StartSaga request, SignalSaga? signal, CancellationToken cancellationToken)
+    {
+        if ((await catalog.NewestAsync(Definition, cancellationToken) ?? await OwnBlueprintAsync()) is not { } newest)
+        {
+            return new SagaReply.Refused(registry.RefuseUnknown(Definition));
+        }
+
+        if (SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
+
+        // A new saga needs a valid input. For an existing one, only the hash of the input is compared with that of the first start.
+        var (input, refusal) = newest.ReadInput(Key.Key, request.Input);
+        var hash = LegacySagas.MatchInput(Cell.Image.State, registry, Key.Key, request.Input)
+            ?? SagaRepeats.HashOfInput(Cell.Image.State, newest, request.Input);
+        var nonce = request.Nonce is { } bits ? SagaNonces.From(bits) : SagaNonces.New();
+        var origin = new SagaOrigin(nonce, SagaTrace.Current, CalledBy.Current.Name) { OwnKeys = CanHaveOwnKeys(newest) };
+        if (signal is not null && refusal is null)
+        {
+            (var payload, refusal) = newest.ReadSignal(signal.Name, signal.Payload);
+            origin = origin with { Signal = signal with { Payload = payload } };
+        }
+
+        var outcome = await Cell.ExecuteAsync((image, now) => refusal is null || image.Exists
+            ? SagaMachine.Start(image, newest.Plan, request with { Input = input }, hash, _options, Process, now, origin)
+            : SagaDecisions.Refuse(image, refusal));
+        if (outcome.Created)
+        {
+            SagaInstruments.Started(Definition);
+            Driver.Drive();
+        }
+        else
+        {
+            await Cell.ConfirmAsync();
+        }
+
+        // An earlier attempt of the same call may have started it.
+        return ReplyOf(outcome with { Created = outcome.Image.State?.Start == nonce });
+    }
+
+    /// <summary>A silo of an earlier release could take the saga over, and would send another key.</summary>
+    private bool CanHaveOwnKeys(SagaBlueprint blueprint)
+    {
+        var callsServices = blueprint.Plan.Steps.Any(step => step.Do == SagaCommand.HttpKind || step.Undo == SagaCommand.HttpKind);
+        return callsServices && blueprint is not JsonBlueprint && !release.IsKnownToLack(ClusterFeature.OwnKeys);
+    }
 
     /// <summary>A repeated start finds its saga also after the definition was deleted.</summary>
     private async Task<SagaBlueprint?> OwnBlueprintAsync()

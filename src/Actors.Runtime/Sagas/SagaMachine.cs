@@ -54,10 +54,19 @@ internal static class SagaMachine
             Version = image.VersionAfter(),
             Trace = origin.Trace,
             Tags = request.Tags,
+            OwnKeys = origin.OwnKeys,
         };
-        if (state.CheckSize() is { } full) return SagaDecisions.Refuse(image, full);
+        if (state.CheckSize(origin.Signal?.Payload ?? "") is { } full) return SagaDecisions.Refuse(image, full);
         state = SagaPath.Advance(state, plan).AddHistory(now, "start", "accepted", by: origin.By);
-        return SagaWaits.Arrive(image, state, plan, DueChange.In(options.Lease), now, "saga-started", created: true);
+        List<RecordEvent> events = [SagaDecisions.EventOf("saga-started", state)];
+        if (origin.Signal is { } signal)
+        {
+            events.Add(SagaSignals.EventOf(state, signal));
+            state = SagaSignals.Add(state, signal, now, origin.By);
+        }
+
+        var arrived = SagaWaits.Arrive(image, state, plan, DueChange.In(options.Lease), now);
+        return arrived with { Reply = arrived.Reply with { Created = true }, Events = [.. events, .. arrived.Events] };
     }
 
     /// <summary>The saga is due but already executed by this activation: moves its due time.</summary>
@@ -99,6 +108,10 @@ internal static class SagaMachine
         }
 
         if (driverEnded) next = next.AddHistory(now, "take-over", "accepted", next.Step);
+
+        // The signal has arrived while the saga waited for another build.
+        var isEnded = next.Status == SagaStatus.Running && SagaSignals.Ends(next, plan.Steps[next.Cursor]);
+        if (isEnded) return SagaWaits.Arrive(image, next, plan, DueChange.In(options.Lease), now);
         return SagaDecisions.Write(image, next, SagaPath.Next(next, plan), DueChange.In(options.Lease));
     }
 
@@ -113,7 +126,13 @@ internal static class SagaMachine
     public static Decision<SagaState, SagaOutcome> Wait(RecordImage<SagaState> image, string code, string detail, SagaOptions options)
     {
         if (image.State is not { } state || !(IsMoving(state) || state.Status == SagaStatus.Waiting)) return SagaDecisions.Keep(image, SagaAction.None.Instance);
-        var waiting = state with { Status = SagaStatus.Waiting, Driver = null, InDoubt = true, LastError = new SagaError(state.Step, code, detail) };
+        var waiting = state with
+        {
+            Status = SagaStatus.Waiting,
+            Driver = null,
+            InDoubt = state.InDoubt || state.RetryAt is null,
+            LastError = new SagaError(state.Step, code, detail),
+        };
         var @event = state.Status == SagaStatus.Waiting ? null : "saga-waiting";
         return SagaDecisions.Write(image, waiting, SagaAction.None.Instance, DueChange.In(options.WaitPeriod), @event);
     }
@@ -143,7 +162,14 @@ internal static class SagaMachine
 /// <param name="Nonce">The random number for the saga's request ids.</param>
 /// <param name="Trace">The trace context of the request, or null.</param>
 /// <param name="By">The caller's name, or null.</param>
-internal sealed record SagaOrigin(long Nonce, string? Trace = null, string? By = null);
+internal sealed record SagaOrigin(long Nonce, string? Trace = null, string? By = null)
+{
+    /// <summary>A signal that the saga has before its first step, or null.</summary>
+    public SignalSaga? Signal { get; init; }
+
+    /// <inheritdoc cref="SagaState.OwnKeys"/>
+    public bool OwnKeys { get; init; }
+}
 
 /// <summary>The result of a decision: the saga after it, and what the driver does next.</summary>
 internal sealed record SagaOutcome(RecordImage<SagaState> Image, SagaAction Action)

@@ -14,7 +14,7 @@ internal static class SagaNonces
 
     internal static bool IsRedirect(string code) => code.StartsWith("http-3", StringComparison.Ordinal);
 
-    /// <summary>Whether an operator's retry needs a new request id, because a service may have stored its refusal of the old one.</summary>
+    /// <summary>Whether an operator's retry needs a new request id, because a target may have stored its refusal of the old one.</summary>
     internal static bool NeedsRenewal(SagaState saga, SagaPlan plan)
     {
         if (saga is not { Start: >= Min, Status: SagaStatus.Stuck, LastError.Code: { } code } || saga.IsAnyInDoubt()) return false;
@@ -24,6 +24,8 @@ internal static class SagaNonces
         if (saga.Direction == SagaDirection.Backward) return SagaPath.StepOf(plan, saga.Step!).Undo == SagaCommand.HttpKind;
 
         // Up to the pivot, an undo may still have to name the request id of its step.
-        return saga.Cursor > plan.Pivot && SagaPath.Open(saga, plan).Any(step => plan.Steps[step].Do == SagaCommand.HttpKind);
+        return saga.Cursor > plan.Pivot && SagaPath.Open(saga, plan).Any(step => MayStoreRefusals(plan.Steps[step]));
     }
+
+    private static bool MayStoreRefusals(SagaPlanStep step) => step.Do == SagaCommand.HttpKind || step.ExpectsRefusals;
 }

@@ -103,7 +103,7 @@ internal static class SagaPath
             >= 0 and var place => place < state.Undone ? SagaStepStatus.Undone : SagaStepStatus.ToUndo,
             _ when state.ResultOf(step.Name) is not null => SagaStepStatus.Done,
             _ when step.Do is null || IsSkipped(state, plan, step) => SagaStepStatus.Skipped,
-            _ when state.Direction == SagaDirection.Backward => SagaStepStatus.NotDone,
+            _ when state.Direction == SagaDirection.Backward || i < state.Cursor => SagaStepStatus.NotDone,
             _ => open.Contains(i) ? SagaStepStatus.Current : SagaStepStatus.Pending,
         };
     }

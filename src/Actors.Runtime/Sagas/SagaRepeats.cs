@@ -14,7 +14,7 @@ internal static class SagaRepeats
     /// <summary>Returns the stored payload if this build reads it as the given one, and otherwise the given one.</summary>
     internal static string PayloadOf(SagaState saga, SagaBlueprint blueprint, string signal, string payload)
     {
-        if ((SagaWaits.Find(saga.Signals, signal) ?? SagaWaits.Find(saga.Results, signal))?.Value.Text is not { } stored) return payload;
+        if (SagaSignals.Find(saga, signal)?.Value.Text is not { } stored) return payload;
         return blueprint.ReadSignal(signal, stored).Payload == payload ? stored : payload;
     }
 }

@@ -17,6 +17,7 @@ internal sealed record SagaState
         Facets = SagaDescriptions.Facets,
         SortKey = saga => StoredStarts.Of(saga.StartedAt),
         Upgrade = LegacySagas.Upgrade,
+        KnowsThirdFormat = true,
 
         // After these ends nothing depends on the loops. Of a terminated saga, they tell which items were left done.
         NeedsSecondFormat = saga => saga is { Loops: not null, Status: not (SagaStatus.Completed or SagaStatus.Compensated) },
@@ -25,6 +26,10 @@ internal sealed record SagaState
     // Together these keep the record well below its limit, so that there is always room to say that the saga is stuck, and to cancel it.
     private const int HistoryDetailsMax = 20_000;
     internal const int DataBytesMax = 512 * 1024;
+
+    /// <summary>Release 0.3.0 would drop the refusals, which are part of request ids. It must be the first member of the row.</summary>
+    [JsonPropertyOrder(-1)]
+    public int? Format => Refusals is null || IsFinal() ? null : 3;
 
     public required string Definition { get; init; }
 
@@ -51,7 +56,7 @@ internal sealed record SagaState
     public required SagaDirection Direction { get; init; }
 
     /// <summary>
-    /// The index of the step that may have been executed. All steps before it were done or skipped. In a parallel group, the same holds for
+    /// The index of the step that may have been executed. All steps before it were done, skipped or passed. In a parallel group, the same holds for
     /// the other steps without a result as for this one. The number of steps if all were done.
     /// </summary>
     public required int Cursor { get; init; }
@@ -64,6 +69,15 @@ internal sealed record SagaState
 
     /// <summary>Signals that have arrived before the saga was at the step that waits for them.</summary>
     public ImmutableArray<SagaResult> Signals { get; init; } = [];
+
+    /// <summary>The final refusals of the steps that expect some, by step; null if there are none.</summary>
+    public ImmutableDictionary<string, StepRefusals>? Refusals { get; init; }
+
+    /// <summary>
+    /// Whether a class's own <c>Idempotency-Key</c> replaces the generated one. Earlier releases sent both, and a key must not change.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OwnKeys { get; init; }
 
     /// <summary>The loops that have stored their list, by step; null if there are none.</summary>
     public ImmutableDictionary<string, SagaLoop>? Loops { get; init; }
@@ -146,6 +160,8 @@ internal sealed record SagaState
 
     internal SagaState WithLoop(string step, SagaLoop loop) => this with { Loops = (Loops ?? []).SetItem(step, loop) };
 
+    internal StepRefusals RefusalsOf(string? step) => step is null ? default : Refusals?.GetValueOrDefault(step) ?? default;
+
     internal bool IsInDoubt(int item) => ItemsInDoubt?.Contains(item) is true;
 
     /// <summary>Whether the current call, or that of any item of the batch, may have been executed.</summary>
@@ -189,7 +205,11 @@ internal sealed record SagaState
 
     /// <summary>What the definition's code can use to make commands.</summary>
     internal SagaContext ToContext(string id) => new(
-        id, Input.Text, Results.ToImmutableDictionary(result => result.Step, result => result.Value.Text, StringComparer.Ordinal), Cause);
+        id, Input.Text, Results.ToImmutableDictionary(result => result.Step, result => result.Value.Text, StringComparer.Ordinal), Cause)
+    {
+        Refusals = RefusalsOf(Step).Count,
+        Refused = (Refusals ?? []).Where(one => one.Value.Code is not null).ToImmutableDictionary(one => one.Key, one => one.Value.Code!),
+    };
 
     /// <summary>Returns the state with one more entry in the history. The oldest entry is dropped if there are too many.</summary>
     internal SagaState AddHistory(

@@ -11,9 +11,6 @@ namespace Actors.Sagas;
 /// </summary>
 internal static class SagaStepMachine
 {
-    /// <summary>The shortest delay that is stored. It belongs to no activation: a sweeper finds the saga when the delay ends.</summary>
-    public static readonly TimeSpan StoredDelayMin = TimeSpan.FromSeconds(5);
-
     /// <summary>The first attempt is stored, and then each with a multiple of this number, even if the delays are short.</summary>
     public const int StoredAttempts = 5;
 
@@ -37,6 +34,15 @@ internal static class SagaStepMachine
     {
         var failed = attempts.Where(one => SagaPath.IsAt(image.State, plan, one.Attempt)).ToList();
         if (failed.Count == 0) return Ignore(image, plan);
+        return failed is [{ Attempt.Undo: false } only] && plan.Steps[only.Attempt.Step].ExpectsRefusals
+            ? SagaRefusalMachine.Failed(image, plan, only, jitter, now)
+            : RetryOrEnd(image, plan, failed, jitter, now);
+    }
+
+    /// <summary>Sends the same requests again, if all can be retried. Otherwise the saga compensates or is stuck.</summary>
+    public static Decision<SagaState, SagaOutcome> RetryOrEnd(
+        RecordImage<SagaState> image, SagaPlan plan, List<FailedAttempt> failed, double jitter, Moment now)
+    {
         var last = failed.Find(call => call.Failure.NeedsOperator) ?? failed.Find(call => !IsRetried(plan, call));
         if (last is null) return Retry(image, plan, failed, jitter, now);
 
@@ -46,13 +52,16 @@ internal static class SagaStepMachine
             image.State!, (before, one) => AddHistory(before, plan, one, one.Failure.MayHaveRun ? "in-doubt" : "refused", now));
         var inDoubt = InDoubt(state, plan, failed);
         state = state with { Attempts = last.Attempt.Number, InDoubt = inDoubt.Count > 0 };
-        return !last.Failure.NeedsOperator && Compensates(plan, last.Attempt, last.Failure)
+
+        // A step that would have been tried for days does not end its saga because its target was down for an hour.
+        var isOutage = last.Failure.Retryable && plan.Steps[last.Attempt.Step].Retry.SpansDays;
+        return !last.Failure.NeedsOperator && !isOutage && Compensates(plan, last.Attempt, last.Failure)
             ? SagaDecisions.Compensate(image, state, plan, ErrorOf(plan, last), inDoubt, DueChange.Keep, now)
             : SagaDecisions.Stuck(image, state, ErrorOf(plan, last), now);
     }
 
     private static bool IsRetried(SagaPlan plan, FailedAttempt one)
-        => one.Failure.IsPending || (one.Failure.Retryable && one.Attempt.Number < RetryOf(plan, one.Attempt).Attempts);
+        => one.Failure.IsPending || (one.Failure.Retryable && one.Attempt.Number < SagaDelays.RetryOf(plan, one.Attempt).Attempts);
 
     /// <summary>
     /// Whether the saga compensates after a failed call. If the pivot fails, the saga compensates only if the pivot was certainly not
@@ -97,7 +106,7 @@ internal static class SagaStepMachine
     private static Decision<SagaState, SagaOutcome> Advanced(RecordImage<SagaState> image, SagaPlan plan, SagaAttempt attempt, CommandReply.Done reply, Moment now)
     {
         var result = new SagaResult(plan.Steps[attempt.Step].Name, new JsonText(reply.Body)) { Unchanged = reply.Unchanged };
-        var state = Move(image.State!, plan, result, attempt.Number, now);
+        var state = Move(SagaSignals.Take(image.State!, plan.Steps[attempt.Step]), plan, result, attempt.Number, now);
 
         // A step without a result always fits, so an operator can mark this one as done.
         if (reply.Body != "null" && state.CheckSize() is { } full) return SagaMachine.Stop(image, new SagaError(result.Step, SagaErrorCodes.TooLarge, full.Detail), now);
@@ -134,8 +143,8 @@ internal static class SagaStepMachine
         var state = image.State!;
         var shown = failed.Find(one => !one.Failure.IsPending) ?? failed[0];
         var attempt = shown.Attempt with { Number = shown.Attempt.Number - (shown.Failure.IsPending ? 1 : 0), InDoubt = InDoubt(state, plan, failed).Count > 0 };
-        var delay = failed.Max(one => DelayOf(RetryOf(plan, one.Attempt), one, now.Utc - state.CallSince, jitter));
-        var stored = delay >= StoredDelayMin;
+        var delay = failed.Max(one => DelayOf(SagaDelays.RetryOf(plan, one.Attempt), one, now.Utc - state.CallSince, jitter));
+        var stored = SagaDelays.IsStored(delay, plan.Steps[attempt.Step]);
         SagaAction action = stored ? SagaAction.None.Instance : new SagaAction.Delay(delay, attempt with { Number = attempt.Number + 1 });
         var isMilestone = attempt.Number == 1 || attempt.Number % StoredAttempts == 0;
         var isNews = shown.Failure.IsPending ? state.LastError?.Code != shown.Failure.Code : isMilestone;
@@ -167,16 +176,9 @@ internal static class SagaStepMachine
         return since;
     }
 
-    private static TimeSpan DelayOf(SagaRetry retry, FailedAttempt one, TimeSpan waited, double jitter)
-    {
-        // The longer a target works on the command, the less often it is asked. This needs no count of the attempts.
-        var delay = one.Failure.IsPending
-            ? TimeSpan.FromTicks(Math.Clamp(waited.Ticks, retry.Delay.Ticks, retry.DelayMax.Ticks))
-            : new Backoff(retry.Delay, retry.DelayMax, retry.DelayFactor).After(one.Attempt.Number, jitter);
-        return delay > one.Failure.RetryAfter ? delay : one.Failure.RetryAfter;
-    }
-
-    private static SagaRetry RetryOf(SagaPlan plan, SagaAttempt attempt) => attempt.Undo ? plan.Steps[attempt.Step].UndoRetry : plan.Steps[attempt.Step].Retry;
+    private static TimeSpan DelayOf(SagaRetry retry, FailedAttempt one, TimeSpan waited, double jitter) => one.Failure.IsPending
+        ? SagaDelays.WhilePending(retry, waited, one.Failure)
+        : SagaDelays.After(retry, one.Attempt.Number, one.Failure, jitter);
 
     private static SagaError ErrorOf(SagaPlan plan, FailedAttempt one)
         => new(plan.Steps[one.Attempt.Step].Name, one.Failure.Code, one.Failure.Detail) { Item = one.Attempt.Item };

@@ -99,7 +99,7 @@ internal sealed partial class Trial(LabNode node, Fault fault, Trial? first)
         {
             throw new InvalidOperationException(Describe(saga));
         }
-        else if (saga.Status == SagaStatus.Running && signals.Find(signal => signal.Name == saga.Step) is { } signal)
+        else if (saga.Status == SagaStatus.Running && signals.Find(signal => IsAwaited(signal, saga)) is { } signal)
         {
             Ledger.Note($"the signal '{signal.Name}' is sent");
             Accept(await Grain.SignalAsync(signal, cancellationToken).ConfigureAwait(false));
@@ -117,15 +117,22 @@ internal sealed partial class Trial(LabNode node, Fault fault, Trial? first)
         }
     }
 
+    /// <summary>A signal that ends the attempts of a step is sent after its first refusal, so that faults do not change the path.</summary>
+    private bool IsAwaited(SignalSaga signal, SagaDescription saga)
+    {
+        var step = SagaPath.StepOf(Ledger.Plan!, saga.Step!);
+        return step.Signal == signal.Name && (step.Until is null || step.Retry.RetriedCodes.Contains(saga.Error?.Code ?? ""));
+    }
+
     private async Task<SagaPlan> StartAsync(StartSaga start, List<SignalSaga> signals, CancellationToken cancellationToken)
     {
         Accept(await Grain.StartAsync(start, cancellationToken).ConfigureAwait(false));
         var plan = (await Grain.PlanAsync(cancellationToken).ConfigureAwait(false))!;
 
         // Otherwise a misspelled signal would let all runs pass as compensated.
-        if (signals.Find(signal => !plan.Steps.Any(step => step.Name == signal.Name && step.Do == SagaCommand.SignalKind)) is { } unknown)
+        if (signals.Find(signal => !plan.Signals.Contains(signal.Name)) is { } unknown)
         {
-            throw new InvalidOperationException($"No step waits for the signal '{unknown.Name}'. Use the name that the definition gives to WaitFor.");
+            throw new InvalidOperationException($"No step waits for the signal '{unknown.Name}'. Use the name that the definition gives to WaitFor or Until.");
         }
 
         return plan;

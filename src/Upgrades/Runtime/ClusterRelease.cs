@@ -6,10 +6,16 @@ namespace Actors.Upgrades;
 internal sealed class ClusterRelease(IClusterMembershipService membership, ISiloMetadataCache metadata, ILocalSiloDetails local)
 {
     /// <summary>Also false for the moment in which the metadata of a new silo has not arrived.</summary>
-    internal bool Supports(ClusterFeature feature) => membership.CurrentSnapshot.Members.Values
+    internal bool Supports(ClusterFeature feature) => OtherSilos().All(feature.IsSupportedBy);
+
+    /// <summary>Whether a silo says that it has an earlier release. One whose metadata has not arrived says nothing.</summary>
+    internal bool IsKnownToLack(ClusterFeature feature)
+        => OtherSilos().Any(silo => silo.ContainsKey(ClusterFeature.ReleaseItem) && !feature.IsSupportedBy(silo));
+
+    private IEnumerable<IReadOnlyDictionary<string, string>> OtherSilos() => membership.CurrentSnapshot.Members.Values
         .Where(silo => silo.Status is not (SiloStatus.Dead or SiloStatus.Joining))
         .Where(silo => !silo.SiloAddress.Equals(local.SiloAddress))
-        .All(silo => feature.IsSupportedBy(metadata.GetSiloMetadata(silo.SiloAddress).Metadata));
+        .Select(silo => metadata.GetSiloMetadata(silo.SiloAddress).Metadata);
 }
 
 /// <summary>Something that a silo of an earlier release would lose or misread.</summary>
@@ -27,6 +33,9 @@ internal sealed record ClusterFeature(Version Since)
 
     /// <summary>A schedule has a start, an end or years, or runs on days that match either day field.</summary>
     internal static ClusterFeature ScheduleTimes { get; } = new(new Version(0, 4));
+
+    /// <summary>A step's own idempotency key replaces the generated one.</summary>
+    internal static ClusterFeature OwnKeys { get; } = new(new Version(0, 4));
 
     /// <summary>Receipts have the marks by which a purge finds them.</summary>
     internal static ClusterFeature Purges { get; } = new(new Version(0, 3));

@@ -25,6 +25,8 @@ internal sealed class DeclaredMembers(DefinitionPart declaration)
         AdditionalProperties = false,
     });
 
+    internal bool Matches(DeclaredMembers other) => _types.Count == other._types.Count && !_types.Except(other._types).Any();
+
     /// <summary>The type of a member; null if it is not declared.</summary>
     internal string? TypeOf(string name) => _types.GetValueOrDefault(name)?.TrimEnd('?');
 

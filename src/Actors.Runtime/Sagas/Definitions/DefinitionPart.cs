@@ -7,6 +7,8 @@ internal sealed record DefinitionPart(JsonElement Value, string Pointer)
 {
     internal string Text => Expect(JsonValueKind.String, "a string").GetString()!;
 
+    internal bool Boolean => Value.ValueKind == JsonValueKind.True || Expect(JsonValueKind.False, "true or false").GetBoolean();
+
     internal IEnumerable<DefinitionPart> Items => Expect(JsonValueKind.Array, "an array").EnumerateArray().Select((item, i) => Child($"{i}", item));
 
     internal IEnumerable<(string Name, DefinitionPart Part)> Members

@@ -65,10 +65,10 @@ internal sealed class DefinitionReader
 
             var step = ReadStep(part, name, place.Group is null ? after : before);
             Add(part, step with { Plan = step.Plan with { Group = place.Group, When = place.When, IsOtherwise = place.IsOtherwise } });
-            if (step.Plan.Do is not null) after = after.With(name, step.Do, step.Signal);
+            if (step.Plan.Do is not null) after = after.After(step);
             if (step.Plan.Class != SagaStepClass.Condition) continue;
-            ReadSteps(part.Require("then"), after, new Place(Group: null, name, IsOtherwise: false));
-            if (part["otherwise"] is { } otherwise) ReadSteps(otherwise, after, new Place(Group: null, name, IsOtherwise: true));
+            ReadSteps(part.Require("then"), after.InBranch(), new Place(Group: null, name, IsOtherwise: false));
+            if (part["otherwise"] is { } otherwise) ReadSteps(otherwise, after.InBranch(), new Place(Group: null, name, IsOtherwise: true));
         }
 
         return after;
@@ -85,6 +85,12 @@ internal sealed class DefinitionReader
     {
         var afterPivot = _steps.Exists(one => one.Plan.Class == SagaStepClass.Pivot);
         if (Validate(step.Plan, afterPivot).FirstOrDefault() is { } fault) throw part.Fault($"The step '{step.Plan.Name}' {fault}");
+        var sameSignal = _steps.Find(one => one.Signal is not null && one.Plan.Signal == step.Plan.Signal);
+        if (sameSignal is not null && !sameSignal.Signal!.Matches(step.Signal!))
+        {
+            throw part.Fault($"The signal '{step.Plan.Signal}' has other members in the step '{sameSignal.Plan.Name}'. Use the same.");
+        }
+
         _steps.Add(step);
     }
 
@@ -98,8 +104,10 @@ internal sealed class DefinitionReader
 
         if (part["signal"] is { } signal)
         {
-            AllowDescribed(part, "name", "signal", "timeoutSeconds");
-            return new JsonStep(Wait(SagaCommand.SignalKind, part.Require("timeoutSeconds")), Signal: new DeclaredMembers(signal));
+            AllowDescribed(part, "name", "signal", "timeoutSeconds", "optional");
+            var wait = Wait(SagaCommand.SignalKind, part.Require("timeoutSeconds"));
+            if (part["optional"]?.Boolean is true) wait = wait with { ContinueOn = [SagaErrorCodes.NoSignal] };
+            return new JsonStep(wait, Signal: new DeclaredMembers(signal));
         }
 
         if (part["delaySeconds"] is not { } delay) return ReadCalls(part, name, scope);
@@ -112,7 +120,9 @@ internal sealed class DefinitionReader
     private static JsonStep ReadCalls(DefinitionPart part, string name, PlaceholderScope scope)
     {
         if ((part["do"] ?? part["undo"]) is null) throw part.Fault("The step does nothing. Add one of: do, parallel, when, signal, delaySeconds.");
-        AllowDescribed(part, "name", "class", "do", "undo", "timeoutSeconds", "retry", "undoRetry", "forEach", "parallelism");
+        AllowDescribed(part, "name", "class", "do", "undo", "timeoutSeconds", "retry", "undoRetry", "forEach", "parallelism", "continueOn", "until");
+        var until = part["until"];
+        until?.Allow("name", "signal");
         var list = part["forEach"] is { } items ? new JsonList(name, items, scope) : null;
         if (list is null && part["parallelism"] is { } stray) throw stray.Fault("Only a loop has a parallelism. Add 'forEach'.");
         scope = scope with { List = list?.Source };
@@ -129,21 +139,23 @@ internal sealed class DefinitionReader
             Retry = ReadRetry(part["retry"], plan.Retry),
             UndoRetry = ReadRetry(part["undoRetry"], plan.UndoRetry),
             Parallelism = list is null ? null : part["parallelism"]?.Integer(1, ParallelismMax) ?? DefaultParallelism,
+            ContinueOn = part["continueOn"]?.Items.Select(code => code.Name("code")).ToImmutableArray(),
+            Until = until?.Require("name").Name("signal name"),
         };
-        return new JsonStep(plan, command, undo) { List = list };
+        return new JsonStep(plan, command, undo, until is null ? null : new DeclaredMembers(until.Require("signal"))) { List = list };
     }
 
     private static SagaRetry ReadRetry(DefinitionPart? part, SagaRetry usual)
     {
         if (part is null) return usual;
         part.Allow("attempts", "delaySeconds", "delayFactor", "delayMaxSeconds", "retriedCodes");
-        var delay = part["delaySeconds"]?.Seconds(DelayMin, DurationMax) ?? usual.Delay;
+        var delay = part["delaySeconds"]?.Seconds(DelayMin, DelayMax) ?? usual.Delay;
         return new SagaRetry
         {
             Attempts = part["attempts"]?.Integer(1, AttemptsMax) ?? usual.Attempts,
             Delay = delay,
             DelayFactor = part["delayFactor"]?.Number(1, DelayFactorMax) ?? usual.DelayFactor,
-            DelayMax = part["delayMaxSeconds"]?.Seconds(delay, DurationMax) ?? (delay > usual.DelayMax ? delay : usual.DelayMax),
+            DelayMax = part["delayMaxSeconds"]?.Seconds(delay, DelayMax) ?? (delay > usual.DelayMax ? delay : usual.DelayMax),
             RetriedCodes = [.. part["retriedCodes"]?.Items.Select(code => code.Name("code")) ?? []],
         };
     }

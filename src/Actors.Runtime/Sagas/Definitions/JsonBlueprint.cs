@@ -74,7 +74,8 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
         return stored;
     }
 
-    private protected override string NormalizeSignal(string signal, string json) => steps.First(step => step.Plan.Name == signal).Signal!.Normalize(json);
+    private protected override string NormalizeSignal(string signal, string json)
+        => steps.First(step => step.Plan.Signal == signal).Signal!.Normalize(json);
 
     private protected override string Explain(string what, string json, JsonException exception) => $"The {what} is not valid. {exception.Message}";
 

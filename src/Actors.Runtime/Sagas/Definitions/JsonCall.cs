@@ -3,6 +3,7 @@ using System.Text.Json;
 using Actors.Commands;
 using Actors.Outbound;
 using Actors.Records;
+using Actors.Sagas.Targets;
 
 namespace Actors.Sagas.Definitions;
 
@@ -33,7 +34,7 @@ internal abstract class JsonCall(PlaceholderScope scope)
 internal sealed class HttpCall : JsonCall
 {
     private const int HeadersMax = 32;
-    private static readonly string[] Reserved = ["Actors-", "Connection", "Content-", "Host", "Idempotency-Key", "traceparent", "Transfer-Encoding"];
+    private static readonly string[] Reserved = ["Actors-", "Connection", "Content-", "Host", "traceparent", "Transfer-Encoding"];
 
     private readonly DefinitionPart _url;
     private readonly Uri _origin;
@@ -69,7 +70,9 @@ internal sealed class HttpCall : JsonCall
                 throw value.Fault("The header is not valid. Use letters, digits, '-' and '_' in its name, and printable ASCII characters in its value.");
             }
 
+            var earlier = Templates.Placeholders.Count;
             _headers[name] = Templates.Text(value, PlaceholderUse.Header);
+            if (IdempotencyKeys.IsHeader(name)) ValidateKey(value, Templates.Placeholders[earlier..], scope);
         }
     }
 
@@ -88,6 +91,20 @@ internal sealed class HttpCall : JsonCall
     internal override async Task CheckAsync(ICommandTargets targets, OutboundCaller caller, CancellationToken cancellationToken)
     {
         if (await caller.CheckAsync(_origin, cancellationToken) is { } refusal) throw _url.Fault(refusal.Detail);
+    }
+
+    /// <summary>A service executes only the first of the requests that have one key.</summary>
+    private static void ValidateKey(DefinitionPart key, List<Placeholder> placeholders, PlaceholderScope scope)
+    {
+        if (!placeholders.Exists(placeholder => placeholder.TellsSagasApart))
+        {
+            throw key.Fault("All sagas would have the same key. Use a value of the saga, such as 'charge-{{id}}'.");
+        }
+
+        if (scope.List is not null && !placeholders.Exists(placeholder => placeholder.IsItem))
+        {
+            throw key.Fault("All items would have the same key. Add '{{index}}' or a value of the item.");
+        }
     }
 
     private static HttpCommand ReadOptions(DefinitionPart part)

@@ -21,15 +21,18 @@ internal sealed class Placeholder
         var wrong = _path switch
         {
             _ when _path.Contains("") || _path.Contains(SecretJson.Member) => "is no path. Use names that are separated by '.'.",
-            ["id"] or ["input"] when use == PlaceholderUse.List => "is not an array. Use a member of the input or a result.",
-            ["id"] => null,
+            ["id"] or ["input"] or ["refusals"] or ["refused", _] when use == PlaceholderUse.List => "is not an array. Use a member of the input or a result.",
+            ["id"] or ["refusals"] => null,
+            ["refused", var step] => scope.Refusable.Contains(step) ? null : $"needs an earlier step '{step}' with 'continueOn' or 'optional'.",
             ["item", ..] or ["index"] => scope.List is null ? "exists only in the 'do' and 'undo' of a step with 'forEach'." : null,
             ["input", .. var rest] => Check(scope.Input, rest),
+            ["results", var step, ..] when scope.Unsure.Contains(step) && use != PlaceholderUse.Condition
+                => $"can be missing, because the saga can go on without '{step}'. Use it in a condition, or in a branch that follows.",
             ["results", var step, .. var rest] when scope.Results.TryGetValue(step, out var members) => members is null ? null : Check(members, rest),
             ["results", var step, ..] => $"needs the result of '{step}', which is unknown, or not always done before. "
                 + (scope.Results.IsEmpty ? "No results exist here." : $"Use one of: {string.Join(", ", scope.Results.Keys.Order(StringComparer.Ordinal))}."),
             ["secrets", _] => use == PlaceholderUse.Header ? null : "can be used in headers only.",
-            _ => "is unknown. Use id, input.MEMBER, results.STEP.MEMBER or secrets.NAME, and in a loop item.MEMBER or index.",
+            _ => "is unknown. Use id, input.MEMBER, results.STEP.MEMBER, refused.STEP, refusals or secrets.NAME, and in a loop item.MEMBER or index.",
         };
         if (wrong is not null) throw Fault(wrong);
     }
@@ -38,6 +41,9 @@ internal sealed class Placeholder
     internal bool IsKnownAtStart => _path[0] is "id" or "input";
 
     internal bool IsSetting => _path[0] == "secrets";
+
+    /// <summary>Whether the value can differ from one saga to the next.</summary>
+    internal bool TellsSagasApart => _path[0] is "id" or "input" or "results" or "item";
 
     internal bool IsItem => _path[0] is "item" or "index";
 
@@ -151,6 +157,24 @@ internal sealed record PlaceholderScope(DeclaredMembers Input, ImmutableDictiona
     /// <summary>The list of the loop that the step is in, or null.</summary>
     internal Placeholder? List { get; init; }
 
+    /// <summary>The steps after whose refusal the saga can go on.</summary>
+    internal ImmutableHashSet<string> Refusable { get; private init; } = [];
+
+    /// <summary>The results that can be missing, and that no condition has had the chance to test.</summary>
+    internal ImmutableHashSet<string> Unsure { get; private init; } = [];
+
+    internal PlaceholderScope InBranch() => this with { Unsure = [] };
+
+    /// <summary>Adds what a step leaves for the steps after it.</summary>
+    internal PlaceholderScope After(JsonStep step)
+    {
+        var plan = step.Plan;
+        var scope = With(plan.Name, step.Do, plan.Until is null ? step.Signal : null) with { Unsure = Unsure.Remove(plan.Name) };
+        if (plan.ContinueOn is not null) scope = scope with { Refusable = Refusable.Add(plan.Name), Unsure = Unsure.Add(plan.Name) };
+        if (plan.Until is not { } signal) return scope;
+        return scope.With(signal, call: null, step.Signal) with { Unsure = Unsure.Add(plan.Name).Add(signal) };
+    }
+
     internal PlaceholderScope With(string step, JsonCall? call, DeclaredMembers? members = null) => this with
     {
         Results = Results.SetItem(step, members),
@@ -162,7 +186,15 @@ internal sealed record PlaceholderScope(DeclaredMembers Input, ImmutableDictiona
 internal sealed class SagaValues(SagaContext saga, IDictionary<string, string> secrets)
 {
     internal JsonElement Root { get; } = JsonSerializer.SerializeToElement(
-        new { saga.Id, Input = new JsonText(saga.Input), Results = saga.Results.ToDictionary(one => one.Key, one => new JsonText(one.Value)), Secrets = secrets },
+        new
+        {
+            saga.Id,
+            Input = new JsonText(saga.Input),
+            Results = saga.Results.ToDictionary(one => one.Key, one => new JsonText(one.Value)),
+            saga.Refusals,
+            saga.Refused,
+            Secrets = secrets,
+        },
         StateJson.Options);
 
     /// <summary>An object with the members "item" and "index"; undefined outside of a loop.</summary>

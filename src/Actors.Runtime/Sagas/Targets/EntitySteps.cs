@@ -32,7 +32,8 @@ internal sealed class EntitySteps(StepSender sender) : StepTarget(sender)
     private static ImmutableArray<string> UnstoredRefusals(StepCall call)
     {
         // An undo and a step after the pivot must succeed in the end. If they are refused, an operator can retry them under the same id.
-        if (call.Attempt.Undo || call.Step.Class is SagaStepClass.Retriable or SagaStepClass.Query) return [CommandCall.AnyCode];
+        var mustSucceed = call.Attempt.Undo || call.Step is { Class: SagaStepClass.Retriable, ExpectsRefusals: false };
+        if (mustSucceed || call.Step.Class == SagaStepClass.Query) return [CommandCall.AnyCode];
         return [.. call.RetriedCodes, .. RefusalKinds.EndedByBuild];
     }
 }

@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
-using System.Text;
 using Actors.Commands;
 using Actors.Sagas.Definitions;
 
@@ -19,11 +17,7 @@ internal sealed class HttpSteps(StepSender sender, SagaLimits? limits) : StepTar
     internal CancellationToken Interrupted { get; set; }
 
     /// <summary>The request's <c>Idempotency-Key</c>.</summary>
-    internal static string KeyOf(StepCall call, SagaCommand command) => GeneratedKey(call.RequestId);
-
-    /// <summary>A short key of ASCII characters, because services limit it: the id of a saga can have any characters.</summary>
-    internal static string GeneratedKey(string requestId)
-        => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(requestId)).AsSpan(0, 16));
+    internal static string KeyOf(StepCall call, SagaCommand command) => IdempotencyKeys.Of(call, command);
 
     /// <summary>Returns the undo for a host that did not get the step.</summary>
     internal static SagaCommand ToOtherHost(SagaCommand undo)
@@ -60,11 +54,11 @@ internal sealed class HttpSteps(StepSender sender, SagaLimits? limits) : StepTar
     /// <summary>Adds the headers that say what the request belongs to.</summary>
     private static ImmutableDictionary<string, string> HeadersOf(StepCall call, SagaCommand command, bool needsReceipt)
     {
-        var headers = (command.Headers ?? [])
+        var headers = IdempotencyKeys.Remove(command.Headers)
             .SetItem("Actors-Saga", $"{Uri.EscapeDataString(call.State.Definition)}/{Uri.EscapeDataString(call.Id)}")
             .SetItem("Actors-Step", call.Step.Name);
         if (call.Attempt.Item is { } item) headers = headers.SetItem("Actors-Item", $"{item}");
-        if (call.Attempt.Undo) headers = headers.SetItem("Actors-Undoes", GeneratedKey(call.Undone().RequestId));
+        if (call.Attempt.Undo) headers = headers.SetItem("Actors-Undoes", IdempotencyKeys.OfUndone(call));
         if (needsReceipt) headers = headers.SetItem("Actors-In-Doubt", "true");
         return NeedsLastingRefusal(call) ? headers.SetItem("Actors-Pivot", "true") : headers;
     }
@@ -74,7 +68,8 @@ internal sealed class HttpSteps(StepSender sender, SagaLimits? limits) : StepTar
     {
         if (call.Attempt.Undo) return false;
         var decidesDoubt = !call.IsForward;
-        return decidesDoubt || call.Step.Class == SagaStepClass.Pivot;
+        var goesOn = call.Step is { ExpectsRefusals: true, Class: not SagaStepClass.Query };
+        return decidesDoubt || goesOn || call.Step.Class == SagaStepClass.Pivot;
     }
 
     private HttpAttempt AttemptOf(StepCall call, SagaCommand command)

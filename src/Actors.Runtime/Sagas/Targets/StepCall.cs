@@ -22,7 +22,7 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
             if (Attempt.Undo) return Step.UndoRetry.RetriedCodes;
 
             // A saga that compensates does not wait for a refused step to succeed.
-            return IsForward ? Step.Retry.RetriedCodes : [];
+            return IsForward && !Step.ExpectsRefusals ? Step.Retry.RetriedCodes : [];
         }
     }
 
@@ -31,7 +31,8 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
     {
         get
         {
-            var name = Attempt.NameOf(Step);
+            var refusals = State.RefusalsOf(Step.Name).Count;
+            var name = refusals == 0 ? Attempt.NameOf(Step) : $"{Step.Name}~{refusals}";
             if (LegacyStepIds.Of(State, Id, name, Attempt.Undo) is { } legacy) return legacy;
             return Attempt.Undo
                 ? SagaKeys.Undo(State.Definition, Id, State.NonceOf(undo: true), name)

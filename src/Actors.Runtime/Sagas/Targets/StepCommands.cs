@@ -15,7 +15,8 @@ internal static class StepCommands
         try
         {
             command = call.Blueprint.Command(call.Attempt.Step, call.Attempt.Undo, WithoutGroup(ContextOf(call), call));
-            return SagaCommand.ValidateKey(command.Kind, command.Key) is { } wrong ? StepFailures.OfDefinition(wrong.Detail, call) : null;
+            if (SagaCommand.ValidateKey(command.Kind, command.Key) is { } wrong) return StepFailures.OfDefinition(wrong.Detail, call);
+            return IdempotencyKeys.Validate(call, command) is { } fault ? StepFailures.OfKey(fault, call) : null;
         }
         catch (Exception exception)
         {

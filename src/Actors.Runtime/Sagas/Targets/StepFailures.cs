@@ -8,6 +8,10 @@ namespace Actors.Sagas.Targets;
 internal static class StepFailures
 {
     private const int DetailLengthMax = 500;
+
+    private const string NoRefusal = "An attempt may have been executed, so this does not count as a refusal. "
+        + "If the response rules that out, declare it in the request's refused statuses or codes.";
+
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromHours(1);
 
     internal static SagaFailure Of(Refusal refusal, StepCall call)
@@ -34,10 +38,15 @@ internal static class StepFailures
 
             // The request did not get as far as the target's receipts, so this says nothing about earlier attempts.
             ActorsErrorCode.NotAllowed or ActorsErrorCode.AddressNotAllowed or ActorsErrorCode.InvalidCommand
-                => (call.Attempt.InDoubt, call.RetriedCodes.Contains(code)),
+                => (HasDoubt(call), call.RetriedCodes.Contains(code)),
             _ => (false, call.RetriedCodes.Contains(code)),
         };
-        return Create(code, detail, mayHaveRun, retryable) with { RetryAfter = RetryAfter(refusal) };
+        if (mayHaveRun && IsExpected(code, call)) detail = $"{NoRefusal} {detail}";
+        return Create(code, detail, mayHaveRun, retryable) with
+        {
+            RetryAfter = RetryAfter(refusal),
+            IsRefusal = refusal.Code.Decides() && !mayHaveRun && !retryable,
+        };
     }
 
     internal static SagaFailure Of(Exception exception, SagaPlanStep step) => exception switch
@@ -67,8 +76,14 @@ internal static class StepFailures
         return Create(SagaErrorCodes.DefinitionFailed, detail, inDoubt, retryable: false);
     }
 
-    internal static SagaFailure NoSignal(SagaPlanStep step) => Create(
-        SagaErrorCodes.NoSignal, $"The signal '{step.Name}' did not arrive within {step.Timeout}.", mayHaveRun: false, retryable: false);
+    internal static SagaFailure OfKey(string detail, StepCall call)
+        => Create(SagaErrorCodes.InvalidKey, detail, call.Attempt.InDoubt, retryable: false);
+
+    internal static SagaFailure NoSignal(SagaPlanStep step)
+    {
+        var detail = $"The signal '{step.Name}' did not arrive within {step.Timeout}.";
+        return Create(SagaErrorCodes.NoSignal, detail, mayHaveRun: false, retryable: false) with { IsRefusal = true };
+    }
 
     internal static SagaFailure Expired(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt)
     {
@@ -83,6 +98,16 @@ internal static class StepFailures
         var detail = $"It was unknown for more than {SagaCalls.DoubtMax.TotalDays} days whether {call} was executed, "
             + "and its target no longer has the receipt. Make sure that it was not executed, or undo it manually. Then retry the saga.";
         return Create(SagaErrorCodes.DoubtExpired, detail, mayHaveRun: true, retryable: false);
+    }
+
+    /// <summary>A query changes nothing, so its lost replies cannot contradict a refusal that it expects.</summary>
+    private static bool HasDoubt(StepCall call)
+        => call.Attempt.InDoubt && call.Step is not { Class: SagaStepClass.Query, ExpectsRefusals: true };
+
+    private static bool IsExpected(string code, StepCall call)
+    {
+        if (!call.IsForward || !call.Step.ExpectsRefusals || call.Step.Do != SagaCommand.HttpKind) return false;
+        return call.Step.Retry.RetriedCodes.Contains(code) || call.Step.ContinueOn?.Contains(code) is true;
     }
 
     /// <summary>The saga acts on some codes, so a target that happens to use one must not be taken at its word.</summary>
