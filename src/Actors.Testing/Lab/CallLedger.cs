@@ -10,6 +10,7 @@ internal sealed class CallLedger
     private readonly OrderedDictionary<string, HeldCall> _sent = [];
     private readonly Dictionary<string, CommandReply.Done> _done = [];
     private readonly HashSet<string> _undone = [];
+    private readonly HashSet<string> _refused = [];
     private readonly List<(string Line, int Times)> _log = [];
 
     /// <summary>The names of the calls, in the order of their first attempts.</summary>
@@ -33,6 +34,17 @@ internal sealed class CallLedger
     internal void Sent(HeldCall call)
     {
         HasRetries |= !_sent.TryAdd(call.Name, call);
+        if (_sent[call.Name].Key != call.Key)
+        {
+            throw new InvalidOperationException(
+                $"The attempts of {call.Name} have different idempotency keys. Make the key only from the saga's id, input and results.");
+        }
+
+        if (_sent.Values.FirstOrDefault(other => SharesKey(call, other)) is { } twin)
+        {
+            throw new InvalidOperationException($"A service would take {call.Name} for a repeat of {twin.Name}. Give each its own idempotency key.");
+        }
+
         if (_sent[call.Name].Target == call.Target && AreEqual(_sent[call.Name].Command.Body, call.Command.Body)) return;
         throw new InvalidOperationException(
             $"The attempts of {call.Name} differ: first {_sent[call.Name].Text}, then {call.Text}. Make the command only from the saga's id, input and results.");
@@ -43,8 +55,11 @@ internal sealed class CallLedger
         Note($"{call.Name}: {Describe(reply)}");
 
         // A query has no undo, and can get another reply each time. Only an entity says whether it has really changed nothing.
-        if (!call.IsToEntity && Plan!.Steps.Any(step => step.Name == call.Step && step.Class == SagaStepClass.Query)) return;
+        var step = SagaPath.StepOf(Plan!, call.PlanStep);
+        if (!call.IsToEntity && step.Class == SagaStepClass.Query) return;
         if (FindWrong(call, reply) is { } wrong) throw new InvalidOperationException(wrong);
+        var isFinal = !call.IsUndo && step.ExpectsRefusals && reply is CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
+        if (isFinal) _refused.Add(call.Name);
         if (reply is not CommandReply.Done done) return;
         if (!done.Unchanged) _done.TryAdd(call.Name, done);
         if (call.IsUndo) _undone.Add(call.Step);
@@ -66,6 +81,13 @@ internal sealed class CallLedger
 
     private static bool AreEqual(string json, string other) => CanonicalJson.Write(json).SequenceEqual(CanonicalJson.Write(other));
 
+    /// <summary>A step can keep its key after a refusal, if its service stores none.</summary>
+    private static bool SharesKey(HeldCall call, HeldCall other)
+    {
+        var isSameRequest = call.IsUndo == other.IsUndo && call.Step.Split('~')[0] == other.Step.Split('~')[0];
+        return call.Key is not null && call.Key == other.Key && call.Target == other.Target && !isSameRequest;
+    }
+
     private static string Describe(CommandReply reply) => reply is CommandReply.Refused { Refusal: var refusal }
         ? $"refused ({refusal.Reason ?? WireNames.Of(refusal.Code)})"
         : $"done {((CommandReply.Done)reply).Body}";
@@ -75,6 +97,12 @@ internal sealed class CallLedger
         var isEffect = reply is CommandReply.Done { Replayed: false, Unchanged: false };
         var isUndone = _undone.Contains(call.Step);
         if (isEffect && call.IsToEntity && End is not null) return $"The entity executed {call.Name} after the saga had ended.";
+        var isReplay = call.Key is not null && _done.Keys.Any(name => _sent[name].Key == call.Key);
+        if (isEffect && _refused.Contains(call.Name) && !isReplay)
+        {
+            return $"The target executed {call.Name} after it had refused it. The saga has gone on, so the target must remember the refusal.";
+        }
+
         if (!_done.TryGetValue(call.Name, out var first))
         {
             // A method may ignore a late call without refusing it. Only the test can tell.

@@ -11,8 +11,12 @@ internal sealed class HeldCall(SagaCommand command, CommandCall call, Func<Cance
 
     internal SagaCommand Command => command;
 
-    /// <summary>The step, with its item in a loop, such as "pin[3]". So each item has its own faults and checks.</summary>
+    /// <summary>The step, with its item in a loop, such as "pin[3]", or the number of its refusals, such as "pay~1".</summary>
+    /// <remarks>So each request has its own faults and checks.</remarks>
     internal string Step => _path[0];
+
+    /// <summary>The name of the step in the plan.</summary>
+    internal string PlanStep => Step.Split('[', '~')[0];
 
     internal bool IsUndo => _path.Length > 1;
 
@@ -21,8 +25,10 @@ internal sealed class HeldCall(SagaCommand command, CommandCall call, Func<Cance
     /// <summary>The same for all attempts, in all runs.</summary>
     internal string Name => $"the {(IsUndo ? "undo" : "call")} of '{Step}'";
 
-    /// <summary>What must be the same in all attempts. Headers need not be: a token can be renewed.</summary>
+    /// <summary>What must be the same in all attempts, with the key. Other headers need not be: a token can be renewed.</summary>
     internal string Text => $"{Target} {command.Body}";
+
+    internal string? Key => command.Attempt?.IdempotencyKey;
 
     internal string Target => $"{command.Name} {(IsToEntity ? $"{command.Kind}/" : "")}{command.Key}";
 

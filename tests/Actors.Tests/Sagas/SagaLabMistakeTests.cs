@@ -51,6 +51,21 @@ public sealed class SagaLabMistakeTests
         => FailsAsync<InventsAnId>("the silo is killed after the call of 'charge'", "The attempts of the call of 'charge' differ");
 
     [Fact]
+    public Task A_method_that_forgets_a_refusal_after_which_the_saga_went_on_is_found()
+        => FailsAsync<ForgetsItsRefusal>("the silo is killed after the call of 'issue'", "after it had refused it");
+
+    [Fact]
+    public async Task An_own_key_that_differs_between_attempts_is_found()
+    {
+        await using var service = await Receiver.StartAsync();
+        await using var lab = await StartAsync<InventsAKey>();
+        await FailsAsync(
+            lab.VerifyAsync(run => run.ExecuteAsync<InventsAKey>(new Target(service.Address.ToString()))),
+            "the silo is killed after the call of 'book'",
+            "different idempotency keys");
+    }
+
+    [Fact]
     public Task An_undo_that_needs_the_result_of_its_step_is_found()
         => FailsAsync<RefundsTheResult>("the reply to the call of 'charge' never comes", "The saga is stuck at 'charge' (definition-failed)");
 
@@ -137,6 +152,25 @@ public sealed class SagaLabMistakeTests
     {
         protected override void Build(SagaBuilder<Target> saga) => saga
             .Pivot("charge", step => step.Do<Payment>(_ => Guid.NewGuid().ToString(), _ => new Charge(5, "4000-0001")));
+    }
+
+    [Saga("invents-a-key")]
+    internal sealed class InventsAKey : SagaDefinition<Target>
+    {
+        protected override void Build(SagaBuilder<Target> saga) => saga
+            .Pivot("book", step => step.Do(x => HttpCommand.Post(x.Input.Name).WithHeader("Idempotency-Key", $"{Guid.NewGuid()}")));
+    }
+
+    [Saga("forgets-its-refusal")]
+    internal sealed class ForgetsItsRefusal : SagaDefinition<Target>
+    {
+        protected override void Build(SagaBuilder<Target> saga) => saga.Pivot("issue", step => step
+            .Do<List<string>>(async (calls, x, _) =>
+            {
+                await IssueAsync(calls, x.Id);
+                if (calls.Count(id => id == x.Id) == 1) throw new StepRefusedException("sold-out", "No tickets are left.");
+            })
+            .ContinueOn("sold-out"));
     }
 
     [Saga("refunds-the-result")]

@@ -1,0 +1,73 @@
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Sagas.Targets;
+
+namespace Actors.Tests.Sagas;
+
+/// <summary>The key that a request of a saga class is sent with.</summary>
+public sealed class IdempotencyKeyTests
+{
+    [Theory]
+    [InlineData("Idempotency-Key")]
+    [InlineData("idempotency-key")]
+    public void An_own_key_replaces_the_generated_one_also_in_the_undo_that_names_it(string header)
+    {
+        var call = CallOf(request => request.WithHeader(header, "invoice-1"));
+
+        Assert.Null(StepCommands.Make(call, out var command));
+        Assert.Equal("invoice-1", IdempotencyKeys.Of(call, command));
+        Assert.Equal("invoice-1", IdempotencyKeys.OfUndone(UndoOf(call)));
+        Assert.Empty(IdempotencyKeys.Remove(command.Headers));
+    }
+
+    [Fact]
+    public void A_saga_that_an_earlier_release_has_started_keeps_its_keys()
+    {
+        var call = CallOf(request => request.WithHeader("Idempotency-Key", "invoice-1"), ownKeys: false);
+        var generated = IdempotencyKeys.OfUndone(UndoOf(call));
+
+        Assert.Null(StepCommands.Make(call, out var command));
+        Assert.Matches("^[0-9a-f]{32}$", generated);
+        Assert.Equal($"invoice-1, {generated}", IdempotencyKeys.Of(call, command));
+    }
+
+    [Theory]
+    [InlineData("", 1, "is empty")]
+    [InlineData(" ", 1, "is empty")]
+    [InlineData("k", 256, "has 256 characters")]
+    [InlineData("é", 1, "cannot carry")]
+    [InlineData("a\r\nHost: b", 1, "cannot carry")]
+    [InlineData("a ", 1, "cannot carry")]
+    public void A_key_that_a_header_cannot_carry_fails_the_step_before_it_is_sent(string part, int times, string reason)
+    {
+        var call = CallOf(request => request.WithHeader("Idempotency-Key", string.Concat(Enumerable.Repeat(part, times))));
+
+        var failure = StepCommands.Make(call, out _);
+
+        Assert.Equal((SagaErrorCodes.InvalidKey, false, false), (failure?.Code, failure?.MayHaveRun, failure?.Retryable));
+        Assert.Contains(reason, failure?.Detail);
+    }
+
+    [Fact]
+    public void An_undo_with_the_key_of_its_step_is_not_sent()
+    {
+        var call = CallOf(request => request.WithHeader("Idempotency-Key", "invoice-1"), isShared: true);
+
+        Assert.Equal(SagaErrorCodes.InvalidKey, StepCommands.Make(UndoOf(call), out _)?.Code);
+    }
+
+    private static StepCall UndoOf(StepCall call) => call with { Attempt = call.Attempt with { Undo = true } };
+
+    private static StepCall CallOf(Func<HttpCommand, HttpCommand> withKey, bool ownKeys = true, bool isShared = false)
+    {
+        var request = HttpCommand.Post("https://a.example/");
+        var blueprint = new SagaBuilder<Order>()
+            .Compensatable("pay", step => step.Do(_ => withKey(request)).Undo(_ => isShared ? withKey(request) : request))
+            .ToBlueprint(new SagaAttribute("bill"));
+        var now = new Moment(TimeSpan.Zero, DateTimeOffset.UnixEpoch);
+        var start = new StartSaga { Input = ActorsJson.Write(SagaWorld.Input) };
+        var origin = new SagaOrigin(SagaNonces.New()) { OwnKeys = ownKeys };
+        var state = SagaMachine.Start(new RecordImage<SagaState>(null, 0), blueprint.Plan, start, "", SagaWorld.Options, "silo", now, origin).Next!;
+        return new StepCall("1", blueprint, state, new SagaAttempt(0, Undo: false, 1, InDoubt: false), now.Utc);
+    }
+}
