@@ -17,6 +17,7 @@ internal sealed partial class Trial
     private DateTimeOffset? _dueAt;
     private string? _stored;
     private HeldCall? _late;
+    private DateTimeOffset _lateSince;
     private Action? _lateReply;
 
     /// <summary>The names of the writes, in order.</summary>
@@ -86,7 +87,11 @@ internal sealed partial class Trial
         if (Kills(FaultKind.KillBefore, call.Name)) return;
         Ledger.Sent(call);
         if (_since.Call != call.Name) _since = (call.Name, 0);
-        if (Strikes(FaultKind.LateCall, call.Name) || Strikes(FaultKind.LateCopy, call.Name)) _late = call;
+        if (Strikes(FaultKind.LateCall, call.Name) || Strikes(FaultKind.LateCopy, call.Name))
+        {
+            (_late, _lateSince) = (call, node.Clock.GetUtcNow());
+        }
+
         if (Strikes(FaultKind.Twice, call.Name) || Strikes(FaultKind.NoReply, call.Name)) await ArriveAsync(call, cancellationToken).ConfigureAwait(false);
         if (fault.Point == call.Name)
         {

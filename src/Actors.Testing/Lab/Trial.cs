@@ -110,6 +110,12 @@ internal sealed partial class Trial(LabNode node, Fault fault, Trial? first)
             node.Clock.MoveTo(next);
             Timers.FireOne();
         }
+        else if (_late is { } late && _dueAt - _lateSince > SagaCalls.DoubtMax)
+        {
+            // No network holds a call for longer than its receipt lasts.
+            _late = null;
+            await ArriveAsync(late, cancellationToken).ConfigureAwait(false);
+        }
         else
         {
             node.Clock.MoveTo(_dueAt ?? throw new InvalidOperationException($"{Describe(saga)} Nothing will wake it."));

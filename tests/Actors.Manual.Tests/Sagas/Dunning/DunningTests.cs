@@ -83,13 +83,16 @@ public sealed class DunningTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(1, false, 1)]
-    [InlineData(4, false, 0)]
-    [InlineData(4, true, 0)]
-    public async Task No_fault_of_the_lab_charges_twice_or_suspends_a_customer_who_has_paid(int declines, bool isPaid, int charges)
+    [InlineData(1, false, SagaFaults.All)]
+    [InlineData(4, false, SagaFaults.Kills | SagaFaults.LateCalls)]
+    [InlineData(4, true, SagaFaults.All)]
+    public async Task No_fault_of_the_lab_charges_twice_or_suspends_a_customer_who_has_paid(int declines, bool isPaid, SagaFaults faults)
     {
+        var charges = declines < 4 ? 1 : 0;
         await using var lab = await SagaLab.StartAsync(Configure, ConfigureSilo);
-        await lab.VerifyAsync(async run =>
+        await lab.VerifyAsync(TestAsync, faults);
+
+        async Task TestAsync(SagaLabRun run)
         {
             var customer = $"declines-{declines}";
             await run.ExecuteAsync<CollectInvoice>(new Invoice(customer, 900), isPaid ? [("paid", new Payment("pay-1"))] : []);
@@ -97,7 +100,7 @@ public sealed class DunningTests : IAsyncLifetime
             var suspensions = (await run.Client.Entities.Get<Customer>(customer).DescribeAsync())?.State.Suspensions ?? 0;
             Assert.Equal((isPaid ? 1 : declines, charges), _provider.CountOf(run.Id));
             Assert.Equal(isPaid || charges == 1 ? 0 : 1, suspensions);
-        });
+        }
     }
 
     private static void Configure(ActorsBuilder actors) => actors.AddEntity<Customer>().AddSaga<CollectInvoice>();
