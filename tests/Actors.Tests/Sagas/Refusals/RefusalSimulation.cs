@@ -111,9 +111,10 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
     /// <summary>Returns the next action, or null if the driver continues as it would have.</summary>
     private SagaAction? Disturb()
     {
-        if (Plan.Signals.Any() && Happens(0.04) && Signal() is var resumed and not SagaAction.None) return resumed;
+        var (signals, deployments) = (State.Status == SagaStatus.Waiting ? 0.5 : 0.04, State.RetryAt is null ? 0.02 : 0.2);
+        if (Plan.Signals.Any() && Happens(signals) && Signal() is var resumed and not SagaAction.None) return resumed;
         if (Happens(0.03)) return Apply(SagaMachine.TakeOver(_image, Plan, Options, "other", driverEnded: true, _now));
-        if (Happens(0.02)) return Apply(SagaMachine.Wait(_image, SagaErrorCodes.DefinitionMissing, "Missing.", Options));
+        if (Happens(deployments)) return Apply(SagaMachine.Wait(_image, SagaErrorCodes.DefinitionMissing, "Missing.", Options));
         return Happens(0.02) ? Act(SagaVerb.Pause) : null;
     }
 
