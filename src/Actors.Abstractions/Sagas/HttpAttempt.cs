@@ -22,6 +22,9 @@ internal sealed record HttpAttempt
     /// <summary>The time since the service first said that the request is in progress. An operator's retry starts it again.</summary>
     public required TimeSpan InProgressFor { get; init; }
 
+    /// <summary>Whether the definition is in JSON. A message spells the step's options as the definition does.</summary>
+    public bool IsFromJson { get; init; }
+
     public required ResultUse ResultUse { get; init; }
 
     /// <summary>The saga's input and results as JSON texts. A service can quote a secret that an earlier step has sent.</summary>

@@ -57,9 +57,8 @@ public sealed class SagaHandle
         while (true)
         {
             var slice = GrainCalls.NextSlice(wait - _time.GetElapsedTime(started), Slice);
-            if (slice <= TimeSpan.Zero) return await DescribeAsync(cancellationToken).ConfigureAwait(false);
             var saga = Accept(await _calls.ReadAsync(attempt => Grain.AwaitAsync(slice, attempt), cancellationToken, slice).ConfigureAwait(false)).Saga;
-            if (saga.IsFinal) return saga;
+            if (saga.IsFinal || slice == TimeSpan.Zero) return saga;
         }
     }
 
@@ -137,7 +136,10 @@ public sealed class SagaHandle
 
     internal async Task<SagaReply.Done> InvokeAsync(
         Func<ISagaGrain, CancellationToken, Task<SagaReply>> call, CancellationToken cancellationToken)
-        => Accept(await _calls.InvokeAsync(attempt => call(Grain, attempt), repeatable: true, cancellationToken).ConfigureAwait(false));
+    {
+        HandlerName.EnterAsCaller();
+        return Accept(await _calls.InvokeAsync(attempt => call(Grain, attempt), repeatable: true, cancellationToken).ConfigureAwait(false));
+    }
 
     private static SagaReply.Done Accept(SagaReply reply)
         => reply is SagaReply.Refused refused ? throw new ActorsException(refused.Refusal) : (SagaReply.Done)reply;

@@ -16,7 +16,7 @@ internal static class SagaEndpoints
 {
     internal static void MapSagas(this IEndpointRouteBuilder v1)
     {
-        var sagas = v1.MapGroup("/sagas").WithTags("Sagas").AddEndpointFilter(HideContents);
+        var sagas = v1.MapGroup("/sagas").WithTags("Sagas").AddEndpointFilter(SagaRights.HideAsync);
         sagas.MapPut("/{definition}/{id}", StartAsync).WithName("StartSaga")
             .WithSummary("Starts a saga. A repeated request with the same input returns the same saga.")
             .Produces<SagaBody>(StatusCodes.Status201Created).ProducesProblems(UnknownSagaDefinition, SagaInputDiffers, Purged, TooLarge);
@@ -41,25 +41,6 @@ internal static class SagaEndpoints
             .WithSummary("Executes an operator's action on the sagas of one page, with the same filters as the list. Repeat it with the cursor until there is none. Without a status, 'retry' finds stuck sagas, and 'resume' paused ones.")
             .ProducesProblems(InvalidCursor, RequestIdReused);
         v1.MapSagaDefinitions();
-    }
-
-    /// <summary>An operator can see and repair sagas without reading their inputs and results, which errors can quote.</summary>
-    private static async ValueTask<object?> HideContents(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
-    {
-        var reply = await next(context).ConfigureAwait(false);
-        if (Caller.Can(context.HttpContext, Verb.Read)) return reply;
-        return reply switch
-        {
-            Versioned<SagaBody> saga => saga.With(Hide),
-            Ok<ListBody<SagaBody>> { Value: { } list } => TypedResults.Ok(list with { Items = [.. list.Items.Select(Hide)] }),
-            _ => reply,
-        };
-
-        static SagaBody Hide(SagaBody saga)
-            => saga with { Input = null, Result = null, Error = HideText(saga.Error), Cause = HideText(saga.Cause) };
-
-        static SagaErrorBody? HideText(SagaErrorBody? error)
-            => error is null ? null : error with { Detail = "The message needs the right to read sagas." };
     }
 
     /// <summary>A skipped step can be an approval. A saga never turns forward again, so the check still holds at the action.</summary>

@@ -79,11 +79,13 @@ internal sealed class SagaGrain(
         return started is SagaReply.Done { Created: false } ? await SignalAsync(signal, cancellationToken) : started;
     }
 
-    public async Task<SagaReply> DescribeAsync(CancellationToken cancellationToken)
+    public Task<SagaReply> DescribeAsync(CancellationToken cancellationToken) => DescribeAsync(withCalls: true, cancellationToken);
+
+    private async Task<SagaReply> DescribeAsync(bool withCalls, CancellationToken cancellationToken)
     {
         var image = await ReadAsync();
         return image.State is { } state
-            ? new SagaReply.Done(Describe(state))
+            ? new SagaReply.Done(Describe(state) with { Calls = withCalls ? CallsOf(state) : [] })
             : new SagaReply.Refused(await catalog.NewestAsync(Definition, cancellationToken) is null ? registry.RefuseUnknown(Definition) : SagaDecisions.NotFound());
     }
 
@@ -103,7 +105,7 @@ internal sealed class SagaGrain(
             writes = decision.Writes;
             return decision;
         });
-        if (outcome is null) return await DescribeAsync(cancellationToken);
+        if (outcome is null) return await DescribeAsync(withCalls: false, cancellationToken);
 
         // Only an activation that has written may execute the saga.
         if (writes && outcome.Refusal is null) Driver.Drive();
@@ -137,7 +139,7 @@ internal sealed class SagaGrain(
             await HoldAsync(Driver.Ended, wait < WaitMax ? wait : WaitMax, cancellationToken);
         }
 
-        return await DescribeAsync(cancellationToken);
+        return await DescribeAsync(withCalls: false, cancellationToken);
     }
 
     public async Task<ImmutableArray<SagaHistoryEntry>?> HistoryAsync(CancellationToken cancellationToken)
@@ -240,6 +242,10 @@ internal sealed class SagaGrain(
         ? new SagaReply.Refused(refusal)
         : new SagaReply.Done(Describe(outcome.Image.State!), outcome.Created);
 
-    private SagaDescription Describe(SagaState state)
-        => SagaDescriptions.Of(Key.Key, state) with { Undo = registry.Of(state).Blueprint is { } blueprint ? SagaPath.StepsToUndo(state, blueprint.Plan) : [] };
+    private SagaDescription Describe(SagaState state) => registry.Of(state).Blueprint is { } blueprint
+        ? SagaDescriptions.Of(Key.Key, state, blueprint.Plan) with { Undo = SagaPath.StepsToUndo(state, blueprint.Plan) }
+        : SagaDescriptions.Of(Key.Key, state);
+
+    private ImmutableArray<SagaCall> CallsOf(SagaState state)
+        => registry.Of(state).Blueprint is { } blueprint ? OpenCalls.Describe(Key.Key, state, blueprint, _options) : [];
 }

@@ -10,7 +10,7 @@ namespace Actors.Sagas;
 
 /// <summary>Lists and counts sagas. Runs on the silo that receives the call.</summary>
 [StatelessWorker(maxLocalWorkers: 16), Reentrant, GrainType(GrainTypes.SagaIndex)]
-internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog) : WorkerGrain, ISagaIndexGrain
+internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, SagaRegistry registry) : WorkerGrain, ISagaIndexGrain
 {
     // Conditions that are in no index are checked saga by saga. A list does that page by page, but a count or an order must do it in one call.
     private const int ScannedMax = 100_000;
@@ -77,7 +77,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog) :
     }
 
     /// <summary>Reads all candidates, and keeps those of the page.</summary>
-    private static async Task<Page<SagaDescription>> SortAsync(
+    private async Task<Page<SagaDescription>> SortAsync(
         ListSagas request, SagaSearch search, RecordOrder order, RecordPosition? after)
     {
         if (await search.AllAsync(search.FiltersRows ? ScannedMax : SagaSearch.SortedMax) is not { } rows)
@@ -108,10 +108,10 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog) :
     private static RecordPosition PositionOf(SagaDescription saga)
         => new(StoredStarts.Of(saga.StartedAt), RecordKey.Create(SagaKeys.Kind(saga.Definition), saga.Id));
 
-    private static SagaDescription? Describe(StoredRecord row, SagaSearch search, ListSagas request)
+    private SagaDescription? Describe(StoredRecord row, SagaSearch search, ListSagas request)
     {
         if (search.Match(row) is not { } state) return null;
-        var saga = SagaDescriptions.Of(row.Key.Key, state);
+        var saga = SagaDescriptions.Of(row.Key.Key, state, state.IsFinal() ? null : registry.Of(state).Blueprint?.Plan);
         return request.IsSummary ? saga with { Input = "", Result = null } : saga;
     }
 

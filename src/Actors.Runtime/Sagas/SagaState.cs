@@ -211,7 +211,7 @@ internal sealed record SagaState
         Refused = (Refusals ?? []).Where(one => one.Value.Code is not null).ToImmutableDictionary(one => one.Key, one => one.Value.Code!),
     };
 
-    /// <summary>Returns the state with one more entry in the history. The oldest entry is dropped if there are too many.</summary>
+    /// <summary>Returns the state with one more entry in the history. A full one drops its oldest entry after the start.</summary>
     internal SagaState AddHistory(
         Moment now,
         string op,
@@ -236,7 +236,11 @@ internal sealed record SagaState
             Item = item,
         };
         var history = History.Add(entry);
-        while (history.Length > HistoryMax || history.Sum(one => one.Detail?.Length) > HistoryDetailsMax) history = history.RemoveAt(0);
+        while (history.Length > HistoryMax || history.Sum(one => one.Detail?.Length) > HistoryDetailsMax)
+        {
+            history = history.RemoveAt(history[0].Op == "start" ? 1 : 0);
+        }
+
         return this with { History = history };
     }
 

@@ -11,7 +11,7 @@ namespace Actors.Sagas;
 /// </summary>
 internal static class SagaStepMachine
 {
-    /// <summary>The first attempt is stored, and then each with a multiple of this number, even if the delays are short.</summary>
+    /// <summary>Even if the delays are short, an attempt is stored if it has a new code, or a multiple of this number.</summary>
     public const int StoredAttempts = 5;
 
     /// <summary>The command was executed. Its result and the next step are stored in one write.</summary>
@@ -147,7 +147,7 @@ internal static class SagaStepMachine
         var stored = SagaDelays.IsStored(delay, plan.Steps[attempt.Step]);
         SagaAction action = stored ? SagaAction.None.Instance : new SagaAction.Delay(delay, attempt with { Number = attempt.Number + 1 });
         var isMilestone = attempt.Number == 1 || attempt.Number % StoredAttempts == 0;
-        var isNews = shown.Failure.IsPending ? state.LastError?.Code != shown.Failure.Code : isMilestone;
+        var isNews = state.LastError?.Code != shown.Failure.Code || (isMilestone && !shown.Failure.IsPending);
         var inProgress = NoteInProgress(state.InProgressSince, plan, failed, now);
         if (!stored && !isNews && inProgress == state.InProgressSince) return SagaDecisions.Keep(image, action);
         var next = AddHistory(state, plan, shown with { Attempt = attempt }, shown.MayHaveRun ? "in-doubt" : "failed", now) with

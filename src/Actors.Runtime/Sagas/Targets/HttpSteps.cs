@@ -86,6 +86,7 @@ internal sealed class HttpSteps(StepSender sender, SagaLimits? limits) : StepTar
             IsRetry = attempt.Number > 1,
             IsForced = attempt.Number == 1 && latest?.Op == "retry",
             InProgressFor = call.Now - (state.InProgressSince?.GetValueOrDefault(step.Name, call.Now) ?? call.Now),
+            IsFromJson = call.Blueprint is JsonBlueprint,
             ResultUse = call.IsForward ? use : ResultUse.Discarded,
             Values = state.Values(),
         };
