@@ -7,6 +7,10 @@ namespace Actors.Sagas;
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaDescription")]
 public sealed record SagaDescription
 {
+    // A silo of an earlier release does not send it.
+    [Id(33)]
+    private readonly ImmutableArray<SagaCall> _calls = [];
+
     /// <summary>The definition's name.</summary>
     [Id(0)]
     public required string Definition { get; init; }
@@ -98,6 +102,25 @@ public sealed record SagaDescription
     [Id(18)]
     public SagaItems? Items { get; init; }
 
+    /// <summary>Whether a call without a result may have been executed. False once the saga has ended.</summary>
+    [Id(31)]
+    public bool IsInDoubt { get; init; }
+
+    /// <summary>
+    /// Who started the saga: a caller's name, or one such as "subscription/billing" or "schedule/monthly". Null if the caller has no name.
+    /// </summary>
+    [Id(32)]
+    public string? StartedBy { get; init; }
+
+    /// <summary>
+    /// The calls that have no result yet. Only <c>DescribeAsync</c> returns them, and only if this build has the saga's definition.
+    /// </summary>
+    public ImmutableArray<SagaCall> Calls
+    {
+        get => _calls.IsDefault ? [] : _calls;
+        init => _calls = value;
+    }
+
     /// <summary>Whether the saga has ended. It then never changes again.</summary>
     public bool IsFinal => Status is SagaStatus.Completed or SagaStatus.Compensated or SagaStatus.Terminated;
 }
@@ -171,7 +194,7 @@ public sealed record SagaHistoryEntry
     [Id(1)]
     public required string Op { get; init; }
 
-    /// <summary>"done", "refused", "in-doubt", "failed", "stuck" or "accepted".</summary>
+    /// <summary>"done", "refused", "skipped", "in-doubt", "failed", "stuck" or "accepted".</summary>
     [Id(2)]
     public required string Outcome { get; init; }
 

@@ -24,7 +24,24 @@ internal static class SagaBodies
         saga.DeadlineAt,
         saga.Undo.IsEmpty ? null : saga.Undo,
         saga.Result is { } result ? Json(result) : null,
-        Of(saga.Items));
+        Of(saga.Items),
+        saga.IsInDoubt ? true : null,
+        saga.Calls.IsEmpty ? null : [.. saga.Calls.Select(Of)],
+        saga.Tags.IsDefaultOrEmpty ? null : saga.Tags,
+        saga.StartedBy);
+
+    private static SagaCallBody Of(SagaCall call) => new(
+        call.Step,
+        call.Item,
+        call.IsUndo,
+        call.IsInDoubt,
+        call.Kind,
+        call.Method,
+        call.Address,
+        call.IdempotencyKey,
+        call.EntityId,
+        call.Command,
+        call.Fault);
 
     internal static SagaHistoryEntryBody Of(SagaHistoryEntry entry)
         => new(entry.At, entry.Step, entry.Op, entry.Outcome, entry.Attempt, entry.Code, entry.Detail, entry.By, entry.Item);
@@ -44,7 +61,10 @@ internal static class SagaBodies
         step.Class is SagaStepClass.Compensation or SagaStepClass.Wait or SagaStepClass.Condition ? null : Of(step.Retry),
         step.Undo is null ? null : Of(step.UndoRetry),
         step.Parallelism,
-        Of(step.Items));
+        Of(step.Items),
+        step.Class == SagaStepClass.Wait ? null : step.ContinueOn,
+        step.Until,
+        step is { Class: SagaStepClass.Wait, ContinueOn: not null } ? true : null);
 
     private static SagaItemsBody? Of(SagaItems? items) => items is null
         ? null
@@ -111,6 +131,10 @@ internal static class SagaBodies
     /// <param name="Undo">The steps that are still to be undone, in order. While the saga goes forward, those that a cancellation would undo now. Only for a single saga.</param>
     /// <param name="Result">The replies of the steps that were done so far, by name. Left out once they were undone.</param>
     /// <param name="Items">If the current step is a loop, how far it is.</param>
+    /// <param name="InDoubt">True if a call without a result may have been executed. Left out once the saga has ended.</param>
+    /// <param name="Calls">The calls that have no result yet. Only when the saga is described.</param>
+    /// <param name="Tags">The tags that it was started with. Needs the right to read it.</param>
+    /// <param name="StartedBy">The caller, subscription or schedule that started it. Needs the right to read it.</param>
     internal sealed record SagaBody(
         string Definition,
         string Id,
@@ -129,7 +153,36 @@ internal static class SagaBodies
         DateTimeOffset? DeadlineAt,
         IReadOnlyList<string>? Undo,
         JsonElement? Result = null,
-        SagaItemsBody? Items = null);
+        SagaItemsBody? Items = null,
+        bool? InDoubt = null,
+        IReadOnlyList<SagaCallBody>? Calls = null,
+        IReadOnlyList<string>? Tags = null,
+        string? StartedBy = null);
+
+    /// <summary>A call that has no result yet, with '***' instead of secrets. What follows 'kind' needs the right to read it.</summary>
+    /// <param name="Step">The step.</param>
+    /// <param name="Item">If the step is a loop, the item.</param>
+    /// <param name="Undo">Whether the call undoes the step.</param>
+    /// <param name="InDoubt">Whether an earlier attempt may have been executed.</param>
+    /// <param name="Kind">The kind of its target, such as 'entity/stock' or 'http'.</param>
+    /// <param name="Method">The method of an HTTP request.</param>
+    /// <param name="Url">The address of an HTTP request.</param>
+    /// <param name="IdempotencyKey">The key of an HTTP request. Also needs the right to operate the saga.</param>
+    /// <param name="EntityId">The id of the entity that gets the command.</param>
+    /// <param name="Command">The name of the command to an entity.</param>
+    /// <param name="Fault">If the definition cannot make the call, the code of that failure.</param>
+    internal sealed record SagaCallBody(
+        string Step,
+        int? Item,
+        bool Undo,
+        bool InDoubt,
+        string Kind,
+        string? Method = null,
+        string? Url = null,
+        string? IdempotencyKey = null,
+        string? EntityId = null,
+        string? Command = null,
+        string? Fault = null);
 
     internal sealed record SagaErrorBody(string? Step, string Code, string Detail, int? Item = null);
 
@@ -173,6 +226,9 @@ internal static class SagaBodies
     /// <param name="UndoRetry">How often its undo is tried.</param>
     /// <param name="Parallelism">If the step is a loop, how many of its items run at the same time.</param>
     /// <param name="Items">How far the saga is with the items. Only in the plan of a saga that has started this loop.</param>
+    /// <param name="ContinueOn">The codes of the refusals after which the saga goes on without it.</param>
+    /// <param name="Until">The signal that ends its attempts.</param>
+    /// <param name="Optional">True if it waits for a signal, and the saga goes on if there is none in time.</param>
     internal sealed record SagaStepBody(
         string Name,
         SagaStepClass Class,
@@ -186,7 +242,10 @@ internal static class SagaBodies
         SagaRetryBody? Retry,
         SagaRetryBody? UndoRetry,
         int? Parallelism = null,
-        SagaItemsBody? Items = null);
+        SagaItemsBody? Items = null,
+        IReadOnlyList<string>? ContinueOn = null,
+        string? Until = null,
+        bool? Optional = null);
 
     /// <summary>How a step or its undo is retried.</summary>
     /// <param name="Attempts">The maximum number of attempts.</param>

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Actors.Outbound;
+using Actors.Sagas.Targets;
 
 namespace Actors.Sagas;
 
@@ -10,7 +11,7 @@ namespace Actors.Sagas;
 /// <param name="settings">The values of <see cref="SagaOptions.Secrets"/>.</param>
 internal sealed partial class ReplySecrets(SagaCommand sent, IEnumerable<string> sagaValues, IEnumerable<string> settings)
 {
-    private static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = int.MaxValue };
+    internal static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = int.MaxValue };
 
     /// <summary>Marks the values at some paths; see <see cref="HttpCommand.SecretResults"/>.</summary>
     internal static string Mark(string json, IReadOnlyList<string> paths)
@@ -44,14 +45,24 @@ internal sealed partial class ReplySecrets(SagaCommand sent, IEnumerable<string>
         return new SecretScrubber(Known(name => !name.StartsWith("Actors-", StringComparison.Ordinal)).Concat(declared)).Scrub(text);
     }
 
+    /// <summary>The secrets in the body of a command, and the credentials in its headers.</summary>
+    internal static IEnumerable<string> OfRequest(SagaCommand command) => OfRequest(command, CredentialHeader().IsMatch);
+
+    internal static IEnumerable<string> OfSettings(IEnumerable<string> values) => SecretScrubber.CredentialsOf(values).Concat(values);
+
     private IEnumerable<string> Known(Func<string, bool> isSecretHeader)
+        => OfRequest(sent, isSecretHeader).Concat(OfSettings(settings)).Concat(sagaValues.SelectMany(SecretsOf));
+
+    private static IEnumerable<string> OfRequest(SagaCommand command, Func<string, bool> isSecretHeader)
     {
-        var headers = (sent.Headers ?? []).Where(header => isSecretHeader(header.Key)).Select(header => header.Value);
-        var values = sagaValues.Append(sent.Body).SelectMany(SecretsOf);
-        return SecretScrubber.CredentialsOf(headers.Concat(settings)).Concat(settings).Concat(values);
+        // A step's own key is no credential. It is made from ids, which operators need to see.
+        var headers = (command.Headers ?? [])
+            .Where(header => isSecretHeader(header.Key) && !IdempotencyKeys.IsHeader(header.Key))
+            .Select(header => header.Value);
+        return SecretScrubber.CredentialsOf(headers).Concat(SecretsOf(command.Body));
     }
 
-    private static IEnumerable<string> SecretsOf(string json)
+    internal static IEnumerable<string> SecretsOf(string json)
         => json.Contains(SecretJson.Member, StringComparison.Ordinal) ? Leaves(JsonElement.Parse(json, AnyDepth), isSecret: false) : [];
 
     private static IEnumerable<string> Leaves(JsonElement value, bool isSecret) => value.ValueKind switch

@@ -31,7 +31,11 @@ internal static class SagaDescriptions
     /// <summary>Whether a stored status is that of a saga that has ended.</summary>
     internal static bool IsFinal(string status) => FinalStatuses.Contains(status);
 
-    internal static SagaDescription Of(string id, SagaState state) => new()
+    /// <summary>Describes a saga without running the code of its definition.</summary>
+    /// <param name="id">The saga's id.</param>
+    /// <param name="state">The saga.</param>
+    /// <param name="plan">Its plan, if this silo has it. It tells which steps can be in doubt.</param>
+    internal static SagaDescription Of(string id, SagaState state, SagaPlan? plan = null) => new()
     {
         Definition = state.Definition,
         Id = id,
@@ -52,6 +56,8 @@ internal static class SagaDescriptions
         NextAttemptAt = state.RetryAt,
         DeadlineAt = state.DeadlineAt,
         Items = SagaLoops.Describe(state, state.Step, withStatuses: false),
+        IsInDoubt = OpenCalls.IsAnyInDoubt(state, plan),
+        StartedBy = state.History is [{ Op: "start" } start, ..] ? start.By : null,
     };
 
     internal static IEnumerable<SagaDescription> Sort(IEnumerable<SagaDescription> sagas, SagaOrder order) => order switch

@@ -17,6 +17,10 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
 
     private const int DetailLengthMax = 200;
 
+    // With these, the remedy for a 409 fits into the 500 characters of a saga's error.
+    private const int ConflictLengthMax = 100;
+    private const int DeclaredCodeLengthMax = 64;
+
     // A list of sagas puts four levels around a result, and the mark of a secret adds one.
     private static readonly JsonDocumentOptions Storable = new() { MaxDepth = ActorsJson.DepthMax - 5, AllowDuplicateProperties = false };
 
@@ -81,10 +85,23 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
         var namesReason = _request.RefusedCodes.Count == 0 && Code() is { } code && !VagueCode().IsMatch(code);
         if (namesReason || IsDone) return null;
 
-        const string Remedy = "An earlier attempt may still be in progress. If this response is final, declare it in refusedCodes or "
-            + "refusedStatuses, or add the host to Actors:Sagas:FinalConflictHosts.";
+        var remedy = "An earlier attempt may have been executed, so the call is retried until no attempts are left. "
+            + $"If this 409 means that none was or will be, declare {DeclareConflict()} add the host to Actors:Sagas:FinalConflictHosts.";
         var reason = Code() is { } own && VagueCode().IsMatch(own) ? own : "http-409";
-        return Refuse(Doubt(reason, $"{Explain()} {Remedy}"));
+        return Refuse(Doubt(reason, $"{Explain(ConflictLengthMax)} {remedy}"));
+    }
+
+    /// <summary>The narrowest declaration that makes this response final. A running saga keeps its definition in JSON.</summary>
+    private string DeclareConflict()
+    {
+        var code = Member("code");
+        var isDeclarable = code is { Length: > 0 and <= DeclaredCodeLengthMax }
+            && code.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '.')
+            && _secrets.Scrub(code, _json) == code;
+        var (name, value) = isDeclarable ? ("Codes", $"\"{code}\"") : ("Statuses", "409");
+        return _attempt.IsFromJson
+            ? $"\"refused{name}\": [{value}] in a new version. For sagas that have started,"
+            : $"Refused{name} = [{value}] in the step's HttpCommand, or";
     }
 
     /// <summary>The texts of the body, one a line. Services put their message into any member, at any depth.</summary>
@@ -142,11 +159,11 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
     private CommandReply.Refused Refused(ActorsErrorCode kind)
         => Refuse(new Refusal(kind, Explain()) { Reason = Code() ?? $"http-{reply.Status}" });
 
-    private string Explain()
+    private string Explain(int lengthMax = DetailLengthMax)
     {
         var hasUnlocatedSecrets = _json is null && reply.Text.Length > 0 && _request.SecretResults.Count > 0;
         var text = hasUnlocatedSecrets ? SecretJson.Hidden : _secrets.Scrub(Member("detail") ?? reply.Text, _json);
-        return $"The service returned {reply.Status}. {OutboundReply.Shorten(text, DetailLengthMax)}".TrimEnd();
+        return $"The service returned {reply.Status}. {OutboundReply.Shorten(text, lengthMax)}".TrimEnd();
     }
 
     private bool HasRefusedCode() => Member("code") is { } code && _request.RefusedCodes.Contains(code);

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using Actors.Calls;
 using Actors.Feed;
+using Actors.Records;
 using Actors.Leaders.Partitions;
 using Microsoft.Extensions.Logging;
 
@@ -61,6 +63,7 @@ internal sealed partial class DeliveryRunner(
 
     private async Task<DeliveryOutcome> AttemptAsync(LaneAction.Deliver delivery, CancellationToken abandoned)
     {
+        HandlerName.Set($"{GrainTypes.Subscription}/{settings.Name}");
         using var limit = new CancellationTokenSource(settings.Timeout, time);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, abandoned);
         try

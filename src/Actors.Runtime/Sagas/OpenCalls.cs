@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using Actors.Sagas.Targets;
+
+namespace Actors.Sagas;
+
+/// <summary>Finds the calls of a saga that have no result yet. They are not stored: the definition makes them again.</summary>
+internal static class OpenCalls
+{
+    /// <summary>Without the plan, this is what the record says, which does not know whether the step has an effect.</summary>
+    internal static bool IsAnyInDoubt(SagaState state, SagaPlan? plan)
+    {
+        if (state.IsFinal()) return false;
+
+        return plan is null ? state.IsAnyInDoubt() : AttemptsOf(state, plan).Any(attempt => IsInDoubt(plan, attempt));
+    }
+
+    /// <summary>Runs the code of the definition, so it is too slow for lists.</summary>
+    internal static ImmutableArray<SagaCall> Describe(string id, SagaState state, SagaBlueprint blueprint, SagaOptions options)
+    {
+        if (state.IsFinal()) return [];
+
+        var secrets = new Lazy<CallSecrets>(() => new CallSecrets(id, [.. state.Values()], options.Secrets.Values));
+        var calls = AttemptsOf(state, blueprint.Plan).Select(attempt => new StepCall(id, blueprint, state, attempt, state.UpdatedAt));
+        return [.. calls.Select(call => Describe(call.IsForward || call.Attempt.Undo ? call : call.Undone(), secrets))];
+    }
+
+    private static bool IsInDoubt(SagaPlan plan, SagaAttempt attempt)
+        => attempt.InDoubt && (attempt.Undo || plan.Steps[attempt.Step].Class != SagaStepClass.Query);
+
+    private static IEnumerable<SagaAttempt> AttemptsOf(SagaState state, SagaPlan plan)
+    {
+        if (state.Direction == SagaDirection.Forward)
+        {
+            return SagaPath.Open(state, plan)
+                .Where(step => plan.Steps[step].Class is not (SagaStepClass.Wait or SagaStepClass.Condition))
+                .SelectMany(AttemptsOfStep);
+        }
+
+        var undone = SagaPath.IndexOf(plan, state.Undo[state.Undone]);
+        var undos = AttemptsOfStep(undone);
+        if (!SagaPath.WasInDoubt(state, plan.Steps[undone])) return undos;
+
+        // To undo a call by hand, an operator must know whether it was executed.
+        return undos.SelectMany(undo => new[] { undo with { Undo = false, InDoubt = true }, undo });
+
+        IEnumerable<SagaAttempt> AttemptsOfStep(int step)
+        {
+            var attempt = SagaPath.NextAttempt(state, step);
+            return plan.Steps[step].Parallelism is null ? [attempt] : SagaLoops.Attempts(state, attempt);
+        }
+    }
+
+    private static SagaCall Describe(StepCall call, Lazy<CallSecrets> secrets)
+    {
+        var shown = new SagaCall
+        {
+            Step = call.Step.Name,
+            Item = call.Attempt.Item,
+            IsUndo = call.Attempt.Undo,
+            IsInDoubt = IsInDoubt(call.Blueprint.Plan, call.Attempt),
+            Kind = (call.Attempt.Undo ? call.Step.Undo : call.Step.Do)!,
+        };
+        if (shown.Kind == SagaCommand.MethodKind) return shown;
+
+        // The message of a failure can quote anything.
+        if (StepCommands.Make(call, out var command) is { } failure) return shown with { Fault = failure.Code };
+
+        // The request id of a command stays hidden. With it, another caller could leave a receipt that answers the step.
+        if (shown.Kind != SagaCommand.HttpKind)
+        {
+            return shown with { EntityId = secrets.Value.Hide(command.Key, command), Command = command.Name };
+        }
+
+        var key = HttpSteps.KeyOf(call, command);
+        var isOwn = command.Headers?.Keys.Any(IdempotencyKeys.IsHeader) is true;
+        return shown with
+        {
+            Method = command.Name,
+            Address = secrets.Value.HideInAddress(command),
+            IdempotencyKey = isOwn ? secrets.Value.Hide(key, command) : key,
+        };
+    }
+}
