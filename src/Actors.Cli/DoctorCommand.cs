@@ -77,7 +77,7 @@ internal static class DoctorCommand
             add(
                 false,
                 $"{saga["count"]} sagas '{saga["definition"]}' are stuck at '{saga["step"]}': {saga["error"]?["detail"] ?? saga["error"]?["code"]}",
-                $"Fix the cause, then: {Shell.Command("actors saga retry", $"{saga["definition"]}", $"{saga["id"]}")}");
+                $"Fix the cause, then: {RetryOf(saga)}");
         }
 
         foreach (var role in overview["vacantRoles"]!.AsArray()) add(false, $"Nobody leads the role '{role!["role"]}'.", "Start a candidate for it.");
@@ -108,6 +108,14 @@ internal static class DoctorCommand
                 $"The last run of the schedule '{schedule!["name"]}' was not done: '{schedule["code"]}'.",
                 $"See why: {Shell.Command("actors schedule runs", $"{schedule["name"]}")}");
         }
+    }
+
+    private static string RetryOf(JsonNode problem)
+    {
+        var (definition, step, code) = ($"{problem["definition"]}", $"{problem["step"]}", $"{problem["error"]?["code"]}");
+        return problem["count"]!.GetValue<long>() == 1
+            ? Shell.Command("actors saga retry", definition, $"{problem["id"]}")
+            : $"actors saga retry-all --definition {Shell.Word(definition)} --step {Shell.Word(step)} --code {Shell.Word(code)}";
     }
 
     private static async Task ExamineStoreAsync(ApiClient api, Action<bool, string, string?> add, CancellationToken cancellationToken)

@@ -22,6 +22,7 @@ internal static class Root
             if (noun.Name == "lock") command.Add(RunCommand.Lock(global));
             if (noun.Name == "role") command.Add(RunCommand.Role(global));
             foreach (var verb in noun.Verbs) command.Add(VerbCommand.Create(global, noun, verb));
+            if (noun.Name == "saga") command.Add(RetryAllCommand.Create(global));
             command.Add(WatchCommand.Create(global, noun));
             root.Add(command);
         }

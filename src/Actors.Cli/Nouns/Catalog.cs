@@ -12,6 +12,17 @@ internal static class Catalog
     private static readonly Part Term = new(IfMatch, "term", "The term that you want to end. [default: the current one]") { Current = "term" };
     private static readonly Part Version = new(IfMatch, "version", "Only if this is still the version.");
 
+    internal static IReadOnlyList<Part> SagaFilters { get; } =
+    [
+        new(Query, "definition", "Only sagas of this definition."),
+        new(Query, "prefix", "Only sagas whose id begins with this."),
+        new(Query, "step", "Only sagas that are at this step."),
+        new(Query, "code", "Only sagas whose error has this code."),
+        new(Query, "from", "Only sagas that were started at this time or later, such as 2026-12-21T08:00:00Z.", "startedFrom"),
+        new(Query, "before", "Only sagas that were started before this time.", "startedBefore"),
+        Tag,
+    ];
+
     internal static IReadOnlyList<Noun> All { get; } =
     [
         new(
@@ -52,7 +63,7 @@ internal static class Catalog
             new("send", "Sends a command to an entity, and prints its reply.", "POST /entities/{TYPE}/{ID}/commands/{COMMAND}", Version) { Json = "" }),
         new(
             "saga", "Sagas: steps that all complete, or are undone.", [new("DEFINITION", "definition", "/saga-definitions"), new("ID", "id", "/sagas?definition={DEFINITION}")],
-            "definition id status step error=error.code started=startedAt updated=updatedAt",
+            "definition id status step error=error.code doubt=inDoubt started=startedAt updated=updatedAt",
             new("definitions", "Lists the definitions and their steps.", "GET /saga-definitions") { Items = "items", Columns = "definition version steps=steps.name" },
             new("define", "Adds a version of a definition in JSON.", "PUT /saga-definitions/{DEFINITION}/versions/{VERSION}") { Json = "" },
             new(
@@ -60,17 +71,19 @@ internal static class Catalog
                 "Deletes a version of a definition in JSON, if all its sagas have ended.",
                 "DELETE /saga-definitions/{DEFINITION}/versions/{VERSION}"),
             new("list", "Lists sagas.", "GET /sagas",
-                new(Query, "definition", "Only sagas of this definition."),
+            [
+                .. SagaFilters,
                 new(Query, "status", "Only sagas with this status.") { Words = ["running", "waiting", "compensating", "stuck", "paused", "completed", "compensated", "terminated"] },
-                new(Query, "step", "Only sagas that are at this step."),
-                new(Query, "code", "Only sagas whose error has this code."),
-                new(Query, "from", "Only sagas that were started at this time or later, such as 2026-12-21T08:00:00Z.", "startedFrom"),
-                new(Query, "before", "Only sagas that were started before this time.", "startedBefore"),
                 new(Query, "order", "Sorts by the time of the start instead of by id.") { Words = ["started-first", "started-last"] },
-                Tag) { Items = "items" },
-            new("get", "Shows a saga.", "GET /sagas/{DEFINITION}/{ID}"),
+            ]) { Items = "items" },
+            new("get", "Shows a saga, with the calls that have no result yet.", "GET /sagas/{DEFINITION}/{ID}") { View = SagaView.Of },
             new("history", "Lists what has happened to a saga.", "GET /sagas/{DEFINITION}/{ID}/history") { Items = "items", Columns = "at step op outcome attempt by code detail item" },
-            new("plan", "Lists the steps of a saga, and how far it is with each.", "GET /sagas/{DEFINITION}/{ID}/plan") { Items = "steps", Columns = "name class status group when unless items=items.total done=items.done undone=items.undone item=items.current" },
+            new("plan", "Lists the steps of a saga, and how far it is with each.", "GET /sagas/{DEFINITION}/{ID}/plan")
+            {
+                Items = "steps",
+                Columns = "name class status group when unless items=items.total done=items.done undone=items.undone item=items.current "
+                    + "until continueOn optional",
+            },
             new("start", "Starts a saga. Can be repeated with the same input.", "PUT /sagas/{DEFINITION}/{ID}") { Json = "input" },
             new("signal", "Sends a signal to the step that waits for it.", "POST /sagas/{DEFINITION}/{ID}/signals/{SIGNAL}") { Json = "payload" },
             new("retry", "Tries the step again now where the saga is stuck, or waits for its next attempt.", "POST /sagas/{DEFINITION}/{ID}/actions/retry", Why, Version),

@@ -66,9 +66,12 @@ internal sealed partial class VerbCommand
         var request = await CreateAsync(parsed, api, cancellationToken).ConfigureAwait(false);
         var printer = new Printer(_global.Json(parsed));
         if (_verb.Name == "list" && _verb.Items == "items") return await ListAsync(parsed, api, request, printer, cancellationToken).ConfigureAwait(false);
-        var answer = await SendAsync(api, request, cancellationToken).ConfigureAwait(false);
+        var needsKey = request.Method == HttpMethod.Post || _verb.WritesDocument;
+        if (needsKey) request = request.WithHeader("Idempotency-Key", Guid.NewGuid().ToString("N"));
+        var answer = (await SendAsync(api, request, cancellationToken).ConfigureAwait(false)).Json;
         if (answer is null) Messages.Write("Done.");
-        else if (_verb.Items is null || printer.Json) printer.Write(answer);
+        else if (printer.Json) printer.Write(answer);
+        else if (_verb.Items is null) printer.Write(_verb.View?.Invoke(answer) ?? answer);
         else printer.WriteRows([.. Members.Of(answer, _verb.Items).OfType<JsonArray>().SelectMany(items => items).OfType<JsonNode>()], _verb.Columns ?? _noun.Columns);
         if (answer is null || _verb.FindFailure?.Invoke(answer) is not { } failure) return ExitCodes.Done;
 
@@ -76,16 +79,14 @@ internal sealed partial class VerbCommand
         return ExitCodes.Failed;
     }
 
-    /// <summary>Repeats a request whose outcome is unknown, as after the end of a silo. It is carried out once.</summary>
-    private async Task<JsonNode?> SendAsync(ApiClient api, ApiRequest request, CancellationToken cancellationToken)
+    /// <summary>Repeats a request whose outcome is unknown, as after the end of a silo. With a key, it is carried out once.</summary>
+    internal static async Task<ApiAnswer> SendAsync(ApiClient api, ApiRequest request, CancellationToken cancellationToken)
     {
-        var needsKey = request.Method == HttpMethod.Post || _verb.WritesDocument;
-        if (needsKey) request = request.WithHeader("Idempotency-Key", Guid.NewGuid().ToString("N"));
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                return (await api.SendAsync(request, cancellationToken).ConfigureAwait(false)).Json;
+                return await api.SendAsync(request, cancellationToken).ConfigureAwait(false);
             }
             catch (ApiException fault) when (fault.OutcomeUnknown && fault.Retryable && request.Method != HttpMethod.Delete && attempt < AttemptsMax)
             {

@@ -70,7 +70,7 @@ internal sealed class Printer(bool json, Times times = Times.Relative, params in
         var parts = columns.Split(' ').Select(column => column.Split('=')).ToList();
         var rows = items.Select(item => parts.Select(part => Cell.Of(Members.Of(item, part[^1]), times)).ToList()).ToList();
         var first = _widths.Count == 0;
-        if (first) _widths.AddRange(parts.Select((part, i) => Math.Max(part[0].Length, widths.ElementAtOrDefault(i))));
+        if (first) _widths.AddRange(parts.Select((part, i) => Math.Max(Cell.Words(part[0]).Length, widths.ElementAtOrDefault(i))));
         for (var i = 0; i < parts.Count; i++) _widths[i] = rows.Select(row => new Segment(row[i]).CellCount()).Append(_widths[i]).Max();
         var table = Create(parts.Select(part => part[0]));
         table.ShowHeaders = first;

@@ -1,0 +1,147 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Actors.Cli.Api;
+using Actors.Cli.Output;
+
+namespace Actors.Cli.Nouns;
+
+/// <summary>
+/// <c>actors saga retry-all</c>: lists the sagas that match, and retries each in the version that was listed. The API's action on many
+/// sagas only counts them, and after a lost reply it would not count those that it has already changed.
+/// </summary>
+internal sealed class RetryAllCommand
+{
+    private const string Columns = "definition id step error doubt=inDoubt outcome detail";
+    private const string Retried = "retried";
+    private const int PageSize = 100;
+    private const int Parallelism = 16;
+
+    private readonly GlobalOptions _global;
+    private readonly List<(Part Part, Option<string?> Option)> _filters = [.. Catalog.SagaFilters.Select(WithOption)];
+    private readonly Option<bool> _retrying = new("--retrying") { Description = "Sagas that wait for an attempt, instead of stuck ones." };
+    private readonly Option<bool> _all = new("--all") { Description = "Allows the command without a filter." };
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Lists the sagas, and retries none." };
+    private readonly Option<string?> _reason = new("--reason") { Description = "Why, for the history." };
+
+    private int _matches;
+    private int _retried;
+
+    private RetryAllCommand(GlobalOptions global) => _global = global;
+
+    internal static Command Create(GlobalOptions global)
+    {
+        var itself = new RetryAllCommand(global);
+        var command = new Command("retry-all", "Retries all stuck sagas that match, and prints the outcome of each.");
+        Option[] options = [.. itself._filters.Select(pair => pair.Option), itself._retrying, itself._all, itself._dryRun, itself._reason];
+        Array.ForEach(options, command.Options.Add);
+        command.SetAction(itself.RunAsync);
+        return command;
+    }
+
+    private static (Part, Option<string?>) WithOption(Part part) => (part, VerbCommand.ToOption(part));
+
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var list = Filter(parsed, new ApiRequest(HttpMethod.Get, "/sagas")).With("limit", $"{PageSize}");
+        var api = _global.Client(parsed);
+        var isDry = parsed.GetValue(_dryRun);
+        if (_global.Curl(parsed) && !isDry)
+        {
+            throw new PrintedException(Filter(parsed, new ApiRequest(HttpMethod.Post, "/sagas/actions/retry", BodyOf(parsed)))
+                .ToCurl(api.Url, CallerToken.FromEnvironment()));
+        }
+
+        try
+        {
+            await VisitAsync(parsed, api, list, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception fault) when (fault is ApiException or OperationCanceledException && _matches > 0)
+        {
+            Messages.Write($"Stopped early. Sagas that were retried: {_retried}. Repeat the command for the others.");
+            throw;
+        }
+
+        Messages.Write(isDry ? $"Sagas that match: {_matches}. None was retried." : $"Sagas that match: {_matches}. Retried: {_retried}.");
+        return isDry || _retried == _matches ? ExitCodes.Done : ExitCodes.Conflict;
+    }
+
+    private ApiRequest Filter(ParseResult parsed, ApiRequest request)
+    {
+        var given = _filters.Select(pair => (pair.Part, Value: parsed.GetValue(pair.Option))).Where(one => one.Value is not null).ToList();
+        if (given.Count == 0 && !parsed.GetValue(_all) && !parsed.GetValue(_dryRun))
+        {
+            throw new UsageException("There is no filter. Add one such as --definition, or --all for the sagas of all definitions.");
+        }
+
+        foreach (var (part, value) in given)
+        {
+            if (value!.Length == 0) throw new UsageException($"The value of --{part.Option} is empty. Check the variables in the command.");
+            request = request.With(part.Member ?? part.Option, value);
+        }
+
+        return parsed.GetValue(_retrying) ? request.With("retrying", "true") : request.With("status", "stuck");
+    }
+
+    /// <summary>The list is in the order of ids, so a saga that is stuck again at once is not found a second time.</summary>
+    private async Task VisitAsync(ParseResult parsed, ApiClient api, ApiRequest list, CancellationToken cancellationToken)
+    {
+        var printer = new Printer(_global.Json(parsed), Times.Relative, 12, 16, 12, 18);
+        string? cursor = null;
+        do
+        {
+            var page = await VerbCommand.SendAsync(api, list.With("cursor", cursor), cancellationToken).ConfigureAwait(false);
+            var sagas = page.With("items")["items"]!.AsArray().OfType<JsonNode>().ToList();
+            _matches += sagas.Count;
+            foreach (var batch in sagas.Chunk(Parallelism))
+            {
+                var retries = batch.Select(saga => RetryAsync(parsed, api, saga, cancellationToken));
+                var outcomes = await Task.WhenAll(retries).ConfigureAwait(false);
+                _retried += outcomes.Count(outcome => $"{outcome.Row["outcome"]}" == Retried);
+                printer.WriteRows([.. outcomes.Select(outcome => outcome.Row)], Columns);
+                if (outcomes.Select(outcome => outcome.Fatal).OfType<ApiException>().FirstOrDefault() is { } fatal) throw fatal;
+            }
+
+            cursor = page.Json!["nextCursor"]?.ToString();
+        }
+        while (cursor is not null);
+    }
+
+    private async Task<Outcome> RetryAsync(ParseResult parsed, ApiClient api, JsonNode saga, CancellationToken cancellationToken)
+    {
+        if (parsed.GetValue(_dryRun)) return new Outcome(RowOf(saga, "matches"));
+
+        var path = ApiRequest.PathOf("sagas", $"{saga["definition"]}", $"{saga["id"]}", "actions", "retry");
+        var request = new ApiRequest(HttpMethod.Post, path, BodyOf(parsed))
+            .WithHeader("If-Match", $"\"{saga["version"]}\"")
+            .WithHeader("Idempotency-Key", Guid.NewGuid().ToString("N"));
+        try
+        {
+            await VerbCommand.SendAsync(api, request, cancellationToken).ConfigureAwait(false);
+            return new Outcome(RowOf(saga, Retried));
+        }
+        catch (ApiException fault) when (fault.ExitCode is ExitCodes.Conflict or ExitCodes.NotFound)
+        {
+            return new Outcome(RowOf(saga, "refused", fault.Message));
+        }
+        catch (ApiException fault)
+        {
+            // The other sagas would fail in the same way. An earlier attempt may have arrived, also if the last one has not.
+            return new Outcome(RowOf(saga, fault.Retryable || fault.OutcomeUnknown ? "unknown" : "refused", fault.Message), fault);
+        }
+    }
+
+    private JsonObject BodyOf(ParseResult parsed) => parsed.GetValue(_reason) is { } reason ? new() { ["reason"] = reason } : [];
+
+    private static JsonObject RowOf(JsonNode saga, string outcome, string? detail = null) => new()
+    {
+        ["definition"] = saga["definition"]?.DeepClone(),
+        ["id"] = saga["id"]?.DeepClone(),
+        ["step"] = saga["step"]?.DeepClone(),
+        ["error"] = saga["error"]?["code"]?.DeepClone(),
+        ["inDoubt"] = saga["inDoubt"]?.DeepClone(),
+        ["outcome"] = outcome,
+        ["detail"] = detail,
+    };
+
+    private sealed record Outcome(JsonObject Row, ApiException? Fatal = null);
+}

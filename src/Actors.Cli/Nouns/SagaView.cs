@@ -1,0 +1,28 @@
+using System.Text.Json.Nodes;
+
+namespace Actors.Cli.Nouns;
+
+/// <summary>A saga as people read it.</summary>
+internal static class SagaView
+{
+    /// <summary>Puts a doubt beside the status, and each error on one line, without the escapes of JSON.</summary>
+    internal static JsonNode Of(JsonNode answer)
+    {
+        if (answer.DeepClone() is not JsonObject saga) return answer;
+
+        if (saga.Remove("inDoubt")) saga["status"] = $"{saga["status"]}, IN DOUBT: a call may or may not have been executed";
+        foreach (var name in (string[])["error", "cause"])
+        {
+            if (saga[name] is JsonObject error) saga[name] = $"{error["code"]}{PlaceOf(error)}: {error["detail"]}";
+        }
+
+        return saga;
+    }
+
+    private static string PlaceOf(JsonObject error) => (error["step"], error["item"]) switch
+    {
+        (null, _) => "",
+        (var step, null) => $" at {step}",
+        var (step, item) => $" at {step}, item {item}",
+    };
+}
