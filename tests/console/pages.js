@@ -40,7 +40,7 @@ function findScrollersWithoutFocus() {
 }
 
 /** Fails if a person with a disability, or anybody on a phone, could not use the page. */
-async function check(page) {
+export async function check(page) {
   if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(axe);
   const { violations, width } = await page.evaluate(async () => ({ ...await window.axe.run({ resultTypes: ['violations'] }), width: document.documentElement.scrollWidth - innerWidth }));
   const found = violations.map(({ id, nodes }) => `${id}: ${nodes.map(node => node.html).slice(0, 3).join(' ')}`);

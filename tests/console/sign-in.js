@@ -5,7 +5,7 @@ import { go, guardedUrl, open, output, ownerToken, sees } from './browser.js';
 const skip = !guardedUrl && 'It needs a server that wants a token.';
 
 /** Calls the API of the server that wants a token. */
-async function ask(token, method, path, body) {
+export async function ask(token, method, path, body) {
   const response = await fetch(guardedUrl + path, {
     method,
     headers: { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json' },
@@ -15,7 +15,7 @@ async function ask(token, method, path, body) {
 }
 
 /** Opens a page as the user of a new token with these rights. */
-async function openAs(t, can, address) {
+export async function openAs(t, can, address) {
   const { token } = await ask(ownerToken, 'POST', '/v1/tokens', { name: 'ann', can });
   const page = await open(t, address, { server: guardedUrl, before: one => one.context().clearCookies() });
   await page.getByRole('button', { name: 'Sign in' }).click();

@@ -19,3 +19,4 @@ await import('./timers.js');
 await import('./numbers.js');
 await import('./problems.js');
 await import('./sign-in.js');
+await import('./doubt.js');

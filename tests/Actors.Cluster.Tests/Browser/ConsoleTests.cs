@@ -1,4 +1,5 @@
 using Actors.Cluster.Tests.Silos;
+using Actors.Outbound;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -34,7 +35,9 @@ public sealed class ConsoleTests
         }
 
         await using var cluster = await SiloCluster.StartAsync(3, (_, actors) => actors
-            .AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly).AddEntity<Parcel>().AddEntity<Carrier>().AddEntity<MailServer>().AddSaga<ShipParcel>());
+            .AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly)
+            .AddEntity<Parcel>().AddEntity<Carrier>().AddEntity<MailServer>().AddSaga<ShipParcel>()
+            .Services.Configure<OutboundOptions>(options => options.Allow = ["127.0.0.1"]));
         await using var frontEnd = Create(cluster, builder => builder.Services.AddSubscriber<Pager>("page-on-call", options => options.On("role", "leader-resigned").Attempts = 1));
         frontEnd.MapPost("/test/kill-silo", async () =>
         {

@@ -27,6 +27,9 @@ function callOf(saga, step, op, history) {
     if (current) return { attempt: isOwn ? attempt : undefined, attemptsMax, at, item: step.items?.current, ...current };
   }
 
+  // The history may have dropped the entry. A saga that compensates has not reached its other steps that are not done.
+  const wasPassed = outcome === 'skipped' || (!isUndo && step.status === 'not-done' && saga.direction === 'forward');
+  if (wasPassed) return passedCall(step, history, at, detail);
   if (!outcome) return !isUndo && ['to-undo', 'undone'].includes(step.status) ? { status: 'stopped', text: 'interrupted' } : null;
   const decision = step.class === 'condition' ? saga.result?.[step.name] : undefined;
   if (decision !== undefined) return { status: 'done', text: decision ? 'yes' : 'no', at };
@@ -36,6 +39,12 @@ function callOf(saga, step, op, history) {
   return outcome === 'done'
     ? { status: isUndo ? 'undone' : 'done', text: isUndo ? 'undone' : 'done', took, attempt, at }
     : { status: 'stopped', text: outcome, took, attempt, at, code, detail, item };
+}
+
+/** A step without which the saga went on, with its last refusal if it had one. */
+function passedCall(step, history, at, why) {
+  const { code, detail, attempt } = history.findLast(entry => entry.step === step.name && entry.op === 'do' && entry.code) ?? {};
+  return { status: 'stopped', text: 'not done', at, attempt, code, detail, why };
 }
 
 function currentCall({ status, error }, step, isUndo) {

@@ -6,9 +6,16 @@ import { StatusIcon } from './status.js';
 
 const notes = { compensation: 'only when undone', pivot: 'point of no return', retriable: 'never undone', condition: 'condition' };
 
-const noteOf = ({ class: stepClass, group, when, unless, parallelism }) =>
-  [when && `if ${when}`, unless && `unless ${unless}`, group && `in parallel: ${group}`, parallelism && 'for each item', notes[stepClass]]
-    .filter(Boolean).join(', ');
+const noteOf = ({ class: stepClass, group, when, unless, parallelism, until, continueOn, optional }) => [
+  when && `if ${when}`,
+  unless && `unless ${unless}`,
+  group && `in parallel: ${group}`,
+  parallelism && 'for each item',
+  until && `until ${until}`,
+  continueOn && `continues on ${continueOn.join(' or ')}`,
+  optional && 'optional',
+  notes[stepClass],
+].filter(Boolean).join(', ');
 
 /**
  * How far a loop is.
@@ -50,6 +57,7 @@ function Step({ saga, steps, index: i }) {
     isUndone && i === reached && 'turn',
   ].filter(Boolean).join(' ');
   const result = step.class === 'condition' ? null : saga.result?.[step.name];
+  const signal = step.until && saga.result?.[step.until];
   const notRun = step.class === 'compensation' ? '' : isSkipped ? 'skipped' : isOver ? 'not run' : 'pending';
   return html`<tr class=${rowClass}>
     <td class="path">${pathLines(saga, steps, i)}</td>
@@ -57,6 +65,7 @@ function Step({ saga, steps, index: i }) {
     <td>${step.call ? html`<${Call} call=${step.call} />` : html`<span class="soft">${notRun}</span>`}
       ${step.items && html`<div class="soft">${progressOf(step.items)}</div>`}
       ${result !== undefined && result !== null && html`<details class="result"><summary>Result</summary><${Json} value=${result} /></details>`}
+      ${signal !== undefined && html`<details class="result"><summary>Signal ${step.until}</summary><${Json} value=${signal} /></details>`}
       ${step.undo && html`<div class="w0"><small>undo</small> <${Call} call=${step.undo} /></div>`}</td>
     <td class="w1">${step.undo && html`<${Call} call=${step.undo} />`}</td>
   </tr>`;
@@ -77,10 +86,11 @@ function pathLines(saga, steps, i) {
     <span class=${`up ${parts(up)}`}>${undo && html`<${StatusIcon} status=${undo.status} />`}</span>`;
 }
 
-function Call({ call: { status, text, took, attempt, attemptsMax, code, detail, at, item } }) {
+function Call({ call: { status, text, took, attempt, attemptsMax, code, detail, at, item, why } }) {
   return html`<span class=${status === 'pending' ? 'soft' : undefined} title=${at && fullTime(at)}>${text}</span>
     ${item !== undefined && html` at <b>item ${item}</b>`}
     ${took !== undefined && html` <small>${duration(took)}</small>`}
     ${attempt > 1 && html` <small>attempt ${attempt}${attemptsMax ? ` of ${attemptsMax}` : ''}</small>`}
-    ${code && html`<p class=${`code is-${status}`}><b>${code}</b> ${detail}</p>`}`;
+    ${code && html`<p class=${`code is-${status}`}><b>${code}</b> ${detail}</p>`}
+    ${why && html`<p class="soft">${why}</p>`}`;
 }

@@ -63,6 +63,8 @@ const sagaStatuses = {
 };
 
 /** Returns a saga's icon and text. A running saga with an error retries its step. */
-export const sagaStatus = ({ status, error }) => status === 'running' && error
-  ? { status: 'waiting', text: 'retrying' }
-  : { status: sagaStatuses[status] ?? 'none', text: status };
+export function sagaStatus({ status, error, inDoubt }) {
+  const isRetrying = status === 'running' && error;
+  const text = isRetrying ? 'retrying' : status;
+  return { status: isRetrying ? 'waiting' : sagaStatuses[status] ?? 'none', text: inDoubt ? `${text}, in doubt` : text };
+}

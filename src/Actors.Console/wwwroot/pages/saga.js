@@ -4,6 +4,7 @@ import { Loading } from '../components/feedback.js';
 import { Json } from '../components/json.js';
 import { DetailsHeader, DetailsTable, NoDetails } from '../components/layout.js';
 import { RecentEvents } from '../components/recent-events.js';
+import { CallList, SagaCalls } from '../components/saga-calls.js';
 import { SagaSteps } from '../components/saga-steps.js';
 import { Status, sagaStatus } from '../components/status.js';
 import { execute, useData } from '../lib/data.js';
@@ -45,8 +46,10 @@ export function Saga({ definition, id }) {
       ${!isFinal && html`<${Actions} path=${path} saga=${saga} plan=${plan} />`}
       ${isFinal && !saga.purged && html`<${PurgeSaga} definition=${definition} id=${id} path=${path} />`}
     <//>
+    <${Origin} saga=${saga} />
     ${saga.purged && html`<p class="soft">This saga was purged. Its input, results and steps are gone.</p>`}
     ${saga.error && html`<p class=${`error is-${status}`}><b>${saga.error.code}</b> ${saga.error.detail}</p>`}
+    <${SagaCalls} saga=${saga} />
     ${planned.problem?.status === 404 && !saga.purged && html`<p class="soft">This version of the server does not have the saga's definition, so later steps are not shown.</p>`}
     ${refusal ? html`<p class="soft">You may not read the steps and data of this saga. ${refusal}</p>` : !saga.purged && html`
       ${plan && history ? html`<${SagaSteps} saga=${saga} plan=${plan} history=${history} />` : html`<${Loading} />`}
@@ -56,11 +59,21 @@ export function Saga({ definition, id }) {
     <${ApiCall} path=${path} /><${ApiCall} path=${`${path}/history`} /><${ApiCall} path=${`${path}/plan`} />`;
 }
 
+const Origin = ({ saga: { startedAt, startedBy, tags = [] } }) => html`
+  <p class="origin soft">Started at <${Time} at=${startedAt} />${startedBy && html` by <b>${startedBy}</b>`}</p>
+  ${tags.length > 0 && html`<p class="tags">${tags.map(tag => html`<a key=${tag} href=${link('sagas', [], { tag })}>${tag}</a>`)}</p>`}`;
+
 /** The current step, and in a loop its current item. */
 const placeOf = ({ step, items }) => items?.current === undefined ? step : `${step}, item ${items.current}`;
 
 /** The step at which the saga waits for a signal or a time, if it does. */
 const waitsAt = (saga, plan) => plan?.steps.find(step => step.class === 'wait' && step.name === saga.step);
+
+/** The signal that the current step waits for, or that ends its attempts. */
+function signalAt(saga, plan) {
+  const step = plan?.steps.find(one => one.name === saga.step);
+  return step?.do === 'signal' ? step.name : step?.until;
+}
 
 /** The steps that are known from the history, for a saga whose definition the server does not have. */
 const planFrom = (history, step) => ({
@@ -83,7 +96,7 @@ function Actions({ path, saga, plan }) {
   const isStuckAtPivot = saga.status === 'stuck' && plan?.steps[pivot]?.name === saga.step;
   const isDelayed = saga.nextAttemptAt && saga.status !== 'waiting' && !waitsAt(saga, plan);
   const canContinue = ['stuck', 'paused'].includes(saga.status);
-  const isSignal = waitsAt(saga, plan)?.do === 'signal';
+  const signalName = saga.direction === 'forward' ? signalAt(saga, plan) : undefined;
   const part = saga.items ? 'item' : 'step';
   const confirm = (action, options) => () => confirmAction({
     reason: 'required',
@@ -118,11 +131,11 @@ function Actions({ path, saga, plan }) {
     done: 'The saga continues.',
   });
   const signal = () => confirmAction({
-    title: `Send the signal ${saga.step}`,
-    text: html`<p>The saga waits for this signal.</p>`,
+    title: `Send the signal ${signalName}`,
+    text: html`<p>${signalName === saga.step ? 'The saga waits for this signal.' : `It ends the attempts of ${saga.step}.`}</p>`,
     fields: html`<label>Payload as JSON <textarea name="payload" rows="4" spellcheck="false" required autofocus></textarea></label>`,
     run: async ({ payload }) => parse(payload) === invalid ? { problem: { title: 'This is not valid JSON.' } }
-      : execute('POST', `${path}/signals/${encode(saga.step)}`, { payload: parse(payload) }),
+      : execute('POST', `${path}/signals/${encode(signalName)}`, { payload: parse(payload) }),
     button: 'Send',
     done: 'The signal was sent.',
   });
@@ -134,7 +147,8 @@ function Actions({ path, saga, plan }) {
   });
   const compensate = confirm('compensate', {
     title: `Compensate ${saga.id}`,
-    text: html`<p>The steps before <b>${saga.step}</b> are undone. That step itself cannot be undone, so first make sure that it was not carried out.</p>`,
+    text: html`<p>The steps before <b>${saga.step}</b> are undone. That step itself cannot be undone, so first make sure that it was not carried out.</p>
+      <${CallList} saga=${saga} />`,
     button: 'Compensate',
     isDangerous: true,
     done: 'The saga is being undone.',
@@ -149,10 +163,11 @@ function Actions({ path, saga, plan }) {
   const needs = `sagas:operate:${saga.definition}/${saga.id}`;
   const write = `sagas:write:${saga.definition}/${saga.id}`;
   const mayWrite = !useRefusal(write);
-  const signalNeeds = mayWrite ? write : `signals:write:${saga.definition}/${saga.step}/${saga.id}`;
+  const signalNeeds = mayWrite ? write : `signals:write:${saga.definition}/${signalName}/${saga.id}`;
   const markNeeds = mayWrite || saga.direction === 'backward' ? needs : write;
   return html`
-    ${isSignal && saga.status === 'running' && html`<${ActionButton} needs=${signalNeeds} class="primary" onClick=${signal}>Signal…<//>`}
+    ${signalName && ['running', 'stuck'].includes(saga.status) && html`<${ActionButton}
+      needs=${signalNeeds} class=${saga.status === 'running' ? 'primary' : undefined} onClick=${signal}>Signal…<//>`}
     ${saga.status === 'stuck' && html`<${ActionButton} needs=${needs} class="primary" onClick=${retry}>Retry…<//>`}
     ${isDelayed && html`<${ActionButton} needs=${needs} onClick=${retry}>Retry now…<//>`}
     ${isStuckAtPivot && html`<${ActionButton} needs=${needs} onClick=${compensate}>Compensate…<//>`}

@@ -1,0 +1,49 @@
+import { useRefusal } from '../lib/rights.js';
+import { link } from '../lib/route.js';
+import { html } from '../lib/ui.js';
+import { CopyButton } from './controls.js';
+import { Status } from './status.js';
+
+const nameOf = ({ step, item, undo }) => `${undo ? 'Undo of ' : ''}${step}${item === undefined ? '' : `, item ${item}`}`;
+
+/** The calls of a saga that have no result yet. If one is in doubt, it says how to find out what has happened. */
+export function SagaCalls({ saga }) {
+  if (!saga.calls && !saga.inDoubt) return null;
+  return html`<section class=${saga.inDoubt ? 'calls in-doubt' : 'calls'}>
+    <h2>${saga.inDoubt ? 'In doubt' : 'Open calls'}</h2>
+    ${saga.inDoubt && html`<p>A call may or may not have been executed. ${adviceFor(saga)}</p>`}
+    <${CallList} saga=${saga} />
+  </section>`;
+}
+
+function adviceFor({ status, direction, calls = [] }) {
+  if (!['stuck', 'paused'].includes(status)) return 'The saga tries to find out by itself.';
+  const target = calls.some(call => call.inDoubt && call.kind === 'http') ? 'Look up its key at the service' : 'Check its target';
+
+  // While the saga compensates, "done" means undone.
+  const when = direction === 'forward' ? 'it was executed, mark it' : 'nothing is left to undo, mark the undo';
+  return `${target}. If ${when} as done. ${status === 'stuck' ? 'A retry' : 'Resuming'} sends the same call again.`;
+}
+
+/** What each call sends to whom. */
+export function CallList({ saga }) {
+  const rights = verb => `sagas:${verb}:${saga.definition}/${saga.id}`;
+  const [cannotRead, cannotOperate] = [useRefusal(rights('read')), useRefusal(rights('operate'))];
+  return html`<ul class="call-list">${saga.calls?.map(call => html`<li key=${nameOf(call)}>
+    <p><b>${nameOf(call)}</b> ${call.inDoubt && html`<${Status} status="attention">in doubt<//>`}</p>
+    <${Target} call=${call} />
+    ${call.idempotencyKey && html`<p><span class="soft">Idempotency-Key</span> <code>${call.idempotencyKey}</code>
+      <${CopyButton} text=${call.idempotencyKey} label=${`Copy the key of ${nameOf(call)}`} /></p>`}
+    ${call.kind === 'http' && (cannotRead ?? cannotOperate) && html`<p class="soft">
+      The ${cannotRead ? 'address and the key are' : 'key is'} hidden. ${cannotRead ?? cannotOperate}</p>`}
+  </li>`)}</ul>`;
+}
+
+function Target({ call: { kind, method, url, entityId, command, fault } }) {
+  if (fault) return html`<p class="soft">The definition cannot make this call: ${fault}</p>`;
+  if (kind === 'http') return url ? html`<p><code>${method} ${url}</code></p>` : null;
+  if (kind === 'method') return html`<p class="soft">A method of the application</p>`;
+  const type = kind.replace(/^entity\//, '');
+  if (!command) return html`<p class="soft">A command to ${type}</p>`;
+  return html`<p><code>${command}</code> to ${type} <a href=${link('entities', [type, entityId])}>${entityId}</a></p>`;
+}
