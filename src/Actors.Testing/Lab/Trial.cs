@@ -80,7 +80,7 @@ internal sealed partial class Trial(LabNode node, Fault fault, Trial? first)
         for (var quiet = 0; ;)
         {
             var before = (_writes.Count, _calls.Count, Timers.Next);
-            var saga = Accept(await Grain.DescribeAsync(cancellationToken).ConfigureAwait(false));
+            var saga = Accept(await Grain.AwaitAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false));
             quiet = before == (_writes.Count, _calls.Count, Timers.Next) ? quiet + 1 : 0;
             if (quiet == 2 || _isDead) return saga;
         }
