@@ -73,8 +73,8 @@ public sealed record SagaDescription
     public ImmutableArray<string> Tags { get; init; } = [];
 
     /// <summary>
-    /// How often the current step was tried without success, as far as it is stored: the first attempt, every fifth, and those that are
-    /// followed by a delay of 5 s or more.
+    /// How often the current step was tried without success, as far as it is stored: the first attempt, every fifth, those with a new
+    /// code, and those that are followed by a delay of 5 s or more.
     /// </summary>
     [Id(13)]
     public int Attempts { get; init; }
