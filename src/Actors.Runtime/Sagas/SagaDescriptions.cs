@@ -52,7 +52,7 @@ internal static class SagaDescriptions
         StartedAt = state.StartedAt,
         UpdatedAt = state.UpdatedAt,
         Tags = state.Tags,
-        Attempts = state.IsFinal() ? 0 : state.Attempts,
+        Attempts = state.IsFinal() ? 0 : state.Attempts + RefusalsAtStep(state),
         NextAttemptAt = state.RetryAt,
         DeadlineAt = state.DeadlineAt,
         Items = SagaLoops.Describe(state, state.Step, withStatuses: false),
@@ -70,6 +70,9 @@ internal static class SagaDescriptions
     };
 
     internal static SagaError? ErrorOf(SagaState state) => ShowsCause(state) ? state.Cause : state.LastError;
+
+    /// <summary>The record counts the attempts of the current request, and each refusal has ended one.</summary>
+    private static int RefusalsAtStep(SagaState state) => state.Direction == SagaDirection.Forward ? state.RefusalsOf(state.Step).Count : 0;
 
     private static bool ShowsCause(SagaState state) => state.Status is SagaStatus.Compensating or SagaStatus.Compensated;
 

@@ -28,6 +28,7 @@ public sealed class RefusalTests(ServiceSagaHost host) : IClassFixture<ServiceSa
         {
             var resting = await UntilAsync(handle, found => found.NextAttemptAt is not null);
             Assert.Equal(TimeSpan.FromDays(days), resting.NextAttemptAt - (await handle.HistoryAsync(Cancel))[^1].At);
+            Assert.Equal(days == 1 ? 1 : 2, resting.Attempts);
             Assert.StartsWith("""{"format":3,""", await RowAsync(handle));
             await host.Node.AdvanceAsync(TimeSpan.FromDays(days));
             await UntilAsync(handle, found => found.NextAttemptAt != resting.NextAttemptAt);
