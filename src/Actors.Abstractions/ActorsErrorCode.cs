@@ -135,6 +135,9 @@ public enum ActorsErrorCode
     /// </summary>
     HandlerFailed = 47,
 
+    /// <summary>The handler would continue a chain of sends that is too long or too wide. Nothing was changed.</summary>
+    SendLoop = 48,
+
     /// <summary>No saga definition with this name is registered.</summary>
     UnknownSagaDefinition = 50,
 

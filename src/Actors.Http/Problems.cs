@@ -57,6 +57,7 @@ public static class Problems
         [ActorsErrorCode.AlreadyUndone] = new(409, "The request was undone before it arrived."),
         [ActorsErrorCode.TooManyFences] = new(409, "The entity has too many fences."),
         [ActorsErrorCode.TooManyTimers] = new(409, "The entity has too many timers."),
+        [ActorsErrorCode.SendLoop] = new(409, "The chain of sends is too long or too wide."),
         [ActorsErrorCode.HandlerFailed] = new(500, "The application's code has failed."),
         [ActorsErrorCode.SagaFailed] = new(409, "The saga did not complete."),
         [ActorsErrorCode.VersionAhead] = new(412, "The entity has not reached the required version."),

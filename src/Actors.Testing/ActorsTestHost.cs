@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Actors.Calls;
+using Actors.Entities;
 using Actors.Hosting;
 using Actors.Storage;
 using Actors.Testing.Storage;
@@ -27,6 +28,8 @@ namespace Actors.Testing;
 /// </example>
 public sealed class ActorsTestHost : IAsyncDisposable
 {
+    private const int DueRecordsMax = 100;
+
     private const int DirectoryCacheSize = 10_000;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
@@ -119,13 +122,16 @@ public sealed class ActorsTestHost : IAsyncDisposable
 
         var silo = Services.GetRequiredService<ILocalSiloDetails>().SiloAddress;
         while (_reminders.AreRunning(silo)) await Task.Delay(Pause).ConfigureAwait(false);
+
+        // A jump of weeks would make a send that is under way too old to be repeated.
+        await Settling.UntilNoneAsync(FindSendAsync, timeout: null, CancellationToken.None).ConfigureAwait(false);
         _clock.Advance(time);
         var now = _clock.GetUtcNow();
         await Settling.UntilNoneAsync(() => FindDueAsync(now), timeout: null, CancellationToken.None).ConfigureAwait(false);
     }
 
     /// <summary>
-    /// Waits until sagas, timers, schedules and subscribers have nothing to do. What needs time to pass, a signal or an operator counts as
+    /// Waits until sagas, timers, sends, schedules and subscribers have nothing to do. What needs time, a signal or an operator counts as
     /// settled: a saga that waits or is stuck, a timer that is not due, a dead letter, and a retry that is more than 4 s away.
     /// </summary>
     /// <param name="timeout">How long to wait. Default: 30 s.</param>
@@ -251,6 +257,21 @@ public sealed class ActorsTestHost : IAsyncDisposable
         if (_node is not { } node) return;
         _node = null;
         await using (node.ConfigureAwait(false)) await node.StopAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<string?> FindSendAsync()
+    {
+        var store = Services.GetRequiredService<IRecordStore>();
+        var due = await Task.WhenAll(store.ScanDue(SlotRange.All, DueRecordsMax, CancellationToken.None)).ConfigureAwait(false);
+        var keys = due.SelectMany(records => records).Select(record => record.Key);
+        foreach (var key in keys.Where(key => key.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal)))
+        {
+            if ((await store.ReadAsync(key, CancellationToken.None).ConfigureAwait(false)).Record is not { } row) continue;
+            var isSending = SendList.Heads(EntityState.Type.Read(row).Sends).Any(send => send.Failure is null);
+            if (isSending) return $"'{key}' has a send under way.";
+        }
+
+        return null;
     }
 
     private async Task<string?> FindDueAsync(DateTimeOffset now)

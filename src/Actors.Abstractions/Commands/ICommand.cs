@@ -2,7 +2,13 @@ namespace Actors.Commands;
 
 #pragma warning disable CA1040 // The interfaces tie a command to its entity and its reply, so that the compiler can check both.
 
-/// <summary>A command of <typeparamref name="TEntity"/> with any reply. Implement <see cref="ICommand{TEntity, TReply}"/>.</summary>
+/// <summary>
+/// A command of <typeparamref name="TEntity"/>. A record that implements only this interface has no reply:
+/// <code>
+/// public sealed record Suspend(string Reason) : ICommand&lt;Account&gt;;
+/// </code>
+/// A command with a reply implements <see cref="ICommand{TEntity, TReply}"/>.
+/// </summary>
 /// <typeparam name="TEntity">The entity class, such as <c>Stock</c>.</typeparam>
 public interface ICommand<in TEntity>;
 

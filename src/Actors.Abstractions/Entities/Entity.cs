@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Actors.Commands;
 
 namespace Actors.Entities;
 
@@ -59,6 +60,17 @@ public abstract class Entity<TState>
         return new HandlerResult<TReply> { Change = HandlerChange.Write, State = state, Reply = reply };
     }
 
+    // The optional parameter keeps these three from colliding with helpers of entity classes, which often have an Update(state).
+
+    /// <summary>Stores a new state, for a command without a reply: <c>Update(state)</c>.</summary>
+    protected static HandlerResult<NoReply> Update(TState state, NoReply? reply = null) => Update<NoReply>(state, reply ?? NoReply.Value);
+
+    /// <summary>Accepts a command without a reply, and changes nothing: <c>Reply()</c>.</summary>
+    protected static HandlerResult<NoReply> Reply(NoReply? reply = null) => Reply<NoReply>(reply ?? NoReply.Value);
+
+    /// <summary>Deletes the entity, for a command without a reply: <c>Remove()</c>.</summary>
+    protected static HandlerResult<NoReply> Remove(NoReply? reply = null) => Remove<NoReply>(reply ?? NoReply.Value);
+
     /// <summary>Replies without a change.</summary>
     protected static HandlerResult<TReply> Reply<TReply>(TReply reply)
         where TReply : notnull
@@ -105,4 +117,24 @@ public interface IHandle<in TCommand, TReply>
     /// the entity and the command.
     /// </summary>
     HandlerResult<TReply> Handle(TCommand command);
+}
+
+/// <summary>Implemented by an <see cref="Entity{TState}"/> for each command that has no reply.</summary>
+/// <typeparam name="TCommand">The command: a plain record that implements <c>ICommand&lt;TEntity&gt;</c>.</typeparam>
+public interface IHandle<TCommand> : IHandle<TCommand, NoReply>
+    where TCommand : notnull
+{
+    /// <inheritdoc cref="IHandle{TCommand, TReply}.Handle"/>
+    new HandlerResult Handle(TCommand command);
+
+#pragma warning disable CA1033 // Only the silo calls it. Derived classes call the handler above.
+    HandlerResult<NoReply> IHandle<TCommand, NoReply>.Handle(TCommand command) => Handle(command) switch
+    {
+        // The silo reports a result that is null.
+        null => null!,
+        HandlerResult<NoReply> result => result,
+        _ => throw new InvalidOperationException(
+            $"The command {typeof(TCommand).Name} has no reply, but its handler returned one. Return Update(state), Reply() or Remove()."),
+    };
+#pragma warning restore CA1033
 }

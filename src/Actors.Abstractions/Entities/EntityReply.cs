@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Actors.Entities;
 
 /// <summary>The reply to <see cref="IEntityGrain.DescribeAsync"/>: <see cref="Found"/> or <see cref="Refused"/>.</summary>
@@ -14,5 +16,10 @@ public abstract record EntityReply
 
     /// <summary>The entity or its type does not exist.</summary>
     [GenerateSerializer, Immutable, Alias("Actors.Entities.EntityReply.Refused")]
-    public sealed record Refused([property: Id(0)] Refusal Refusal) : EntityReply;
+    public sealed record Refused([property: Id(0)] Refusal Refusal) : EntityReply
+    {
+        /// <summary>The sends that a deleted or expired entity has left.</summary>
+        [Id(1)]
+        internal ImmutableArray<TimerDescription> Sends { get => field.IsDefault ? [] : field; init; } = [];
+    }
 }

@@ -32,6 +32,16 @@ public abstract record HandlerResult
 
     /// <summary>The timers that are set or cancelled with the change, in order. A result without a change cannot have any.</summary>
     public ImmutableArray<HandlerTimer> Timers { get; init; } = [];
+
+    /// <summary>The commands that are sent and the sagas that are started after the change, in order.</summary>
+    public ImmutableArray<HandlerSend> Sends { get; init; } = [];
+
+    /// <summary>Converts a refusal to a result, so that handlers without a reply can return it.</summary>
+    public static implicit operator HandlerResult(HandlerRefusal refusal)
+    {
+        HandlerResult<NoReply> result = refusal;
+        return result;
+    }
 }
 
 /// <summary>
@@ -97,6 +107,29 @@ public sealed record HandlerResult<TReply> : HandlerResult
     /// <summary>Cancels the timer of this name, if there is one.</summary>
     public HandlerResult<TReply> Unschedule(string name) => With(new HandlerTimer(name));
 
+    /// <summary>
+    /// Sends a command to an entity. It is stored with the change, takes effect once, and is retried until that entity accepts it.
+    /// Commands to the same entity arrive in order.
+    /// </summary>
+    /// <typeparam name="TEntity">The class of the entity that gets the command.</typeparam>
+    /// <param name="id">That entity's id.</param>
+    /// <param name="command">The command. Its reply is discarded.</param>
+    public HandlerResult<TReply> Send<TEntity>(string id, ICommand<TEntity> command)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return With(new HandlerSend(typeof(TEntity), id, command));
+    }
+
+    /// <summary>Starts a saga. The start is stored with the change, and is retried until the saga exists.</summary>
+    /// <typeparam name="TSaga">The saga class.</typeparam>
+    /// <param name="id">The saga's id. If a saga has this id and the same input, nothing more is started.</param>
+    /// <param name="input">The input: a record that implements <c>ISagaInput&lt;TSaga&gt;</c>.</param>
+    public HandlerResult<TReply> Start<TSaga>(string id, IStartInput<TSaga> input)
+    {
+        ArgumentNullException.ThrowIfNull(input);
+        return With(new HandlerSend(typeof(TSaga), id, input));
+    }
+
     /// <summary>Converts a refusal to a result, so that handlers can return it.</summary>
     public static implicit operator HandlerResult<TReply>(HandlerRefusal refusal)
     {
@@ -113,6 +146,8 @@ public sealed record HandlerResult<TReply> : HandlerResult
     private HandlerResult<TReply> With(HandlerEvent @event) => this with { Events = Events.Add(@event) };
 
     private HandlerResult<TReply> With(HandlerTimer timer) => this with { Timers = Timers.Add(timer) };
+
+    private HandlerResult<TReply> With(HandlerSend send) => this with { Sends = Sends.Add(send) };
 }
 
 /// <summary>What a handler's result does to the entity.</summary>
@@ -150,6 +185,12 @@ public sealed record HandlerTimer(string Name)
     /// <summary>When the timer fires; null if <see cref="Delay"/> says so.</summary>
     public DateTimeOffset? At { get; init; }
 }
+
+/// <summary>A command that is sent, or a saga that is started, after the change.</summary>
+/// <param name="Target">The class of the entity or the saga.</param>
+/// <param name="Id">The id of the entity or the saga.</param>
+/// <param name="Message">The command, or the saga's input.</param>
+public sealed record HandlerSend(Type Target, string Id, object Message);
 
 /// <summary>Why a handler refused a command. A refusal changes nothing unless it is <see cref="Recording{TState}"/> a state.</summary>
 /// <param name="Code">A stable code in kebab case for the caller's program.</param>

@@ -12,14 +12,22 @@ public readonly record struct CalledBy(string? Name, bool MayOperate = false)
     private const string NameKey = "actors-by";
     private const string MayOperateKey = "actors-may-operate";
     private const string HopsKey = "actors-hops";
+    private const string WidthKey = "actors-width";
 
     /// <summary>Who causes the present call.</summary>
     public static CalledBy Current => RequestContext.Get(NameKey) is string name
-        ? new CalledBy(name, RequestContext.Get(MayOperateKey) is true) { Hops = RequestContext.Get(HopsKey) as int? ?? 0 }
+        ? new CalledBy(name, RequestContext.Get(MayOperateKey) is true)
+        {
+            Hops = RequestContext.Get(HopsKey) as int? ?? 0,
+            Width = RequestContext.Get(WidthKey) as int? ?? 0,
+        }
         : default;
 
     /// <summary>The <see cref="Feed.FeedEvent.Hops"/> of the events that the call commits. Requires a <see cref="Name"/>.</summary>
     internal int Hops { get; init; }
+
+    /// <summary>The product of the numbers of sends of the handlers that have led to this call; 0 if no handler has sent it.</summary>
+    internal int Width { get; init; }
 
     /// <summary>Makes this the cause of everything that the present async method calls from now on.</summary>
     public void Enter()
@@ -30,6 +38,8 @@ public readonly record struct CalledBy(string? Name, bool MayOperate = false)
         else RequestContext.Remove(MayOperateKey);
         if (Hops > 0) RequestContext.Set(HopsKey, Hops);
         else RequestContext.Remove(HopsKey);
+        if (Width > 0) RequestContext.Set(WidthKey, Width);
+        else RequestContext.Remove(WidthKey);
     }
 
     /// <summary>Whether the caller may use what somebody has made.</summary>

@@ -50,10 +50,10 @@ internal static class Catalog
                 new(Query, "where", "Only those that match, such as 'city in (Berlin, Oslo) and free > 0'. The type needs an index."),
                 new(Query, "order-by", "Sorts by an indexed member, such as 'placedAt desc'.", "orderBy")) { Items = "items" },
             new("get", "Shows an entity.", "GET /entities/{TYPE}/{ID}"),
-            new("timers", "Lists the timers of an entity, the next one first.", "GET /entities/{TYPE}/{ID}/timers")
+            new("timers", "Lists the timers of an entity, and its pending sends.", "GET /entities/{TYPE}/{ID}/timers")
             {
                 Items = "items",
-                Columns = "name command due=dueAt error=failure.code attempts=failure.attempts detail=failure.detail",
+                Columns = "name command target due=dueAt error=failure.code attempts=failure.attempts detail=failure.detail",
             },
             new("retry-timer", "Tries a failed timer again now.", "POST /entities/{TYPE}/{ID}/timers/{TIMER}/actions/retry", Why),
             new("cancel-timer", "Removes a timer without firing it.", "POST /entities/{TYPE}/{ID}/timers/{TIMER}/actions/cancel", Why),

@@ -17,6 +17,12 @@ public sealed record BatchCommand(string Type, string Id, string Command, string
     public static BatchCommand For<TEntity, TReply>(string id, ICommand<TEntity, TReply> command, ExecuteOptions? options = null)
         where TEntity : class
         where TReply : notnull
+        => For<TEntity>(id, command, options);
+
+    /// <summary>Creates a command that has no reply.</summary>
+    /// <inheritdoc cref="For{TEntity, TReply}"/>
+    public static BatchCommand For<TEntity>(string id, ICommand<TEntity> command, ExecuteOptions? options = null)
+        where TEntity : class
     {
         ArgumentNullException.ThrowIfNull(command);
         return new(EntityHandle<TEntity>.TypeName, id, WireNames.Of(command.GetType()), ActorsJson.WriteRequest(command), options);

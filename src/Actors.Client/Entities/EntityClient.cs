@@ -84,16 +84,17 @@ public sealed class EntityClient
     /// <summary>Returns the entity, or null if it does not exist.</summary>
     /// <exception cref="EntityRefusedException">The entity type is unknown, or the id is invalid.</exception>
     public async Task<EntityDescription?> DescribeAsync(string type, string id, CancellationToken cancellationToken = default)
+        => (await FindAsync(type, id, cancellationToken).ConfigureAwait(false)).Entity;
+
+    /// <summary>
+    /// Returns the timers of an entity and its pending sends, which can outlast it. Returns null if it does not exist and has left none.
+    /// </summary>
+    /// <exception cref="ActorsException">The type is unknown, the id is invalid, or the call failed.</exception>
+    public async Task<IReadOnlyList<TimerDescription>?> ListTimersAsync(
+        string type, string id, CancellationToken cancellationToken = default)
     {
-        if (Validate(type, id) is { } wrong) throw new EntityRefusedException(type, id, wrong);
-        var reply = await _calls.ReadAsync(attempt => Grain(type, id).DescribeAsync(attempt), cancellationToken).ConfigureAwait(false);
-        return reply switch
-        {
-            EntityReply.Found found => found.Entity,
-            EntityReply.Refused { Refusal.Code: ActorsErrorCode.NotFound } => null,
-            EntityReply.Refused refused => throw new EntityRefusedException(type, id, refused.Refusal),
-            _ => throw new InvalidOperationException($"Unknown reply {reply.GetType().Name}. Update the client."),
-        };
+        var (entity, timers) = await FindAsync(type, id, cancellationToken).ConfigureAwait(false);
+        return entity is null && timers.Count == 0 ? null : timers;
     }
 
     /// <summary>Returns the entity as current as the options require, or null if it does not exist.</summary>
@@ -207,6 +208,20 @@ public sealed class EntityClient
 
     internal Task<Executed> ExecuteItemAsync(BatchCommand item, CancellationToken cancellationToken)
         => ExecuteAsync(item.Type, item.Id, item.Command, item.Json, item.Options, cancellationToken);
+
+    private async Task<(EntityDescription? Entity, IReadOnlyList<TimerDescription> Timers)> FindAsync(
+        string type, string id, CancellationToken cancellationToken)
+    {
+        if (Validate(type, id) is { } wrong) throw new EntityRefusedException(type, id, wrong);
+        var reply = await _calls.ReadAsync(attempt => Grain(type, id).DescribeAsync(attempt), cancellationToken).ConfigureAwait(false);
+        return reply switch
+        {
+            EntityReply.Found found => (found.Entity, found.Entity.Timers),
+            EntityReply.Refused { Refusal.Code: ActorsErrorCode.NotFound } missing => (null, missing.Sends),
+            EntityReply.Refused refused => throw new EntityRefusedException(type, id, refused.Refusal),
+            _ => throw new InvalidOperationException($"Unknown reply {reply.GetType().Name}. Update the client."),
+        };
+    }
 
     private static Refusal? Validate(string type, string id) => Names.ValidateType("entity type", type) ?? Names.Validate("entity id", id);
 

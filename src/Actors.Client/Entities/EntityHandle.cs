@@ -42,12 +42,22 @@ public sealed class EntityHandle<TEntity> : IEntityHandle<TEntity>
     public async Task<Executed<TReply>> ExecuteVersionedAsync<TReply>(
         ICommand<TEntity, TReply> command, ExecuteOptions? options = null, CancellationToken cancellationToken = default)
         where TReply : notnull
+        => (await ExecuteVersionedAsync((ICommand<TEntity>)command, options, cancellationToken).ConfigureAwait(false)).As<TReply>();
+
+    /// <summary>Executes a command that has no reply. If the call fails it is retried, but the command is executed at most once.</summary>
+    /// <inheritdoc cref="ExecuteAsync{TReply}"/>
+    public Task ExecuteAsync(ICommand<TEntity> command, ExecuteOptions? options = null, CancellationToken cancellationToken = default)
+        => ExecuteVersionedAsync(command, options, cancellationToken);
+
+    /// <summary>Executes a command that has no reply, and returns the entity's version.</summary>
+    /// <inheritdoc cref="ExecuteAsync{TReply}"/>
+    public async Task<Executed> ExecuteVersionedAsync(
+        ICommand<TEntity> command, ExecuteOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(command);
         var json = ActorsJson.WriteRequest(command);
         var name = WireNames.Of(command.GetType());
-        var executed = await _entities.ExecuteAsync(TypeName, Id, name, json, options, cancellationToken).ConfigureAwait(false);
-        return executed.As<TReply>();
+        return await _entities.ExecuteAsync(TypeName, Id, name, json, options, cancellationToken).ConfigureAwait(false);
     }
 
     Task<EntityDescription?> IEntityHandle<TEntity>.DescribeAsync(CancellationToken cancellationToken)

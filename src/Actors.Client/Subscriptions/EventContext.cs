@@ -52,39 +52,28 @@ public sealed class EventContext
     /// <exception cref="InvalidOperationException">The same type of command was already sent to this target for the event.</exception>
     public async Task<TReply> SendAsync<TTarget, TReply>(string id, ICommand<TTarget, TReply> command, CancellationToken cancellationToken = default)
         where TReply : notnull
-    {
-        ArgumentNullException.ThrowIfNull(command);
-        if (Names.Validate("id", id) is { } wrong) throw new ActorsException(wrong);
-        var names = Declarations.NamesOf(command.GetType());
-        var (kind, name) = (TargetAttribute.KindOf(typeof(TTarget)), names[0]);
-        lock (_sent)
-        {
-            if (!_sent.Add($"{kind}/{id}/{name}"))
-            {
-                throw new InvalidOperationException(
-                    $"The command '{name}' was already sent to {kind} '{id}' for this event. It would be taken for a repeat. Send one command with all that is to be done.");
-            }
-        }
-
-        EnterAs(Subscription, Event.Hops);
-        var body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options);
-        var reply = await SendAsync(_calls, Subscription, Event, kind, id, names, body, isStored: false, cancellationToken)
-            .ConfigureAwait(false);
-        return StoredJson.Default.Read<TReply>(reply);
-    }
+        => StoredJson.Default.Read<TReply>(await SendOnceAsync(id, command, cancellationToken).ConfigureAwait(false));
 
     /// <summary>
     /// Sends a command like <see cref="SendAsync{TTarget, TReply}"/>, for callers that do not need the reply. So it also succeeds if the
     /// command was executed for an earlier attempt, and a purge of the target has removed that reply.
     /// </summary>
     /// <inheritdoc cref="SendAsync{TTarget, TReply}"/>
-    public async Task SendWithoutReplyAsync<TTarget, TReply>(
+    public Task SendWithoutReplyAsync<TTarget, TReply>(
         string id, ICommand<TTarget, TReply> command, CancellationToken cancellationToken = default)
         where TReply : notnull
+        => SendAsync<TTarget>(id, command, cancellationToken);
+
+    /// <summary>Sends a command that has no reply, as <see cref="SendWithoutReplyAsync"/> does.</summary>
+    /// <typeparam name="TTarget">The class that handles the command, such as an entity.</typeparam>
+    /// <param name="id">The target's id.</param>
+    /// <param name="command">The command.</param>
+    /// <param name="cancellationToken">Stops waiting. The command may still be executed.</param>
+    public async Task SendAsync<TTarget>(string id, ICommand<TTarget> command, CancellationToken cancellationToken = default)
     {
         try
         {
-            await SendAsync(id, command, cancellationToken).ConfigureAwait(false);
+            await SendOnceAsync(id, command, cancellationToken).ConfigureAwait(false);
         }
         catch (ActorsException exception) when (exception.Code == ActorsErrorCode.Purged)
         {
@@ -127,5 +116,26 @@ public sealed class EventContext
         var refusal = ((CommandReply.Refused)reply).Refusal;
         if (refusal.Code == ActorsErrorCode.Purged) refusal = refusal with { Detail = PurgedReply };
         throw new ActorsException(refusal) { RefusedBy = $"{kind}/{id}" };
+    }
+
+    private async Task<string> SendOnceAsync<TTarget>(string id, ICommand<TTarget> command, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        if (Names.Validate("id", id) is { } wrong) throw new ActorsException(wrong);
+        var names = Declarations.NamesOf(command.GetType());
+        var (kind, name) = (TargetAttribute.KindOf(typeof(TTarget)), names[0]);
+        lock (_sent)
+        {
+            if (!_sent.Add($"{kind}/{id}/{name}"))
+            {
+                throw new InvalidOperationException(
+                    $"The command '{name}' was already sent to {kind} '{id}' for this event. It would be taken for a repeat. Send one command with all that is to be done.");
+            }
+        }
+
+        EnterAs(Subscription, Event.Hops);
+        var body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options);
+        return await SendAsync(_calls, Subscription, Event, kind, id, names, body, isStored: false, cancellationToken)
+            .ConfigureAwait(false);
     }
 }

@@ -14,6 +14,8 @@ internal sealed class EmittedEvents
     private static readonly string[] OfEveryEntity =
         [EntityMachine.ExpiredEvent, "timer-failed", "timer-refused", "timer-cancelled", "timer-retried", "audit"];
 
+    private static readonly Type[] HandlerInterfaces = [typeof(IHandle<>), typeof(IHandle<,>)];
+
     private readonly HashSet<Type> _types = [];
     private readonly HashSet<Type> _constructed = [];
     private readonly HashSet<Type> _emitted = [];
@@ -26,9 +28,11 @@ internal sealed class EmittedEvents
 
     internal EmittedEvents(Type entity)
     {
-        var handlers = entity.GetInterfaces().Where(face => face.IsGenericType && face.GetGenericTypeDefinition() == typeof(IHandle<,>));
+        var handlers = entity.GetInterfaces().Where(IsHandler).SelectMany(face => entity.GetInterfaceMap(face).TargetMethods);
         _canEmit[entity.Assembly] = true;
-        foreach (var method in handlers.SelectMany(face => entity.GetInterfaceMap(face).TargetMethods)) _open.Enqueue(method);
+
+        // The method of IHandle<TCommand> itself only passes the command on.
+        foreach (var method in handlers.Where(method => !IsHandler(method.DeclaringType!))) _open.Enqueue(method);
         while (_open.TryDequeue(out var method))
         {
             if (!_visited.Add(method)) continue;
@@ -41,6 +45,9 @@ internal sealed class EmittedEvents
 
     internal bool MayInclude(string type)
         => !_isComplete || OfEveryEntity.Contains(type) || _types.Any(record => Declarations.NamesOf(record).Contains(type));
+
+    private static bool IsHandler(Type type)
+        => type.IsGenericType && HandlerInterfaces.Contains(type.GetGenericTypeDefinition());
 
     private static bool IsCommand(Type type)
         => type.GetInterfaces().Any(face => face.IsGenericType && face.GetGenericTypeDefinition() == typeof(ICommand<>));

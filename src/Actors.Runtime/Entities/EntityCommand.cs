@@ -22,7 +22,7 @@ internal abstract class EntityCommand
 internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(string body, Func<string, TCommand> read) : EntityCommand
     where TEntity : Entity<TState>, IHandle<TCommand, TReply>, new()
     where TState : class, new()
-    where TCommand : ICommand<TEntity, TReply>
+    where TCommand : ICommand<TEntity>
     where TReply : notnull
 {
     // The state is visible to derived classes only.
@@ -45,7 +45,7 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(string bo
         // A handler may run more than once. If it can change the command, each run gets its own copy.
         var result = entity.Handle(Immutability.Of<TCommand>() ? _command : read(body));
         var fault = result is null ? "The result is null." : HandlerResults.Validate(result) ?? ValidateState(result.State)
-            ?? ValidateTimers(result)
+            ?? ValidateTimers(result) ?? ValidateSends(result)
             ?? (result is { Change: HandlerChange.Keep, Refusal: null } && HasChanged(entity, state) ? LostChange : null);
         if (fault is not null)
         {
@@ -91,6 +91,14 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(string bo
 
         return null;
     }
+
+    private static string? ValidateSends(HandlerResult result) => result switch
+    {
+        { Sends.IsEmpty: true } => null,
+        { Refusal: not null } => "It refuses the command, and so cannot send or start anything. Return Update(State, ...) instead.",
+        { Change: HandlerChange.Keep } => "It sends a command or starts a saga without a change. Return Update(State, ...) with the send.",
+        _ => null,
+    };
 
     private static string? ValidateState(object? state) => state is null or TState
         ? null

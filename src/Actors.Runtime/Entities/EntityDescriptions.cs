@@ -14,6 +14,6 @@ internal static class EntityDescriptions
         Tags = state.Tags,
         UpdatedAt = state.UpdatedAt,
         ExpiresAt = state.ExpiresAt,
-        Timers = state.Timers is { } timers ? [.. timers.Select(timer => timer.Describe())] : [],
+        Timers = [.. state.TimersAndSends.Select(timer => timer.Describe())],
     };
 }

@@ -15,7 +15,7 @@ namespace Actors.Entities;
 /// <summary>Owns one entity: executes its commands, and replies when their changes are durable.</summary>
 [Reentrant, GrainType(GrainTypes.Entity)]
 internal sealed partial class EntityGrain(
-    IndexCatalog indexes, EntityRegistry registry, IOptions<EntityOptions> options, ILogger<EntityGrain> logger)
+    IndexCatalog indexes, EntityRegistry registry, ISendTargets targets, IOptions<EntityOptions> options, ILogger<EntityGrain> logger)
     : RecordGrain<EntityState>(EntityState.Type), IEntityGrain, IClearedGrain, ITimerGrain
 {
     private readonly EntityOptions _options = options.Value;
@@ -24,13 +24,18 @@ internal sealed partial class EntityGrain(
     private readonly Dictionary<string, Task> _undoing = [];
 
     private BatchClaims? _batches;
+    private EntitySends? _sends;
 
     // A caller's token is read before it may renew a lease.
     protected override bool IsEssential => SecurityEntities.Contains(TypeName);
 
     protected override RecordType<EntityState> RecordType => indexes.RecordTypeOf(Key.Kind);
 
-    protected override bool IsSpent => Cell.Image.State?.IsLive(Cell.Now.Utc) is not true;
+    protected override bool IsSpent => Cell.Image.State is not { } state || (!state.IsLive(Cell.Now.Utc) && state.Sends is null);
+
+    /// <summary>Null while the entity has no sends, as most never have.</summary>
+    private EntitySends? Sends
+        => Cell.Image.State?.Sends is null ? null : _sends ??= new EntitySends(Key, Cell, targets, logger, SiloEnding);
 
     private string TypeName => Key.Kind[EntityAttribute.KindPrefix.Length..];
 
@@ -40,6 +45,7 @@ internal sealed partial class EntityGrain(
         if (!await Memory.WaitForRoomAsync() && !IsEssential) throw RecordFaults.NoMemory();
         var started = Time.GetTimestamp();
         var reply = EntityRules.Validate(call) is { } wrong ? new CommandReply.Refused(wrong) : await ReadAndExecuteAsync(type, call);
+        Sends?.Deliver();
         RetireIfSpent();
         EntityInstruments.Executed(type.Name, OutcomeOf(reply), Time.GetElapsedTime(started));
         return UnreadableStates.For(call, reply);
@@ -50,9 +56,11 @@ internal sealed partial class EntityGrain(
         if (registry.Find(TypeName) is null) return new EntityReply.Refused(registry.RefuseUnknown(TypeName));
         var (image, now) = await Cell.ReadAsync(static (image, now) => (image, now));
         RetireIfSpent();
-        return image.State is { } state && state.IsLive(now.Utc)
-            ? new EntityReply.Found(EntityDescriptions.Of(Key, state))
-            : new EntityReply.Refused(new Refusal(ActorsErrorCode.NotFound, $"The {TypeName} '{Key.Key}' does not exist."));
+        if (image.State is { } state && state.IsLive(now.Utc)) return new EntityReply.Found(EntityDescriptions.Of(Key, state));
+        return new EntityReply.Refused(new Refusal(ActorsErrorCode.NotFound, $"The {TypeName} '{Key.Key}' does not exist."))
+        {
+            Sends = [.. (image.State?.Sends ?? []).Select(send => send.Describe())],
+        };
     }
 
     public Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)
@@ -61,6 +69,9 @@ internal sealed partial class EntityGrain(
     public override async Task WakeAsync(CancellationToken cancellationToken)
     {
         if (!await FireTimersAsync()) await ExpireAsync();
+
+        // A slow target must not delay the sweeper.
+        Sends?.Wake();
         RetireIfSpent();
     }
 
@@ -76,6 +87,7 @@ internal sealed partial class EntityGrain(
         {
             var reply = await CommitAsync(call, (image, now) => TimerMachine.Act(image, action, now));
             if (reply is CommandReply.Done && action.Verb == TimerVerb.Retry) await FireTimersAsync();
+            Sends?.Wake();
             return reply;
         }
         catch (RequestIdReusedException exception)
@@ -84,7 +96,7 @@ internal sealed partial class EntityGrain(
         }
     }
 
-    private Task<bool> FireTimersAsync() => new EntityTimers(Key, Cell, registry, logger).FireDueAsync();
+    private Task<bool> FireTimersAsync() => new EntityTimers(Key, Cell, registry, targets, logger).FireDueAsync();
 
     private async Task ExpireAsync()
     {
@@ -129,6 +141,8 @@ internal sealed partial class EntityGrain(
                 IfVersion = call.IfVersion,
                 IfExists = call.IfExists,
                 Fence = call.Fence,
+                Chain = ChainOf(CalledBy.Current),
+                Targets = targets,
             };
             return call.Undoes is { } undoes
                 ? await UndoAsync(call, undoes, request)
@@ -236,6 +250,8 @@ internal sealed partial class EntityGrain(
     }
 
     private TimeSpan RetentionOf(CommandCall call) => call.ReceiptRetention ?? _options.RequestRetention;
+
+    private static SendChain ChainOf(CalledBy caller) => new(caller.Hops, caller.Width);
 
     private static string OutcomeOf(CommandReply reply) => reply switch
     {

@@ -30,7 +30,7 @@ internal static class EntityMachine
         if (request.Command.Validate(live?.State) is { } unreadable) return Refuse(unreadable);
         var (result, state, body) = request.Command.Handle(request.Id, live?.State, now.Utc, live?.Timers);
         var fences = EntityFences.Add(image.State?.Fences, request.Fence);
-        if (result.Change == HandlerChange.Keep || (result.Change == HandlerChange.Remove && live is null))
+        if (result.Change == HandlerChange.Keep || (result.Change == HandlerChange.Remove && live is null && result.Sends.IsEmpty))
         {
             var unchanged = ReplyOf(result, body, live?.Version ?? 0, unchanged: true);
             return fences == image.State?.Fences ? Decide.Keep<EntityState, CommandReply>(unchanged) : WriteFences(image, fences, unchanged, now.Utc);
@@ -38,7 +38,9 @@ internal static class EntityMachine
 
         var reply = ReplyOf(result, body, image.VersionAfter(), unchanged: false);
         var events = EventsOf(image.State, live, result);
-        if (result.Change == HandlerChange.Remove) return Remove(fences, reply, events, now.Utc);
+        var (sends, unsendable) = SendList.Add(image.State?.Sends, result.Sends, request, image.VersionAfter(), now.Utc);
+        if (unsendable is not null) return Refuse(unsendable);
+        if (result.Change == HandlerChange.Remove) return Remove(fences, sends, reply, events, now.Utc);
         if (TimerList.Validate(result.Timers, now.Utc) is { } wrong) return Refuse(wrong);
         var timers = TimerList.Apply(live?.Timers, result.Timers, now.Utc, request.Timer);
         if (timers?.Count > TimerList.CountMax) return Refuse(TimerList.RefuseCount(timers.Count));
@@ -47,6 +49,7 @@ internal static class EntityMachine
             State = state,
             Fences = fences,
             Timers = timers,
+            Sends = sends,
             Version = image.VersionAfter(),
             DueAt = image.State?.DueAt,
         };
@@ -82,20 +85,40 @@ internal static class EntityMachine
     {
         if (image.State is not { } state) return Decide.Keep<EntityState, bool>(false);
         if (state.DueAt > now.Utc) return Decide.Write(state, false, due: DueChange.In(state.DueAt.Value - now.Utc));
+        if (state is { State: null, Sends: not null }) return Decide.Keep<EntityState, bool>(false);
         if (state.State is null) return Decide.Remove<EntityState, bool>(true);
-        if (!state.IsLive(now.Utc)) return Remove(state.Fences, true, [Expired(state)], now.Utc);
-        if (state.DueAt is null) return Decide.Keep<EntityState, bool>(false);
+        if (!state.IsLive(now.Utc)) return Remove(state.Fences, state.Sends, true, [Expired(state)], now.Utc);
+
+        // The result of a send sets the next due time.
+        if (state.DueAt is null || SendMachine.Due(state, now).Any()) return Decide.Keep<EntityState, bool>(false);
         var (next, due) = state.DueNext(now.Utc);
         return Decide.Write(next, false, due: due);
     }
 
     /// <summary>The columns that the row is listed by.</summary>
     internal static Facets Facets(EntityState state)
-        => state.State is null ? new Facets(EntityState.Absent, []) : new Facets(EntityState.Present, TagsOf(state));
+        => new(state.State is null ? EntityState.Absent : EntityState.Present, TagsOf(state));
+
+    /// <summary>
+    /// Deletes the entity. Its row is kept until its sends are delivered, and then for a while if it has fences, because a stale holder
+    /// may still write.
+    /// </summary>
+    internal static Decision<EntityState, TReply> Remove<TReply>(
+        ImmutableSortedDictionary<string, long>? fences,
+        ImmutableList<StoredSend>? sends,
+        TReply reply,
+        ImmutableArray<RecordEvent> events,
+        DateTimeOffset now)
+    {
+        if (fences is null && sends is null) return Decide.Remove<EntityState, TReply>(reply, events);
+        var absent = new EntityState { CreatedAt = now, UpdatedAt = now, Fences = fences, Sends = sends };
+        var (next, due) = absent.DueOn(absent.NextDueAt ?? now + EntityFences.Retention, now);
+        return Decide.Write(next, reply, events, due);
+    }
 
     private static ImmutableArray<string> TagsOf(EntityState state)
     {
-        var hasFailed = state.Timers?.Exists(timer => timer.Failure is not null) is true;
+        var hasFailed = state.TimersAndSends.Any(timer => timer.Failure is not null);
         return hasFailed && !state.Tags.Contains(TimerMachine.FailedTag) ? state.Tags.Add(TimerMachine.FailedTag) : state.Tags;
     }
 
@@ -110,16 +133,7 @@ internal static class EntityMachine
         RecordImage<EntityState> image, ImmutableSortedDictionary<string, long>? fences, CommandReply reply, DateTimeOffset now)
         => image.State is { State: not null } stored
             ? Decide.Write(stored with { Fences = fences }, reply)
-            : Remove(fences, reply, [], now);
-
-    /// <summary>Deletes the entity. If it has fences, its row is kept for a while, because a stale holder may still write.</summary>
-    private static Decision<EntityState, TReply> Remove<TReply>(
-        ImmutableSortedDictionary<string, long>? fences, TReply reply, ImmutableArray<RecordEvent> events, DateTimeOffset now)
-    {
-        if (fences is null) return Decide.Remove<EntityState, TReply>(reply, events);
-        var (absent, due) = Absent(EntityFences.Retention, now);
-        return Decide.Write(absent with { Fences = fences }, reply, events, due);
-    }
+            : Remove(fences, image.State?.Sends, reply, [], now);
 
     private static (EntityState State, DueChange Due) Absent(TimeSpan retention, DateTimeOffset now)
         => new EntityState { CreatedAt = now, UpdatedAt = now }.DueOn(now + retention, now);
@@ -201,6 +215,12 @@ internal sealed record EntityRequest
 
     /// <summary>The timer that sends the command; null if a caller does.</summary>
     public StoredTimer? Timer { get; init; }
+
+    /// <summary>The sends that have led to the command.</summary>
+    public SendChain Chain { get; init; }
+
+    /// <summary>What the handler can send to.</summary>
+    public ISendTargets? Targets { get; init; }
 }
 
 /// <summary>The data of the event "expired".</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Actors.Records;
 using Actors.Storage;
 
@@ -10,18 +11,23 @@ internal sealed record EntityState
     /// <summary>The status of rows that have an entity.</summary>
     internal const string Present = "present";
 
-    /// <summary>The status of rows without an entity, which only keep receipts or fences.</summary>
+    /// <summary>The status of rows without an entity, which only keep receipts, fences or sends.</summary>
     internal const string Absent = "absent";
 
     internal static RecordType<EntityState> Type { get; } = new()
     {
         Facets = EntityMachine.Facets,
-        ReservedBytes = entity => entity.Timers?.Count(timer => timer.Failure is null) * StoredTimer.FailureBytes ?? 0,
-        NeedsSecondFormat = entity => entity.Timers is not null || entity.OwnTtl == Timeout.InfiniteTimeSpan,
+        ReservedBytes = entity => entity.TimersAndSends.Count(timer => timer.Failure is null) * StoredTimer.FailureBytes,
+        NeedsSecondFormat = entity => entity.Timers is not null || entity.Sends is not null || entity.OwnTtl == Timeout.InfiniteTimeSpan,
+        KnowsThirdFormat = true,
         Upgrade = (entity, row, _) => entity is { State: not null, Version: 0 } ? entity with { Version = row.Version } : entity,
     };
 
-    /// <summary>The user's state; null if the entity does not exist and the row only keeps receipts or fences.</summary>
+    /// <summary>Keeps release 0.3.0 from dropping the sends. It must be the first member of the row.</summary>
+    [JsonPropertyOrder(-1)]
+    public int? Format => Sends is null ? null : 3;
+
+    /// <summary>The user's state; null if the entity does not exist and the row only keeps receipts, fences or sends.</summary>
     public EntityValue? State { get; init; }
 
     /// <summary>
@@ -54,8 +60,23 @@ internal sealed record EntityState
     /// <inheritdoc cref="TimerList"/>
     public ImmutableList<StoredTimer>? Timers { get; init; }
 
-    /// <summary>When the next timer fires or the entity expires; null if neither will happen.</summary>
-    internal DateTimeOffset? NextDueAt => HasTimerBeforeExpiry() ? Timers![0].NextAt : ExpiresAt;
+    /// <inheritdoc cref="SendList"/>
+    public ImmutableList<StoredSend>? Sends { get; init; }
+
+    /// <summary>What operators see as the entity's timers.</summary>
+    internal IEnumerable<StoredTimer> TimersAndSends => Sends is null ? Timers ?? [] : (Timers ?? []).Concat(Sends);
+
+    /// <summary>When the next timer fires, a send is tried, or the entity expires; null if none of that will happen.</summary>
+    internal DateTimeOffset? NextDueAt
+    {
+        get
+        {
+            var own = HasTimerBeforeExpiry() ? Timers![0].NextAt : ExpiresAt;
+            if (Sends is null) return own;
+            var send = SendList.Heads(Sends).Min(head => head.NextAt);
+            return own < send ? own : send;
+        }
+    }
 
     /// <summary>
     /// Whether the entity exists at the given time. It does not expire before the timers that were due in its lifetime have fired.

@@ -75,7 +75,7 @@ internal abstract class EntityCommandReader
 internal sealed class EntityCommandReader<TEntity, TState, TCommand, TReply> : EntityCommandReader
     where TEntity : Entity<TState>, IHandle<TCommand, TReply>, new()
     where TState : class, new()
-    where TCommand : ICommand<TEntity, TReply>
+    where TCommand : ICommand<TEntity>
     where TReply : notnull
 {
     internal override string Name { get; } = WireNames.Of(typeof(TCommand));

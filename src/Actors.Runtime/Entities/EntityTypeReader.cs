@@ -50,11 +50,14 @@ internal static class EntityTypeReader
         RequireStorable(state, "a state", StateJson.Options);
         foreach (var pair in pairs)
         {
-            var (command, reply) = (TypeNames.Of(pair[0]), TypeNames.Of(pair[1]));
+            var command = TypeNames.Of(pair[0]);
             RequireStorable(pair[0], $"the command '{WireNames.Of(pair[0])}'", ActorsJson.Options);
             RequireStorable(pair[1], $"a reply to '{WireNames.Of(pair[0])}'", ActorsJson.Options);
-            Require(typeof(ICommand<,>).MakeGenericType(entity, pair[1]).IsAssignableFrom(pair[0]),
-                $"handles {command}, which does not implement ICommand<{TypeNames.Of(entity)}, {reply}>. Add that interface to the record");
+            var marker = pair[1] == typeof(NoReply)
+                ? typeof(ICommand<>).MakeGenericType(entity)
+                : typeof(ICommand<,>).MakeGenericType(entity, pair[1]);
+            Require(marker.IsAssignableFrom(pair[0]),
+                $"handles {command}, which does not implement {TypeNames.Of(marker)}. Add that interface to the record");
             Require(Names.ValidateType("command", WireNames.Of(pair[0])) is null,
                 $"handles {command}, which cannot be the name of a command. Use a record that is not generic, with only letters and digits in its name, "
                 + "at most 100 characters in kebab case");

@@ -14,13 +14,24 @@ internal static class UnhandledCommands
         => from assembly in entities.Select(entity => entity.Assembly).Distinct()
            from command in TypesOf(assembly)
            where !command.IsAbstract && !command.ContainsGenericParameters
-           from face in command.GetInterfaces()
-           where face.IsGenericType && face.GetGenericTypeDefinition() == typeof(ICommand<,>)
-           let entity = face.GetGenericArguments()[0]
-           let reply = face.GetGenericArguments()[1]
-           where entities.Contains(entity) && !typeof(IHandle<,>).MakeGenericType(command, reply).IsAssignableFrom(entity)
-           select $"The entity class {TypeNames.Full(entity)} does not handle its command {TypeNames.Of(command)}. "
-               + $"Implement IHandle<{TypeNames.Of(command)}, {TypeNames.Of(reply)}>, or remove the record.";
+           from needed in HandlersOf(command)
+           where entities.Contains(needed.Entity) && !needed.Handler.IsAssignableFrom(needed.Entity)
+           select $"The entity class {TypeNames.Full(needed.Entity)} does not handle its command {TypeNames.Of(command)}. "
+               + $"Implement {TypeNames.Of(needed.Handler)}, or remove the record.";
+
+    private static IEnumerable<(Type Entity, Type Handler)> HandlersOf(Type command)
+    {
+        var replying = ArgumentsOf(command, typeof(ICommand<,>)).ToList();
+        if (replying.Count > 0) return replying.Select(pair => (pair[0], typeof(IHandle<,>).MakeGenericType(command, pair[1])));
+
+        // A record that is not sealed may only be the base of commands.
+        if (!command.IsSealed) return [];
+        return ArgumentsOf(command, typeof(ICommand<>)).Select(single => (single[0], typeof(IHandle<>).MakeGenericType(command)));
+    }
+
+    private static IEnumerable<Type[]> ArgumentsOf(Type command, Type marker) => command.GetInterfaces()
+        .Where(face => face.IsGenericType && face.GetGenericTypeDefinition() == marker)
+        .Select(face => face.GetGenericArguments());
 
     private static IEnumerable<Type> TypesOf(Assembly assembly)
     {

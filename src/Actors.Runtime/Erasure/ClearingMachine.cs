@@ -24,13 +24,14 @@ internal static class ClearingMachine
     internal static Decision<EntityState, Clearing> Clear(RecordImage<EntityState> image, Moment now)
     {
         var clearing = new Clearing { Version = image.VersionAfter(), Existed = image.State?.IsLive(now.Utc) is true };
-        if (image.State is { Fences: null }) return Decide.Remove<EntityState, Clearing>(clearing);
+        var events = SendMachine.EventsOfPurge(image.State);
+        if (image.State is { Fences: null }) return Decide.Remove<EntityState, Clearing>(clearing, events);
 
         // Without a row, an empty one is written: that orders the purge after all earlier commits.
         var fences = image.State?.Fences;
         var empty = new EntityState { CreatedAt = now.Utc, UpdatedAt = now.Utc, Fences = fences };
         var (next, due) = empty.DueOn(now.Utc + (fences is null ? EntityRules.RetentionMin : EntityFences.Retention), now.Utc);
-        return Decide.Write(next, clearing, due: due);
+        return Decide.Write(next, clearing, events, due);
     }
 
     /// <summary>Empties a saga that has ended. Its row stays until its retention ends, so that it does not start again.</summary>

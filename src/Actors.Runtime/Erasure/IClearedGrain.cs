@@ -37,7 +37,10 @@ internal sealed record ClearRecord([property: Id(0)] string Purge, [property: Id
             Write: clearing => StateJson.Write(new[] { clearing }),
             Read: receipt => StateJson.Read<Clearing[]>(receipt.Reply)[0]);
         var marker = new RecordEvent(StoreEraser.PurgedType, new Dictionary<string, string>());
-        return cell.ExecuteAsync((image, now) => decide(image, now) with { CommitsAlone = true, Events = [marker] }, identity);
+        return cell.ExecuteAsync((image, now) => Mark(decide(image, now)), identity);
+
+        Decision<TState, Clearing> Mark(Decision<TState, Clearing> decision)
+            => decision with { CommitsAlone = true, Events = [marker, .. decision.Events] };
     }
 }
 

@@ -7,6 +7,7 @@ using Actors.Overview;
 using Actors.RateLimits;
 using Actors.Sagas;
 using Actors.Schedules;
+using Actors.Sends;
 using Actors.Sessions;
 using Actors.Streams;
 using Actors.Subscriptions;
@@ -42,6 +43,7 @@ public static class ActorsSiloBuilderExtensions
         silo.Services.AddRateLimits();
         silo.Services.AddSagas();
         silo.Services.AddSchedules();
+        silo.Services.AddSends();
         silo.Services.AddSessions();
         silo.Services.AddStreams();
         silo.Services.AddSubscriptions();

@@ -29,8 +29,8 @@ internal static class TimedProblems
     /// <summary>Returns null if a handler has set the tag itself.</summary>
     private static TimerProblem? TimerOf(StoredRecord record)
     {
-        var failed = EntityState.Type.Read(record).Timers?.Where(timer => timer.Failure is not null);
-        if (failed?.MinBy(timer => timer.DueAt) is not { } oldest) return null;
+        var failed = EntityState.Type.Read(record).TimersAndSends.Where(timer => timer.Failure is not null);
+        if (failed.MinBy(timer => timer.DueAt) is not { } oldest) return null;
         var type = record.Key.Kind[EntityAttribute.KindPrefix.Length..];
         return new TimerProblem(type, record.Key.Key, oldest.Name, oldest.Failure!.Code, oldest.DueAt);
     }

@@ -1,6 +1,6 @@
 namespace Actors.Entities;
 
-/// <summary>A timer of an entity: a command that the entity will get once.</summary>
+/// <summary>A timer of an entity: a command that the entity will get once, or a send that it has not delivered yet.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Entities.TimerDescription")]
 public sealed record TimerDescription
 {
@@ -8,7 +8,7 @@ public sealed record TimerDescription
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The command's name in kebab case.</summary>
+    /// <summary>The command's name in kebab case; "start" for the start of a saga.</summary>
     [Id(1)]
     public required string Command { get; init; }
 
@@ -23,10 +23,14 @@ public sealed record TimerDescription
     /// <summary>Why the command could not be executed; null if the timer has not fired yet.</summary>
     [Id(4)]
     public TimerFailure? Failure { get; init; }
+
+    /// <summary>Where a send goes, such as "entity/wallet/ada" or "saga/charge/i-1"; null for a timer of the entity itself.</summary>
+    [Id(5)]
+    public string? Target { get; init; }
 }
 
 /// <summary>Why a timer's command could not be executed. It has changed nothing, and is retried.</summary>
-/// <param name="Code">An error code in kebab case, or "handler-failed" if the handler has thrown an exception.</param>
+/// <param name="Code">An error code in kebab case, or the code with which the target of a send has refused it.</param>
 /// <param name="Detail">What went wrong in the last attempt.</param>
 /// <param name="Attempts">How often it was tried.</param>
 /// <param name="RetryAt">When it is tried again.</param>

@@ -12,6 +12,7 @@ import { html } from '../lib/ui.js';
  * @typedef {object} Timer
  * @property {string} name
  * @property {string} command
+ * @property {string} [target] Where a send goes.
  * @property {unknown} body
  * @property {string} dueAt
  * @property {{ code: string, detail: string, attempts: number }} [failure]
@@ -20,7 +21,7 @@ import { html } from '../lib/ui.js';
 const timersMax = 100;
 
 /**
- * The timers of an entity, the failed ones first.
+ * The timers of an entity and its pending sends, the failed ones first.
  * @param {{ type: string, id: string, path: string }} props
  */
 export function Timers({ type, id, path }) {
@@ -36,7 +37,7 @@ export function Timers({ type, id, path }) {
 }
 
 /** @param {{ timer: Timer, path: string, needs: string }} props */
-function Row({ timer: { name, command, body, dueAt, failure }, path, needs }) {
+function Row({ timer: { name, command, target, body, dueAt, failure }, path, needs }) {
   /** @type {(verb: string) => (values: { reason: string }) => Promise<any>} */
   const send = verb => values => execute('POST', `${path}/timers/${encode(name)}/actions/${verb}`, { reason: values.reason || undefined });
   const retry = () => confirmAction({
@@ -49,7 +50,9 @@ function Row({ timer: { name, command, body, dueAt, failure }, path, needs }) {
   });
   const cancel = () => confirmAction({
     title: `Cancel the timer ${name}`,
-    text: html`<p>Its command ${command} is never executed.</p>`,
+    text: target
+      ? html`<p>Its command ${command} is no longer sent to ${target}. An attempt without an answer may have taken effect.</p>`
+      : html`<p>Its command ${command} is never executed.</p>`,
     button: 'Cancel the timer',
     isDangerous: true,
     reason: 'optional',
@@ -59,7 +62,7 @@ function Row({ timer: { name, command, body, dueAt, failure }, path, needs }) {
   const detail = failure ? `has failed: ${failure.detail}` : writeJson(body);
   return html`<tr>
     <td class="cut"><${Status} status=${failure ? 'attention' : 'pending'}>${name}<//></td>
-    <td class="cut rest" title=${detail}><b>${command}</b> ${detail}</td>
+    <td class="cut rest" title=${detail}><b>${command}</b> ${target && `to ${target} `}${detail}</td>
     <td class="number soft"><${Time} at=${dueAt} /></td>
     <td>${failure && html`<${ActionButton} needs=${needs} onClick=${retry}>Retry…<//> `}
       <${ActionButton} needs=${needs} class="danger" onClick=${cancel}>Cancel…<//></td>

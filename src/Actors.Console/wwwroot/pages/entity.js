@@ -19,7 +19,8 @@ export function Entity({ type, id }) {
   const path = `/v1/entities/${encode(type)}/${encode(id)}`;
   const { data: entity, problem } = useData(path, 2);
   const versions = useVersions(entity);
-  if (!entity) return html`<${NoDetails} kind=${`Entity ${type}`} name=${id} problem=${problem} />`;
+  if (!entity) return html`<${NoDetails} kind=${`Entity ${type}`} name=${id} problem=${problem} />
+    ${problem?.code === 'not-found' && html`<${Timers} type=${type} id=${id} path=${path} />`}`;
   return html`
     <${DetailsHeader} kind=${html`Entity <a href=${link('entities', [], { type })}>${type}</a>`} name=${id} status=${html`
       Version <b class="token">${entity.version}</b>, changed <${Since} at=${entity.updatedAt} suffix=" ago" />${entity.expiresAt && html`, expires at <${Time} at=${entity.expiresAt} />`}`}>

@@ -5,7 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Entities;
 
 /// <summary>Fires the due timers of one entity, and reports what became of them.</summary>
-internal sealed partial class EntityTimers(RecordKey key, RecordCell<EntityState> cell, EntityRegistry registry, ILogger logger)
+internal sealed partial class EntityTimers(
+    RecordKey key, RecordCell<EntityState> cell, EntityRegistry registry, ISendTargets targets, ILogger logger)
 {
     private string TypeName => key.Kind[EntityAttribute.KindPrefix.Length..];
 
@@ -28,7 +29,7 @@ internal sealed partial class EntityTimers(RecordKey key, RecordCell<EntityState
         try
         {
             outcome = await cell.ExecuteAsync((image, now) => registry.Find(TypeName) is { } type
-                ? TimerMachine.Fire(image, type, key.Key, name, now)
+                ? TimerMachine.Fire(image, type, key.Key, name, now, targets)
                 : TimerMachine.Fail(image, name, registry.RefuseUnknown(TypeName), now));
         }
         catch (Exception exception) when (exception is not RecordFaultException)

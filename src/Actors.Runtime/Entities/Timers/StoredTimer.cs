@@ -1,7 +1,7 @@
 namespace Actors.Entities;
 
 /// <summary>A timer in the record of its entity.</summary>
-internal sealed record StoredTimer
+internal record StoredTimer
 {
     /// <summary>Enough for a failure without its message.</summary>
     internal const int FailureBytes = 200;
@@ -21,5 +21,6 @@ internal sealed record StoredTimer
     /// <summary>When the timer fires next.</summary>
     internal DateTimeOffset NextAt => Failure?.RetryAt ?? DueAt;
 
-    internal TimerDescription Describe() => new() { Name = Name, Command = Command, Body = Body, DueAt = DueAt, Failure = Failure };
+    internal virtual TimerDescription Describe()
+        => new() { Name = Name, Command = Command, Body = Body, DueAt = DueAt, Failure = Failure };
 }

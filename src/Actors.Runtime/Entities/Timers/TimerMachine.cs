@@ -26,12 +26,12 @@ internal static class TimerMachine
 
     /// <summary>Fires a timer if it is still due. Its removal and its command's effect are one write, so it takes effect once.</summary>
     internal static Decision<EntityState, TimerOutcome> Fire(
-        RecordImage<EntityState> image, EntityType type, string id, string name, Moment now)
+        RecordImage<EntityState> image, EntityType type, string id, string name, Moment now, ISendTargets? targets = null)
     {
         if (FindDue(image.State, name, now.Utc) is not { } timer) return Decide.Keep<EntityState, TimerOutcome>(TimerOutcome.None);
         try
         {
-            return Execute(image, type, id, timer, now);
+            return Execute(image, type, id, timer, targets, now);
         }
         catch (Exception exception)
         {
@@ -75,6 +75,7 @@ internal static class TimerMachine
     /// <summary>Cancels a timer, or makes a failed one due now.</summary>
     internal static Decision<EntityState, CommandReply> Act(RecordImage<EntityState> image, ActOnTimer action, Moment now)
     {
+        if (SendList.Find(image.State?.Sends, action.Timer) is { } send) return SendMachine.Act(image.State!, send, action, now.Utc);
         var state = image.State?.IsLive(now.Utc) is true ? image.State : null;
         if (TimerList.Find(state?.Timers, action.Timer) is not { } timer)
         {
@@ -101,6 +102,15 @@ internal static class TimerMachine
             => Decide.Keep<EntityState, CommandReply>(new CommandReply.Refused(new Refusal(code, detail)));
     }
 
+    /// <summary>Counts one more failed attempt. Only the first one has an event.</summary>
+    internal static (TimerFailure Failure, ImmutableArray<RecordEvent> Events) FailureOf(
+        StoredTimer timer, string code, string detail, DateTimeOffset now)
+    {
+        var attempts = (timer.Failure?.Attempts ?? 0) + 1;
+        var failure = new TimerFailure(code, FailureText.Shorten(detail, DetailLengthMax), attempts, now + Retries.After(attempts));
+        return (failure, attempts == 1 ? [EventOf("timer-failed", timer, code)] : []);
+    }
+
     private static bool HasSecrets(EntityState state, StoredTimer timer)
         => timer.Body.Contains(SecretJson.Member, StringComparison.Ordinal)
             || state.State!.Json.Contains(SecretJson.Member, StringComparison.Ordinal);
@@ -112,7 +122,7 @@ internal static class TimerMachine
     }
 
     private static Decision<EntityState, TimerOutcome> Execute(
-        RecordImage<EntityState> image, EntityType type, string id, StoredTimer timer, Moment now)
+        RecordImage<EntityState> image, EntityType type, string id, StoredTimer timer, ISendTargets? targets, Moment now)
     {
         var stored = image.State!;
         if (type.Read(timer.Command, timer.Body, out var unread, isStored: true) is not { } command)
@@ -121,7 +131,7 @@ internal static class TimerMachine
         }
 
         var rest = stored with { Timers = TimerList.Remove(stored.Timers, timer.Name) };
-        var request = new EntityRequest { Id = id, Command = command, Lifetime = type.Lifetime, Timer = timer };
+        var request = new EntityRequest { Id = id, Command = command, Lifetime = type.Lifetime, Timer = timer, Targets = targets };
         var executed = EntityMachine.Handle(image with { State = rest }, live: rest, request, now);
         var refusal = (executed.Reply as CommandReply.Refused)?.Refusal;
         if (refusal is { Code: not ActorsErrorCode.CommandRefused }) return Fail(stored, timer, refusal, now.Utc);
@@ -142,12 +152,10 @@ internal static class TimerMachine
     private static Decision<EntityState, TimerOutcome> Fail(
         EntityState state, StoredTimer timer, string code, string detail, DateTimeOffset now)
     {
-        var attempts = (timer.Failure?.Attempts ?? 0) + 1;
-        var failure = new TimerFailure(
-            code, FailureText.Shorten(detail, DetailLengthMax), attempts, now + Retries.After(attempts));
+        var (failure, events) = FailureOf(timer, code, detail, now);
         var (next, due) = (state with { Timers = TimerList.Set(state.Timers, timer with { Failure = failure }) }).DueNext(now);
         var outcome = new TimerOutcome("failed", Delay: now - timer.NextAt) { Failure = failure };
-        return Decide.Write(next, outcome, attempts == 1 ? [EventOf("timer-failed", timer, code)] : [], due);
+        return Decide.Write(next, outcome, events, due);
     }
 
     private static RecordEvent EventOf(string type, StoredTimer timer, string code)

@@ -1,0 +1,7 @@
+namespace Actors.Commands;
+
+/// <summary>Stands for the reply of a command that has none. As JSON it is <c>{}</c>.</summary>
+public sealed record NoReply
+{
+    internal static NoReply Value { get; } = new();
+}

@@ -1,0 +1,81 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+
+namespace Actors.Entities;
+
+/// <summary>
+/// The pending sends of an entity, in the order in which they were made. Null stands for none, so that the record of an entity without
+/// sends is the same as in earlier releases.
+/// </summary>
+internal static class SendList
+{
+    internal const int CountMax = 1000;
+
+    /// <summary>Appends the sends of a handler, or returns why its command is refused.</summary>
+    /// <param name="sends">The pending sends.</param>
+    /// <param name="added">Those of the handler.</param>
+    /// <param name="request">The handler's command.</param>
+    /// <param name="version">The version of its change, which never repeats, and so names the sends.</param>
+    /// <param name="now">The current time.</param>
+    internal static (ImmutableList<StoredSend>? Sends, Refusal? Refusal) Add(
+        ImmutableList<StoredSend>? sends, ImmutableArray<HandlerSend> added, EntityRequest request, long version, DateTimeOffset now)
+    {
+        if (added.IsEmpty) return (sends, null);
+        var count = (sends?.Count ?? 0) + added.Length;
+        if (count > CountMax) return (null, RefuseCount(count));
+        var chain = request.Chain.Next(added.Length);
+        if (chain.Validate() is { } loop) return (null, loop);
+
+        var targets = request.Targets ?? throw new InvalidOperationException("The request has no targets for sends.");
+        var next = (sends ?? []).ToBuilder();
+        foreach (var (index, send) in added.Index())
+        {
+            var (kind, command) = targets.AddressOf(send);
+            var stored = new StoredSend
+            {
+                Name = FormattableString.Invariant($"send-{version}-{index + 1}"),
+                Kind = kind,
+                Key = send.Id,
+                Command = command,
+                Body = JsonSerializer.Serialize(send.Message, send.Message.GetType(), ActorsJson.Options),
+                Chain = chain,
+                DueAt = now,
+                TriedSince = now,
+            };
+            if ((Names.Validate("id", send.Id) ?? targets.Check(stored)) is { } wrong)
+            {
+                return (null, wrong with { Detail = $"The handler cannot send to '{kind}', so nothing was changed. {wrong.Detail}" });
+            }
+
+            next.Add(stored);
+        }
+
+        return (next.ToImmutable(), null);
+    }
+
+    /// <summary>The oldest send to each target. Only these are tried, which keeps the order.</summary>
+    internal static IEnumerable<StoredSend> Heads(ImmutableList<StoredSend>? sends)
+        => sends?.DistinctBy(send => (send.Kind, send.Key)) ?? [];
+
+    internal static StoredSend? Find(ImmutableList<StoredSend>? sends, string name) => sends?.Find(send => send.Name == name);
+
+    internal static ImmutableList<StoredSend> Replace(ImmutableList<StoredSend> sends, StoredSend send)
+        => sends.SetItem(sends.FindIndex(other => other.Name == send.Name), send);
+
+    /// <summary>Removes a send. If it was the oldest one to its target, the attempts of the next one can begin now.</summary>
+    internal static ImmutableList<StoredSend>? Remove(ImmutableList<StoredSend> sends, StoredSend send, DateTimeOffset now)
+    {
+        var wasHead = sends.Find(HasSameTarget)!.Name == send.Name;
+        var others = sends.RemoveAt(sends.FindIndex(other => other.Name == send.Name));
+        if (others.IsEmpty) return null;
+        return wasHead && others.Find(HasSameTarget) is { } next ? Replace(others, next with { TriedSince = now }) : others;
+
+        bool HasSameTarget(StoredSend other) => other.Kind == send.Kind && other.Key == send.Key;
+    }
+
+    private static Refusal RefuseCount(int count) => new Refusal(
+        ActorsErrorCode.TooManyTimers,
+        $"The entity would have {count} pending sends, but can have at most {CountMax}. Nothing was changed. "
+        + "Send fewer at once, or look in its timers for a send that has failed.")
+        .With("timersMax", CountMax);
+}

@@ -1,0 +1,97 @@
+using System.Collections.Immutable;
+using Actors.Commands;
+using Actors.Records;
+
+namespace Actors.Entities;
+
+/// <summary>Decides what an attempt of a send, or an operator's action on it, does to its sender. Pure.</summary>
+internal static class SendMachine
+{
+    /// <summary>The code of a send that is no longer tried, because its target might take a repeat for a new request.</summary>
+    internal const string TooOld = "send-too-old";
+
+    private static readonly string Loop = WireNames.Of(ActorsErrorCode.SendLoop);
+
+    /// <summary>A failover is no failure of a send. For this long, each sweep repeats a send that has got no answer.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    /// <summary>For an attempt to arrive, and for the clocks of two databases.</summary>
+    private static readonly TimeSpan MemoryMargin = TimeSpan.FromHours(1);
+
+    /// <summary>The sends to try now.</summary>
+    internal static IEnumerable<StoredSend> Due(EntityState? state, Moment now)
+        => now.IsPaused ? [] : SendList.Heads(state?.Sends).Where(send => send.NextAt <= now.Utc);
+
+    /// <summary>Returns why a send must not be tried, or null.</summary>
+    /// <param name="send">The send.</param>
+    /// <param name="memory">For how long its target recognizes a repeat.</param>
+    /// <param name="now">The current time.</param>
+    internal static Refusal? ValidateAge(StoredSend send, TimeSpan memory, DateTimeOffset now)
+    {
+        if (now - send.TriedSince < memory - MemoryMargin) return null;
+        var detail = "The target may have forgotten an earlier attempt, so no further one is made. "
+            + "Cancel the send if it has taken effect, or else retry it.";
+        return new Refusal(ActorsErrorCode.PreconditionFailed, detail) { Reason = TooOld };
+    }
+
+    /// <summary>Records the result of an attempt, unless the send has ended meanwhile.</summary>
+    /// <param name="image">The sender's record.</param>
+    /// <param name="name">The send's name.</param>
+    /// <param name="refusal">Null if the send has taken effect.</param>
+    /// <param name="now">The current time.</param>
+    internal static Decision<EntityState, TimerOutcome> Record(RecordImage<EntityState> image, string name, Refusal? refusal, Moment now)
+    {
+        var unrecorded = Decide.Keep<EntityState, TimerOutcome>(TimerOutcome.None);
+        if (image.State is not { Sends: { } sends } state || SendList.Find(sends, name) is not { } send) return unrecorded;
+        var delay = now.Utc - send.NextAt;
+        if (refusal is null) return Write(state, SendList.Remove(sends, send, now.Utc), new TimerOutcome("done", delay), [], now.Utc);
+
+        var isYoung = send.Failure is null && now.Utc - send.TriedSince < Patience;
+        if (isYoung && refusal.Code.IsTransient()) return unrecorded;
+
+        var (failure, events) = TimerMachine.FailureOf(send, refusal.Reason ?? WireNames.Of(refusal.Code), refusal.Detail, now.Utc);
+        var outcome = new TimerOutcome("failed", delay) { Failure = failure };
+        return Write(state, SendList.Replace(sends, send with { Failure = failure }), outcome, events, now.Utc);
+    }
+
+    /// <summary>Cancels a send, or makes a failed one due now.</summary>
+    internal static Decision<EntityState, CommandReply> Act(EntityState state, StoredSend send, ActOnTimer action, DateTimeOffset now)
+    {
+        CommandReply done = new CommandReply.Done("null", state.Version, Replayed: false);
+        var data = new TimerActionData(send.Name, send.Command, action.Reason);
+        if (action.Verb == TimerVerb.Cancel)
+        {
+            return Write(state, SendList.Remove(state.Sends!, send, now), done, [new("timer-cancelled", data)], now);
+        }
+
+        if (send.Failure is not { } failure)
+        {
+            var detail = $"The send '{send.Name}' has not failed. It is under way, or waits for an earlier one to the same target.";
+            return Decide.Keep<EntityState, CommandReply>(new CommandReply.Refused(new Refusal(ActorsErrorCode.InvalidRequest, detail)));
+        }
+
+        // A retry lifts only the limit that the operator has seen.
+        var retried = send with
+        {
+            Failure = failure with { RetryAt = now },
+            Chain = failure.Code == Loop ? default(SendChain).Next(sends: 1) : send.Chain,
+            TriedSince = failure.Code == TooOld ? now : send.TriedSince,
+        };
+        return Write(state, SendList.Replace(state.Sends!, retried), done, [new("timer-retried", data)], now);
+    }
+
+    /// <summary>The events of the sends that a purge removes.</summary>
+    internal static ImmutableArray<RecordEvent> EventsOfPurge(EntityState? state)
+    {
+        var cancelled = (state?.Sends ?? []).Select(send => new TimerActionData(send.Name, send.Command, "purged"));
+        return [.. cancelled.Select(data => new RecordEvent("timer-cancelled", data))];
+    }
+
+    private static Decision<EntityState, TReply> Write<TReply>(
+        EntityState state, ImmutableList<StoredSend>? sends, TReply reply, ImmutableArray<RecordEvent> events, DateTimeOffset now)
+    {
+        if (state.State is null) return EntityMachine.Remove(state.Fences, sends, reply, events, now);
+        var (next, due) = (state with { Sends = sends }).DueNext(now);
+        return Decide.Write(next, reply, events, due);
+    }
+}
