@@ -1,3 +1,5 @@
+using Actors.Commands;
+
 namespace Actors.Sagas;
 
 #pragma warning disable CA1040 // The interface ties an input to its saga, so that the compiler can check a start.
@@ -9,5 +11,5 @@ namespace Actors.Sagas;
 /// </code>
 /// </summary>
 /// <typeparam name="TSaga">The saga class, such as <c>PlaceOrder</c>.</typeparam>
-public interface ISagaInput<TSaga>
+public interface ISagaInput<TSaga> : IStartInput<TSaga>
     where TSaga : SagaDefinition;
