@@ -29,9 +29,9 @@ namespace Actors.Testing;
 public sealed class ActorsTestHost : IAsyncDisposable
 {
     private const int DueRecordsMax = 100;
-
     private const int DirectoryCacheSize = 10_000;
 
+    private static readonly TimeSpan LongJump = TimeSpan.FromHours(12);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
     private readonly Action<ActorsBuilder>? _actors;
@@ -113,7 +113,10 @@ public sealed class ActorsTestHost : IAsyncDisposable
     /// that were waiting have continued. Timers and reminders of your own grains fire too, but may still be running.
     /// </summary>
     /// <exception cref="InvalidOperationException">The test has registered its own <see cref="TimeProvider"/>.</exception>
-    public async Task AdvanceAsync(TimeSpan time)
+    public Task AdvanceAsync(TimeSpan time) => AdvanceAsync(time, advanceDatabase: null);
+
+    /// <summary>Also moves the clock of a database. Work between the two jumps would set wrong due times, so nothing waits there.</summary>
+    internal async Task AdvanceAsync(TimeSpan time, Func<TimeSpan, Task>? advanceDatabase)
     {
         if (Services.GetRequiredService<TimeProvider>() != _clock)
         {
@@ -123,8 +126,9 @@ public sealed class ActorsTestHost : IAsyncDisposable
         var silo = Services.GetRequiredService<ILocalSiloDetails>().SiloAddress;
         while (_reminders.AreRunning(silo)) await Task.Delay(Pause).ConfigureAwait(false);
 
-        // A jump of weeks would make a send that is under way too old to be repeated.
-        await Settling.UntilNoneAsync(FindSendAsync, timeout: null, CancellationToken.None).ConfigureAwait(false);
+        // A long jump would make a send that is under way too old to be repeated.
+        if (time >= LongJump) await Settling.UntilNoneAsync(FindSendAsync, timeout: null, CancellationToken.None).ConfigureAwait(false);
+        if (advanceDatabase is not null) await advanceDatabase(time).ConfigureAwait(false);
         _clock.Advance(time);
         var now = _clock.GetUtcNow();
         await Settling.UntilNoneAsync(() => FindDueAsync(now), timeout: null, CancellationToken.None).ConfigureAwait(false);

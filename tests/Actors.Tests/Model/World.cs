@@ -94,8 +94,7 @@ internal sealed class World
     {
         // A commit sets its due time relative to the database's clock. So a jump during a commit would only make that late.
         if (time > RetryDelay) await Host.AdvanceAsync(TimeSpan.Zero);
-        if (_postgres is not null) await _postgres.AdvanceAsync(time);
-        await Host.AdvanceAsync(time);
+        await Host.AdvanceAsync(time, _postgres is null ? null : _postgres.AdvanceAsync);
     }
 
     /// <summary>Waits for the background work. The clock moves meanwhile, so that leases and polls cost no real time.</summary>
