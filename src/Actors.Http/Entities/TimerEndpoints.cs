@@ -13,7 +13,8 @@ internal static class TimerEndpoints
     internal static void MapTimers(this IEndpointRouteBuilder entities)
     {
         entities.MapGet("/{id}/timers", ListAsync).WithName("ListTimers")
-            .WithSummary("Lists the timers of an entity, the next one first, and then its pending sends.").ProducesProblems(ActorsErrorCode.NotFound);
+            .WithSummary("Lists the timers of an entity, the next one first, and then its pending sends.")
+            .ProducesProblems(ActorsErrorCode.NotFound);
         entities.MapPost("/{id}/timers/{name}/actions/{verb}", ActAsync).WithName("ActOnTimer")
             .WithSummary("Cancels a timer ('cancel'), or tries one that has failed again now ('retry').")
             .ProducesProblems(ActorsErrorCode.NotFound, ActorsErrorCode.RequestIdReused);
