@@ -12,6 +12,9 @@ internal sealed class Sends : Feature
 {
     private readonly List<(ModelAccount Account, string Token, Effect Effect, bool IsOrdered)> _sent = [];
 
+    // The others may have been deleted after their retention.
+    private readonly List<string> _uncheckedErrands = [];
+
     internal override void AddTo(ActorsBuilder actors) => actors.AddEntity<Teller>().AddSaga<Errand>();
 
     [Step(3)]
@@ -25,18 +28,19 @@ internal sealed class Sends : Feature
         var effect = account.Ask(token, "A send takes effect once");
         effect.Doubt();
         _sent.Add((account, token, effect, IsOrdered: !order.BySaga));
+        if (order.BySaga) _uncheckedErrands.Add(token);
     }
 
     internal override async Task<bool> RepairAsync()
     {
-        var sends = await Client.Entities.ListTimersAsync("teller", "teller") ?? [];
-        var errands = _sent.Where(sent => !sent.IsOrdered).Select(sent => Client.Sagas.Get<Errand>(sent.Token));
-        var sagas = await Task.WhenAll(errands.Select(errand => errand.DescribeAsync()));
-        return sends.Count > 0 || sagas.Any(saga => saga is { IsFinal: false });
+        if (await Client.Entities.ListTimersAsync("teller", "teller") is { Count: > 0 }) return true;
+        var sagas = await Task.WhenAll(_uncheckedErrands.Select(id => Client.Sagas.Get<Errand>(id).DescribeAsync()));
+        return sagas.Any(saga => !saga.IsFinal);
     }
 
     internal override async Task CheckAsync()
     {
+        _uncheckedErrands.Clear();
         foreach (var sent in _sent) sent.Effect.Acknowledge();
         foreach (var account in World.Customers)
         {
