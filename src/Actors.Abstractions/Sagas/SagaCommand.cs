@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Security;
 
 namespace Actors.Sagas;
 
@@ -35,6 +36,9 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
 
     /// <summary>The attempt in which the HTTP request is sent.</summary>
     internal HttpAttempt? Attempt { get; init; }
+
+    /// <summary>Who sends the command to an entity.</summary>
+    internal CalledBy Sender { get; init; }
 
     internal static SagaCommand Decided(bool isTrue) => new(ConditionKind, "", "", ActorsJson.Write(isTrue));
 

@@ -189,7 +189,11 @@ internal sealed class SagaGrain(
         var hash = LegacySagas.MatchInput(Cell.Image.State, registry, Key.Key, request.Input)
             ?? SagaRepeats.HashOfInput(Cell.Image.State, newest, request.Input);
         var nonce = request.Nonce is { } bits ? SagaNonces.From(bits) : SagaNonces.New();
-        var origin = new SagaOrigin(nonce, SagaTrace.Current, CalledBy.Current.Name) { OwnKeys = CanHaveOwnKeys(newest) };
+        var origin = new SagaOrigin(nonce, SagaTrace.Current, CalledBy.Current.Name)
+        {
+            OwnKeys = CanHaveOwnKeys(newest),
+            Chain = SagaChain.Of(CalledBy.Current),
+        };
         if (signal is not null && refusal is null)
         {
             (var payload, refusal) = newest.ReadSignal(signal.Name, signal.Payload);

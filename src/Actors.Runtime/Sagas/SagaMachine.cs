@@ -55,6 +55,7 @@ internal static class SagaMachine
             Trace = origin.Trace,
             Tags = request.Tags,
             OwnKeys = origin.OwnKeys,
+            Chain = origin.Chain,
         };
         if (state.CheckSize(origin.Signal?.Payload ?? "") is { } full) return SagaDecisions.Refuse(image, full);
         state = SagaPath.Advance(state, plan).AddHistory(now, "start", "accepted", by: origin.By);
@@ -169,6 +170,9 @@ internal sealed record SagaOrigin(long Nonce, string? Trace = null, string? By =
 
     /// <inheritdoc cref="SagaState.OwnKeys"/>
     public bool OwnKeys { get; init; }
+
+    /// <inheritdoc cref="SagaState.Chain"/>
+    public SagaChain? Chain { get; init; }
 }
 
 /// <summary>The result of a decision: the saga after it, and what the driver does next.</summary>

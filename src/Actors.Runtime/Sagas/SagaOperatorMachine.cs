@@ -32,6 +32,7 @@ internal static class SagaOperatorMachine
         var acted = state.AddHistory(now, op, "accepted", state.Step, detail: request.Reason, by: by, item: item) with
         {
             Driver = process,
+            Chain = null,
             InProgressSince = null,
             LastAction = request.RequestId,
             UpdatedAt = now.Utc,

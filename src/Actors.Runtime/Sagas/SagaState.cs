@@ -79,6 +79,9 @@ internal sealed record SagaState
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OwnKeys { get; init; }
 
+    /// <summary>The chain of sends that has started the saga; null if none has, or a wait or an operator has ended it.</summary>
+    public SagaChain? Chain { get; init; }
+
     /// <summary>The loops that have stored their list, by step; null if there are none.</summary>
     public ImmutableDictionary<string, SagaLoop>? Loops { get; init; }
 

@@ -1,6 +1,5 @@
 using Actors.Commands;
 using Actors.Records;
-using Actors.Security;
 using Actors.Storage;
 
 namespace Actors.Sagas;
@@ -23,8 +22,7 @@ internal class SagaTransport(IGrainFactory grains, SagaParticipants participants
         // A method of the application acts for the whole process, which must be able to use its locks later.
         if (command.Kind is SagaCommand.HttpKind or SagaCommand.MethodKind) return await participants.SendAsync(command, cancellationToken);
 
-        // The saga's own events say who has started and retried it.
-        new CalledBy($"{saga}").Enter();
+        command.Sender.Enter();
         return await grains.GetRecordGrain<ICommandGrain>(command.Kind, command.Key).ExecuteLongAsync(call, cancellationToken);
     }
 

@@ -25,7 +25,7 @@ internal static class SagaWaits
         if (state.DeadlineAt is not null && state.Cursor >= plan.Pivot) state = state with { DeadlineAt = null };
         if (state.Cursor > plan.Pivot) state = SagaLoops.DropLists(state);
         if (plan.Steps[state.Cursor] is not { Class: SagaStepClass.Wait } wait) return SagaDecisions.Write(image, state, SagaPath.Next(state, plan), due);
-        var waiting = state with { Driver = null, RetryAt = now.Utc + wait.Timeout };
+        var waiting = state with { Driver = null, RetryAt = now.Utc + wait.Timeout, Chain = null };
         return SagaDecisions.Write(image, waiting, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(waiting, now));
     }
 

@@ -29,6 +29,8 @@ public sealed class Post : Entity<PostState>,
         "refuse" when !State.IsRepaired => Refuse("closed", $"Closed for {command.Pin}."),
         "throw" when !State.IsRepaired => throw new InvalidOperationException($"Broken by {command.Pin}."),
         "ignore" => Reply(),
+        _ when command.Note == "again" => Update(State with { Bounces = State.Bounces + 1 })
+            .Start<Courier>($"{Id}-{State.Bounces + 1}", new Errand(Id, command.Note)),
         _ => Update(State with { Notes = State.Notes.Add(command.Note) }).Emit(new Delivered()),
     };
 

@@ -133,6 +133,16 @@ public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Nod
     }
 
     [Fact]
+    public async Task A_loop_through_sagas_stops()
+    {
+        await ExecuteAsync("circle", new Letter("again"));
+        await SettleAsync();
+
+        var last = await Host.Client.Sagas.Get<Courier>("circle-16").DescribeAsync(Cancel);
+        Assert.Equal(("send-loop", 16), (last.Error?.Code, await BouncesAsync("circle")));
+    }
+
+    [Fact]
     public async Task A_chain_that_widens_too_much_stops()
     {
         await ExecuteAsync("wide", new Bounce("wider", 32));

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Commands;
+using Actors.Security;
 
 namespace Actors.Sagas.Targets;
 
@@ -19,7 +20,11 @@ internal sealed class EntitySteps(StepSender sender) : StepTarget(sender)
             IgnoresBody = true,
             KnowsHandlerFailures = true,
         };
-        return Sender.SendAsync(command, request, call.Step.Timeout, stopping);
+
+        // The saga's own events say who has started and retried it.
+        var chain = call.State.Chain;
+        var saga = new CalledBy($"{SagaKeys.Kind(call.State.Definition)}/{call.Id}") { Hops = chain?.Hops ?? 0, Width = chain?.Width ?? 0 };
+        return Sender.SendAsync(command with { Sender = saga }, request, call.Step.Timeout, stopping);
     }
 
     internal override DoubtRemedy RemedyOf(StepCall call, SagaCommand undo)
