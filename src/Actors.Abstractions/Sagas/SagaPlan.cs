@@ -79,12 +79,6 @@ public sealed record SagaPlan
     }
 }
 
-/// <summary>A saga definition of a build. New sagas start with the highest version.</summary>
-/// <param name="Plan">Its steps.</param>
-/// <param name="InputSchema">The JSON schema of the input, as JSON text.</param>
-[GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaDefinitionDescription")]
-public sealed record SagaDefinitionDescription([property: Id(0)] SagaPlan Plan, [property: Id(1)] string InputSchema);
-
 /// <summary>A step of a saga as data.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaPlanStep")]
 public sealed record SagaPlanStep

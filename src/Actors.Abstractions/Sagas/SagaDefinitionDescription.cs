@@ -1,0 +1,27 @@
+using System.Collections.Immutable;
+
+namespace Actors.Sagas;
+
+/// <summary>A saga definition of a build. New sagas start with the highest version.</summary>
+/// <param name="Plan">Its steps.</param>
+/// <param name="InputSchema">The JSON schema of the input, as JSON text.</param>
+[GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaDefinitionDescription")]
+public sealed record SagaDefinitionDescription([property: Id(0)] SagaPlan Plan, [property: Id(1)] string InputSchema)
+{
+    /// <summary>The signals that its sagas take. A silo of 0.3.0 does not describe their payloads, so their schemas allow any value.</summary>
+    [Id(2)]
+    public ImmutableArray<SagaSignalDescription> Signals
+    {
+        get => field.IsDefault ? SignalsOf(Plan) : field;
+        init;
+    }
+
+    private static ImmutableArray<SagaSignalDescription> SignalsOf(SagaPlan plan)
+        => [.. plan.Steps.Where(step => step.Do == SagaCommand.SignalKind).Select(step => new SagaSignalDescription(step.Name, "{}"))];
+}
+
+/// <summary>A signal of a saga definition.</summary>
+/// <param name="Name">The name in kebab case.</param>
+/// <param name="Schema">The JSON schema of the payload, as JSON text.</param>
+[GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaSignalDescription")]
+public sealed record SagaSignalDescription([property: Id(0)] string Name, [property: Id(1)] string Schema);
