@@ -85,7 +85,7 @@ public static class ActorsJson
     /// <summary>
     /// Code without nullable annotations does not say which members may be null, and [JsonRequired] says that one must be sent.
     /// </summary>
-    private static bool MayBeLeftOut(JsonPropertyInfo member)
+    internal static bool MayBeLeftOut(JsonPropertyInfo member)
     {
         if (member.AttributeProvider is MemberInfo declared && declared.IsDefined(typeof(JsonRequiredAttribute))) return false;
         var annotations = new NullabilityInfoContext();

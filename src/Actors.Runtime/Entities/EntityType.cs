@@ -86,7 +86,8 @@ internal sealed class EntityCommandReader<TEntity, TState, TCommand, TReply> : E
 
     internal override Type ReplyType => typeof(TReply);
 
-    internal override EntityCommandDescription Describe() => new(Name, JsonSchemas.Of(typeof(TCommand)), JsonSchemas.Of(typeof(TReply)));
+    internal override EntityCommandDescription Describe()
+        => new(Name, JsonSchemas.OfRequest(typeof(TCommand)), JsonSchemas.OfReply(typeof(TReply)));
 
     internal override EntityCommand? Read(string body, bool isStored, out Refusal? refusal)
     {

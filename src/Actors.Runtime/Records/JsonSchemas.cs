@@ -10,16 +10,42 @@ namespace Actors.Records;
 internal static class JsonSchemas
 {
     private static readonly JsonSerializerOptions Described = Describable(ActorsJson.Options);
-    private static readonly JsonSchemaExporterOptions Exported = new() { TreatNullObliviousAsNonNullable = true, TransformSchemaNode = MarkSecret };
 
-    /// <summary>Returns the schema of a type as JSON text.</summary>
-    internal static string Of(Type type) => Described.GetJsonSchemaAsNode(type, Exported).ToJsonString(ActorsJson.Options);
+    /// <summary>Returns the schema of a state as JSON text.</summary>
+    internal static string Of(Type type) => Export(type, isRequired: null);
 
-    // Secrets can be sent, but are not shown.
-    private static JsonNode MarkSecret(JsonSchemaExporterContext context, JsonNode schema)
+    /// <summary>Returns the schema of a command, an input or a signal. It requires the members that a caller must send.</summary>
+    internal static string OfRequest(Type type) => Export(type, member => member.IsRequired && !ActorsJson.MayBeLeftOut(member));
+
+    /// <summary>Returns the schema of a reply. It requires the members that are always written.</summary>
+    internal static string OfReply(Type type) => Export(type, member => member is { Get: not null, ShouldSerialize: null });
+
+    private static string Export(Type type, Func<JsonPropertyInfo, bool>? isRequired)
     {
-        if (schema is JsonObject described && context.PropertyInfo is { } member && SecretJson.IsSecret(member)) described["writeOnly"] = true;
-        return schema;
+        var options = new JsonSchemaExporterOptions { TreatNullObliviousAsNonNullable = true, TransformSchemaNode = Correct };
+        return Described.GetJsonSchemaAsNode(type, options).ToJsonString(ActorsJson.Options);
+
+        JsonNode Correct(JsonSchemaExporterContext context, JsonNode node)
+        {
+            if (node is not JsonObject schema) return node;
+
+            // Secrets can be sent, but are not shown.
+            if (context.PropertyInfo is { } member && SecretJson.IsSecret(member)) schema["writeOnly"] = true;
+            if (isRequired is not null) Require(schema, context.TypeInfo, isRequired);
+            return schema;
+        }
+    }
+
+    private static void Require(JsonObject schema, JsonTypeInfo type, Func<JsonPropertyInfo, bool> isRequired)
+    {
+        if (type.Kind != JsonTypeInfoKind.Object || schema["properties"] is not JsonObject described) return;
+        var members = type.Properties.Where(member => described.ContainsKey(member.Name)).ToList();
+
+        // A type discriminator is no member.
+        var others = (schema["required"]?.AsArray().GetValues<string>() ?? []).Except(members.Select(member => member.Name));
+        JsonNode?[] required = [.. others.Concat(members.Where(isRequired).Select(member => member.Name))];
+        if (required.Length == 0) schema.Remove("required");
+        else schema["required"] = new JsonArray(required);
     }
 
     // The exporter knows nothing about values with a converter of their own, such as secrets and floating-point numbers.
