@@ -23,6 +23,9 @@ public abstract class SagaBlueprint
     /// <summary>The loops whose items have a .NET type.</summary>
     internal virtual IEnumerable<(string Step, Type Type)> ItemTypes => [];
 
+    /// <summary>The signals whose payloads have a .NET type.</summary>
+    internal virtual IEnumerable<(string Name, Type Payload)> SignalTypes => [];
+
     /// <summary>Creates the command of a step or of its undo. Throws what the definition's code throws.</summary>
     public abstract SagaCommand Command(int step, bool undo, SagaContext context);
 
@@ -185,6 +188,9 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
 {
     internal override IEnumerable<(string Step, Type Type)> ItemTypes
         => steps.Where(step => step.Loop is not null).Select(step => (step.ToPlan().Name, step.Loop!.ItemType));
+
+    internal override IEnumerable<(string Name, Type Payload)> SignalTypes
+        => Plan.Signals.Select(name => (name, steps.First(step => step.ToPlan().Signal == name).SignalType!));
 
     public override SagaCommand Command(int step, bool undo, SagaContext context)
         => steps[step].Command(undo, new SagaContext<TInput>(context), context.Item);

@@ -17,7 +17,7 @@ public sealed record SagaDefinitionDescription([property: Id(0)] SagaPlan Plan, 
     }
 
     private static ImmutableArray<SagaSignalDescription> SignalsOf(SagaPlan plan)
-        => [.. plan.Steps.Where(step => step.Do == SagaCommand.SignalKind).Select(step => new SagaSignalDescription(step.Name, "{}"))];
+        => [.. plan.Signals.Select(name => new SagaSignalDescription(name, "{}"))];
 }
 
 /// <summary>A signal of a saga definition.</summary>

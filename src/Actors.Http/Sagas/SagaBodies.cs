@@ -204,8 +204,10 @@ internal static class SagaBodies
     /// <param name="DeadlineSeconds">How long after its start a saga must have reached its pivot.</param>
     /// <param name="Steps">The steps, in order.</param>
     /// <param name="InputSchema">The JSON schema of the input. Only in the list of definitions.</param>
+    /// <param name="SignalSchemas">The JSON schemas of the signals' payloads, by name. Only in the list of definitions.</param>
     internal sealed record SagaPlanBody(
-        string Definition, int Version, string Hash, double? DeadlineSeconds, IReadOnlyList<SagaStepBody> Steps, JsonElement? InputSchema = null);
+        string Definition, int Version, string Hash, double? DeadlineSeconds, IReadOnlyList<SagaStepBody> Steps,
+        JsonElement? InputSchema = null, IReadOnlyDictionary<string, JsonElement>? SignalSchemas = null);
 
     /// <summary>The number of sagas.</summary>
     /// <param name="Count">All together.</param>

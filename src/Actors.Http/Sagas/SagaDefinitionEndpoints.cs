@@ -31,8 +31,14 @@ internal static class SagaDefinitionEndpoints
     private static async Task<Ok<ListBody<SagaPlanBody>>> ListAsync(ActorsClient actors, CancellationToken cancellationToken)
     {
         var found = await actors.Sagas.ListDefinitionsAsync(cancellationToken).ConfigureAwait(false);
-        return TypedResults.Ok(new ListBody<SagaPlanBody>([.. found.Select(one => Of(one.Plan) with { InputSchema = Json(one.InputSchema) })]));
+        return TypedResults.Ok(new ListBody<SagaPlanBody>([.. found.Select(WithSchemas)]));
     }
+
+    private static SagaPlanBody WithSchemas(SagaDefinitionDescription definition) => Of(definition.Plan) with
+    {
+        InputSchema = Json(definition.InputSchema),
+        SignalSchemas = definition.Signals.ToDictionary(signal => signal.Name, signal => Json(signal.Schema)),
+    };
 
     private static async Task<Versioned<SagaPlanBody>> PutAsync(
         ActorsClient actors, string definition, string version, AnyBody body, CancellationToken cancellationToken)

@@ -23,7 +23,7 @@ internal sealed class SagaRegistry
         Faults = faults.ToImmutable();
         _descriptions = new(() => [.. _definitions.Values
             .OrderBy(entry => entry.Blueprint.Plan.Definition, StringComparer.Ordinal).ThenByDescending(entry => entry.Blueprint.Plan.Version)
-            .Select(entry => new SagaDefinitionDescription(entry.Blueprint.Plan, JsonSchemas.Of(InputOf(entry.Class))))]);
+            .Select(entry => Describe(entry.Class, entry.Blueprint))]);
         Names = [.. _definitions.Keys.Select(key => key.Name).Distinct().Order(StringComparer.Ordinal)];
     }
 
@@ -76,6 +76,12 @@ internal sealed class SagaRegistry
                 $"The steps of '{state.Definition}' version {state.DefinitionVersion} have changed since the saga was started. Restore them, and give the changed steps a new version.",
                 MayHaveRun: false, Retryable: true));
     }
+
+    private static SagaDefinitionDescription Describe(Type definition, SagaBlueprint blueprint)
+        => new(blueprint.Plan, JsonSchemas.OfRequest(InputOf(definition)))
+        {
+            Signals = [.. blueprint.SignalTypes.Select(one => new SagaSignalDescription(one.Name, JsonSchemas.OfRequest(one.Payload)))],
+        };
 
     private static Type InputOf(Type definition)
     {

@@ -11,7 +11,11 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
 {
     internal string Document => document;
 
-    internal string InputSchema => input.Schema;
+    internal SagaDefinitionDescription Describe() => new(Plan, input.Schema)
+    {
+        Signals = [.. Plan.Signals.Select(
+            name => new SagaSignalDescription(name, steps.First(step => step.Plan.Signal == name).Signal!.Schema))],
+    };
 
     public override SagaCommand Command(int step, bool undo, SagaContext context)
     {

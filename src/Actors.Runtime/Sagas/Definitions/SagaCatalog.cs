@@ -58,7 +58,7 @@ internal sealed partial class SagaCatalog(
         var all = registry.Descriptions.ToList();
         foreach (var version in await ListStoredAsync(cancellationToken))
         {
-            if (await FindAsync(version, cancellationToken) is { } found) all.Add(new SagaDefinitionDescription(found.Plan, found.InputSchema));
+            if (await FindAsync(version, cancellationToken) is { } found) all.Add(found.Describe());
         }
 
         return [.. all.OrderBy(one => one.Plan.Definition, StringComparer.Ordinal)];
