@@ -7,6 +7,7 @@ using Actors.Hosting;
 using Actors.Leaders;
 using Actors.Leaders.Partitions;
 using Actors.Locks;
+using Actors.OpenApi;
 using Actors.Overview;
 using Actors.RateLimits;
 using Actors.Requests;
@@ -55,7 +56,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         application.UseMiddleware<WebPageMiddleware>().UseMiddleware<UnmatchedMiddleware>();
         application.MapActorsApi();
         application.MapActorsConsole();
-        application.MapOpenApiDocument();
+        OpenApiEndpoint.Map(application);
         application.MapHealth();
     }
 

@@ -39,7 +39,7 @@ public static class ActorsHttpWebApplicationBuilderExtensions
         services.AddHostedService(provider => new UnknownSettings(asked, builder.Configuration, provider.GetRequiredService<ILogger<UnknownSettings>>()));
         services.AddActorsOptions<ActorsHttpOptions, ActorsHttpOptionsValidator>("Actors:Http");
         services.AddActorsOptions<SecurityOptions, SecurityOptionsValidator>("Actors:Security").AddSingleton<Callers>().AddSingleton<CallerCertificates>().AddSingleton<CallerRefusals>();
-        services.AddSingleton<HostUsers>();
+        services.AddSingleton<HostUsers>().AddSingleton<CallerReader>();
         services.AddSingleton(asked);
         MisplacedSettings.AddCheck<SecurityOptions>(services, Protection.Authentication, options => options.IsOn);
         services.AddSingleton<IValidateOptions<SecurityOptions>>(
