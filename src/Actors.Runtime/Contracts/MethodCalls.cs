@@ -8,7 +8,14 @@ namespace Actors.Contracts;
 /// <param name="LastArgument">The type of its last argument, as far as the instruction before the call shows it.</param>
 /// <param name="LastText">Its last argument, if that is a constant text.</param>
 /// <param name="OtherArguments">The types that its last argument has in the other arms of a conditional expression.</param>
-internal sealed record MethodCall(MethodBase Method, Type? LastArgument, string? LastText, IEnumerable<Type?> OtherArguments);
+internal sealed record MethodCall(MethodBase Method, Type? LastArgument, string? LastText, IEnumerable<Type?> OtherArguments)
+{
+    /// <summary>The field that its last argument is read from, or null.</summary>
+    internal FieldInfo? LastField { get; init; }
+
+    /// <summary>Whether no branch comes before it, and the method catches nothing.</summary>
+    internal bool IsUnconditional { get; init; }
+}
 
 /// <summary>Finds the calls in the methods of a type, by reading their intermediate language.</summary>
 internal static class MethodCalls
@@ -30,6 +37,8 @@ internal static class MethodCalls
     {
         (Type? Type, string? Text) last = default;
         List<(int Target, Type? Type)> jumps = [];
+        FieldInfo? field = null;
+        var isUnconditional = method.GetMethodBody() is { ExceptionHandlingClauses.Count: 0 };
         foreach (var (start, code, operand) in Instructions(method.GetMethodBody()?.GetILAsByteArray() ?? []))
         {
             // Only debug builds have these, and both builds must find the same.
@@ -42,9 +51,15 @@ internal static class MethodCalls
             if (member is MethodBase called)
             {
                 var others = jumps.Where(jump => jump.Target == start).Select(jump => jump.Type);
-                yield return new MethodCall(called, last.Type, last.Text, [.. others]);
+                yield return new MethodCall(called, last.Type, last.Text, [.. others])
+                {
+                    LastField = field,
+                    IsUnconditional = isUnconditional && code.FlowControl == FlowControl.Call,
+                };
             }
 
+            field = member as FieldInfo;
+            if (code.FlowControl is FlowControl.Branch or FlowControl.Cond_Branch) isUnconditional = false;
             last = code == OpCodes.Ldstr
                 ? (typeof(string), method.Module.ResolveString(operand))
                 : (TypeOf(member) ?? TypeOf(method, code, operand), null);
