@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Actors.Calls;
 using Actors.Entities;
 using Actors.Hosting;
+using Actors.Sagas;
 using Actors.Storage;
 using Actors.Testing.Storage;
 using Microsoft.AspNetCore.Builder;
@@ -61,6 +62,12 @@ public sealed class ActorsTestHost : IAsyncDisposable
     /// <summary>The node's services.</summary>
     public IServiceProvider Services => _node?.Services ?? throw new ObjectDisposedException(nameof(ActorsTestHost));
 
+    /// <summary>
+    /// Probable mistakes in your saga classes that do not keep a silo from starting, such as a misspelt name in a branch. A silo logs them.
+    /// The test host writes them to the standard error stream.
+    /// </summary>
+    public IReadOnlyList<string> SagaWarnings => Services.GetRequiredService<SagaRegistry>().Warnings;
+
     /// <summary>Settings for all hosts of a process, which the suites of Actors itself set before their first test.</summary>
     internal static Dictionary<string, string?> SuiteSettings { get; } = [];
 
@@ -76,6 +83,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
         try
         {
             await host.StartAsync().ConfigureAwait(false);
+            foreach (var warning in host.SagaWarnings) await Console.Error.WriteLineAsync($"warning: {warning}").ConfigureAwait(false);
             return host;
         }
         catch

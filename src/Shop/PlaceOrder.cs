@@ -44,7 +44,7 @@ public sealed class PlaceOrder : SagaDefinition<PlaceOrderInput>
 /// <param name="Quantity">How many pieces, at least 1.</param>
 /// <param name="Total">The price of all pieces together, more than 0.</param>
 /// <param name="Card">The number of the card to charge.</param>
-public sealed record PlaceOrderInput(string OrderId, string Sku, int Quantity, decimal Total, [Secret] string Card)
+public sealed record PlaceOrderInput(string OrderId, string Sku, int Quantity, decimal Total, [Secret] string Card) : ISagaInput<PlaceOrder>
 {
     /// <summary>
     /// The id of the customer; null for a guest. Start the saga with the tag <c>customer:ID</c>, so that it can be found and erased with

@@ -16,11 +16,13 @@ public sealed class Replenish : SagaDefinition<Occurrence>
     private const int Low = 10;
     private const int Full = 100;
 
+    private static readonly StepResult<Refill[]> Find = new("find");
+
     /// <inheritdoc/>
     protected override void Build(SagaBuilder<Occurrence> saga) => saga
-        .Pivot("find", step => step
-            .Do<ActorsClient, Refill[]>((actors, _, cancellationToken) => FindAsync(actors, cancellationToken)))
-        .ForEach("restock", x => x.Result<Refill[]>("find"), step => step
+        .Pivot(Find, step => step
+            .Do<ActorsClient>((actors, _, cancellationToken) => FindAsync(actors, cancellationToken)))
+        .ForEach("restock", x => x.Result(Find), step => step
             .Do<Stock>(x => x.Item.Sku, x => new Restock(x.Item.Quantity)));
 
     // Products beyond the limit of a loop wait for the next night.

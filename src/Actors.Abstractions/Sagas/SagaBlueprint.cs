@@ -26,6 +26,12 @@ public abstract class SagaBlueprint
     /// <summary>The signals whose payloads have a .NET type.</summary>
     internal virtual IEnumerable<(string Name, Type Payload)> SignalTypes => [];
 
+    /// <summary>The results that the lambdas of a class can read.</summary>
+    internal virtual ResultTypes Results => throw new NotSupportedException();
+
+    /// <summary>The lambdas of a class, for each step.</summary>
+    internal virtual ImmutableArray<StepCode> Code => throw new NotSupportedException();
+
     /// <summary>Creates the command of a step or of its undo. Throws what the definition's code throws.</summary>
     public abstract SagaCommand Command(int step, bool undo, SagaContext context);
 
@@ -192,11 +198,15 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
     internal override IEnumerable<(string Name, Type Payload)> SignalTypes
         => Plan.Signals.Select(name => (name, steps.First(step => step.ToPlan().Signal == name).SignalType!));
 
+    internal override ResultTypes Results { get; } = ListResults(steps);
+
+    internal override ImmutableArray<StepCode> Code => [.. steps.Select(step => step.Code)];
+
     public override SagaCommand Command(int step, bool undo, SagaContext context)
-        => steps[step].Command(undo, new SagaContext<TInput>(context), context.Item);
+        => steps[step].Command(undo, Typed(context, step, undo), context.Item);
 
     internal override ImmutableArray<LoopItem> Items(int step, SagaContext context)
-        => LoopItem.ListOf(Plan.Steps[step].Name, steps[step].Loop!.List(new SagaContext<TInput>(context)));
+        => LoopItem.ListOf(Plan.Steps[step].Name, steps[step].Loop!.List(Typed(context, step, undo: false)));
 
     internal override IEnumerable<string> FormsOfInput(string json) => OtherForms.Of(json, typeof(TInput));
 
@@ -212,11 +222,27 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
         => JsonErrors.ExplainSent(typeof(TInput), what, json, exception);
 
     private protected override string Key(int step, bool undo, SagaContext context)
-        => steps[step].Key(undo, new SagaContext<TInput>(context), item: null);
+        => steps[step].Key(undo, Typed(context, step, undo), item: null);
 
     private protected override KeyOf ItemKeys(int step, SagaContext context)
     {
         SagaContext<TInput>? typed = null;
-        return (undo, item) => steps[step].Key(undo, typed ??= new SagaContext<TInput>(context), item);
+        return (undo, item) => steps[step].Key(undo, typed ??= Typed(context, step, undo: false), item);
     }
+
+    private static ResultTypes ListResults(ImmutableArray<SagaStepBuilder<TInput>> steps)
+    {
+        var results = new ResultTypes();
+        foreach (var (index, step) in steps.Index())
+        {
+            // A step without a name is reported with the other faults.
+            if (step.ToPlan() is not { Name: not null, Do: not null } plan) continue;
+            results.Add(plan.Name, new ResultSource(index, step.KnownType, IsLoop: step.Loop is not null));
+            if (plan.Until is { } signal) results.Add(signal, new ResultSource(index, step.SignalType));
+        }
+
+        return results;
+    }
+
+    private SagaContext<TInput> Typed(SagaContext context, int step, bool undo) => new(context, Results, undone: undo ? step : null);
 }

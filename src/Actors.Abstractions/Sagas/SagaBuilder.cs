@@ -34,11 +34,21 @@ public sealed class SagaBuilder<TInput>
     /// <summary>Adds a step that can be undone. It needs a command and an undo.</summary>
     public SagaBuilder<TInput> Compensatable(string name, Action<SagaStepBuilder<TInput>> step) => Add(name, SagaStepClass.Compensatable, step);
 
+    /// <inheritdoc cref="Compensatable(string, Action{SagaStepBuilder{TInput}})"/>
+    public SagaBuilder<TInput> Compensatable<TResult>(StepResult<TResult> result, Action<SagaResultBuilder<TInput, TResult>> step)
+        where TResult : notnull
+        => Add(result, SagaStepClass.Compensatable, step);
+
     /// <summary>
     /// Adds the point of no return: after it nothing is undone. A saga has at most one. While its outcome is unknown, it is retried, and
     /// nothing is undone.
     /// </summary>
     public SagaBuilder<TInput> Pivot(string name, Action<SagaStepBuilder<TInput>> step) => Add(name, SagaStepClass.Pivot, step);
+
+    /// <inheritdoc cref="Pivot(string, Action{SagaStepBuilder{TInput}})"/>
+    public SagaBuilder<TInput> Pivot<TResult>(StepResult<TResult> result, Action<SagaResultBuilder<TInput, TResult>> step)
+        where TResult : notnull
+        => Add(result, SagaStepClass.Pivot, step);
 
     /// <summary>
     /// Adds a step after the pivot. It is never undone. If it is refused with a code that is not retried, or its attempts are used up,
@@ -46,8 +56,18 @@ public sealed class SagaBuilder<TInput>
     /// </summary>
     public SagaBuilder<TInput> Retriable(string name, Action<SagaStepBuilder<TInput>> step) => Add(name, SagaStepClass.Retriable, step);
 
+    /// <inheritdoc cref="Retriable(string, Action{SagaStepBuilder{TInput}})"/>
+    public SagaBuilder<TInput> Retriable<TResult>(StepResult<TResult> result, Action<SagaResultBuilder<TInput, TResult>> step)
+        where TResult : notnull
+        => Add(result, SagaStepClass.Retriable, step);
+
     /// <summary>Adds a step that only reads, so it has no undo. If it fails, the saga compensates; after the pivot, it is stuck.</summary>
     public SagaBuilder<TInput> Query(string name, Action<SagaStepBuilder<TInput>> step) => Add(name, SagaStepClass.Query, step);
+
+    /// <inheritdoc cref="Query(string, Action{SagaStepBuilder{TInput}})"/>
+    public SagaBuilder<TInput> Query<TResult>(StepResult<TResult> result, Action<SagaResultBuilder<TInput, TResult>> step)
+        where TResult : notnull
+        => Add(result, SagaStepClass.Query, step);
 
     /// <summary>
     /// Waits for a signal from outside, such as an approval. Its payload is the step's result. A signal that arrives before the saga is at this step is
@@ -60,6 +80,14 @@ public sealed class SagaBuilder<TInput>
         where TSignal : class
         => Add(name, SagaStepClass.Wait, step => step.Timeout(timeout).Wait(typeof(TSignal)));
 
+    /// <inheritdoc cref="WaitFor{TSignal}(string, TimeSpan)" path="/summary"/>
+    /// <typeparam name="TSignal">The payload.</typeparam>
+    /// <param name="signal">The signal. The step has its name.</param>
+    /// <param name="timeout">How long the saga waits. 1 s to 365 days.</param>
+    public SagaBuilder<TInput> WaitFor<TSignal>(SagaSignal<TSignal> signal, TimeSpan timeout)
+        where TSignal : class
+        => WaitFor<TSignal>(StepResult<TSignal>.NameOf(signal), timeout);
+
     /// <summary>
     /// Waits for a signal like <see cref="WaitFor{TSignal}(string, TimeSpan)"/>. If there is none in time, the saga goes on, and the step
     /// has no result.
@@ -70,6 +98,14 @@ public sealed class SagaBuilder<TInput>
     public SagaBuilder<TInput> WaitForOptional<TSignal>(string name, TimeSpan timeout)
         where TSignal : class
         => Add(name, SagaStepClass.Wait, step => step.Timeout(timeout).ContinueOn(SagaErrorCodes.NoSignal).Wait(typeof(TSignal)));
+
+    /// <inheritdoc cref="WaitForOptional{TSignal}(string, TimeSpan)" path="/summary"/>
+    /// <typeparam name="TSignal">The payload.</typeparam>
+    /// <param name="signal">The signal. The step has its name.</param>
+    /// <param name="timeout">How long the saga waits. 1 s to 365 days.</param>
+    public SagaBuilder<TInput> WaitForOptional<TSignal>(SagaSignal<TSignal> signal, TimeSpan timeout)
+        where TSignal : class
+        => WaitForOptional<TSignal>(StepResult<TSignal>.NameOf(signal), timeout);
 
     /// <summary>Waits for a time, also if all silos are stopped meanwhile.</summary>
     /// <param name="name">The name of the step.</param>
@@ -116,6 +152,22 @@ public sealed class SagaBuilder<TInput>
         });
     }
 
+    /// <summary>Adds a loop whose replies have the type of a handle: a step that is executed for each item of a list.</summary>
+    /// <typeparam name="TItem">An item: a plain value or record, which is stored as JSON.</typeparam>
+    /// <typeparam name="TResult">The reply of one item.</typeparam>
+    /// <param name="results">The name of the step, and the type of its result.</param>
+    /// <param name="items">Returns up to 1,000 items, none of them null. The list is stored when the saga reaches the step.</param>
+    /// <param name="step">Configures the step of one item.</param>
+    public SagaBuilder<TInput> ForEach<TItem, TResult>(
+        StepResult<TResult[]> results,
+        Func<SagaContext<TInput>, IEnumerable<TItem>> items,
+        Action<SagaResultBuilder<TInput, TItem, TResult>> step)
+        where TResult : notnull
+    {
+        ArgumentNullException.ThrowIfNull(step);
+        return ForEach(StepResult<TResult[]>.NameOf(results), items, loop => step(new SagaResultBuilder<TInput, TItem, TResult>(loop)));
+    }
+
     /// <summary>Adds steps that depend on a condition. It is decided once, and stored as a result of type <see cref="bool"/>.</summary>
     /// <param name="name">The name of the step that decides.</param>
     /// <param name="condition">The condition.</param>
@@ -157,6 +209,14 @@ public sealed class SagaBuilder<TInput>
         }
 
         return new SagaBlueprint<TInput>(attribute, _deadline, [.. _steps]);
+    }
+
+    private SagaBuilder<TInput> Add<TResult>(
+        StepResult<TResult> result, SagaStepClass stepClass, Action<SagaResultBuilder<TInput, TResult>> configure)
+        where TResult : notnull
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        return Add(StepResult<TResult>.NameOf(result), stepClass, step => configure(new SagaResultBuilder<TInput, TResult>(step)));
     }
 
     private SagaBuilder<TInput> Add(string name, SagaStepClass stepClass, Action<SagaStepBuilder<TInput>> configure)

@@ -10,14 +10,19 @@ public class SagaContext<TInput>
     where TInput : class
 {
     private readonly SagaContext _context;
+    private readonly ResultTypes _results;
+    private readonly int? _undone;
 
-    internal SagaContext(SagaContext context)
+    internal SagaContext(SagaContext context, ResultTypes results, int? undone)
     {
         _context = context;
+        _results = results;
+        _undone = undone;
         Input = SagaDataException.Read<TInput>("The input", context.Input);
     }
 
-    private protected SagaContext(SagaContext<TInput> other) => (_context, Input) = (other._context, other.Input);
+    private protected SagaContext(SagaContext<TInput> other)
+        => (_context, _results, _undone, Input) = (other._context, other._results, other._undone, other.Input);
 
     /// <summary>The saga's id, unique within its definition.</summary>
     public string Id => _context.Id;
@@ -37,16 +42,44 @@ public class SagaContext<TInput>
     /// <summary>The code of the refusal after which the saga went on without an earlier step; null if it did not.</summary>
     public string? RefusalOf(string step) => _context.Refused.GetValueOrDefault(step);
 
+    /// <inheritdoc cref="RefusalOf(string)"/>
+    public string? RefusalOf<TResult>(StepResult<TResult> step) => RefusalOf(StepResult<TResult>.NameOf(step));
+
     /// <summary>Whether an earlier step was done and has a result.</summary>
     public bool HasResult(string step) => _context.Results.ContainsKey(step);
+
+    /// <summary>Whether an earlier step was done, or has taken the signal.</summary>
+    public bool HasResult<TResult>(StepResult<TResult> step) => HasResult(StepResult<TResult>.NameOf(step));
 
     /// <summary>
     /// The reply of an earlier step. That of a loop is an array with the replies of its items; the loop's own undo gets that of its item.
     /// </summary>
     /// <exception cref="InvalidOperationException">The step was not done, or does not exist.</exception>
-    public TResult Result<TResult>(string step) => _context.Results.TryGetValue(step, out var json)
-        ? SagaDataException.Read<TResult>($"The result of '{step}'", json, _context.Responses.Contains(step))
-        : throw new InvalidOperationException($"The step '{step}' has no result. It was not done, or it does not exist.");
+    public TResult Result<TResult>(string step)
+    {
+        var source = _results.Find(step);
+        if (!_context.Results.TryGetValue(step, out var json))
+        {
+            throw new InvalidOperationException(source is null
+                ? $"No step or signal has a result named '{step}'. {_results.Allowed}"
+                : $"The step '{step}' has no result, because it was not done. Ask HasResult first.");
+        }
+
+        try
+        {
+            return SagaDataException.Read<TResult>($"The result of '{step}'", json, _context.Responses.Contains(step));
+        }
+        catch (SagaDataException exception) when (source?.TypeFor(source.Step == _undone) is { } written && written != typeof(TResult))
+        {
+            // Advice about stored members would mislead where the definition reads another kind of value.
+            var advice = ResultTypes.Conflict(written, typeof(TResult)) ? "Use one type." : exception.InnerException!.Message;
+            throw new SagaDataException($"{ResultTypes.ExplainMismatch(step, written, typeof(TResult))} {advice}", exception);
+        }
+    }
+
+    /// <summary>The reply of an earlier step, or the payload of a signal. For a loop, an array of the replies.</summary>
+    /// <exception cref="InvalidOperationException">The step was not done.</exception>
+    public TResult Result<TResult>(StepResult<TResult> step) => Result<TResult>(StepResult<TResult>.NameOf(step));
 }
 
 /// <summary>What the lambdas of a loop can use: the saga's data, and one item.</summary>
@@ -67,6 +100,10 @@ public sealed class SagaContext<TInput, TItem> : SagaContext<TInput>
 
     /// <summary>The item's place in the list, from 0. It tells equal items apart.</summary>
     public int Index { get; }
+
+    /// <summary>In the undo of a loop, the reply to this item.</summary>
+    /// <exception cref="InvalidOperationException">The item has no result, for example because it is in doubt.</exception>
+    public TResult ItemResult<TResult>(StepResult<TResult[]> loop) => Result<TResult>(StepResult<TResult[]>.NameOf(loop));
 }
 
 /// <summary>The data that the commands of a saga are made from, as JSON text.</summary>

@@ -39,9 +39,10 @@ public abstract class SagaDefinition
 ///             .Do&lt;Payment&gt;(x => x.Input.OrderId, x => new Charge(x.Input.Total, x.Input.Card)));
 /// }
 ///
-/// public sealed record PlaceOrderInput(string OrderId, string Sku, int Quantity, decimal Total, string Card);
+/// public sealed record PlaceOrderInput(string OrderId, string Sku, int Quantity, decimal Total, string Card)
+///     : ISagaInput&lt;PlaceOrder&gt;;
 /// </code>
-/// Register the class with <c>AddSaga&lt;PlaceOrder&gt;()</c>, and start a saga with <c>client.Sagas.StartAsync&lt;PlaceOrder&gt;(id, input)</c>.
+/// Register the class with <c>AddSaga&lt;PlaceOrder&gt;()</c>, and start a saga with <c>client.Sagas.StartAsync(id, input)</c>.
 /// The lambdas may run any number of times, so they must have no side effects and must use only their argument and settings.
 /// The constructor can ask for services that are not scoped, such as <c>IOptions&lt;T&gt;</c>. Only silos create the class.
 /// </summary>

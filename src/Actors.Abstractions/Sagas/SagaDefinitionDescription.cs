@@ -8,7 +8,7 @@ namespace Actors.Sagas;
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaDefinitionDescription")]
 public sealed record SagaDefinitionDescription([property: Id(0)] SagaPlan Plan, [property: Id(1)] string InputSchema)
 {
-    /// <summary>The signals that its sagas take. A silo of 0.3.0 does not describe their payloads, so their schemas allow any value.</summary>
+    /// <summary>The signals that its sagas take. A silo of 0.3.0 describes no payloads, so their schemas allow any value.</summary>
     [Id(2)]
     public ImmutableArray<SagaSignalDescription> Signals
     {

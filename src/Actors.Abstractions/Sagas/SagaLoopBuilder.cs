@@ -15,6 +15,9 @@ public sealed class SagaLoopBuilder<TInput, TItem>
 
     internal SagaLoopBuilder(SagaStepBuilder<TInput> step) => _step = step;
 
+    /// <inheritdoc cref="SagaStepBuilder{TInput}.DeclaredType"/>
+    internal void Declare(Type result) => _step.DeclaredType = result;
+
     /// <summary>Sets the command that is sent to an entity for each item.</summary>
     /// <typeparam name="TTarget">The entity class that handles the command.</typeparam>
     /// <param name="key">Returns the entity's id.</param>

@@ -23,6 +23,23 @@ public sealed class SagaStepBuilder<TInput>
     /// <summary>The payload of the signal that the step waits for, or that ends its attempts; null if there is none.</summary>
     internal Type? SignalType => _signal;
 
+    /// <summary>The type of the handle that the step was added with, for a loop that of one item; null if it has only a name.</summary>
+    internal Type? DeclaredType { get; set; }
+
+    /// <summary>The type of the step's own result, for a loop that of one item; null if the definition does not say.</summary>
+    internal Type? KnownType => _do?.Target switch
+    {
+        SagaCommand.SignalKind => _signal,
+        SagaCommand.ConditionKind => typeof(bool),
+        SagaCommand.MethodKind => ResultType == typeof(object) ? null : ResultType,
+        _ => DeclaredType,
+    };
+
+    /// <summary>The application's lambdas.</summary>
+    internal StepCode Code => new(
+        [.. new Delegate?[] { Loop?.List, _do?.Key, _do?.Command }.OfType<Delegate>()],
+        [.. new Delegate?[] { _undo?.Key, _undo?.Command }.OfType<Delegate>()]);
+
     /// <summary>The items, if the step is a loop.</summary>
     internal LoopSource<TInput>? Loop { get; set; }
 
@@ -176,6 +193,13 @@ public sealed class SagaStepBuilder<TInput>
         (_plan, _signal) = (_plan with { Until = name }, typeof(TSignal));
         return this;
     }
+
+    /// <inheritdoc cref="Until{TSignal}(string)" path="/summary|/exception"/>
+    /// <typeparam name="TSignal">The payload.</typeparam>
+    /// <param name="signal">The signal. A later step can wait for it too.</param>
+    public SagaStepBuilder<TInput> Until<TSignal>(SagaSignal<TSignal> signal)
+        where TSignal : class
+        => Until<TSignal>(StepResult<TSignal>.NameOf(signal));
 
     /// <summary>Sets how often the undo is tried before the saga is stuck. Default: <see cref="SagaRetry.Patient"/>.</summary>
     public SagaStepBuilder<TInput> RetryUndo(SagaRetry retry)

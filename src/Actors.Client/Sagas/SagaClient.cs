@@ -8,7 +8,7 @@ namespace Actors.Sagas;
 /// <summary>
 /// Starts, finds and lists sagas. Get it from <see cref="ActorsClient.Sagas"/>:
 /// <code>
-/// SagaHandle saga = await client.Sagas.StartAsync&lt;PlaceOrder&gt;("o-1", new PlaceOrderInput("o-1", "apple", 2, 9.5m, card));
+/// SagaHandle saga = await client.Sagas.StartAsync("o-1", new PlaceOrderInput("o-1", "apple", 2, 9.5m, card));
 /// SagaDescription result = await saga.ResultAsync();
 /// </code>
 /// All calls can be repeated: starting a saga again with the same id and input finds the saga that was started.
@@ -37,6 +37,20 @@ public sealed class SagaClient
         where TDefinition : SagaDefinition
         => Get(SagaDefinition.NameOf(typeof(TDefinition)), id);
 
+    /// <summary>Starts the saga that an input names, once per id. Returns when the start is durable.</summary>
+    /// <param name="id">The saga's id, unique within its definition, such as an order number.</param>
+    /// <param name="input">The input. Leave out the type argument, so that the compiler takes it from the input.</param>
+    /// <param name="tags">Tags to find the saga by.</param>
+    /// <param name="cancellationToken">Stops waiting. The saga may still start.</param>
+    /// <exception cref="ActorsException">
+    /// <see cref="ActorsErrorCode.SagaInputDiffers"/>, <see cref="ActorsErrorCode.UnknownSagaDefinition"/>,
+    /// <see cref="ActorsErrorCode.InvalidRequest"/>, or the call failed.
+    /// </exception>
+    public Task<SagaHandle> StartAsync<TDefinition>(
+        string id, ISagaInput<TDefinition> input, IEnumerable<string>? tags = null, CancellationToken cancellationToken = default)
+        where TDefinition : SagaDefinition
+        => StartAsync<TDefinition>(id, (object)input, tags, cancellationToken);
+
     /// <summary>Starts a saga, once per id. Returns when the start is durable. The saga then continues without the caller.</summary>
     /// <param name="id">The saga's id, unique within its definition, such as an order number.</param>
     /// <param name="input">The input, of the definition's input type.</param>
@@ -56,8 +70,9 @@ public sealed class SagaClient
     }
 
     /// <summary>
-    /// Starts a saga with an input that is given as JSON; see <see cref="StartAsync{TDefinition}"/>. Use it if the definition class is not
-    /// available.
+    /// Starts a saga with an input that is given as JSON, as
+    /// <see cref="StartAsync{TDefinition}(string, object, IEnumerable{string}, CancellationToken)"/> does. Use it if the
+    /// definition class is not available.
     /// </summary>
     /// <param name="definition">The definition's name.</param>
     /// <param name="id">The saga's id, unique within its definition.</param>

@@ -75,6 +75,16 @@ public sealed class SagaHandle
         return (await InvokeAsync((grain, attempt) => grain.SignalAsync(request, attempt), cancellationToken).ConfigureAwait(false)).Saga;
     }
 
+    /// <inheritdoc cref="SignalAsync(string, object, CancellationToken)" path="/summary|/exception"/>
+    /// <typeparam name="TPayload">The payload.</typeparam>
+    /// <param name="signal">The signal.</param>
+    /// <param name="payload">The payload.</param>
+    /// <param name="cancellationToken">Stops waiting. The signal may still arrive.</param>
+    public Task<SagaDescription> SignalAsync<TPayload>(
+        SagaSignal<TPayload> signal, TPayload payload, CancellationToken cancellationToken = default)
+        where TPayload : class
+        => SignalAsync(SagaSignal<TPayload>.NameOf(signal), payload, cancellationToken);
+
     /// <summary>
     /// Sends a signal, and starts the saga in the same write if it does not exist yet. So a signal that is early is not refused, and the
     /// saga has it before its first step. It can be repeated with the same payload and input.
@@ -95,6 +105,22 @@ public sealed class SagaHandle
         var done = await InvokeAsync((grain, attempt) => grain.SignalOrStartAsync(signal, start, attempt), cancellationToken).ConfigureAwait(false);
         return done.Saga;
     }
+
+    /// <inheritdoc cref="SignalOrStartAsync(string, object, object, IEnumerable{string}, CancellationToken)" path="/summary|/exception"/>
+    /// <typeparam name="TPayload">The payload.</typeparam>
+    /// <param name="signal">The signal.</param>
+    /// <param name="payload">The payload.</param>
+    /// <param name="input">The saga's input. It must be the same in every start of the saga.</param>
+    /// <param name="tags">Tags to find the saga by, if this call starts it.</param>
+    /// <param name="cancellationToken">Stops waiting. The signal may still arrive.</param>
+    public Task<SagaDescription> SignalOrStartAsync<TPayload>(
+        SagaSignal<TPayload> signal,
+        TPayload payload,
+        object input,
+        IEnumerable<string>? tags = null,
+        CancellationToken cancellationToken = default)
+        where TPayload : class
+        => SignalOrStartAsync(SagaSignal<TPayload>.NameOf(signal), payload, input, tags, cancellationToken);
 
     /// <summary>
     /// Cancels the saga and undoes its steps. Possible before the pivot. Returns when the cancellation is durable, before the steps are

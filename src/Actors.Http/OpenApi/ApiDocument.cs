@@ -12,7 +12,8 @@ internal sealed class ApiDocument
     private const string SchemaPrefix = "#/components/schemas/";
 
     private static readonly Lazy<JsonElement> Recorded = new(Read);
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, Encoder = ActorsJson.Options.Encoder, MaxDepth = 256 };
+    private static readonly JsonSerializerOptions Indented =
+        new() { WriteIndented = true, Encoder = ActorsJson.Options.Encoder, MaxDepth = 256 };
 
     // The nodes are made on demand, so the parts that are not touched cost nothing.
     private readonly JsonObject _root = JsonObject.Create(Recorded.Value)!;

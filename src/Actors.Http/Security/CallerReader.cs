@@ -43,8 +43,8 @@ internal sealed class CallerReader(Callers callers, CallerCertificates certifica
     }
 
     /// <summary>
-    /// The browser sends the cookie with every request to this server, also if another site's page causes it. So it counts only if the browser says that
-    /// the request comes from the console itself.
+    /// The browser sends the cookie with every request to this server, also if another site's page causes it. So it counts only if
+    /// the browser says that the request comes from the console itself.
     /// </summary>
     private static string? TokenOf(HttpRequest request)
     {

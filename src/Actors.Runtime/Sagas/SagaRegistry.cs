@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Reflection;
 using Actors.Records;
+using Actors.Sagas.Checks;
 using Actors.Sagas.Definitions;
 
 namespace Actors.Sagas;
@@ -20,7 +21,9 @@ internal sealed class SagaRegistry
         var faults = ImmutableArray.CreateBuilder<string>();
         foreach (var type in definitions.Select(definition => definition.Type).Distinct()) Add(type, activator, faults);
         faults.AddRange(_superseded.Keys.Select(ExplainSuperseded).OfType<string>());
-        Faults = faults.ToImmutable();
+        var findings = _definitions.Values.Concat(_superseded.Values).SelectMany(entry => Check(entry.Class, entry.Blueprint)).ToList();
+        Faults = [.. faults, .. findings.Where(finding => finding.IsFault).Select(finding => finding.Text)];
+        Warnings = [.. findings.Where(finding => !finding.IsFault).Select(finding => finding.Text)];
         _descriptions = new(() => [.. _definitions.Values
             .OrderBy(entry => entry.Blueprint.Plan.Definition, StringComparer.Ordinal).ThenByDescending(entry => entry.Blueprint.Plan.Version)
             .Select(entry => Describe(entry.Class, entry.Blueprint))]);
@@ -29,6 +32,9 @@ internal sealed class SagaRegistry
 
     /// <summary>Everything that is wrong with the definitions. The silo does not start if there is anything.</summary>
     internal ImmutableArray<string> Faults { get; }
+
+    /// <summary>Probable mistakes with which a saga can still work. They are logged when the silo starts.</summary>
+    internal ImmutableArray<string> Warnings { get; }
 
     internal ImmutableArray<string> Names { get; }
 
@@ -90,6 +96,37 @@ internal sealed class SagaRegistry
         return type.GetGenericArguments()[0];
     }
 
+    /// <summary>Versions of a saga can share an input, so the names decide. An input of several sagas names each of them.</summary>
+    private static string? ExplainInput(Type definition, string name)
+    {
+        var input = InputOf(definition);
+        var named = input.GetInterfaces()
+            .Where(face => face.IsGenericType && face.GetGenericTypeDefinition() == typeof(ISagaInput<>))
+            .Select(face => face.GetGenericArguments()[0])
+            .ToList();
+        if (named.Count == 0 || named.Exists(saga => saga.GetCustomAttribute<SagaAttribute>()?.Name == name)) return null;
+        return $"has the input {TypeNames.Of(input)}, which starts another saga: {TypeNames.Of(named[0])}. "
+            + $"Let it implement ISagaInput<{TypeNames.Of(definition)}>.";
+    }
+
+    private IEnumerable<ResultFinding> Check(Type type, SagaBlueprint blueprint)
+    {
+        if (!blueprint.Faults.IsEmpty) return [];
+        var (saga, name) = ($"The saga class {TypeNames.Full(type)}", blueprint.Plan.Definition);
+        var classes = _definitions.Values.Concat(_superseded.Values).Select(entry => entry.Blueprint);
+        try
+        {
+            var versions = classes.Where(one => one.Plan.Definition == name).ToList();
+            var findings = new ResultCheck(blueprint, isNewest: Newest(name) == blueprint, versions).Run();
+            return findings.Select(one => one with { Text = $"{saga} {(one.IsFault ? "is invalid" : "has a mistake")}. {one.Text}" });
+        }
+        catch (Exception exception)
+        {
+            // Code that cannot be read may still run.
+            return [new ResultFinding($"{saga} was not checked for the results that it reads. {exception.Message}", IsFault: false)];
+        }
+    }
+
     private string? ExplainSuperseded(SagaVersion version)
     {
         var saga = $"The saga class {TypeNames.Full(_superseded[version].Class)} is superseded";
@@ -120,6 +157,7 @@ internal sealed class SagaRegistry
             from lost in JsonRoundTrip.Explain(loop.Type, ActorsJson.Options)
             select $"{saga} has items in the step '{loop.Step}' that cannot be stored as JSON: {lost}.");
         var (name, version) = (blueprint.Plan.Definition, blueprint.Plan.Version);
+        if (ExplainInput(type, name) is { } stray) faults.Add($"{saga} {stray}");
         if (type.GetCustomAttribute<SagaAttribute>()!.Superseded)
         {
             var key = new SagaVersion(name, version, blueprint.Plan.Hash);

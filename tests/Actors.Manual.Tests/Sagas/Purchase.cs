@@ -28,7 +28,7 @@ public sealed class Purchase : SagaDefinition<PurchaseInput>
             .Do<Wallet>(x => x.Input.Shop, x => new Deposit(x.Input.Cents)));
 }
 
-public sealed record PurchaseInput(string Buyer, string Shop, string Sku, long Cents);
+public sealed record PurchaseInput(string Buyer, string Shop, string Sku, long Cents) : ISagaInput<Purchase>;
 
 public interface IWarehouse
 {

@@ -25,7 +25,7 @@ public sealed class PurchaseTests
         var cancellationToken = deadline.Token;
 
         var input = new PurchaseInput("ada", "grocer", "apple", 300);
-        SagaHandle saga = await actors.Sagas.StartAsync<Purchase>("p-1", input, tags: ["web"]);
+        SagaHandle saga = await actors.Sagas.StartAsync("p-1", input, tags: ["web"]);
         SagaDescription completed = await saga.ResultAsync(cancellationToken);
 
         Assert.Equal(SagaStatus.Completed, completed.Status);
@@ -79,7 +79,7 @@ public sealed class PurchaseTests
     public async Task A_refusal_with_another_code_is_not_retried()
     {
         await using var host = await StartAsync();
-        var saga = await host.Client.Sagas.StartAsync<Purchase>("p-1", new PurchaseInput("ada", "grocer", "apple", Cents: 0));
+        var saga = await host.Client.Sagas.StartAsync("p-1", new PurchaseInput("ada", "grocer", "apple", Cents: 0));
 
         var ended = await saga.WaitAsync(Eventually.DefaultTimeout);
 
@@ -130,7 +130,7 @@ public sealed class PurchaseTests
         silo => silo.Services.AddScoped<IWarehouse, Warehouse>());
 
     private static Task<SagaHandle> BuyAsync(ActorsTestHost host, string sku)
-        => host.Client.Sagas.StartAsync<Purchase>("p-1", new PurchaseInput("ada", "grocer", sku, 300));
+        => host.Client.Sagas.StartAsync("p-1", new PurchaseInput("ada", "grocer", sku, 300));
 
     private static Task<long> DepositAsync(ActorsClient actors) => actors.Entities.Get<Wallet>("ada").ExecuteAsync(new Deposit(500));
 

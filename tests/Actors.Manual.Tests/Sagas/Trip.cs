@@ -6,17 +6,20 @@ namespace Actors.Manual.Tests.Sagas;
 [Saga("trip")]
 public sealed class Trip : SagaDefinition<TripInput>
 {
+    public static readonly StepResult<decimal> Quote = new("quote");
+    public static readonly SagaSignal<Approval> Approved = new("approval");
+
     protected override void Build(SagaBuilder<TripInput> saga) => saga
         .Deadline(TimeSpan.FromDays(3))
         .Compensation("apologize", step => step
             .Undo<IAgency>((agency, x, token) => agency.NotifyAsync(x.Id, $"Cancelled: {x.Error?.Code}", token)))
-        .Query("quote", step => step
-            .Do<IAgency, decimal>((agency, x, token) => agency.QuoteAsync(x.Input.City, token)))
+        .Query(Quote, step => step
+            .Do<IAgency>((agency, x, token) => agency.QuoteAsync(x.Input.City, token)))
         .Parallel("book", group => group
             .Compensatable("hotel", Book("hotel"))
             .Compensatable("flight", Book("flight")))
-        .When("expensive", x => x.Result<decimal>("quote") > 1000,
-            then => then.WaitFor<Approval>("approval", TimeSpan.FromDays(2)),
+        .When("expensive", x => x.Result(Quote) > 1000,
+            then => then.WaitFor(Approved, TimeSpan.FromDays(2)),
             otherwise => otherwise.Delay("cool-off", TimeSpan.FromHours(1)))
         .Pivot("confirm", step => step
             .Do<IAgency>((agency, x, token) => agency.NotifyAsync(x.Id, Confirmation(x), token)));
@@ -26,10 +29,10 @@ public sealed class Trip : SagaDefinition<TripInput>
         .Undo<IAgency>((agency, x, token) => agency.CancelAsync(x.Id, item, token));
 
     private static string Confirmation(SagaContext<TripInput> x)
-        => x.HasResult("approval") ? $"Approved by {x.Result<Approval>("approval").By}" : "Confirmed";
+        => x.HasResult(Approved) ? $"Approved by {x.Result(Approved).By}" : "Confirmed";
 }
 
-public sealed record TripInput(string City);
+public sealed record TripInput(string City) : ISagaInput<Trip>;
 
 public sealed record Approval(string By);
 

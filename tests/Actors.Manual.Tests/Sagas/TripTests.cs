@@ -17,9 +17,11 @@ public sealed class TripTests
         await using var host = await StartAsync();
         var saga = await BookUntilAsync(host, "Tokyo", "approval");
 
-        await saga.SignalAsync("approval", new Approval("Ada"));
+        await saga.SignalAsync(Trip.Approved, new Approval("Ada"));
 
-        await saga.WaitAsync(Eventually.DefaultTimeout);
+        SagaDescription trip = await saga.WaitAsync(Eventually.DefaultTimeout);
+        decimal price = trip.ResultOf(Trip.Quote);
+        Assert.Equal(2000m, price);
         Assert.Equal("Approved by Ada", _agency.Messages["t-1"]);
     }
 
@@ -85,7 +87,7 @@ public sealed class TripTests
 
     private static async Task<SagaHandle> BookUntilAsync(ActorsTestHost host, string city, string step)
     {
-        var saga = await host.Client.Sagas.StartAsync<Trip>("t-1", new TripInput(city));
+        var saga = await host.Client.Sagas.StartAsync("t-1", new TripInput(city));
         await Eventually.ReadAsync(() => saga.DescribeAsync(), current => current.Step == step);
         return saga;
     }

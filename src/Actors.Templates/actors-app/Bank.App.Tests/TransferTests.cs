@@ -16,7 +16,7 @@ public sealed class TransferTests
         await OpenAsync(host.Client, "alice", 100);
         await OpenAsync(host.Client, "bob", 0);
 
-        var transfer = await host.Client.Sagas.StartAsync<Transfer>("t-1", new TransferInput("alice", "bob", 30));
+        var transfer = await host.Client.Sagas.StartAsync("t-1", new TransferInput("alice", "bob", 30));
         await transfer.ResultAsync();
 
         Assert.Equal(70, await BalanceAsync(host.Client, "alice"));
@@ -29,7 +29,7 @@ public sealed class TransferTests
         await using var host = await ActorsTestHost.StartAsync(Configure);
         await OpenAsync(host.Client, "alice", 100);
 
-        var transfer = await host.Client.Sagas.StartAsync<Transfer>("t-1", new TransferInput("alice", "nobody", 30));
+        var transfer = await host.Client.Sagas.StartAsync("t-1", new TransferInput("alice", "nobody", 30));
         await Assert.ThrowsAsync<SagaFailedException>(() => transfer.ResultAsync());
 
         Assert.Equal(100, await BalanceAsync(host.Client, "alice"));
@@ -66,7 +66,7 @@ public sealed class TransferTests
         await OpenAsync(actors, "alice", 100);
         await OpenAsync(actors, "bob", 0);
 
-        var transfer = await actors.Sagas.StartAsync<Transfer>("t-1", new TransferInput("alice", "bob", 30));
+        var transfer = await actors.Sagas.StartAsync("t-1", new TransferInput("alice", "bob", 30));
         await cluster.KillSiloAsync(cluster.Silos[1]);
         await transfer.ResultAsync();
 

@@ -14,4 +14,4 @@ public sealed class Transfer : SagaDefinition<TransferInput>
             .Do<Account>(x => x.Input.To, x => new Deposit(x.Input.Amount)));
 }
 
-public sealed record TransferInput(string From, string To, decimal Amount);
+public sealed record TransferInput(string From, string To, decimal Amount) : ISagaInput<Transfer>;
