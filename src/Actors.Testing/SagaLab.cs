@@ -24,6 +24,9 @@ public sealed class SagaLab : IAsyncDisposable
 
     private SagaLab(LabNode node) => _node = node;
 
+    /// <inheritdoc cref="ActorsTestHost.SagaWarnings"/>
+    public IReadOnlyList<string> Warnings => _node.Host.SagaWarnings;
+
     /// <summary>Starts the lab's node, which keeps its state in memory.</summary>
     /// <param name="actors">Adds your entity types and saga definitions.</param>
     /// <param name="silo">Configures the rest of the silo, such as the services that steps call.</param>

@@ -49,6 +49,7 @@ internal sealed class SagaOptionsValidator(SagaRegistry registry, SettingsWarnin
             .Range(nameof(options.WaitPeriod), options.WaitPeriod, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
         OutboundOptionsValidator.RequireHosts(check, nameof(options.FinalConflictHosts), options.FinalConflictHosts);
         WarnOfSpellings(options.Secrets);
+        foreach (var warning in registry.Warnings) warnings.Log(warning);
         List<string> wrong = [.. check.Result().Failures ?? [], .. registry.Faults];
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
     }
