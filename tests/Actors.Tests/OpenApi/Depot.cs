@@ -72,7 +72,11 @@ public sealed class Depot : Entity<Depot.Shelf>, IHandle<Depot.Restock, Depot.Re
     [Saga("deliver", Version = 2)]
     public sealed class Delivery : SagaDefinition<Order>
     {
-        protected override void Build(SagaBuilder<Order> saga) => saga.WaitFor<Approval>("approval", TimeSpan.FromHours(1));
+        protected override void Build(SagaBuilder<Order> saga) => saga
+            .WaitFor<Approval>("approval", TimeSpan.FromHours(1))
+            .Pivot("load", step => step
+                .Do<Stock>(x => x.Id, _ => new global::Shop.Restock(1))
+                .Until<Approval>("cancelled"));
     }
 
     internal static void AddWithShop(ActorsBuilder actors) => actors

@@ -78,6 +78,9 @@ public sealed partial class TypedDocumentTests(DescribedNode node) : IClassFixtu
         Assert.True(Takes(document, "deliver/{id}/signals/approval", """{"payload":{"by":"Ada"}}"""));
         Assert.False(Takes(document, "deliver/{id}/signals/approval", """{"payload":{"sku":"a"}}"""));
         Assert.True(Takes(document, "deliver/{id}/signals/picked", """{"payload":{"sku":"a"}}"""));
+        Assert.True(Takes(document, "deliver/{id}/signals/approval", """{"payload":{"by":"Ada"},"start":{"input":{"sku":"a"}}}"""));
+        Assert.False(Takes(document, "deliver/{id}/signals/approval", """{"payload":{"by":"Ada"},"start":{"input":{}}}"""));
+        Assert.False(Takes(document, "deliver/{id}/signals/cancelled", """{"payload":{"sku":"a"}}"""));
     }
 
     [Fact]
