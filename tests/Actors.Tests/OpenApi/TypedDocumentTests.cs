@@ -166,7 +166,7 @@ public sealed partial class TypedDocumentTests(DescribedNode node) : IClassFixtu
     {
         Assert.Contains(advice, (string)document["info"]!["description"]!, StringComparison.Ordinal);
         Assert.NotNull(document["paths"]!["/v1/entities/{type}/{id}/commands/{command}"]);
-        Assert.DoesNotMatch("depot|deliver\\.", document.ToJsonString());
+        Assert.DoesNotMatch("depot|sagas/deliver", document.ToJsonString());
     }
 
     private async Task<string> TokenAsync(string right)

@@ -27,7 +27,7 @@ public sealed class TestItTests
         await host.Client.Entities.Get<Account>("bob").ExecuteAsync(new Open("Bob"));
         await host.Client.Entities.Get<Account>("alice").ExecuteAsync(new Deposit(100));
 
-        var transfer = await host.Client.Sagas.StartAsync<Transfer>("t-1", new TransferInput("alice", "bob", 30));
+        var transfer = await host.Client.Sagas.StartAsync("t-1", new TransferInput("alice", "bob", 30));
         await transfer.ResultAsync();
 
         var bob = await host.Client.Entities.Get<Account>("bob").DescribeAsync();
