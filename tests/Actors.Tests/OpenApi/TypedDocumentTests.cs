@@ -14,9 +14,15 @@ public sealed partial class TypedDocumentTests(DescribedNode node) : IClassFixtu
     private const string Box = """{"$ref":"a","items":[{"$ref":"b","items":[],"lid":{"$ref":"c","items":[],"lid":null}}]}""";
     private const string Required = $$"""{"box":{{Box}},"speed":"next-day","pin":7""";
 
+    private readonly TaskCompletionSource _ended = new();
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    public void Dispose() => node.OnList = null;
+    public void Dispose()
+    {
+        node.OnList = null;
+        _ended.SetResult();
+    }
 
     [Theory]
     [InlineData(true, Required + "}")]
@@ -124,11 +130,11 @@ public sealed partial class TypedDocumentTests(DescribedNode node) : IClassFixtu
     [Fact]
     public async Task A_silo_that_does_not_answer_leaves_the_general_document()
     {
-        var (asked, released) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var asked = new TaskCompletionSource();
         node.OnList = async call =>
         {
             asked.TrySetResult();
-            await released.Task;
+            await _ended.Task;
             await call.Invoke();
         };
         var reading = node.ReadAsync();
@@ -137,7 +143,6 @@ public sealed partial class TypedDocumentTests(DescribedNode node) : IClassFixtu
         await node.Host.AdvanceAsync(OpenApiEndpoint.SiloWait);
 
         AssertGeneral(await reading, "could not be read from a silo");
-        released.SetResult();
     }
 
     [Fact]
