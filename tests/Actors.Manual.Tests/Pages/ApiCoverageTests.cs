@@ -46,7 +46,9 @@ public sealed class ApiCoverageTests
         ["NeverExpiring"] = "timers",
         ["ReadManyAsync"] = "reads",
         ["Schedule"] = "timers",
+        ["SignalOrStartAsync"] = "dunning",
         ["Unschedule"] = "timers",
+        ["WaitForOptional"] = "dunning",
     };
 
     // Released as public, but only Actors and its own tests call them.

@@ -8,6 +8,9 @@ namespace Actors.Manual.Tests.Sagas.Dunning;
 [Saga("collect-invoice", RetentionDays = 400)]
 public sealed class CollectInvoice(IOptions<Provider> provider) : SagaDefinition<Invoice>
 {
+    public static readonly StepResult<Payment> Charge = new("charge");
+    public static readonly SagaSignal<Payment> Paid = new("paid");
+
     private static readonly SagaRetry After1And3And7Days = new()
     {
         Attempts = 4,
@@ -18,20 +21,20 @@ public sealed class CollectInvoice(IOptions<Provider> provider) : SagaDefinition
     };
 
     protected override void Build(SagaBuilder<Invoice> saga) => saga
-        .Pivot("charge", step => step
+        .Pivot(Charge, step => step
             .Do(x => HttpCommand.Post($"{provider.Value.Url}/charges", new { Invoice = x.Id, x.Input.Customer, x.Input.Cents })
                 .WithHeader("Idempotency-Key", $"invoice-{x.Id}-{x.Refusals}") with { RefusedStatuses = [402] })
             .Retry(After1And3And7Days)
-            .Until<Payment>("paid")
+            .Until(Paid)
             .ContinueOn("card-declined"))
-        .When("unpaid", x => x.RefusalOf("charge") is not null, unpaid => unpaid
+        .When("unpaid", x => x.RefusalOf(Charge) is not null, unpaid => unpaid
             .Retriable("suspend", step => step.Do<Customer>(x => x.Input.Customer, x => new Suspend(x.Id)))
-            .WaitForOptional<Payment>("paid", TimeSpan.FromDays(365))
-            .When("paid-late", x => x.HasResult("paid"), late => late
+            .WaitForOptional(Paid, TimeSpan.FromDays(365))
+            .When("paid-late", x => x.HasResult(Paid), late => late
                 .Retriable("reinstate", step => step.Do<Customer>(x => x.Input.Customer, x => new Reinstate(x.Id)))));
 }
 
-public sealed record Invoice(string Customer, long Cents);
+public sealed record Invoice(string Customer, long Cents) : ISagaInput<CollectInvoice>;
 
 public sealed record Payment(string Id);
 
@@ -41,11 +44,11 @@ public sealed class Provider
 }
 
 [Entity("customer")]
-public sealed class Customer : Entity<CustomerState>, IHandle<Suspend, bool>, IHandle<Reinstate, bool>
+public sealed class Customer : Entity<CustomerState>, IHandle<Suspend>, IHandle<Reinstate>
 {
-    public HandlerResult<bool> Handle(Suspend command) => Update(State with { Suspensions = State.Suspensions + 1 }, true);
+    public HandlerResult Handle(Suspend command) => Update(State with { Suspensions = State.Suspensions + 1 });
 
-    public HandlerResult<bool> Handle(Reinstate command) => Update(State with { Suspensions = State.Suspensions - 1 }, true);
+    public HandlerResult Handle(Reinstate command) => Update(State with { Suspensions = State.Suspensions - 1 });
 }
 
 public sealed record CustomerState
@@ -53,6 +56,6 @@ public sealed record CustomerState
     public int Suspensions { get; init; }
 }
 
-public sealed record Suspend(string Invoice) : ICommand<Customer, bool>;
+public sealed record Suspend(string Invoice) : ICommand<Customer>;
 
-public sealed record Reinstate(string Invoice) : ICommand<Customer, bool>;
+public sealed record Reinstate(string Invoice) : ICommand<Customer>;

@@ -32,7 +32,7 @@ public sealed class DunningTests : IAsyncLifetime
         if (language == "JSON") await host.Client.Sagas.DefineAsync("collect-invoice", version: 1, local);
         string[] ids = ["early", "twice", "late", "never"];
         Assert.True(await ReceiveAsync(host, "early", "pay-1"));
-        foreach (var id in ids) await host.Client.Sagas.StartAsync<CollectInvoice>(id, InvoiceOf(id));
+        foreach (var id in ids) await host.Client.Sagas.StartAsync(id, InvoiceOf(id));
         await host.SettleAsync();
 
         await PassAsync(host, days: 1);
@@ -60,13 +60,13 @@ public sealed class DunningTests : IAsyncLifetime
         var (live, backup, restored) = (PathOf("live"), PathOf("backup"), PathOf("restored"));
         await using (var host = await StartAsync(live))
         {
-            await host.Client.Sagas.StartAsync<CollectInvoice>("in-backup", new Invoice("declines-1", 900));
+            await host.Client.Sagas.StartAsync("in-backup", new Invoice("declines-1", 900));
             await host.SettleAsync();
             await terminal.RunAsync($"actors store backup '{backup}' --data '{live}'");
 
             var killed = new TaskCompletionSource();
             _provider.BeforeResponse = () => killed.Task.WaitAsync(Eventually.DefaultTimeout);
-            await host.Client.Sagas.StartAsync<CollectInvoice>("lost", new Invoice("declines-0", 900));
+            await host.Client.Sagas.StartAsync("lost", new Invoice("declines-0", 900));
             await Eventually.HoldsAsync(() => _provider.CountOf("lost").Charged == 1);
             await host.RestartAsync(crash: true);
             killed.SetResult();
@@ -75,7 +75,7 @@ public sealed class DunningTests : IAsyncLifetime
 
         await terminal.RunAsync($"actors store restore '{backup}' --data '{restored}'");
         await using var again = await StartAsync(restored);
-        await again.Client.Sagas.StartAsync<CollectInvoice>("lost", new Invoice("declines-0", 900));
+        await again.Client.Sagas.StartAsync("lost", new Invoice("declines-0", 900));
         await again.SettleAsync();
         await CompleteAsync(again);
 
@@ -119,7 +119,7 @@ public sealed class DunningTests : IAsyncLifetime
         var (actors, invoice) = (host.Client, InvoiceOf(invoiceId));
         try
         {
-            await actors.Sagas.Get<CollectInvoice>(invoiceId).SignalOrStartAsync("paid", new Payment(paymentId), invoice);
+            await actors.Sagas.Get<CollectInvoice>(invoiceId).SignalOrStartAsync(CollectInvoice.Paid, new Payment(paymentId), invoice);
             return true;
         }
         catch (ActorsException exception) when (exception.Code == ActorsErrorCode.SagaActionConflict)
