@@ -6,9 +6,9 @@ internal static class RefusalRules
     /// <summary>Codes that leave open whether the step was executed, or that say nothing about its target's decision.</summary>
     private static readonly string[] Undecided =
     [
-        SagaErrorCodes.Timeout, SagaErrorCodes.CallFailed, SagaErrorCodes.UnderWay, SagaErrorCodes.InProgressExpired, SagaErrorCodes.HeldBack,
-        SagaErrorCodes.UnreadableReply, SagaErrorCodes.DoubtExpired, SagaErrorCodes.DefinitionFailed, SagaErrorCodes.Poison,
-        "outcome-unknown", "unavailable", "overloaded", "fenced", "row-held",
+        SagaErrorCodes.Timeout, SagaErrorCodes.CallFailed, SagaErrorCodes.UnderWay, SagaErrorCodes.InProgressExpired,
+        SagaErrorCodes.HeldBack, SagaErrorCodes.UnreadableReply, SagaErrorCodes.DoubtExpired, SagaErrorCodes.DefinitionFailed,
+        SagaErrorCodes.Poison, "outcome-unknown", "unavailable", "overloaded", "fenced", "row-held",
     ];
 
     /// <summary>Returns what is wrong with a step, as the ends of sentences.</summary>
@@ -20,7 +20,11 @@ internal static class RefusalRules
         if (step.Class == SagaStepClass.Compensation) yield return $"{What}, but has no command. Remove that, or make it compensatable.";
         if (step.Group is { } group) yield return $"{What}, so it cannot run in parallel. Move it out of the group '{group}'.";
         if (step.Parallelism is not null) yield return $"{What}, so it cannot be a loop. Start a saga for each item instead.";
-        if (step.Until is { } signal && Names.ValidateType("signal name", signal) is { } name) yield return $"cannot have this signal. {name.Detail}";
+        if (step.Until is { } signal && Names.ValidateType("signal name", signal) is { } name)
+        {
+            yield return $"cannot have this signal. {name.Detail}";
+        }
+
         if (step.ContinueOn is []) yield return "continues on no code. Name the codes of the refusals, such as 'card-declined'.";
         foreach (var code in step.ContinueOn ?? [])
         {

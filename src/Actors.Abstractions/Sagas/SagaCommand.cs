@@ -48,7 +48,7 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
         MethodKind or SignalKind or DelayKind or ConditionKind => null,
         HttpKind => Uri.TryCreate(key, UriKind.Absolute, out var address) && (address.Scheme == Uri.UriSchemeHttps || address.Scheme == Uri.UriSchemeHttp)
             ? null
-            : new Refusal(ActorsErrorCode.InvalidRequest, "The address is not valid. Use an absolute one, such as 'https://payments.example/charges'."),
+            : new Refusal(ActorsErrorCode.InvalidRequest, "The address is not valid. Use one such as 'https://payments.example/charges'."),
         _ => Names.Validate("key", key),
     };
 }

@@ -146,7 +146,9 @@ public sealed record SagaPlanStep
     /// <summary>The signal that the step waits for, or that ends its attempts; null if there is none.</summary>
     internal string? Signal => Do == SagaCommand.SignalKind ? Name : Until;
 
-    /// <summary>Whether a refusal is an outcome that the step plans for. Each one is then final, and a later attempt is a new request.</summary>
+    /// <summary>
+    /// Whether a refusal is an outcome that the step plans for. Each one is then final, and a later attempt is a new request.
+    /// </summary>
     internal bool ExpectsRefusals => ContinueOn is not null || Until is not null || Retry.SpansDays;
 
     /// <summary>A step with the default timeout and retries of its class.</summary>

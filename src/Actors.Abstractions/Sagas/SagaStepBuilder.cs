@@ -189,7 +189,11 @@ public sealed class SagaStepBuilder<TInput>
         where TSignal : class
     {
         ArgumentNullException.ThrowIfNull(name);
-        if (_plan.Until is { } first) throw new InvalidOperationException($"The step '{_plan.Name}' already ends by '{first}'. Use one signal.");
+        if (_plan.Until is { } first)
+        {
+            throw new InvalidOperationException($"The step '{_plan.Name}' already ends by '{first}'. Use one signal.");
+        }
+
         (_plan, _signal) = (_plan with { Until = name }, typeof(TSignal));
         return this;
     }

@@ -102,7 +102,8 @@ public sealed class SagaHandle
         ArgumentNullException.ThrowIfNull(input);
         var signal = new SignalSaga(name, ActorsJson.WriteRequest(payload));
         var start = new StartSaga { Input = ActorsJson.WriteRequest(input), Tags = [.. tags ?? []] };
-        var done = await InvokeAsync((grain, attempt) => grain.SignalOrStartAsync(signal, start, attempt), cancellationToken).ConfigureAwait(false);
+        var done = await InvokeAsync((grain, attempt) => grain.SignalOrStartAsync(signal, start, attempt), cancellationToken)
+            .ConfigureAwait(false);
         return done.Saga;
     }
 

@@ -129,7 +129,8 @@ public sealed class EventContext
             if (!_sent.Add($"{kind}/{id}/{name}"))
             {
                 throw new InvalidOperationException(
-                    $"The command '{name}' was already sent to {kind} '{id}' for this event. It would be taken for a repeat. Send one command with all that is to be done.");
+                    $"The command '{name}' was already sent to {kind} '{id}' for this event. "
+                    + "It would be taken for a repeat. Send one command with all that is to be done.");
             }
         }
 

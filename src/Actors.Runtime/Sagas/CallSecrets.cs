@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
@@ -15,8 +16,9 @@ internal sealed partial class CallSecrets
     /// <summary>A shorter value can be part of a token by chance.</summary>
     private const int DistinctLengthMin = 4;
 
-    private const string Separators = "/?&#=@:";
     private const string Hidden = SecretJson.Hidden;
+
+    private static readonly SearchValues<char> Separators = SearchValues.Create("/?&#=@:");
 
     private readonly HashSet<string> _visible;
     private readonly string[] _secrets;

@@ -80,7 +80,9 @@ internal sealed record SagaResult(string Step, JsonText Value)
 /// <param name="Code">The code of the refusal after which the saga went on; null if it did not.</param>
 internal readonly record struct StepRefusals(int Count, string? Code);
 
-/// <summary>Where a saga is in a chain of sends. Its steps pass that on, so that an entity and a saga cannot start each other without end.</summary>
+/// <summary>
+/// Where a saga is in a chain of sends. Its steps pass that on, so that an entity and a saga cannot start each other without end.
+/// </summary>
 internal sealed record SagaChain(int Hops, int Width)
 {
     internal static SagaChain? Of(CalledBy cause) => cause.Width > 0 ? new SagaChain(cause.Hops, cause.Width) : null;

@@ -74,7 +74,9 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         if (!isDecided) return (null, failure);
 
         var needsUndo = remedy == DoubtRemedy.RepeatAndUndo || reply is { Unchanged: false };
-        return needsUndo ? await CallAsync(call, undo, asksTarget: reply is null, stopping) : (Done("null") with { Unchanged = true }, default);
+        return needsUndo
+            ? await CallAsync(call, undo, asksTarget: reply is null, stopping)
+            : (Done("null") with { Unchanged = true }, default);
     }
 
     private async Task<(CommandReply.Done? Reply, SagaFailure Failure)> CallAsync(
@@ -85,7 +87,9 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
             // If the step had nothing to change, its receipt tells the target that there is nothing to undo.
             var needsReceipt = asksTarget || (call.Attempt.Undo && call.State.WasUnchanged(call.Step.Name, call.Attempt.Item));
             var reply = await TargetOf(command.Kind).SendAsync(call, command, needsReceipt, stopping);
-            return reply is CommandReply.Refused refused ? (null, StepFailures.Of(refused.Refusal, call)) : ((CommandReply.Done)reply, default);
+            return reply is CommandReply.Refused refused
+                ? (null, StepFailures.Of(refused.Refusal, call))
+                : ((CommandReply.Done)reply, default);
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {

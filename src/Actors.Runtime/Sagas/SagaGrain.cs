@@ -71,7 +71,8 @@ internal sealed class SagaGrain(
 
     public override Task WakeAsync(CancellationToken cancellationToken) => Driver.WakeAsync();
 
-    public Task<SagaReply> StartAsync(StartSaga request, CancellationToken cancellationToken) => StartAsync(request, signal: null, cancellationToken);
+    public Task<SagaReply> StartAsync(StartSaga request, CancellationToken cancellationToken)
+        => StartAsync(request, signal: null, cancellationToken);
 
     public async Task<SagaReply> SignalOrStartAsync(SignalSaga signal, StartSaga start, CancellationToken cancellationToken)
     {

@@ -19,7 +19,11 @@ internal static class SagaSignals
         if (plan is null) return SagaDecisions.Refuse(image, SagaDecisions.PlanMissing(state));
         if (Find(state, request.Name) is { } earlier)
         {
-            if (SagaState.HashOf(earlier.Value.Text) == SagaState.HashOf(request.Payload)) return SagaDecisions.Keep(image, SagaAction.None.Instance);
+            if (SagaState.HashOf(earlier.Value.Text) == SagaState.HashOf(request.Payload))
+            {
+                return SagaDecisions.Keep(image, SagaAction.None.Instance);
+            }
+
             var rule = $"It has already received the signal '{request.Name}' with another payload.";
             return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, rule));
         }

@@ -56,8 +56,8 @@ internal sealed record SagaState
     public required SagaDirection Direction { get; init; }
 
     /// <summary>
-    /// The index of the step that may have been executed. All steps before it were done, skipped or passed. In a parallel group, the same holds for
-    /// the other steps without a result as for this one. The number of steps if all were done.
+    /// The index of the step that may have been executed. All steps before it were done, skipped or passed. In a parallel group, the same
+    /// holds for the other steps without a result as for this one. The number of steps if all were done.
     /// </summary>
     public required int Cursor { get; init; }
 

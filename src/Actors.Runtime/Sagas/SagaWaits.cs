@@ -24,12 +24,17 @@ internal static class SagaWaits
         if (state.DeadlineAt <= now.Utc) return SagaDecisions.MissDeadline(image, state, plan, due, now);
         if (state.DeadlineAt is not null && state.Cursor >= plan.Pivot) state = state with { DeadlineAt = null };
         if (state.Cursor > plan.Pivot) state = SagaLoops.DropLists(state);
-        if (plan.Steps[state.Cursor] is not { Class: SagaStepClass.Wait } wait) return SagaDecisions.Write(image, state, SagaPath.Next(state, plan), due);
+        if (plan.Steps[state.Cursor] is not { Class: SagaStepClass.Wait } wait)
+        {
+            return SagaDecisions.Write(image, state, SagaPath.Next(state, plan), due);
+        }
+
         var waiting = state with { Driver = null, RetryAt = now.Utc + wait.Timeout, Chain = null };
         return SagaDecisions.Write(image, waiting, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(waiting, now));
     }
 
-    internal static SagaResult? Find(ImmutableArray<SagaResult> results, string step) => results.FirstOrDefault(result => result.Step == step);
+    internal static SagaResult? Find(ImmutableArray<SagaResult> results, string step)
+        => results.FirstOrDefault(result => result.Step == step);
 
     /// <summary>Moves past the steps whose signals have already arrived.</summary>
     private static SagaState UseSignals(RecordImage<SagaState> image, SagaState state, SagaPlan plan, Moment now)

@@ -42,7 +42,8 @@ internal sealed class CallLedger
 
         if (_sent.Values.FirstOrDefault(other => SharesKey(call, other)) is { } twin)
         {
-            throw new InvalidOperationException($"A service would take {call.Name} for a repeat of {twin.Name}. Give each its own idempotency key.");
+            throw new InvalidOperationException(
+                $"A service would take {call.Name} for a repeat of {twin.Name}. Give each its own idempotency key.");
         }
 
         if (_sent[call.Name].Target == call.Target && AreEqual(_sent[call.Name].Command.Body, call.Command.Body)) return;
@@ -58,7 +59,8 @@ internal sealed class CallLedger
         var step = SagaPath.StepOf(Plan!, call.PlanStep);
         if (!call.IsToEntity && step.Class == SagaStepClass.Query) return;
         if (FindWrong(call, reply) is { } wrong) throw new InvalidOperationException(wrong);
-        var isFinal = !call.IsUndo && step.ExpectsRefusals && reply is CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
+        var isFinal =
+            !call.IsUndo && step.ExpectsRefusals && reply is CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
         if (isFinal) _refused.Add(call.Name);
         if (reply is not CommandReply.Done done) return;
         if (!done.Unchanged) _done.TryAdd(call.Name, done);
@@ -100,7 +102,8 @@ internal sealed class CallLedger
         var isReplay = call.Key is not null && _done.Keys.Any(name => _sent[name].Key == call.Key);
         if (isEffect && _refused.Contains(call.Name) && !isReplay)
         {
-            return $"The target executed {call.Name} after it had refused it. The saga has gone on, so the target must remember the refusal.";
+            return $"The target executed {call.Name} after it had refused it. "
+                + "The saga has gone on, so the target must remember the refusal.";
         }
 
         if (!_done.TryGetValue(call.Name, out var first))

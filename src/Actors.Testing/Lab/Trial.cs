@@ -138,7 +138,8 @@ internal sealed partial class Trial(LabNode node, Fault fault, Trial? first)
         // Otherwise a misspelled signal would let all runs pass as compensated.
         if (signals.Find(signal => !plan.Signals.Contains(signal.Name)) is { } unknown)
         {
-            throw new InvalidOperationException($"No step waits for the signal '{unknown.Name}'. Use the name that the definition gives to WaitFor or Until.");
+            throw new InvalidOperationException(
+                $"No step waits for the signal '{unknown.Name}'. Use the name that the definition gives to WaitFor or Until.");
         }
 
         return plan;

@@ -67,7 +67,8 @@ public sealed class IdempotencyKeyTests
         var now = new Moment(TimeSpan.Zero, DateTimeOffset.UnixEpoch);
         var start = new StartSaga { Input = ActorsJson.Write(SagaWorld.Input) };
         var origin = new SagaOrigin(SagaNonces.New()) { OwnKeys = ownKeys };
-        var state = SagaMachine.Start(new RecordImage<SagaState>(null, 0), blueprint.Plan, start, "", SagaWorld.Options, "silo", now, origin).Next!;
+        var state = SagaMachine.Start(
+            new RecordImage<SagaState>(null, 0), blueprint.Plan, start, "", SagaWorld.Options, "silo", now, origin).Next!;
         return new StepCall("1", blueprint, state, new SagaAttempt(0, Undo: false, 1, InDoubt: false), now.Utc);
     }
 }

@@ -264,7 +264,8 @@ public sealed class SagaShapeTests
 
     private Decision<SagaState, SagaOutcome> Wake() => Apply(SagaMachine.TakeOver(_image, _plan, Options, "one", driverEnded: false, _now));
 
-    private Decision<SagaState, SagaOutcome> Approve() => Apply(SagaSignals.Signal(_image, _plan, new SignalSaga("approval", "{}"), Options, "one", _now));
+    private Decision<SagaState, SagaOutcome> Approve()
+        => Apply(SagaSignals.Signal(_image, _plan, new SignalSaga("approval", "{}"), Options, "one", _now));
 
     private Decision<SagaState, SagaOutcome> Act(SagaVerb verb, string? result = null)
         => Apply(SagaOperatorMachine.Act(_image, _plan, new ActOnSaga { Verb = verb, RequestId = $"{Guid.NewGuid()}", Result = result }, Options, "one", _now));

@@ -113,7 +113,8 @@ internal sealed class ResultCheck(SagaBlueprint blueprint, bool isNewest, IReadO
     private sealed record Place(int Step, bool IsUndo, SagaCode Code);
 
     /// <param name="Text">The sentence without its subject.</param>
-    /// <param name="MayBeUnreached">Whether the same read is right for another step, which a shared helper may serve in another branch.</param>
+    /// <param name="MayBeUnreached">Whether the same read is right for another step, which a shared helper may serve in another
+    /// branch.</param>
     private sealed record Mistake(string Text, bool MayBeUnreached = false);
 }
 

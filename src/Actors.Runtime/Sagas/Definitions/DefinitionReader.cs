@@ -120,7 +120,8 @@ internal sealed class DefinitionReader
     private static JsonStep ReadCalls(DefinitionPart part, string name, PlaceholderScope scope)
     {
         if ((part["do"] ?? part["undo"]) is null) throw part.Fault("The step does nothing. Add one of: do, parallel, when, signal, delaySeconds.");
-        AllowDescribed(part, "name", "class", "do", "undo", "timeoutSeconds", "retry", "undoRetry", "forEach", "parallelism", "continueOn", "until");
+        AllowDescribed(
+            part, "name", "class", "do", "undo", "timeoutSeconds", "retry", "undoRetry", "forEach", "parallelism", "continueOn", "until");
         var until = part["until"];
         until?.Allow("name", "signal");
         var list = part["forEach"] is { } items ? new JsonList(name, items, scope) : null;

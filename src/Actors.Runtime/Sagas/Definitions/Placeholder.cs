@@ -21,9 +21,12 @@ internal sealed class Placeholder
         var wrong = _path switch
         {
             _ when _path.Contains("") || _path.Contains(SecretJson.Member) => "is no path. Use names that are separated by '.'.",
-            ["id"] or ["input"] or ["refusals"] or ["refused", _] when use == PlaceholderUse.List => "is not an array. Use a member of the input or a result.",
+            ["id"] or ["input"] or ["refusals"] or ["refused", _] when use == PlaceholderUse.List
+                => "is not an array. Use a member of the input or a result.",
             ["id"] or ["refusals"] => null,
-            ["refused", var step] => scope.Refusable.Contains(step) ? null : $"needs an earlier step '{step}' with 'continueOn' or 'optional'.",
+            ["refused", var step] => scope.Refusable.Contains(step)
+                ? null
+                : $"needs an earlier step '{step}' with 'continueOn' or 'optional'.",
             ["item", ..] or ["index"] => scope.List is null ? "exists only in the 'do' and 'undo' of a step with 'forEach'." : null,
             ["input", .. var rest] => Check(scope.Input, rest),
             ["results", var step, ..] when scope.Unsure.Contains(step) && use != PlaceholderUse.Condition
@@ -32,7 +35,8 @@ internal sealed class Placeholder
             ["results", var step, ..] => $"needs the result of '{step}', which is unknown, or not always done before. "
                 + (scope.Results.IsEmpty ? "No results exist here." : $"Use one of: {string.Join(", ", scope.Results.Keys.Order(StringComparer.Ordinal))}."),
             ["secrets", _] => use == PlaceholderUse.Header ? null : "can be used in headers only.",
-            _ => "is unknown. Use id, input.MEMBER, results.STEP.MEMBER, refused.STEP, refusals or secrets.NAME, and in a loop item.MEMBER or index.",
+            _ => "is unknown. Use id, input.MEMBER, results.STEP.MEMBER, refused.STEP, refusals or secrets.NAME, "
+                + "and in a loop item.MEMBER or index.",
         };
         if (wrong is not null) throw Fault(wrong);
     }

@@ -33,7 +33,9 @@ internal static class IdempotencyKeys
     internal static ImmutableDictionary<string, string> Remove(ImmutableDictionary<string, string>? headers)
         => headers?.RemoveRange(headers.Keys.Where(IsHeader)) ?? [];
 
-    /// <summary>Returns what is wrong with the request's own key, or null. The text does not have the key, which may have a secret.</summary>
+    /// <summary>
+    /// Returns what is wrong with the request's own key, or null. The text does not have the key, which may have a secret.
+    /// </summary>
     internal static string? Validate(StepCall call, SagaCommand command)
     {
         var own = OwnKeys(command);
@@ -48,10 +50,13 @@ internal static class IdempotencyKeys
 
     private static string? ValidateText(string key)
     {
-        const string Rule = "Use 1 to 255 printable ASCII characters, without a space at either end. Uri.EscapeDataString makes any id fit.";
+        const string Rule =
+            "Use 1 to 255 printable ASCII characters, without a space at either end. Uri.EscapeDataString makes any id fit.";
         if (string.IsNullOrWhiteSpace(key)) return $"The '{Header}' is empty. {Rule}";
         if (key.Length > LengthMax) return $"The '{Header}' has {key.Length} characters. {Rule}";
-        return HttpCall.IsHeaderValue(key) && key == key.Trim() ? null : $"The '{Header}' has characters that a header cannot carry. {Rule}";
+        return HttpCall.IsHeaderValue(key) && key == key.Trim()
+            ? null
+            : $"The '{Header}' has characters that a header cannot carry. {Rule}";
     }
 
     private static bool UsesOwn(StepCall call) => call.State.OwnKeys || call.Blueprint is JsonBlueprint;

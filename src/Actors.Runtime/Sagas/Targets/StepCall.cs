@@ -41,5 +41,6 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
     }
 
     /// <summary>For an undo: the step's own call, as the saga made it on its way forward.</summary>
-    internal StepCall Undone() => this with { State = State with { Cause = null }, Attempt = Attempt with { Undo = false, InDoubt = true } };
+    internal StepCall Undone()
+        => this with { State = State with { Cause = null }, Attempt = Attempt with { Undo = false, InDoubt = true } };
 }

@@ -26,7 +26,8 @@ public sealed class DunningTests : IAsyncLifetime
     [InlineData("JSON")]
     public async Task A_webhook_ends_the_attempts_whether_it_is_early_twice_or_late(string language)
     {
-        await using var host = await ActorsTestHost.StartAsync(language == "C#" ? Configure : actors => actors.AddEntity<Customer>(), ConfigureSilo);
+        await using var host = await ActorsTestHost.StartAsync(
+            language == "C#" ? Configure : actors => actors.AddEntity<Customer>(), ConfigureSilo);
         var document = MarkdownPage.Manual.SelectMany(page => page.BlocksIn("json")).Single(block => block.Place.Contains("dunning.md"));
         var local = document.Code.Replace("https://payments.example", _provider.Url, StringComparison.Ordinal);
         if (language == "JSON") await host.Client.Sagas.DefineAsync("collect-invoice", version: 1, local);

@@ -4,7 +4,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.Manual.Tests.Sagas.Dunning;
 
-/// <summary>A payment provider that stores the response to each key, also a refusal. "declines-2" is a customer who is declined twice.</summary>
+/// <summary>
+/// A payment provider that stores the response to each key, also a refusal. "declines-2" is a customer who is declined twice.
+/// </summary>
 internal sealed class PaymentProvider(WebApplication app) : IAsyncDisposable
 {
     private readonly Lock _gate = new();

@@ -53,7 +53,8 @@ internal sealed class Dunning : Feature
             var isCharged = saga.Result?.Contains("\"charge\"") is true;
             var holds = saga.Status == SagaStatus.Completed && isCharged == (effects == "charged");
             holds &= effects == unpaid || (bill.IsPaid && effects == "");
-            World.Require(holds, "A bill is charged once, or else paid or suspended", $"{bill.Id} is {saga.Status}: '{effects}', {saga.Error}");
+            World.Require(
+                holds, "A bill is charged once, or else paid or suspended", $"{bill.Id} is {saga.Status}: '{effects}', {saga.Error}");
         }
 
         _open.Clear();
@@ -81,10 +82,13 @@ internal sealed class Dunning : Feature
     [Saga("collect")]
     internal sealed class Collect : SagaDefinition<Terms>
     {
+        private static readonly SagaRetry Hours =
+            new() { Attempts = Attempts, Delay = TimeSpan.FromHours(2), DelayMax = TimeSpan.FromDays(1), RetriedCodes = ["no"] };
+
         protected override void Build(SagaBuilder<Terms> saga) => saga
             .Pivot("charge", step => step
                 .Do<Card>(x => x.Id, x => new Debit(IsDeclined: x.Refusals < x.Input.Declines))
-                .Retry(new SagaRetry { Attempts = Attempts, Delay = TimeSpan.FromHours(2), DelayMax = TimeSpan.FromDays(1), RetriedCodes = ["no"] })
+                .Retry(Hours)
                 .Until<Payment>("paid")
                 .ContinueOn("no"))
             .When("unpaid", x => x.RefusalOf("charge") is not null, unpaid => unpaid

@@ -16,14 +16,16 @@ public sealed class RefusalDefinitionTests
     [InlineData(Pay + ",'continueOn':[]}", "/steps/0", "continues on no code")]
     [InlineData(Pay + ",'retry':{'delaySeconds':2592001}}", "/steps/0/retry/delaySeconds", "to 2592000")]
     [InlineData(Pay + ",'until':{'name':'pay','signal':{}}}", "/steps", "is the name of a step")]
-    [InlineData(Pay + ",'until':{'name':'a','signal':{}}},{'name':'a','signal':{'b':'string'},'timeoutSeconds':1}", "/steps/1", "other members")]
+    [InlineData(
+        Pay + ",'until':{'name':'a','signal':{}}},{'name':'a','signal':{'b':'string'},'timeoutSeconds':1}", "/steps/1", "other members")]
     [InlineData(Pay + ",'continueOn':['no']}," + Mail, "/steps/1/do/body", "can be missing")]
     [InlineData(Pay + "},{'name':'if','when':{'value':'{{refused.pay}}','equals':'no'},'then':[]}", "/steps/1/when/value", "continueOn")]
     [InlineData("{'name':'a','signal':{},'timeoutSeconds':1,'optional':'yes'}", "/steps/0/optional", "true or false")]
     [InlineData("{'name':'all','parallel':[" + Hold + "},'continueOn':['no']}]}", "/steps/0/parallel/0", "cannot run in parallel")]
     [InlineData(Hold + "},'forEach':'{{input.list}}','continueOn':['no']}", "/steps/0", "cannot be a loop")]
     [InlineData(Hold + ",'headers':{'idempotency-key':''}}}", "/steps/0/do/headers/idempotency-key", "All sagas")]
-    [InlineData(Hold + ",'headers':{'Idempotency-Key':'{{id}}'}},'forEach':'{{input.list}}'}", "/steps/0/do/headers/Idempotency-Key", "All items")]
+    [InlineData(
+        Hold + ",'headers':{'Idempotency-Key':'{{id}}'}},'forEach':'{{input.list}}'}", "/steps/0/do/headers/Idempotency-Key", "All items")]
     public void A_declaration_that_cannot_hold_is_refused_with_its_place(string steps, string place, string reason)
     {
         var fault = Assert.Throws<DefinitionException>(() => Read(steps));

@@ -73,7 +73,11 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
         if (call.Command != "charge") return Task.FromResult<CommandReply>(new CommandReply.Done("{}", 1, Replayed: false));
 
         Sent.Add(call.RequestId!);
-        if (Happens(0.1)) return Task.FromResult<CommandReply>(new CommandReply.Refused(new Refusal(ActorsErrorCode.Unavailable, "Later.")));
+        if (Happens(0.1))
+        {
+            return Task.FromResult<CommandReply>(new CommandReply.Refused(new Refusal(ActorsErrorCode.Unavailable, "Later.")));
+        }
+
         if (Happens(0.7)) return Task.FromResult(Execute(call));
 
         _late.Add(call);
@@ -127,13 +131,18 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
 
     private SagaAction Wake()
     {
-        if (State.Status is SagaStatus.Stuck or SagaStatus.Paused) return Act(State.Status == SagaStatus.Stuck ? SagaVerb.Retry : SagaVerb.Resume);
+        if (State.Status is SagaStatus.Stuck or SagaStatus.Paused)
+        {
+            return Act(State.Status == SagaStatus.Stuck ? SagaVerb.Retry : SagaVerb.Resume);
+        }
+
         if (State.RetryAt > _now.Utc) _now = new Moment(TimeSpan.Zero, State.RetryAt.Value);
         return Apply(SagaMachine.TakeOver(_image, Plan, Options, "silo", driverEnded: false, _now));
     }
 
     private SagaAction Act(SagaVerb verb)
-        => Apply(SagaOperatorMachine.Act(_image, Plan, new ActOnSaga { Verb = verb, RequestId = $"{_random.Next()}" }, Options, "silo", _now));
+        => Apply(SagaOperatorMachine.Act(
+            _image, Plan, new ActOnSaga { Verb = verb, RequestId = $"{_random.Next()}" }, Options, "silo", _now));
 
     private bool Happens(double chance) => _random.NextDouble() < chance;
 

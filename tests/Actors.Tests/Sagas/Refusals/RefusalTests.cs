@@ -12,7 +12,8 @@ public sealed class RefusalTests(ServiceSagaHost host) : IClassFixture<ServiceSa
     private const string Mail = "{'name':'mail','class':'retriable','do':{'url':'SERVICE/mail'}}";
     private const string IfDeclined = "{'name':'unpaid','when':{'value':'{{refused.pay}}','equals':'declined'},'then':[" + Mail + "]}";
     private const string UntilPaid = ",'until':{'name':'paid','signal':{'by':'string'}}";
-    private const string Days = ",'retry':{'attempts':3,'delaySeconds':86400,'delayFactor':10,'delayMaxSeconds':2592000,'retriedCodes':['declined']}";
+    private const string Days =
+        ",'retry':{'attempts':3,'delaySeconds':86400,'delayFactor':10,'delayMaxSeconds':2592000,'retriedCodes':['declined']}";
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -82,7 +83,9 @@ public sealed class RefusalTests(ServiceSagaHost host) : IClassFixture<ServiceSa
     {
         await using var saga = await CreateAsync(host, Pay(UntilPaid));
         Task<(int Status, System.Text.Json.Nodes.JsonNode? Body)> SendAsync(string payload, string card = Card) => saga.SendAsync(
-            HttpMethod.Post, $"sagas/{saga.Name}/1/signals/paid", $"{{'payload':{payload},'start':{{'input':{{'card':'{card}'}},'tags':['web']}}}}");
+            HttpMethod.Post,
+            $"sagas/{saga.Name}/1/signals/paid",
+            $"{{'payload':{payload},'start':{{'input':{{'card':'{card}'}},'tags':['web']}}}}");
 
         Assert.Equal(400, (await SendAsync("{'by':1}")).Status);
         Assert.Equal(404, (await saga.SendAsync(HttpMethod.Get, $"sagas/{saga.Name}/1")).Status);
@@ -98,7 +101,8 @@ public sealed class RefusalTests(ServiceSagaHost host) : IClassFixture<ServiceSa
     [Fact]
     public async Task An_optional_wait_goes_on_and_then_refuses_its_signal_and_a_late_signal_frees_a_stuck_wait()
     {
-        const string Waits = "{'name':'maybe','signal':{},'timeoutSeconds':60,'optional':true},{'name':'must','signal':{},'timeoutSeconds':60}";
+        const string Waits =
+            "{'name':'maybe','signal':{},'timeoutSeconds':60,'optional':true},{'name':'must','signal':{},'timeoutSeconds':60}";
         await using var saga = await CreateAsync(host, $"{Pivot()},{Waits},{Mail}");
         var handle = await saga.StartAsync();
         foreach (var step in new[] { "maybe", "must" })
