@@ -63,13 +63,16 @@ public abstract class Entity<TState>
     // The optional parameter keeps these three from colliding with helpers of entity classes, which often have an Update(state).
 
     /// <summary>Stores a new state, for a command without a reply: <c>Update(state)</c>.</summary>
-    protected static HandlerResult<NoReply> Update(TState state, NoReply? reply = null) => Update<NoReply>(state, reply ?? NoReply.Value);
+    protected static HandlerResult<NoCommandReply> Update(TState state, NoCommandReply? reply = null)
+        => Update<NoCommandReply>(state, reply ?? NoCommandReply.Value);
 
     /// <summary>Accepts a command without a reply, and changes nothing: <c>Reply()</c>.</summary>
-    protected static HandlerResult<NoReply> Reply(NoReply? reply = null) => Reply<NoReply>(reply ?? NoReply.Value);
+    protected static HandlerResult<NoCommandReply> Reply(NoCommandReply? reply = null)
+        => Reply<NoCommandReply>(reply ?? NoCommandReply.Value);
 
     /// <summary>Deletes the entity, for a command without a reply: <c>Remove()</c>.</summary>
-    protected static HandlerResult<NoReply> Remove(NoReply? reply = null) => Remove<NoReply>(reply ?? NoReply.Value);
+    protected static HandlerResult<NoCommandReply> Remove(NoCommandReply? reply = null)
+        => Remove<NoCommandReply>(reply ?? NoCommandReply.Value);
 
     /// <summary>Replies without a change.</summary>
     protected static HandlerResult<TReply> Reply<TReply>(TReply reply)
@@ -121,18 +124,18 @@ public interface IHandle<in TCommand, TReply>
 
 /// <summary>Implemented by an <see cref="Entity{TState}"/> for each command that has no reply.</summary>
 /// <typeparam name="TCommand">The command: a plain record that implements <c>ICommand&lt;TEntity&gt;</c>.</typeparam>
-public interface IHandle<TCommand> : IHandle<TCommand, NoReply>
+public interface IHandle<TCommand> : IHandle<TCommand, NoCommandReply>
     where TCommand : notnull
 {
     /// <inheritdoc cref="IHandle{TCommand, TReply}.Handle"/>
     new HandlerResult Handle(TCommand command);
 
 #pragma warning disable CA1033 // Only the silo calls it. Derived classes call the handler above.
-    HandlerResult<NoReply> IHandle<TCommand, NoReply>.Handle(TCommand command) => Handle(command) switch
+    HandlerResult<NoCommandReply> IHandle<TCommand, NoCommandReply>.Handle(TCommand command) => Handle(command) switch
     {
         // The silo reports a result that is null.
         null => null!,
-        HandlerResult<NoReply> result => result,
+        HandlerResult<NoCommandReply> result => result,
         _ => throw new InvalidOperationException(
             $"The command {typeof(TCommand).Name} has no reply, but its handler returned one. Return Update(state), Reply() or Remove()."),
     };

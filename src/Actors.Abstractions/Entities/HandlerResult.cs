@@ -39,7 +39,7 @@ public abstract record HandlerResult
     /// <summary>Converts a refusal to a result, so that handlers without a reply can return it.</summary>
     public static implicit operator HandlerResult(HandlerRefusal refusal)
     {
-        HandlerResult<NoReply> result = refusal;
+        HandlerResult<NoCommandReply> result = refusal;
         return result;
     }
 }

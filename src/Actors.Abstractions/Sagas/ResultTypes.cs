@@ -26,10 +26,17 @@ internal sealed class ResultTypes
     /// <summary>Whether the JSON of one type can never be read as the other, such as a number as a text.</summary>
     internal static bool Conflict(Type written, Type read)
     {
-        var (one, other) = (KindOf(written), KindOf(read));
-        if (one is null || other is null) return false;
-        if (one != other) return true;
-        return one == JsonValueKind.Array && written != read && Conflict(InfoOf(written).ElementType!, InfoOf(read).ElementType!);
+        // A list can have its own type as its element.
+        for (var depth = 0; depth < ActorsJson.DepthMax && written != read; depth++)
+        {
+            var (one, other) = (KindOf(written), KindOf(read));
+            if (one is null || other is null) return false;
+            if (one != other) return true;
+            if (one != JsonValueKind.Array) return false;
+            (written, read) = (InfoOf(written).ElementType!, InfoOf(read).ElementType!);
+        }
+
+        return false;
     }
 
     /// <summary>Null if a converter or an upgrade decides.</summary>
@@ -67,4 +74,5 @@ internal sealed record ResultSource(int Step, Type? Type, bool IsLoop = false)
 /// <summary>The lambdas of a step, which the builders may have wrapped.</summary>
 /// <param name="Do">Those that make its list, its condition or its command.</param>
 /// <param name="Undo">Those that make its undo.</param>
-internal sealed record StepCode(IReadOnlyList<Delegate> Do, IReadOnlyList<Delegate> Undo);
+/// <param name="Command">The one that makes its command to an entity, or null.</param>
+internal sealed record StepCode(IReadOnlyList<Delegate> Do, IReadOnlyList<Delegate> Undo, Delegate? Command);

@@ -38,7 +38,8 @@ public sealed class SagaStepBuilder<TInput>
     /// <summary>The application's lambdas.</summary>
     internal StepCode Code => new(
         [.. new Delegate?[] { Loop?.List, _do?.Key, _do?.Command }.OfType<Delegate>()],
-        [.. new Delegate?[] { _undo?.Key, _undo?.Command }.OfType<Delegate>()]);
+        [.. new Delegate?[] { _undo?.Key, _undo?.Command }.OfType<Delegate>()],
+        _do?.Make);
 
     /// <summary>The items, if the step is a loop.</summary>
     internal LoopSource<TInput>? Loop { get; set; }
@@ -257,6 +258,9 @@ public sealed class SagaStepBuilder<TInput>
 
     private sealed record StepCommand(string Target, Func<SagaContext<TInput>, string> Key, Func<SagaContext<TInput>, SagaCommand> Command)
     {
+        /// <summary>The application's lambda that makes the command to an entity; null for other targets.</summary>
+        internal Delegate? Make { get; private init; }
+
         internal static StepCommand Of<TTarget>(Func<SagaContext<TInput>, string> key, Func<SagaContext<TInput>, object> command)
         {
             ArgumentNullException.ThrowIfNull(key);
@@ -266,7 +270,8 @@ public sealed class SagaStepBuilder<TInput>
             {
                 var made = command(context);
                 return new SagaCommand(target, key(context), WireNames.Of(made.GetType()), Write(made));
-            });
+            })
+            { Make = command };
         }
 
         internal static StepCommand Of(Func<SagaContext<TInput>, HttpCommand> command)

@@ -79,4 +79,7 @@ internal enum Place
 
     /// <summary>An array of words that are separated by spaces.</summary>
     Words = 6,
+
+    /// <summary>JSON as text, or its file.</summary>
+    Json = 7,
 }

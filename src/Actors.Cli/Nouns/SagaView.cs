@@ -11,6 +11,12 @@ internal static class SagaView
         if (answer.DeepClone() is not JsonObject saga) return answer;
 
         if (saga.Remove("inDoubt")) saga["status"] = $"{saga["status"]}, IN DOUBT: a call may or may not have been executed";
+        if (saga["calls"] is JsonArray { Count: > 1 } && $"{answer["status"]}" is "stuck" or "paused")
+        {
+            var item = saga["items"]?["current"] is { } current ? $", item {current}" : "";
+            saga["note"] = $"mark-done applies only to {saga["step"]}{item}, whichever call is in doubt";
+        }
+
         foreach (var name in (string[])["error", "cause"])
         {
             if (saga[name] is JsonObject error) saga[name] = $"{error["code"]}{PlaceOf(error)}: {error["detail"]}";

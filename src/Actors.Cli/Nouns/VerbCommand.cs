@@ -136,6 +136,7 @@ internal sealed partial class VerbCommand
             var member = part.Member ?? part.Option;
             if (part.Place == Place.Query) request = request.With(member, value);
             else if (part.Place == Place.IfMatch) request = request.WithHeader("If-Match", ToTag(part, value));
+            else if (part.Place == Place.Json) body[member] = JsonArgument.Read(value);
             else if (part.Place == Place.Words) body[member] = new JsonArray([.. value.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(word => (JsonNode)word)]);
             else body[member] = part.Place == Place.Text ? value : JsonArgument.ReadNumber(part.Option, value);
         }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Actors.Calls;
 using Actors.Records;
@@ -46,6 +47,7 @@ public sealed class SagaClient
     /// <see cref="ActorsErrorCode.SagaInputDiffers"/>, <see cref="ActorsErrorCode.UnknownSagaDefinition"/>,
     /// <see cref="ActorsErrorCode.InvalidRequest"/>, or the call failed.
     /// </exception>
+    [OverloadResolutionPriority(-1)] // So "new()" as the input of a named saga stays an object.
     public Task<SagaHandle> StartAsync<TDefinition>(
         string id, ISagaInput<TDefinition> input, IEnumerable<string>? tags = null, CancellationToken cancellationToken = default)
         where TDefinition : SagaDefinition

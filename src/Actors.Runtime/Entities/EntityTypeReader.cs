@@ -53,7 +53,7 @@ internal static class EntityTypeReader
             var command = TypeNames.Of(pair[0]);
             RequireStorable(pair[0], $"the command '{WireNames.Of(pair[0])}'", ActorsJson.Options);
             RequireStorable(pair[1], $"a reply to '{WireNames.Of(pair[0])}'", ActorsJson.Options);
-            var marker = pair[1] == typeof(NoReply)
+            var marker = pair[1] == typeof(NoCommandReply)
                 ? typeof(ICommand<>).MakeGenericType(entity)
                 : typeof(ICommand<,>).MakeGenericType(entity, pair[1]);
             Require(marker.IsAssignableFrom(pair[0]),

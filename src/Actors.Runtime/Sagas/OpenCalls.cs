@@ -24,6 +24,23 @@ internal static class OpenCalls
         return [.. calls.Select(call => Describe(call.IsForward || call.Attempt.Undo ? call : call.Undone(), secrets))];
     }
 
+    /// <summary>Whether another input would give a request in doubt another key, so that its service would execute it again.</summary>
+    internal static bool ChangesKey(string id, SagaState state, SagaBlueprint blueprint, string input)
+    {
+        if (state.IsFinal()) return false;
+
+        var calls = AttemptsOf(state, blueprint.Plan)
+            .Where(attempt => IsInDoubt(blueprint.Plan, attempt))
+            .Select(attempt => new StepCall(id, blueprint, state, attempt, state.UpdatedAt))
+            .Select(call => call.Attempt.Undo ? call : call.Undone());
+        return calls.Any(call => KeyOf(call) is { } key && key != (KeyOf(WithInput(call)) ?? key));
+
+        StepCall WithInput(StepCall call) => call with { State = call.State with { Input = new JsonText(input) } };
+    }
+
+    private static string? KeyOf(StepCall call)
+        => StepCommands.Make(call, out var command) is null && command.Http is not null ? IdempotencyKeys.Of(call, command) : null;
+
     private static bool IsInDoubt(SagaPlan plan, SagaAttempt attempt)
         => attempt.InDoubt && (attempt.Undo || plan.Steps[attempt.Step].Class != SagaStepClass.Query);
 

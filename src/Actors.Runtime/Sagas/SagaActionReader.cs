@@ -16,6 +16,13 @@ internal sealed class SagaActionReader(string id, SagaBlueprint? blueprint, ICom
         if (action.Input is { } edited)
         {
             var (input, refusal) = blueprint.ReadInput(id, edited);
+            if (refusal is null && saga is not null && OpenCalls.ChangesKey(id, saga, blueprint, input))
+            {
+                const string Rule =
+                    "A request may have been executed, and this input would change its idempotency key. Keep what the key uses.";
+                refusal = SagaDecisions.Conflict(saga, Rule);
+            }
+
             return (action with { Input = input }, refusal);
         }
 

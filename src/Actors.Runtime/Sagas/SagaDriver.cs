@@ -164,7 +164,8 @@ internal sealed partial class SagaDriver(
             if (cell.Now.IsPaused)
             {
                 // The saga stays due, so the first sweep after the pause continues it.
-                await cell.ExecuteAsync((image, _) => SagaMachine.HandOver(image));
+                var isUnsent = outcome.Action is SagaAction.Call { Attempt.InDoubt: false };
+                await cell.ExecuteAsync((image, _) => SagaMachine.HandOver(image, mayHaveCalled: !isUnsent));
                 return;
             }
 

@@ -119,9 +119,14 @@ internal static class SagaMachine
     /// <summary>
     /// This activation stops. The next one can continue at once, without waiting for the lease to expire. A stored delay continues.
     /// </summary>
-    public static Decision<SagaState, SagaOutcome> HandOver(RecordImage<SagaState> image) => image.State is { RetryAt: null } state && IsMoving(state)
-        ? SagaDecisions.Write(image, state with { Driver = null, InDoubt = true }, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero))
-        : SagaDecisions.Keep(image, SagaAction.None.Instance);
+    /// <param name="image">The record.</param>
+    /// <param name="mayHaveCalled">Whether this activation may have made a call that the record does not tell of.</param>
+    public static Decision<SagaState, SagaOutcome> HandOver(RecordImage<SagaState> image, bool mayHaveCalled = true)
+    {
+        if (image.State is not { RetryAt: null } state || !IsMoving(state)) return SagaDecisions.Keep(image, SagaAction.None.Instance);
+        var next = state with { Driver = null, InDoubt = state.InDoubt || mayHaveCalled };
+        return SagaDecisions.Write(image, next, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
+    }
 
     /// <summary>This build cannot execute the saga, so it waits for another build.</summary>
     public static Decision<SagaState, SagaOutcome> Wait(RecordImage<SagaState> image, string code, string detail, SagaOptions options)

@@ -95,9 +95,10 @@ internal static class SagaOperatorMachine
     {
         var cause = new SagaError(state.Step, SagaErrorCodes.Cancelled, request.Reason ?? "The saga was cancelled.");
 
-        // A loop that rests has no call in progress, and has stored which of its items are in doubt.
+        // A loop or a step that expects refusals has no call in progress while it rests, and has stored what is in doubt.
         var rests = !state.InDoubt && (state.RetryAt is not null || state.Status is SagaStatus.Stuck or SagaStatus.Paused);
-        var inDoubt = rests && state.LoopOf(state.Step) is not null ? [] : SagaPath.Open(state, plan);
+        var storesDoubts = state.LoopOf(state.Step) is not null || plan.Steps[state.Cursor].ExpectsRefusals;
+        var inDoubt = rests && storesDoubts ? [] : SagaPath.Open(state, plan);
         return SagaDecisions.Compensate(image, state, plan, cause, inDoubt, DueChange.In(options.Lease), now);
     }
 
@@ -116,11 +117,14 @@ internal static class SagaOperatorMachine
         if (plan is null) return SagaDecisions.Refuse(image, SagaDecisions.PlanMissing(state));
 
         // A refusal of the changed command would say nothing about the earlier one.
-        if (request.Input is not null && state.IsAnyInDoubt() && state.Direction == SagaDirection.Forward && state.Cursor <= plan.Pivot)
+        var actsOnRefusals = state.Direction == SagaDirection.Forward
+            && (state.Cursor <= plan.Pivot || plan.Steps[state.Cursor].ExpectsRefusals);
+        if (request.Input is not null && state.IsAnyInDoubt() && actsOnRefusals)
         {
             return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, $"The step '{state.Step}' may have been executed with the current input. Retry it without another one."));
         }
 
+        if (request.Verb == SagaVerb.Resume && SagaRefusalMachine.Rest(image, state, plan, now) is { } resting) return resting;
         var next = state with
         {
             Renewals = SagaNonces.NeedsRenewal(state, plan) ? state.Renewals + 1 : state.Renewals,
@@ -208,8 +212,9 @@ internal static class SagaOperatorMachine
 
         // A loop without a list is skipped as a whole, and later steps expect an array.
         var none = plan.Steps[attempt.Step].Parallelism is not null && attempt.Item is null ? "[]" : "null";
+        var reply = request.Result ?? SagaWaits.Find(state.Signals, state.Step!)?.Value.Text ?? none;
         var done = SagaStepMachine.Done(
-            image with { State = moving }, plan, attempt, new CommandReply.Done(request.Result ?? none, Version: 0, Replayed: false), now);
+            image with { State = moving }, plan, attempt, new CommandReply.Done(reply, Version: 0, Replayed: false), now);
         var isMoving = done.Next is { RetryAt: null, Status: SagaStatus.Running or SagaStatus.Compensating };
         return isMoving ? done with { Due = DueChange.In(options.Lease) } : done;
     }

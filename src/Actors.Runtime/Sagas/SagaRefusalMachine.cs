@@ -45,6 +45,25 @@ internal static class SagaRefusalMachine
         return SagaStepMachine.Progress(SagaPath.Advance(passed with { Cursor = state.Cursor + 1 }, plan), image, now);
     }
 
+    /// <summary>Continues the delay after a refusal that a pause has interrupted. Returns null if there is none left.</summary>
+    public static Decision<SagaState, SagaOutcome>? Rest(RecordImage<SagaState> image, SagaState state, SagaPlan plan, Moment now)
+    {
+        // No attempt of the next request has been made, so the call's time is still that of the refusal.
+        if (state is not { Direction: SagaDirection.Forward, InDoubt: false, Attempts: 0, LastError: { } error }) return null;
+        var step = plan.Steps[state.Cursor];
+        var refusals = state.RefusalsOf(step.Name).Count;
+        if (refusals == 0 || !step.Retry.RetriedCodes.Contains(error.Code) || SagaSignals.Ends(state, step)) return null;
+
+        var end = state.CallSince + SagaDelays.After(step.Retry, refusals, last: default, jitter: 0);
+        return end > now.Utc ? RestUntil(image, state with { Status = SagaStatus.Running }, end, now) : null;
+    }
+
+    private static Decision<SagaState, SagaOutcome> RestUntil(RecordImage<SagaState> image, SagaState state, DateTimeOffset end, Moment now)
+    {
+        var resting = state with { Driver = null, RetryAt = end };
+        return SagaDecisions.Write(image, resting, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(resting, now));
+    }
+
     private static Decision<SagaState, SagaOutcome> GoOn(RecordImage<SagaState> image, SagaState state, SagaPlan plan, Moment now)
         => SagaWaits.Arrive(image, Pass(state, plan, image, now), plan, DueChange.Keep, now);
 
@@ -62,13 +81,8 @@ internal static class SagaRefusalMachine
             TakeOvers = 0,
             LastError = new SagaError(step.Name, failed.Failure.Code, failed.Failure.Detail),
         };
-        if (!SagaDelays.IsStored(delay, step))
-        {
-            return SagaDecisions.Write(image, next, new SagaAction.Delay(delay, failed.Attempt with { Number = 1 }), DueChange.Keep);
-        }
-
-        var resting = next with { Driver = null, RetryAt = now.Utc + delay };
-        return SagaDecisions.Write(image, resting, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(resting, now));
+        if (SagaDelays.IsStored(delay, step)) return RestUntil(image, next, now.Utc + delay, now);
+        return SagaDecisions.Write(image, next, new SagaAction.Delay(delay, failed.Attempt with { Number = 1 }), DueChange.Keep);
     }
 
     private static SagaState With(SagaState state, SagaPlanStep step, StepRefusals refusals)

@@ -16,16 +16,18 @@ internal static class SagaSignals
         string? by = null)
     {
         if (image.State is not { } state) return SagaDecisions.Refuse(image, SagaDecisions.NotFound());
-        if (plan is null) return SagaDecisions.Refuse(image, SagaDecisions.PlanMissing(state));
+        if (plan is null) return SagaDecisions.Refuse(image, WithoutPlan(state));
         if (Find(state, request.Name) is { } earlier)
         {
-            if (SagaState.HashOf(earlier.Value.Text) == SagaState.HashOf(request.Payload))
+            if (SagaState.HashOf(earlier.Value.Text) != SagaState.HashOf(request.Payload))
             {
-                return SagaDecisions.Keep(image, SagaAction.None.Instance);
+                var rule = $"It has already received the signal '{request.Name}' with another payload.";
+                return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, rule));
             }
 
-            var rule = $"It has already received the signal '{request.Name}' with another payload.";
-            return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, rule));
+            // Earlier releases stored a late signal, and left the saga stuck.
+            var isFreed = state is { Status: SagaStatus.Stuck, Direction: SagaDirection.Forward } && Resumes(state, plan, request.Name);
+            return isFreed ? Resume(image, state, plan, options, process, now) : SagaDecisions.Keep(image, SagaAction.None.Instance);
         }
 
         if (WhyUnwanted(state, plan, request.Name) is { } why) return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, why));
@@ -33,7 +35,7 @@ internal static class SagaSignals
 
         var signalled = Add(state, request, now, by);
         var decision = Resumes(state, plan, request.Name)
-            ? SagaWaits.Arrive(image, Resume(signalled, process), plan, DueChange.In(options.Lease), now)
+            ? Resume(image, signalled, plan, options, process, now)
             : SagaDecisions.Write(image, signalled, SagaAction.None.Instance, DueChange.Keep);
         return decision with { Events = [EventOf(state, request), .. decision.Events] };
     }
@@ -86,8 +88,19 @@ internal static class SagaSignals
         return state is { Status: SagaStatus.Running, RetryAt: not null } or { Status: SagaStatus.Stuck, InDoubt: false };
     }
 
-    private static SagaState Resume(SagaState state, string process)
-        => state with { Status = SagaStatus.Running, Driver = process, RetryAt = null };
+    private static Decision<SagaState, SagaOutcome> Resume(
+        RecordImage<SagaState> image, SagaState state, SagaPlan plan, SagaOptions options, string process, Moment now)
+    {
+        var moving = state with { Status = SagaStatus.Running, Driver = process, RetryAt = null };
+        return SagaWaits.Arrive(image, moving, plan, DueChange.In(options.Lease), now);
+    }
+
+    /// <summary>A conflict tells the sender to give up, but another build may still need the signal.</summary>
+    private static Refusal WithoutPlan(SagaState state)
+    {
+        var missing = SagaDecisions.PlanMissing(state);
+        return state.IsFinal() ? missing : new Refusal(ActorsErrorCode.Unavailable, $"The signal was not stored. {missing.Detail}");
+    }
 
     /// <summary>The data of a signal's event, with where the saga was when it arrived.</summary>
     private sealed record SagaSignalled(string Status, string? Step, string Signal) : SagaDecisions.SagaChanged(Status, Step, Error: null);

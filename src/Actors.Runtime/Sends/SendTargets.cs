@@ -41,8 +41,8 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
         var refusal = await (DefinitionOf(send) is null ? ExecuteAsync(by, send, cancellationToken) : StartAsync(send, cancellationToken));
         return refusal?.Code switch
         {
-            // An earlier attempt has taken effect, and its reply was erased since.
-            ActorsErrorCode.Purged => null,
+            // An earlier attempt has taken effect, and its reply was erased since. A purged saga may have had another start.
+            ActorsErrorCode.Purged when DefinitionOf(send) is null => null,
 
             // The handler's text can quote the target's data, which a purge of the target would not find in the sender.
             ActorsErrorCode.CommandRefused => refusal with { Detail = $"The target has refused with '{refusal.Reason}'." },

@@ -26,6 +26,7 @@ public sealed class SagaDoubtCommandTests
             export ACTORS_TOKEN={GuardedNode.Owner}
             actors doctor
             actors saga get bill a-1
+            actors saga mark-done bill a-1 --result '"charge-7"' --curl
             actors saga retry-all; echo "no filter: $?"
             actors saga retry-all --prefix ''; echo "empty: $?"
             actors saga retry-all --definition bill --prefix a- --reason 'It is back.'; echo "retry: $?"
@@ -36,6 +37,7 @@ public sealed class SagaDoubtCommandTests
         Assert.Matches("(?s)status +stuck, IN DOUBT.*error +http-303 at pay: .*started by +owner", output);
         Assert.Matches($"POST +{host.Service}/pay +{key}", output);
         Assert.Contains("then: actors saga retry-all --definition bill --step pay --code http-303", output, StringComparison.Ordinal);
+        Assert.Contains("\"result\":\"charge-7\"", output, StringComparison.Ordinal);
         Assert.Matches("(?s)no filter: 2.*empty: 2", output);
         Assert.Matches("(?s)bill +a-1 +pay +http-303 +true +retried.*bill +a-2 .*Sagas that match: 2. Retried: 2.\nretry: 0", output);
         Assert.Matches("retry: 0\n.*DOUBT.*\nbill +b-1 +stuck +pay +http-303 +true .*\n$", output);

@@ -29,6 +29,8 @@ public sealed class Post : Entity<PostState>,
         "refuse" when !State.IsRepaired => Refuse("closed", $"Closed for {command.Pin}."),
         "throw" when !State.IsRepaired => throw new InvalidOperationException($"Broken by {command.Pin}."),
         "ignore" => Reply(),
+        _ when command.Note == "fan-out" => Update(State with { Bounces = State.Bounces + 1 })
+            .Start<Circular>($"{Id}-{State.Bounces + 1}", new Mailing(Id)),
         _ when command.Note == "again" => Update(State with { Bounces = State.Bounces + 1 })
             .Start<Courier>($"{Id}-{State.Bounces + 1}", new Errand(Id, command.Note)),
         _ => Update(State with { Notes = State.Notes.Add(command.Note) }).Emit(new Delivered()),
@@ -44,7 +46,7 @@ public sealed class Post : Entity<PostState>,
     public HandlerResult Handle(Missend command)
     {
         var good = Update(State).Send<Post>(command.How, new Letter("good"));
-        HandlerResult<NoReply> refused = Refuse("no", "No.").Recording(State);
+        HandlerResult<NoCommandReply> refused = Refuse("no", "No.").Recording(State);
         return command.How switch
         {
             "saga" => good.Start<Ghost>("g", new Haunt()),
@@ -95,6 +97,19 @@ public sealed class Courier : SagaDefinition<Errand>
 {
     protected override void Build(SagaBuilder<Errand> saga)
         => saga.Pivot("deliver", step => step.Do<Post>(x => x.Input.To, x => new Letter(x.Input.Note)));
+}
+
+public sealed record Mailing(string To) : ISagaInput<Circular>;
+
+/// <summary>Each of its 501 commands makes the post send twice.</summary>
+[Saga("circular")]
+public sealed class Circular : SagaDefinition<Mailing>
+{
+    protected override void Build(SagaBuilder<Mailing> saga) => saga
+        .ForEach("mail", _ => Enumerable.Range(0, 501), step => step
+            .Do<Post>(x => x.Input.To, x => new Dispatch("reader", [new("1"), new("2")]))
+            .Undo<Post>(x => x.Input.To, _ => new Repair())
+            .Parallelism(1));
 }
 
 /// <summary>No host registers it.</summary>

@@ -143,6 +143,29 @@ public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Nod
     }
 
     [Fact]
+    public async Task The_items_of_a_saga_count_towards_the_width_of_a_loop()
+    {
+        await ExecuteAsync("fan", new Letter("fan-out"));
+        await SettleAsync();
+
+        var first = await Host.Client.Sagas.Get<Circular>("fan-1").DescribeAsync(Cancel);
+        Assert.Equal(("send-loop", 1), (first.Error?.Code, await BouncesAsync("fan")));
+    }
+
+    [Fact]
+    public async Task A_start_of_a_saga_that_was_purged_fails_visibly()
+    {
+        await ExecuteAsync("agency", new Hire("erased", "erased", "1"));
+        await SettleAsync();
+        await Host.Client.Sagas.Get<Courier>("erased").PurgeAsync(cancellationToken: Cancel);
+
+        await ExecuteAsync("agency", new Hire("erased", "erased", "2"));
+        await SettleAsync();
+
+        Assert.Equal("purged", Assert.Single(await TimersAsync("agency")).Failure?.Code);
+    }
+
+    [Fact]
     public async Task A_chain_that_widens_too_much_stops()
     {
         await ExecuteAsync("wide", new Bounce("wider", 32));
@@ -220,7 +243,8 @@ public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Nod
     public sealed class Node : SharedHost
     {
         protected override async Task<ActorsTestHost> StartAsync()
-            => SchemaHandler.Watch(await ActorsTestHost.StartAsync(actors => actors.AddEntity<Post>().AddSaga<Courier>()));
+            => SchemaHandler.Watch(await ActorsTestHost.StartAsync(
+                actors => actors.AddEntity<Post>().AddSaga<Courier>().AddSaga<Circular>()));
     }
 
     private sealed class Deaf : Entity<PostState>;

@@ -16,13 +16,14 @@ export function SagaCalls({ saga }) {
   </section>`;
 }
 
-function adviceFor({ status, direction, calls = [] }) {
+function adviceFor({ status, direction, step, items, calls = [] }) {
   if (!['stuck', 'paused'].includes(status)) return 'The saga tries to find out by itself.';
   const target = calls.some(call => call.inDoubt && call.kind === 'http') ? 'Look up its key at the service' : 'Check its target';
 
   // While the saga compensates, "done" means undone.
   const when = direction === 'forward' ? 'it was executed, mark it' : 'nothing is left to undo, mark the undo';
-  return `${target}. If ${when} as done. ${status === 'stuck' ? 'A retry' : 'Resuming'} sends the same call again.`;
+  const which = calls.length > 1 ? ` Marking applies only to ${nameOf({ step, item: items?.current })}.` : '';
+  return `${target}. If ${when} as done.${which} ${status === 'stuck' ? 'A retry' : 'Resuming'} sends the same call again.`;
 }
 
 /** What each call sends to whom. */

@@ -16,7 +16,7 @@ internal sealed class ResultCheck(SagaBlueprint blueprint, bool isNewest, IReadO
     internal List<ResultFinding> Run()
     {
         var forward = blueprint.Code.Select(step => new SagaCode(step.Do)).ToList();
-        foreach (var (step, code) in Plan.Steps.Zip(forward)) InferReply(step, code);
+        foreach (var (step, code) in Plan.Steps.Zip(blueprint.Code)) InferReply(step, code.Command);
 
         List<ResultFinding> findings = [];
         for (var i = 0; i < forward.Count; i++)
@@ -28,10 +28,9 @@ internal sealed class ResultCheck(SagaBlueprint blueprint, bool isNewest, IReadO
         return [.. findings.OrderByDescending(finding => finding.IsFault).DistinctBy(finding => finding.Text)];
     }
 
-    private void InferReply(SagaPlanStep step, SagaCode code)
+    private void InferReply(SagaPlanStep step, Delegate? command)
     {
-        // A method or a request can have a command among its arguments.
-        if (step.Do is SagaCommand.MethodKind or SagaCommand.HttpKind || code.Reply is not { } reply) return;
+        if (command is null || new SagaCode([command]).Reply is not { } reply) return;
         if (blueprint.Results.Find(step.Name) is { Type: null }) blueprint.Results.Infer(step.Name, reply);
     }
 

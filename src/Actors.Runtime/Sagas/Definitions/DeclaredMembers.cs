@@ -20,7 +20,7 @@ internal sealed class DeclaredMembers(DefinitionPart declaration)
     internal string Schema => ActorsJson.Write(new
     {
         Type = "object",
-        Properties = _types.Keys.ToDictionary(name => name, name => new { Type = TypeOf(name) is not Secret and var type ? type : "string" }),
+        Properties = _types.Keys.ToDictionary(name => name, name => new { Type = SchemaTypeOf(name) }),
         Required = _types.Keys.Where(name => !IsOptional(name)).ToList(),
         AdditionalProperties = false,
     });
@@ -42,6 +42,12 @@ internal sealed class DeclaredMembers(DefinitionPart declaration)
         }
 
         return ActorsJson.Write(_types.Keys.ToDictionary(name => name, name => Read(name, sent.TryGetProperty(name, out var value) ? value : default)));
+    }
+
+    private object SchemaTypeOf(string name)
+    {
+        var type = TypeOf(name) == Secret ? "string" : TypeOf(name)!;
+        return IsOptional(name) ? new[] { type, "null" } : type;
     }
 
     private bool IsOptional(string name) => _types[name].EndsWith('?');

@@ -140,10 +140,17 @@ internal sealed class DefinitionReader
             Retry = ReadRetry(part["retry"], plan.Retry),
             UndoRetry = ReadRetry(part["undoRetry"], plan.UndoRetry),
             Parallelism = list is null ? null : part["parallelism"]?.Integer(1, ParallelismMax) ?? DefaultParallelism,
-            ContinueOn = part["continueOn"]?.Items.Select(code => code.Name("code")).ToImmutableArray(),
+            ContinueOn = part["continueOn"]?.Items.Select(code => ReadRefusal(code, command)).ToImmutableArray(),
             Until = until?.Require("name").Name("signal name"),
         };
         return new JsonStep(plan, command, undo, until is null ? null : new DeclaredMembers(until.Require("signal"))) { List = list };
+    }
+
+    private static string ReadRefusal(DefinitionPart part, JsonCall? command)
+    {
+        var code = part.Name("code");
+        if (command is not HttpCall request || !request.LeavesDoubt(code)) return code;
+        throw part.Fault($"After '{code}' the request may have been executed. If not, add the status to 'refusedStatuses'.");
     }
 
     private static SagaRetry ReadRetry(DefinitionPart? part, SagaRetry usual)

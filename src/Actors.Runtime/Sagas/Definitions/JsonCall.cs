@@ -80,6 +80,14 @@ internal sealed class HttpCall : JsonCall
 
     internal IReadOnlyList<string> SecretResults => _options.SecretResults;
 
+    /// <summary>Whether a code such as "http-503" names a status that is no refusal of this request.</summary>
+    internal bool LeavesDoubt(string code)
+    {
+        if (code.Split('-') is not ["http", var digits] || !int.TryParse(digits, out var status)) return false;
+        var isUndecided = status is 202 or 408 or 425 or 429 or >= 500 || (status == 303 && _options.Method != "GET");
+        return isUndecided && !_options.RefusedStatuses.Contains(status);
+    }
+
     internal static bool IsHeaderValue(string text) => !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
     internal override SagaCommand Make(SagaValues values) => new(Kind, Key(values), _options.Method, _body(values))

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Commands;
+using Actors.Records;
 using Actors.Security;
 
 namespace Actors.Sagas.Targets;
@@ -20,11 +21,7 @@ internal sealed class EntitySteps(StepSender sender) : StepTarget(sender)
             IgnoresBody = true,
             KnowsHandlerFailures = true,
         };
-
-        // The saga's own events say who has started and retried it.
-        var chain = call.State.Chain;
-        var saga = new CalledBy($"{SagaKeys.Kind(call.State.Definition)}/{call.Id}") { Hops = chain?.Hops ?? 0, Width = chain?.Width ?? 0 };
-        return Sender.SendAsync(command with { Sender = saga }, request, call.Step.Timeout, stopping);
+        return Sender.SendAsync(command with { Sender = SenderOf(call) }, request, call.Step.Timeout, stopping);
     }
 
     internal override DoubtRemedy RemedyOf(StepCall call, SagaCommand undo)
@@ -32,6 +29,17 @@ internal sealed class EntitySteps(StepSender sender) : StepTarget(sender)
         // Another build may be able to make the step's command. The repeat then makes the saga wait for it.
         if (StepCommands.Make(call.Undone(), out _) is { } failure) return failure.AwaitsBuild ? DoubtRemedy.Repeat : DoubtRemedy.Undo;
         return SharesTarget(call, undo) ? DoubtRemedy.Undo : DoubtRemedy.Repeat;
+    }
+
+    /// <summary>The saga's own events say who has started it. In a chain of sends, its commands count as a handler's do.</summary>
+    private static CalledBy SenderOf(StepCall call)
+    {
+        var saga = new CalledBy($"{SagaKeys.Kind(call.State.Definition)}/{call.Id}");
+        if (call.State.Chain is not { } chain) return saga;
+
+        var steps = call.Blueprint.Plan.Steps.Count(step => step.Do?.StartsWith(GrainTypes.Entity, StringComparison.Ordinal) is true);
+        var commands = Math.Max(steps, call.State.LoopOf(call.Step.Name)?.Count ?? 1);
+        return saga with { Hops = chain.Hops, Width = chain.Width * commands };
     }
 
     private static ImmutableArray<string> UnstoredRefusals(StepCall call)

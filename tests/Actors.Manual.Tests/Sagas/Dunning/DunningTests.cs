@@ -123,7 +123,7 @@ public sealed class DunningTests : IAsyncLifetime
             await actors.Sagas.Get<CollectInvoice>(invoiceId).SignalOrStartAsync(CollectInvoice.Paid, new Payment(paymentId), invoice);
             return true;
         }
-        catch (ActorsException exception) when (exception.Code == ActorsErrorCode.SagaActionConflict)
+        catch (ActorsException exception) when (exception.Code is ActorsErrorCode.SagaActionConflict or ActorsErrorCode.Purged)
         {
             // The saga has ended, or has another payment. Compare this one with the saga's result.
             return false;

@@ -21,6 +21,7 @@ public sealed class ResultCheckTests
     private static readonly StepResult<StockLevel[]> Levels = new("levels");
     private static readonly StepResult<Invoice> WrongLevel = new("level");
     private static readonly SagaSignal<Invoice> Paid = new("paid");
+    private static readonly ICommand<Stock> Shared = new Release("o");
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
     private static readonly Dictionary<string, (string Severity, string Text, Action<Builder> Build)> Mistakes = new()
@@ -74,6 +75,10 @@ public sealed class ResultCheckTests
         ["signal that ends attempts"] = saga => Send(
             saga.Query(Number, step => step.Do(x => HttpCommand.Get(x.Id)).Until(Paid)), x => $"{x.Result(Paid)} {x.RefusalOf(Number)}"),
         ["optional signal"] = saga => Send(saga.WaitForOptional(Paid, Day), x => $"{x.RefusalOf(Paid)}"),
+        ["other command in the key"] = saga => Send(
+            saga.Query("level", step => step.Do<Stock>(_ => $"{new Restock(1)}", _ => Shared)), x => $"{x.Result<long>("level")}"),
+        ["recursive list"] = saga => Send(
+            saga.Query("tree", step => step.Do<Numbers, Tree>((_, _, _) => Task.FromResult(new Tree()))), x => $"{x.Result<Bush>("tree")}"),
         ["command that is computed"] = saga => Send(
             saga.Query("level", step => step.Do<Stock>(x => x.Id, x => Choose(x.Id) ?? new Restock(1))), x => $"{x.Result<long>("level")}"),
     };
@@ -172,4 +177,8 @@ public sealed class ResultCheckTests
             return "";
         }
     }
+
+    private sealed class Tree : List<Tree>;
+
+    private sealed class Bush : List<Bush>;
 }

@@ -13,6 +13,7 @@ public sealed class RefusalDefinitionTests
     [Theory]
     [InlineData(Pay + ",'continueOn':['timeout']}", "/steps/0", "is no refusal")]
     [InlineData(Pay + ",'continueOn':['outcome-unknown']}", "/steps/0", "is no refusal")]
+    [InlineData(Pay + ",'continueOn':['http-503']}", "/steps/0/continueOn/0", "refusedStatuses")]
     [InlineData(Pay + ",'continueOn':[]}", "/steps/0", "continues on no code")]
     [InlineData(Pay + ",'retry':{'delaySeconds':2592001}}", "/steps/0/retry/delaySeconds", "to 2592000")]
     [InlineData(Pay + ",'until':{'name':'pay','signal':{}}}", "/steps", "is the name of a step")]

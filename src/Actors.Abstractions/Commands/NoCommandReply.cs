@@ -1,7 +1,7 @@
 namespace Actors.Commands;
 
 /// <summary>Stands for the reply of a command that has none. As JSON it is <c>{}</c>.</summary>
-public sealed record NoReply
+public sealed record NoCommandReply
 {
-    internal static NoReply Value { get; } = new();
+    internal static NoCommandReply Value { get; } = new();
 }

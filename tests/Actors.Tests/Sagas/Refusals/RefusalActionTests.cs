@@ -1,0 +1,150 @@
+using Actors.Commands;
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Tests.Records;
+
+namespace Actors.Tests.Sagas.Refusals;
+
+/// <summary>Where steps that expect refusals meet operators, late signals and other builds.</summary>
+public sealed class RefusalActionTests
+{
+    private const string Request = "{'url':'https://a.example/'}";
+    private const string Open = "{'name':'open','class':'pivot','do':" + Request + "},";
+    private const string Days = "'retry':{'delaySeconds':86400,'retriedCodes':['no']},'until':{'name':'paid','signal':{'by':'string'}}";
+    private const string Charge = "{'name':'charge','do':" + Request + ",'undo':" + Request + "," + Days + "}";
+    private const string Wait = "{'name':'paid','signal':{'by':'string'},'timeoutSeconds':60}";
+    private const string Payment = """{"by":"Ada"}""";
+
+    private static readonly SagaOptions Options = new();
+    private static readonly SagaFailure No = new("no", "No.", MayHaveRun: false, Retryable: false) { IsRefusal = true };
+    private static readonly SagaFailure Lost = new("http-303", "Unknown.", MayHaveRun: true, Retryable: false);
+
+    private RecordImage<SagaState> _image = new(null, 0);
+    private Moment _now = new(TimeSpan.Zero, DateTimeOffset.UnixEpoch);
+    private SagaBlueprint _blueprint = null!;
+
+    private SagaState State => _image.State!;
+
+    private SagaPlan Plan => _blueprint.Plan;
+
+    private SagaAttempt Attempt => SagaPath.NextAttempt(State, State.Cursor);
+
+    [Fact]
+    public void A_signal_that_was_accepted_is_in_the_result_also_if_its_wait_is_skipped()
+    {
+        Start(Charge + ",{'name':'if','when':{'value':'{{id}}','equals':''},'then':[" + Wait + "]}");
+        Done("{}");
+        Assert.Null(Signal().Refusal);
+        Done("false");
+
+        Assert.Equal((SagaStatus.Completed, Payment), (State.Status, State.ResultOf("paid")));
+    }
+
+    [Fact]
+    public void A_build_without_the_steps_asks_for_the_signal_again()
+    {
+        Start(Charge);
+
+        var refusal = SagaSignals.Signal(_image, plan: null, new SignalSaga("paid", Payment), Options, "silo", _now).Reply.Refusal;
+
+        Assert.Equal(ActorsErrorCode.Unavailable, refusal?.Code);
+    }
+
+    [Fact]
+    public void A_pause_does_not_shorten_the_delay_after_a_refusal()
+    {
+        Start(Charge);
+        Fail(No);
+        var next = State.RetryAt;
+        Act(SagaVerb.Pause);
+        _now = new Moment(TimeSpan.Zero, _now.Utc.AddHours(1));
+
+        Assert.IsType<SagaAction.None>(Act(SagaVerb.Resume).Action);
+        Assert.Equal((SagaStatus.Running, next), (State.Status, State.RetryAt));
+    }
+
+    [Fact]
+    public void A_cancellation_between_two_refusals_has_nothing_to_undo()
+    {
+        Start(Charge);
+        Fail(No);
+        Act(SagaVerb.Cancel);
+
+        Assert.Equal((SagaStatus.Compensated, 0), (State.Status, State.Undo.Length));
+    }
+
+    [Fact]
+    public void A_saga_that_a_paused_store_has_held_back_is_not_in_doubt_so_its_signal_ends_the_step()
+    {
+        Start(Charge);
+        Apply(SagaMachine.HandOver(_image, mayHaveCalled: false));
+        Signal();
+        Apply(SagaMachine.TakeOver(_image, Plan, Options, "silo", driverEnded: false, _now));
+
+        Assert.Equal(SagaStatus.Completed, State.Status);
+    }
+
+    [Fact]
+    public void A_wait_that_is_marked_as_done_keeps_the_signal_that_has_arrived()
+    {
+        Start(Wait);
+        Act(SagaVerb.Pause);
+        Signal();
+        Act(SagaVerb.MarkDone);
+
+        Assert.Equal(Payment, State.ResultOf("paid"));
+    }
+
+    [Fact]
+    public void A_repeated_signal_frees_a_saga_that_an_earlier_release_has_left_stuck_with_it()
+    {
+        Start(Open + Wait);
+        Done("{}");
+        Fail(No);
+        _image = _image with { State = SagaSignals.Add(State, new SignalSaga("paid", Payment), _now, by: null) };
+        Signal();
+
+        Assert.Equal(SagaStatus.Completed, State.Status);
+    }
+
+    [Theory]
+    [InlineData("'do':{'url':'https://a.example/'},'continueOn':['no']", true)]
+    [InlineData("'do':{'url':'https://a.example/','headers':{'Idempotency-Key':'{{input.list.0}}'}}", true)]
+    [InlineData("'do':{'url':'https://a.example/','headers':{'Idempotency-Key':'{{id}}'}}", false)]
+    public void A_step_in_doubt_after_the_pivot_takes_no_input_that_would_make_it_another_request(string members, bool isRefused)
+    {
+        Start(Open + "{'name':'charge','class':'retriable'," + members + "}");
+        Done("{}");
+        Fail(Lost);
+        var retry = new ActOnSaga { Verb = SagaVerb.Retry, RequestId = "r", Input = """{"list":[2]}""" };
+
+        var (action, refusal) = new SagaActionReader("1", _blueprint, targets: null!).Read(retry, State);
+        refusal ??= SagaOperatorMachine.Act(_image, Plan, action, Options, "silo", _now).Reply.Refusal;
+
+        Assert.Equal(isRefused ? ActorsErrorCode.SagaActionConflict : null, refusal?.Code);
+    }
+
+    private void Start(string steps)
+    {
+        _blueprint = RefusalDefinitionTests.Read(steps);
+        var start = new StartSaga { Input = """{"list":[1]}""" };
+        Apply(SagaMachine.Start(_image, Plan, start, "hash", Options, "silo", _now, new SagaOrigin(SagaNonces.New())));
+    }
+
+    private void Done(string reply)
+        => Apply(SagaStepMachine.Done(_image, Plan, Attempt, new CommandReply.Done(reply, Version: 0, Replayed: false), _now));
+
+    private void Fail(SagaFailure failure)
+        => Apply(SagaStepMachine.Failed(_image, Plan, [new FailedAttempt(Attempt, failure)], jitter: 0, _now));
+
+    private SagaOutcome Signal() => Apply(SagaSignals.Signal(_image, Plan, new SignalSaga("paid", Payment), Options, "silo", _now));
+
+    private SagaOutcome Act(SagaVerb verb)
+        => Apply(SagaOperatorMachine.Act(_image, Plan, new ActOnSaga { Verb = verb, RequestId = $"{verb}" }, Options, "silo", _now));
+
+    private SagaOutcome Apply(Decision<SagaState, SagaOutcome> decision)
+    {
+        if (decision.Writes) _image = _image.After(SagaState.Type.Reload(decision.Next!));
+        return decision.Reply;
+    }
+}
