@@ -32,7 +32,6 @@ public sealed class ActorsTestHost : IAsyncDisposable
     private const int DueRecordsMax = 100;
     private const int DirectoryCacheSize = 10_000;
 
-    private static readonly TimeSpan LongJump = TimeSpan.FromHours(12);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
     private readonly Action<ActorsBuilder>? _actors;
@@ -134,8 +133,12 @@ public sealed class ActorsTestHost : IAsyncDisposable
         var silo = Services.GetRequiredService<ILocalSiloDetails>().SiloAddress;
         while (_reminders.AreRunning(silo)) await Task.Delay(Pause).ConfigureAwait(false);
 
-        // A long jump would make a send that is under way too old to be repeated.
-        if (time >= LongJump) await Settling.UntilNoneAsync(FindSendAsync, timeout: null, CancellationToken.None).ConfigureAwait(false);
+        // Such a jump would make a send that is under way fail, or too old to be repeated.
+        if (time >= SendMachine.Patience)
+        {
+            await Settling.UntilNoneAsync(FindSendAsync, timeout: null, CancellationToken.None).ConfigureAwait(false);
+        }
+
         if (advanceDatabase is not null) await advanceDatabase(time).ConfigureAwait(false);
         _clock.Advance(time);
         var now = _clock.GetUtcNow();

@@ -13,7 +13,7 @@ internal static class SendMachine
     private static readonly string Loop = WireNames.Of(ActorsErrorCode.SendLoop);
 
     /// <summary>A failover is no failure of a send. For this long, each sweep repeats a send that has got no answer.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     /// <summary>For an attempt to arrive, and for the clocks of two databases.</summary>
     private static readonly TimeSpan MemoryMargin = TimeSpan.FromHours(1);
