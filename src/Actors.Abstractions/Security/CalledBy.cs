@@ -13,6 +13,7 @@ public readonly record struct CalledBy(string? Name, bool MayOperate = false)
     private const string MayOperateKey = "actors-may-operate";
     private const string HopsKey = "actors-hops";
     private const string WidthKey = "actors-width";
+    private const string PathKey = "actors-path";
 
     /// <summary>Who causes the present call.</summary>
     public static CalledBy Current => RequestContext.Get(NameKey) is string name
@@ -20,6 +21,7 @@ public readonly record struct CalledBy(string? Name, bool MayOperate = false)
         {
             Hops = RequestContext.Get(HopsKey) as int? ?? 0,
             Width = RequestContext.Get(WidthKey) as int? ?? 0,
+            Path = RequestContext.Get(PathKey) as string,
         }
         : default;
 
@@ -28,6 +30,9 @@ public readonly record struct CalledBy(string? Name, bool MayOperate = false)
 
     /// <summary>The product of the numbers of sends of the handlers that have led to this call; 0 if no handler has sent it.</summary>
     internal int Width { get; init; }
+
+    /// <summary>Marks of the kinds of sends that have led to this call; null if no handler has sent it.</summary>
+    internal string? Path { get; init; }
 
     /// <summary>Makes this the cause of everything that the present async method calls from now on.</summary>
     public void Enter()
@@ -40,6 +45,8 @@ public readonly record struct CalledBy(string? Name, bool MayOperate = false)
         else RequestContext.Remove(HopsKey);
         if (Width > 0) RequestContext.Set(WidthKey, Width);
         else RequestContext.Remove(WidthKey);
+        if (Path is not null) RequestContext.Set(PathKey, Path);
+        else RequestContext.Remove(PathKey);
     }
 
     /// <summary>Whether the caller may use what somebody has made.</summary>

@@ -251,7 +251,7 @@ internal sealed partial class EntityGrain(
 
     private TimeSpan RetentionOf(CommandCall call) => call.ReceiptRetention ?? _options.RequestRetention;
 
-    private static SendChain ChainOf(CalledBy caller) => new(caller.Hops, caller.Width);
+    private static SendChain ChainOf(CalledBy caller) => new(caller.Hops, caller.Width, caller.Path);
 
     private static string OutcomeOf(CommandReply reply) => reply switch
     {

@@ -30,13 +30,21 @@ internal static class OpenCalls
         if (state.IsFinal()) return false;
 
         var calls = AttemptsOf(state, blueprint.Plan)
+            .Concat(LaterDoubts(state, blueprint.Plan))
             .Where(attempt => IsInDoubt(blueprint.Plan, attempt))
             .Select(attempt => new StepCall(id, blueprint, state, attempt, state.UpdatedAt))
             .Select(call => call.Attempt.Undo ? call : call.Undone());
-        return calls.Any(call => KeyOf(call) is { } key && key != (KeyOf(WithInput(call)) ?? key));
+        return calls.Any(call => KeyOf(call) is { } key && key != KeyOf(WithInput(call)));
 
         StepCall WithInput(StepCall call) => call with { State = call.State with { Input = new JsonText(input) } };
     }
+
+    /// <summary>The other steps of a group that were in doubt when the saga began to compensate.</summary>
+    private static IEnumerable<SagaAttempt> LaterDoubts(SagaState state, SagaPlan plan)
+        => from name in state.Undo.Skip(state.Undone + 1)
+           let step = SagaPath.IndexOf(plan, name)
+           where plan.Steps[step].Parallelism is null && SagaPath.WasInDoubt(state, plan.Steps[step])
+           select new SagaAttempt(step, Undo: false, Number: 1, InDoubt: true);
 
     private static string? KeyOf(StepCall call)
         => StepCommands.Make(call, out var command) is null && command.Http is not null ? IdempotencyKeys.Of(call, command) : null;

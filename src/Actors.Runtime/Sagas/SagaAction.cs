@@ -83,7 +83,7 @@ internal readonly record struct StepRefusals(int Count, string? Code);
 /// <summary>
 /// Where a saga is in a chain of sends. Its steps pass that on, so that an entity and a saga cannot start each other without end.
 /// </summary>
-internal sealed record SagaChain(int Hops, int Width)
+internal sealed record SagaChain(int Hops, int Width, string? Path)
 {
-    internal static SagaChain? Of(CalledBy cause) => cause.Width > 0 ? new SagaChain(cause.Hops, cause.Width) : null;
+    internal static SagaChain? Of(CalledBy cause) => cause.Width > 0 ? new SagaChain(cause.Hops, cause.Width, cause.Path) : null;
 }

@@ -161,6 +161,9 @@ internal sealed partial class SagaDriver(
         while (outcome.Action is not SagaAction.None)
         {
             _stopping.Token.ThrowIfCancellationRequested();
+
+            // After a hand-over, the record says that no call is in progress. A take-over must change that first.
+            if (outcome.Image.State!.Driver is null) return;
             if (cell.Now.IsPaused)
             {
                 // The saga stays due, so the first sweep after the pause continues it.

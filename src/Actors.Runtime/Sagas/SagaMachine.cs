@@ -124,7 +124,7 @@ internal static class SagaMachine
     public static Decision<SagaState, SagaOutcome> HandOver(RecordImage<SagaState> image, bool mayHaveCalled = true)
     {
         if (image.State is not { RetryAt: null } state || !IsMoving(state)) return SagaDecisions.Keep(image, SagaAction.None.Instance);
-        var next = state with { Driver = null, InDoubt = state.InDoubt || mayHaveCalled };
+        var next = state with { Driver = null, InDoubt = state.InDoubt || (mayHaveCalled && state.MayBeCalling()) };
         return SagaDecisions.Write(image, next, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
     }
 
@@ -136,7 +136,7 @@ internal static class SagaMachine
         {
             Status = SagaStatus.Waiting,
             Driver = null,
-            InDoubt = state.InDoubt || state.RetryAt is null,
+            InDoubt = state.InDoubt || state.MayBeCalling(),
             LastError = new SagaError(state.Step, code, detail),
         };
         var @event = state.Status == SagaStatus.Waiting ? null : "saga-waiting";

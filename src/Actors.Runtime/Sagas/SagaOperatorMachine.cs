@@ -95,10 +95,9 @@ internal static class SagaOperatorMachine
     {
         var cause = new SagaError(state.Step, SagaErrorCodes.Cancelled, request.Reason ?? "The saga was cancelled.");
 
-        // A loop or a step that expects refusals has no call in progress while it rests, and has stored what is in doubt.
+        // A loop that rests has no call in progress, and has stored which of its items are in doubt.
         var rests = !state.InDoubt && (state.RetryAt is not null || state.Status is SagaStatus.Stuck or SagaStatus.Paused);
-        var storesDoubts = state.LoopOf(state.Step) is not null || plan.Steps[state.Cursor].ExpectsRefusals;
-        var inDoubt = rests && storesDoubts ? [] : SagaPath.Open(state, plan);
+        var inDoubt = rests && state.LoopOf(state.Step) is not null ? [] : SagaPath.Open(state, plan);
         return SagaDecisions.Compensate(image, state, plan, cause, inDoubt, DueChange.In(options.Lease), now);
     }
 
@@ -158,7 +157,7 @@ internal static class SagaOperatorMachine
         RecordImage<SagaState> image, SagaState state, SagaPlan? plan, string? reason)
     {
         if (state.IsFinal()) return SagaDecisions.Refuse(image, SagaDecisions.Conflict(state, "It has already ended."));
-        var next = state with
+        var next = SagaSignals.TakeAll(state, plan) with
         {
             Step = null,
             RetryAt = null,
@@ -179,7 +178,7 @@ internal static class SagaOperatorMachine
         {
             Status = SagaStatus.Paused,
             Driver = null,
-            InDoubt = state.InDoubt || state.RetryAt is null,
+            InDoubt = state.InDoubt || image.State!.MayBeCalling(),
             RetryAt = null,
         };
         return SagaDecisions.Write(image, paused, SagaAction.None.Instance, DueChange.Never);

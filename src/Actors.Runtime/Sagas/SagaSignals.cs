@@ -65,6 +65,9 @@ internal static class SagaSignals
         return state with { Results = state.Results.Add(signal), Signals = state.Signals.Remove(signal) };
     }
 
+    /// <summary>At its end, a saga shows the signals that would have ended a step. One may tell of a second payment.</summary>
+    internal static SagaState TakeAll(SagaState state, SagaPlan? plan) => plan?.Steps.Aggregate(state, Take) ?? state;
+
     /// <summary>A signal that no step can use any more is refused, so that its sender knows.</summary>
     private static string? WhyUnwanted(SagaState state, SagaPlan plan, string name)
     {

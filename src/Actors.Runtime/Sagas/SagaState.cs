@@ -165,6 +165,9 @@ internal sealed record SagaState
 
     internal StepRefusals RefusalsOf(string? step) => step is null ? default : Refusals?.GetValueOrDefault(step) ?? default;
 
+    /// <summary>Whether a call can be in progress that the record does not tell of. Only a driver makes calls.</summary>
+    internal bool MayBeCalling() => Driver is not null && RetryAt is null;
+
     internal bool IsInDoubt(int item) => ItemsInDoubt?.Contains(item) is true;
 
     /// <summary>Whether the current call, or that of any item of the batch, may have been executed.</summary>

@@ -20,12 +20,7 @@ internal static class SagaWaits
         RecordImage<SagaState> image, SagaState state, SagaPlan plan, DueChange due, Moment now)
     {
         state = UseSignals(image, state, plan, now);
-        if (state.Step is null)
-        {
-            // A signal can be accepted for a wait that a condition then skips. It may tell of a second payment.
-            return SagaDecisions.End(image, plan.Steps.Aggregate(state, SagaSignals.Take), SagaStatus.Completed, plan);
-        }
-
+        if (state.Step is null) return SagaDecisions.End(image, SagaSignals.TakeAll(state, plan), SagaStatus.Completed, plan);
         if (state.DeadlineAt <= now.Utc) return SagaDecisions.MissDeadline(image, state, plan, due, now);
         if (state.DeadlineAt is not null && state.Cursor >= plan.Pivot) state = state with { DeadlineAt = null };
         if (state.Cursor > plan.Pivot) state = SagaLoops.DropLists(state);

@@ -37,7 +37,7 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
     public async Task<Refusal?> SendAsync(RecordKey sender, StoredSend send, CancellationToken cancellationToken)
     {
         var by = $"{sender.Kind}/{sender.Key}";
-        new CalledBy(by) { Hops = send.Chain.Hops, Width = send.Chain.Width }.Enter();
+        new CalledBy(by) { Hops = send.Chain.Hops, Width = send.Chain.Width, Path = send.Chain.Path }.Enter();
         var refusal = await (DefinitionOf(send) is null ? ExecuteAsync(by, send, cancellationToken) : StartAsync(send, cancellationToken));
         return refusal?.Code switch
         {

@@ -30,7 +30,8 @@ public sealed class Post : Entity<PostState>,
         "throw" when !State.IsRepaired => throw new InvalidOperationException($"Broken by {command.Pin}."),
         "ignore" => Reply(),
         _ when command.Note == "fan-out" => Update(State with { Bounces = State.Bounces + 1 })
-            .Start<Circular>($"{Id}-{State.Bounces + 1}", new Mailing(Id)),
+            .Start<Circular>($"{Id}-{State.Bounces + 1}", new Mailing(Id))
+            .Send<Post>("reader", new Letter("copy")),
         _ when command.Note == "again" => Update(State with { Bounces = State.Bounces + 1 })
             .Start<Courier>($"{Id}-{State.Bounces + 1}", new Errand(Id, command.Note)),
         _ => Update(State with { Notes = State.Notes.Add(command.Note) }).Emit(new Delivered()),
@@ -101,13 +102,13 @@ public sealed class Courier : SagaDefinition<Errand>
 
 public sealed record Mailing(string To) : ISagaInput<Circular>;
 
-/// <summary>Each of its 501 commands makes the post send twice.</summary>
+/// <summary>Each of its 501 commands makes the post start it again.</summary>
 [Saga("circular")]
 public sealed class Circular : SagaDefinition<Mailing>
 {
     protected override void Build(SagaBuilder<Mailing> saga) => saga
         .ForEach("mail", _ => Enumerable.Range(0, 501), step => step
-            .Do<Post>(x => x.Input.To, x => new Dispatch("reader", [new("1"), new("2")]))
+            .Do<Post>(x => x.Input.To, _ => new Letter("fan-out"))
             .Undo<Post>(x => x.Input.To, _ => new Repair())
             .Parallelism(1));
 }

@@ -153,6 +153,15 @@ public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Nod
     }
 
     [Fact]
+    public void A_chain_that_never_returns_to_a_command_can_be_wide()
+    {
+        var billing = default(SendChain).Next(1000, "entity/invoice", "issue").Next(2, "saga/collect", "start");
+
+        Assert.Null(billing.Next(2, "entity/invoice", "settle").Validate());
+        Assert.Equal(ActorsErrorCode.SendLoop, billing.Next(1, "entity/invoice", "issue").Validate()?.Code);
+    }
+
+    [Fact]
     public async Task A_start_of_a_saga_that_was_purged_fails_visibly()
     {
         await ExecuteAsync("agency", new Hire("erased", "erased", "1"));

@@ -23,14 +23,15 @@ internal static class SendList
         if (added.IsEmpty) return (sends, null);
         var count = (sends?.Count ?? 0) + added.Length;
         if (count > CountMax) return (null, RefuseCount(count));
-        var chain = request.Chain.Next(added.Length);
-        if (chain.Validate() is { } loop) return (null, loop);
 
         var targets = request.Targets ?? throw new InvalidOperationException("The request has no targets for sends.");
         var next = (sends ?? []).ToBuilder();
         foreach (var (index, send) in added.Index())
         {
             var (kind, command) = targets.AddressOf(send);
+            var chain = request.Chain.Next(added.Length, kind, command);
+            if (chain.Validate() is { } loop) return (null, loop);
+
             var stored = new StoredSend
             {
                 Name = FormattableString.Invariant($"send-{version}-{index + 1}"),

@@ -74,7 +74,7 @@ internal static class SendMachine
         var retried = send with
         {
             Failure = failure with { RetryAt = now },
-            Chain = failure.Code == Loop ? default(SendChain).Next(sends: 1) : send.Chain,
+            Chain = failure.Code == Loop ? default(SendChain).Next(sends: 1, send.Kind, send.Command) : send.Chain,
             TriedSince = failure.Code == TooOld ? now : send.TriedSince,
         };
         return Write(state, SendList.Replace(state.Sends!, retried), done, [new("timer-retried", data)], now);

@@ -77,6 +77,9 @@ internal sealed class SagaCode
         if ((method.IsConstructor ? method.DeclaringType : (method as MethodInfo)?.ReturnType) is not { } made) return;
         var faces = made.GetInterfaces().Append(made).Where(face => face.IsGenericType).ToList();
         if (!faces.Exists(face => face.GetGenericTypeDefinition() == typeof(ICommand<>))) return;
+
+        // A command that the lambda only gets, such as from its input, need not be the one that it returns.
+        if (!method.IsConstructor) _replies.Add(null);
         var replies = faces.Where(face => face.GetGenericTypeDefinition() == typeof(ICommand<,>));
         _replies.UnionWith(replies.Select(face => face.GetGenericArguments()[1]).DefaultIfEmpty());
     }

@@ -37,9 +37,12 @@ internal sealed class EntitySteps(StepSender sender) : StepTarget(sender)
         var saga = new CalledBy($"{SagaKeys.Kind(call.State.Definition)}/{call.Id}");
         if (call.State.Chain is not { } chain) return saga;
 
-        var steps = call.Blueprint.Plan.Steps.Count(step => step.Do?.StartsWith(GrainTypes.Entity, StringComparison.Ordinal) is true);
-        var commands = Math.Max(steps, call.State.LoopOf(call.Step.Name)?.Count ?? 1);
-        return saga with { Hops = chain.Hops, Width = chain.Width * commands };
+        var commands = call.Blueprint.Plan.Steps
+            .Where(step => IsEntity(step.Do) || IsEntity(step.Undo))
+            .Sum(step => (long?)call.State.LoopOf(step.Name)?.Count ?? 1);
+        return saga with { Hops = chain.Hops, Width = (int)Math.Min(chain.Width * commands, int.MaxValue), Path = chain.Path };
+
+        static bool IsEntity(string? kind) => kind?.StartsWith(GrainTypes.Entity, StringComparison.Ordinal) is true;
     }
 
     private static ImmutableArray<string> UnstoredRefusals(StepCall call)

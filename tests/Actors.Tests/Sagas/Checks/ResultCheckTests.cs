@@ -77,11 +77,16 @@ public sealed class ResultCheckTests
         ["optional signal"] = saga => Send(saga.WaitForOptional(Paid, Day), x => $"{x.RefusalOf(Paid)}"),
         ["other command in the key"] = saga => Send(
             saga.Query("level", step => step.Do<Stock>(_ => $"{new Restock(1)}", _ => Shared)), x => $"{x.Result<long>("level")}"),
+        ["other command that is only read"] = saga => Send(
+            saga.Query("level", step => step.Do<Stock>(x => x.Id, _ => Usual.Quantity > 0 ? Shared : null!)),
+            x => $"{x.Result<long>("level")}"),
         ["recursive list"] = saga => Send(
             saga.Query("tree", step => step.Do<Numbers, Tree>((_, _, _) => Task.FromResult(new Tree()))), x => $"{x.Result<Bush>("tree")}"),
         ["command that is computed"] = saga => Send(
             saga.Query("level", step => step.Do<Stock>(x => x.Id, x => Choose(x.Id) ?? new Restock(1))), x => $"{x.Result<long>("level")}"),
     };
+
+    private static Restock Usual { get; } = new(1);
 
     public static TheoryData<string> MistakeNames => [.. Mistakes.Keys];
 

@@ -41,6 +41,28 @@ public sealed class RefusalActionTests
     }
 
     [Fact]
+    public void A_terminated_saga_shows_the_signal_that_it_had_accepted()
+    {
+        Start(Charge);
+        Signal();
+        Act(SagaVerb.Terminate);
+
+        Assert.Equal(Payment, State.ResultOf("paid"));
+    }
+
+    [Theory]
+    [InlineData("2")]
+    [InlineData("\"2 \"")]
+    public void A_group_that_compensates_takes_no_input_that_changes_or_breaks_the_key_of_a_later_undo(string value)
+    {
+        const string Keyed = "{'url':'https://a.example/','headers':{'Idempotency-Key':'{{input.list.0}}'}}";
+        Start($"{{'name':'all','parallel':[{{'name':'a','do':{Keyed},'undo':{Request}}},{{'name':'b','do':{Request},'undo':{Request}}}]}}");
+        Act(SagaVerb.Cancel);
+
+        Assert.True(OpenCalls.ChangesKey("1", State, _blueprint, $$"""{"list":[{{value}}]}"""));
+    }
+
+    [Fact]
     public void A_build_without_the_steps_asks_for_the_signal_again()
     {
         Start(Charge);
@@ -64,13 +86,13 @@ public sealed class RefusalActionTests
     }
 
     [Fact]
-    public void A_cancellation_between_two_refusals_has_nothing_to_undo()
+    public void A_cancellation_between_two_refusals_undoes_the_next_request_because_a_restore_can_have_lost_it()
     {
         Start(Charge);
         Fail(No);
         Act(SagaVerb.Cancel);
 
-        Assert.Equal((SagaStatus.Compensated, 0), (State.Status, State.Undo.Length));
+        Assert.Equal((SagaStatus.Compensating, "charge"), (State.Status, Assert.Single(State.Undo)));
     }
 
     [Fact]
@@ -78,8 +100,10 @@ public sealed class RefusalActionTests
     {
         Start(Charge);
         Apply(SagaMachine.HandOver(_image, mayHaveCalled: false));
+        Apply(SagaMachine.HandOver(_image));
+        Act(SagaVerb.Pause);
         Signal();
-        Apply(SagaMachine.TakeOver(_image, Plan, Options, "silo", driverEnded: false, _now));
+        Act(SagaVerb.Resume);
 
         Assert.Equal(SagaStatus.Completed, State.Status);
     }
