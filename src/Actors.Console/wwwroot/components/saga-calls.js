@@ -4,9 +4,39 @@ import { html } from '../lib/ui.js';
 import { CopyButton } from './controls.js';
 import { Status } from './status.js';
 
+/**
+ * @typedef {object} Call
+ * @property {string} step
+ * @property {number} [item]
+ * @property {boolean} undo
+ * @property {boolean} inDoubt
+ * @property {string} kind
+ * @property {string} [method]
+ * @property {string} [url]
+ * @property {string} [idempotencyKey]
+ * @property {string} [entityId]
+ * @property {string} [command]
+ * @property {string} [fault]
+ */
+/**
+ * @typedef {object} Saga
+ * @property {string} definition
+ * @property {string} id
+ * @property {string} status
+ * @property {string} direction
+ * @property {string} [step]
+ * @property {{ current?: number }} [items]
+ * @property {boolean} [inDoubt]
+ * @property {Call[]} [calls]
+ */
+
+/** @param {{ step?: string, item?: number, undo?: boolean }} call */
 const nameOf = ({ step, item, undo }) => `${undo ? 'Undo of ' : ''}${step}${item === undefined ? '' : `, item ${item}`}`;
 
-/** The calls of a saga that have no result yet. If one is in doubt, it says how to find out what has happened. */
+/**
+ * The calls of a saga that have no result yet. If one is in doubt, it says how to find out what has happened.
+ * @param {{ saga: Saga }} props
+ */
 export function SagaCalls({ saga }) {
   if (!saga.calls && !saga.inDoubt) return null;
   return html`<section class=${saga.inDoubt ? 'calls in-doubt' : 'calls'}>
@@ -16,6 +46,7 @@ export function SagaCalls({ saga }) {
   </section>`;
 }
 
+/** @param {Saga} saga */
 function adviceFor({ status, direction, step, items, calls = [] }) {
   if (!['stuck', 'paused'].includes(status)) return 'The saga tries to find out by itself.';
   const target = calls.some(call => call.inDoubt && call.kind === 'http') ? 'Look up its key at the service' : 'Check its target';
@@ -26,8 +57,12 @@ function adviceFor({ status, direction, step, items, calls = [] }) {
   return `${target}. If ${when} as done.${which} ${status === 'stuck' ? 'A retry' : 'Resuming'} sends the same call again.`;
 }
 
-/** What each call sends to whom. */
+/**
+ * What each call sends to whom.
+ * @param {{ saga: Saga }} props
+ */
 export function CallList({ saga }) {
+  /** @param {string} verb */
   const rights = verb => `sagas:${verb}:${saga.definition}/${saga.id}`;
   const [cannotRead, cannotOperate] = [useRefusal(rights('read')), useRefusal(rights('operate'))];
   return html`<ul class="call-list">${saga.calls?.map(call => html`<li key=${nameOf(call)}>
@@ -40,6 +75,7 @@ export function CallList({ saga }) {
   </li>`)}</ul>`;
 }
 
+/** @param {{ call: Call }} props */
 function Target({ call: { kind, method, url, entityId, command, fault } }) {
   if (fault) return html`<p class="soft">The definition cannot make this call: ${fault}</p>`;
   if (kind === 'http') return url ? html`<p><code>${method} ${url}</code></p>` : null;

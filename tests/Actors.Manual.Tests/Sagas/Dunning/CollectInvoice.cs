@@ -22,8 +22,7 @@ public sealed class CollectInvoice(IOptions<Provider> provider) : SagaDefinition
 
     protected override void Build(SagaBuilder<Invoice> saga) => saga
         .Pivot(Charge, step => step
-            .Do(x => HttpCommand.Post($"{provider.Value.Url}/charges", new { Invoice = x.Id, x.Input.Customer, x.Input.Cents })
-                .WithHeader("Idempotency-Key", $"invoice-{x.Id}-{x.Refusals}") with { RefusedStatuses = [402] })
+            .Do(x => Request(x).WithHeader("Idempotency-Key", $"invoice-{x.Id}-{x.Refusals}") with { RefusedStatuses = [402] })
             .Retry(After1And3And7Days)
             .Until(Paid)
             .ContinueOn("card-declined"))
@@ -32,6 +31,9 @@ public sealed class CollectInvoice(IOptions<Provider> provider) : SagaDefinition
             .WaitForOptional(Paid, TimeSpan.FromDays(365))
             .When("paid-late", x => x.HasResult(Paid), late => late
                 .Retriable("reinstate", step => step.Do<Customer>(x => x.Input.Customer, x => new Reinstate(x.Id)))));
+
+    private HttpCommand Request(SagaContext<Invoice> x)
+        => HttpCommand.Post($"{provider.Value.Url}/charges", new { Invoice = x.Id, x.Input.Customer, x.Input.Cents });
 }
 
 public sealed record Invoice(string Customer, long Cents) : ISagaInput<CollectInvoice>;

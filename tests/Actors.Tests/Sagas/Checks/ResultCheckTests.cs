@@ -78,7 +78,7 @@ public sealed class ResultCheckTests
         ["other command in the key"] = saga => Send(
             saga.Query("level", step => step.Do<Stock>(_ => $"{new Restock(1)}", _ => Shared)), x => $"{x.Result<long>("level")}"),
         ["other command that is only read"] = saga => Send(
-            saga.Query("level", step => step.Do<Stock>(x => x.Id, _ => Usual.Quantity > 0 ? Shared : null!)),
+            saga.Query("level", step => step.Do<Stock>(x => x.Id, _ => Usual is { Quantity: > 0 } ? Shared : null!)),
             x => $"{x.Result<long>("level")}"),
         ["recursive list"] = saga => Send(
             saga.Query("tree", step => step.Do<Numbers, Tree>((_, _, _) => Task.FromResult(new Tree()))), x => $"{x.Result<Bush>("tree")}"),
