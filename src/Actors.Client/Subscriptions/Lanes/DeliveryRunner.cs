@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Globalization;
 using Actors.Calls;
 using Actors.Feed;
-using Actors.Records;
 using Actors.Leaders.Partitions;
+using Actors.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Subscriptions;
