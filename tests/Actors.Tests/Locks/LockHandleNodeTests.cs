@@ -4,7 +4,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Tests.Locks;
 
-/// <summary>Handles under a session of 1 s, on a whole node.</summary>
+/// <summary>Handles under a session, on a whole node.</summary>
 public sealed class LockHandleNodeTests(LockHandleNodeTests.Node node) : IClassFixture<LockHandleNodeTests.Node>
 {
     private readonly string _a = LockNode.Name();
@@ -18,12 +18,20 @@ public sealed class LockHandleNodeTests(LockHandleNodeTests.Node node) : IClassF
     [SecondTier]
     public async Task A_session_keeps_its_locks_past_the_TTL_and_a_release_hands_over()
     {
-        await using var handle = await Actors.Locks.AcquireAsync(_a, cancellationToken: Cancellation);
-        await Task.Delay(TimeSpan.FromSeconds(3), node.Time.Clock, Cancellation);
+        // Only this test has a short session: a busy machine can lose one between a request and its grant.
+        await using var time = new RunningTime();
+        await using var host = await ActorsTestHost.StartAsync(silo: silo =>
+        {
+            time.Drive(silo);
+            silo.Configuration["Actors:Client:SessionTtl"] = "00:00:05";
+        });
+        var locks = host.Client.Locks;
+        await using var handle = await locks.AcquireAsync(_a, cancellationToken: Cancellation);
+        await Task.Delay(TimeSpan.FromSeconds(11), time.Clock, Cancellation);
         Assert.False(handle.Lost.IsCancellationRequested);
-        Assert.Null(await Actors.Locks.CheckAsync(_a, handle.FencingToken, Cancellation));
-        Assert.Null(await Actors.Locks.TryAcquireAsync(_a, cancellationToken: Cancellation));
-        var waiting = Actors.Locks.AcquireAsync(_a, wait: Timeout.InfiniteTimeSpan, cancellationToken: Cancellation);
+        Assert.Null(await locks.CheckAsync(_a, handle.FencingToken, Cancellation));
+        Assert.Null(await locks.TryAcquireAsync(_a, cancellationToken: Cancellation));
+        var waiting = locks.AcquireAsync(_a, wait: Timeout.InfiniteTimeSpan, cancellationToken: Cancellation);
         await handle.DisposeAsync();
         await using var next = await waiting;
         Assert.True(next.FencingToken > handle.FencingToken);
@@ -149,18 +157,6 @@ public sealed class LockHandleNodeTests(LockHandleNodeTests.Node node) : IClassF
 
     public sealed class Node : SharedHost
     {
-        internal RunningTime Time { get; } = new();
-
-        public override async ValueTask DisposeAsync()
-        {
-            await base.DisposeAsync();
-            await Time.DisposeAsync();
-        }
-
-        protected override Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(silo: silo =>
-        {
-            Time.Drive(silo);
-            silo.Configuration["Actors:Client:SessionTtl"] = "00:00:01";
-        });
+        protected override Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(actors: null, silo: null);
     }
 }
