@@ -189,7 +189,7 @@ public sealed class RestoreTests
             silo.Configuration["Actors:Outbound:SigningKeys:0"] = Convert.ToBase64String(new byte[32]);
             silo.Services.AddSingleton(readings).AddSingleton<Faults>();
             silo.Services.AddSubscriber<Copier>("copy", options => options.On<Note, Noted>().FromOldest());
-            silo.AddActorsStreams("actors");
+            silo.AddActorsStreams("actors", options => options.FromOldest());
         });
         var events = DeliveryNode.Notes("n");
         await node.SendAsync(HttpMethod.Put, "subscriptions/hook", new { events, to = DeliveryNode.Webhook(receiver) });

@@ -85,7 +85,7 @@ public sealed class StreamTests
         silo =>
         {
             silo.Services.AddSingleton(_readings);
-            silo.AddActorsStreams("actors", options => options.Attempts = 2);
+            silo.AddActorsStreams("actors", options => options.FromOldest().Attempts = 2);
 
             // The first event of a process loads all types of its assemblies, which are many here.
             silo.Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = Eventually.DefaultTimeout);
