@@ -1,6 +1,7 @@
 using System.Globalization;
 using Actors.Benchmarks.Locking;
 using Actors.Benchmarks.Peers;
+using Actors.Benchmarks.Requests;
 
 namespace Actors.Benchmarks;
 
@@ -19,7 +20,10 @@ internal sealed record BenchOptions
           --only growth   adds a second PostgreSQL server under load; takes --records too (default 1000000)
           --only busy-key drains a database under 16 writers of one key with --records receipts (default 2000000)
           --only rate-limits  the limiter beside RedisRateLimiting, and --records keys (default 1000000); needs redis-server
-          --no-peers      runs the lines about locks, events or sagas with our side alone, to see where its time goes
+          --only requests commands, reads, sagas and batches over HTTP, with 1 and 64 callers, beside hand-written SQL
+          --against <folder>  adds the built silo of another commit to the requests; can be repeated
+          --work <list>   some of the requests: command,read,entity-saga,http-saga,batch-for-one,batch-for-many
+          --no-peers      runs the lines about requests, locks, events or sagas with our side alone, to see where its time goes
           --lean-peer     gives AdoNet System.Text.Json and a sparse table too, which it does not ship with
           --peer-scripts <folder>  sets AdoNet up as its users do, with the scripts in src/AdoNet of a clone of dotnet/orleans
                           (default: leaner ones of ours)
@@ -68,6 +72,13 @@ internal sealed record BenchOptions
 
     internal bool Scale => Only is "scale";
 
+    internal bool Requests => Only is "requests";
+
+    /// <summary>The folders of other builds of the silo.</summary>
+    internal IReadOnlyList<string> Against { get; private init; } = [];
+
+    internal IReadOnlyList<RequestWork> Work { get; private init; } = Enum.GetValues<RequestWork>();
+
     /// <summary>The size of the large store; null for the default of the scenario.</summary>
     internal int? Records { get; private init; }
 
@@ -113,8 +124,20 @@ internal sealed record BenchOptions
             => Parse(rest) is { } options ? options with { Records = records } : null,
         ["--only", "growth" or "busy-key", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--only", "rate-limits", .. var rest] => Parse(rest) is { } options ? options with { Only = "rate-limits" } : null,
+        ["--only", "requests", .. var rest] => Parse(rest) is { } options ? options with { Only = "requests" } : null,
+        ["--against", var folder, .. var rest]
+            => Parse(rest) is { } options ? options with { Against = [folder, .. options.Against] } : null,
+        ["--work", var list, .. var rest] when ReadWork(list) is { } work
+            => Parse(rest) is { } options ? options with { Work = work } : null,
         ["--seconds", var text, .. var rest] when double.TryParse(text, CultureInfo.InvariantCulture, out var seconds) && seconds is >= 1 and <= 600
             => Parse(rest) is { } options ? options with { Length = TimeSpan.FromSeconds(seconds) } : null,
         _ => null,
     };
+
+    private static RequestWork[]? ReadWork(string list)
+    {
+        var names = list.Split(',');
+        var work = Array.FindAll(Enum.GetValues<RequestWork>(), one => names.Contains(WireNames.Of(one)));
+        return work.Length == names.Length ? work : null;
+    }
 }

@@ -14,6 +14,7 @@ using Actors.Benchmarks.Queries;
 using Actors.Benchmarks.RateLimits;
 using Actors.Benchmarks.Reads;
 using Actors.Benchmarks.Reports;
+using Actors.Benchmarks.Requests;
 using Actors.Benchmarks.Sagas;
 using Actors.Benchmarks.Scale;
 using Actors.Benchmarks.Timers;
@@ -46,6 +47,7 @@ else if (options.BusyKey) return await BusyKeyBench.RunAsync(options, interrupte
 else if (options.Pages) await PageLines.RunAsync(options, interrupted.Token);
 else if (options.Queries) await QueryLines.RunAsync(options, interrupted.Token);
 else if (options.Reads) await ReadLines.RunAsync(options.Length, interrupted.Token);
+else if (options.Requests) await RequestLines.RunAsync(options, interrupted.Token);
 else if (options.Timers) await TimerLines.RunAsync(options, interrupted.Token);
 else if (options.Webhooks) await WebhookLines.RunAsync(options.Length, interrupted.Token);
 else if (options.SagaSteps || options.SagaWaits) await RunSagasAsync(options, interrupted.Token);
