@@ -2,10 +2,7 @@ using Npgsql;
 
 namespace Actors.Storage.Postgres;
 
-/// <summary>
-/// Inserts the events and receipts of the writes that succeeded, and of no others. An insert cannot return a write's position in its
-/// batch, so the statements find the rows that this transaction has just written.
-/// </summary>
+/// <summary>Inserts the events and receipts of the writes that succeeded, and of no others.</summary>
 internal static class Attachments
 {
     /// <summary>
@@ -20,47 +17,51 @@ internal static class Attachments
     /// </summary>
     internal const string IsLive = "x.expires_at - now() > interval '0'";
 
-    // A subquery instead of a join, so that each row is found by its key whatever size the table had when this was planned.
-    private const string Written =
-        "(select true from actors.record r where r.kind = i.kind and r.key = i.key and r.version = i.version and " + ByThisTransaction + ")";
-
-    internal static NpgsqlBatchCommand Events((RecordWrite Write, NewEvent Item)[] events, long offset) => Sql.Command(
-        $"""
-        insert into actors.event (txid, kind, key, version, type, data, by, id)
-        select (select (pg_current_xact_id()::text::bigint + $8)::text::xid8), i.kind, i.key, i.version, i.type, i.data, i.by, i.id
-        from unnest($1, $2, $3, $4, $5, $6, $7) with ordinality as i (kind, key, version, type, data, by, id, ord) where {Written}
-        order by i.ord
-        """,
-        Sql.Texts([.. events.Select(item => item.Write.Key.Kind)]), Sql.Texts([.. events.Select(item => item.Write.Key.Key)]),
-        Sql.Longs([.. events.Select(item => item.Write.NewVersion)]),
-        Sql.Texts([.. events.Select(item => item.Item.Type)]), Sql.Texts([.. events.Select(item => item.Item.Data)]),
-        Sql.Texts([.. events.Select(item => item.Item.By)]), Sql.Ids([.. events.Select(item => item.Item.Id ?? Guid.NewGuid())]),
-        Sql.Long(offset));
-
-    /// <param name="receipts">The receipts.</param>
-    /// <param name="withUnits">Whether the database is sealed, and so has the column by which receipts move with their records.</param>
-    internal static NpgsqlBatchCommand Receipts((RecordWrite Write, NewReceipt Item)[] receipts, bool withUnits)
+    /// <summary>Inserts the events of the writes <c>i</c> for which <paramref name="isWritten"/> holds.</summary>
+    internal static string Events(CommitRows rows, VerifiedServer server, SqlParameters parameters, string isWritten)
     {
-        var (column, value) = withUnits ? (", unit", ", $8[i.ord]") : ("", "");
-        var command = Sql.Command(
-            $"""
-            insert into actors.receipt (id, body_hash, reply, expires_at{column})
-            select i.id, i.body_hash, i.reply, now() + i.retention * interval '1 microsecond'{value}
-            from unnest($1, $2, $3, $4, $5, $6, $7) with ordinality as i (kind, key, version, id, body_hash, reply, retention, ord)
-            where {Written}
+        var events = rows.Events;
+        var columns = parameters.Add(
+            Sql.Texts([.. events.Select(item => item.Write.Key.Kind)]), Sql.Texts([.. events.Select(item => item.Write.Key.Key)]),
+            Sql.Longs([.. events.Select(item => item.Write.NewVersion)]),
+            Sql.Texts([.. events.Select(item => item.Item.Type)]), Sql.Texts([.. events.Select(item => item.Item.Data)]),
+            Sql.Texts([.. events.Select(item => item.Item.By)]), Sql.Ids([.. events.Select(item => item.Item.Id ?? Guid.NewGuid())]));
+        return $"""
+            insert into actors.event (txid, kind, key, version, type, data, by, id)
+            select (select (pg_current_xact_id()::text::bigint + {parameters.Add(Sql.Long(server.EventOffset))})::text::xid8),
+                i.kind, i.key, i.version, i.type, i.data, i.by, i.id
+            from unnest({columns}) with ordinality as i (kind, key, version, type, data, by, id, ord) where {isWritten}
             order by i.ord
-            """,
-            Sql.Texts([.. receipts.Select(item => item.Write.Key.Kind)]), Sql.Texts([.. receipts.Select(item => item.Write.Key.Key)]),
-            Sql.Longs([.. receipts.Select(item => item.Write.NewVersion)]), Ids(receipts),
-            Sql.Ids([.. receipts.Select(item => item.Item.BodyHash)]), Sql.Texts([.. receipts.Select(item => item.Item.Reply)]),
-            Sql.Longs([.. receipts.Select(item => item.Item.Retention.Ticks / TimeSpan.TicksPerMicrosecond)]));
-        if (withUnits) command.Parameters.Add(Sql.Shorts([.. receipts.Select(item => (short)UnitSet.UnitOf(item.Write.Key))]));
-        return command;
+            """;
     }
 
-    internal static NpgsqlBatchCommand DropExpired((RecordWrite Write, NewReceipt Item)[] receipts)
-        => Sql.Command($"delete from actors.receipt x where id = any ($1) and not ({IsLive})", Ids(receipts));
+    /// <summary>Inserts the receipts of the writes <c>i</c> for which <paramref name="isWritten"/> holds.</summary>
+    internal static string Receipts(CommitRows rows, VerifiedServer server, SqlParameters parameters, string isWritten)
+    {
+        var receipts = rows.Receipts;
+        var columns = parameters.Add(
+            Sql.Texts([.. receipts.Select(item => item.Write.Key.Kind)]), Sql.Texts([.. receipts.Select(item => item.Write.Key.Key)]),
+            Sql.Longs([.. receipts.Select(item => item.Write.NewVersion)]), Ids(rows),
+            Sql.Ids([.. receipts.Select(item => item.Item.BodyHash)]), Sql.Texts([.. receipts.Select(item => item.Item.Reply)]),
+            Sql.Longs([.. receipts.Select(item => item.Item.Retention.Ticks / TimeSpan.TicksPerMicrosecond)]));
 
-    private static NpgsqlParameter Ids((RecordWrite Write, NewReceipt Item)[] receipts)
-        => Sql.Ids([.. receipts.Select(item => ReceiptId.Of(item.Write.Key, item.Item.RequestId))]);
+        // A sealed database has the column by which receipts move with their records.
+        var (column, value) = server.Layout is null ? ("", "") : (", unit", $", {parameters.Add(Units(rows))}[i.ord]");
+        return $"""
+            insert into actors.receipt (id, body_hash, reply, expires_at{column})
+            select i.id, i.body_hash, i.reply, now() + i.retention * interval '1 microsecond'{value}
+            from unnest({columns}) with ordinality as i (kind, key, version, id, body_hash, reply, retention, ord)
+            where {isWritten}
+            order by i.ord
+            """;
+    }
+
+    internal static NpgsqlBatchCommand DropExpired(CommitRows rows)
+        => Sql.Command($"delete from actors.receipt x where id = any ($1) and not ({IsLive})", Ids(rows));
+
+    private static NpgsqlParameter Ids(CommitRows rows)
+        => Sql.Ids([.. rows.Receipts.Select(item => ReceiptId.Of(item.Write.Key, item.Item.RequestId))]);
+
+    private static NpgsqlParameter Units(CommitRows rows)
+        => Sql.Shorts([.. rows.Receipts.Select(item => (short)UnitSet.UnitOf(item.Write.Key))]);
 }

@@ -47,11 +47,15 @@ internal sealed class Attempt(
     internal void Send(IReadOnlyList<int> places, bool again)
     {
         if (places.Count == 0) return;
-        var pipeline = new CommitPipeline(writes, places, dropExpired: again);
-        var written = again ? null : pipeline.TryRunAsOne(connection, guard, server);
-        written ??= pipeline.Run(connection, guard, server, again ? TimeSpan.Zero : options.CommandTimeout / 2, options.LockTimeout);
-        LacksFloors |= pipeline.LacksFloors;
-        foreach (var place in places) _results[place] = written[place] ? WriteResult.Committed : WriteResult.Conflict;
+        var rows = new CommitRows(writes, places);
+        if (again || !SingleCommit.TryRun(rows, connection, guard, server))
+        {
+            var pipeline = new CommitPipeline(rows, dropExpired: again);
+            pipeline.Run(connection, guard, server, again ? TimeSpan.Zero : options.CommandTimeout / 2, options.LockTimeout);
+            LacksFloors |= pipeline.LacksFloors;
+        }
+
+        foreach (var place in places) _results[place] = rows.Written[place] ? WriteResult.Committed : WriteResult.Conflict;
         if (places.Count == Pending.Count) Pending.Clear();
         else Pending.RemoveAll(place => places.Contains(place));
     }

@@ -28,8 +28,12 @@ internal static class FeedOrder
     private const long Class = 0x46656564; // "Feed"
 
     /// <summary>The first statement of every transaction that writes events. It must come before any statement that writes or locks rows.</summary>
-    internal static readonly string Announce =
-        $"select pg_advisory_xact_lock_shared({Class << 32} + (pg_snapshot_xmax(pg_current_snapshot())::text::bigint & 4294967295))";
+    internal static readonly string Announce = $"select pg_advisory_xact_lock_shared({Key})";
+
+    /// <summary>The same as a condition, for <see cref="SingleCommit"/>. An earlier snapshot only gives a lower bound.</summary>
+    internal static readonly string TryAnnounce = $"pg_try_advisory_xact_lock_shared({Key})";
+
+    private static string Key => $"{Class << 32} + (pg_snapshot_xmax(pg_current_snapshot())::text::bigint & 4294967295)";
 
     /// <summary>
     /// Sets the limit for <see cref="Settled"/>. Returns it, and whether it is the bound of an unfinished commit. Keys contain the low 32 bits of a number; one

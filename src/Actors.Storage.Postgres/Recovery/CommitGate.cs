@@ -31,10 +31,10 @@ internal static class CommitGate
     /// Gate and guard as a condition of a commit's only statement. It is false if the gate is not open at once, if the guard would fail, or
     /// if the stamp was replaced since the statement's snapshot: <c>xmax</c> shows that regardless of the snapshot.
     /// </summary>
-    /// <param name="token">The number of the parameter that has <see cref="VerifiedServer.Token"/>.</param>
-    internal static string TryEnter(int token) =>
+    /// <param name="token">The parameter that has <see cref="VerifiedServer.Token"/>.</param>
+    internal static string TryEnter(string token) =>
         $"""
         (select case when pg_try_advisory_xact_lock_shared({Key}) then (
-            select m.xmax = 0 and {StoredFacts.TokenSql} = ${token} from actors.meta m where m.key = '{MetaKeys.Stamp}') end)
+            select m.xmax = 0 and {StoredFacts.TokenSql} = {token} from actors.meta m where m.key = '{MetaKeys.Stamp}') end)
         """;
 }

@@ -93,7 +93,7 @@ public sealed class EpochTests(SharedPostgres postgres)
         token = await SqlAsync(address, $"select {StoredFacts.TokenSql}");
         Assert.Equal(true, await EnterAsync());
 
-        Task<object?> EnterAsync() => Sql.ScalarAsync(commit, $"select {CommitGate.TryEnter(1)}", Cancel, Sql.Text(token));
+        Task<object?> EnterAsync() => Sql.ScalarAsync(commit, $"select {CommitGate.TryEnter("$1")}", Cancel, Sql.Text(token));
     }
 
     [Fact]

@@ -1,0 +1,31 @@
+using System.Globalization;
+using Npgsql;
+
+namespace Actors.Storage.Postgres;
+
+/// <summary>Numbers the parameters of a statement that is made of parts.</summary>
+internal sealed class SqlParameters
+{
+    private readonly NpgsqlBatchCommand _command = new();
+
+    /// <summary>Creates a statement from a text that adds its parameters.</summary>
+    internal static NpgsqlBatchCommand Command(Func<SqlParameters, string> text)
+    {
+        var parameters = new SqlParameters();
+        parameters._command.CommandText = text(parameters);
+        return parameters._command;
+    }
+
+    /// <summary>Returns the placeholders, such as "$3, $4".</summary>
+    internal string Add(params ReadOnlySpan<NpgsqlParameter> parameters)
+    {
+        var placeholders = new string[parameters.Length];
+        for (var i = 0; i < parameters.Length; i++)
+        {
+            _command.Parameters.Add(parameters[i]);
+            placeholders[i] = string.Create(CultureInfo.InvariantCulture, $"${_command.Parameters.Count}");
+        }
+
+        return string.Join(", ", placeholders);
+    }
+}
