@@ -18,7 +18,7 @@ internal static class SagaEndpoints
     {
         var sagas = v1.MapGroup("/sagas").WithTags("Sagas").AddEndpointFilter(SagaRights.HideAsync);
         sagas.MapPut("/{definition}/{id}", StartAsync).WithName("StartSaga")
-            .WithSummary("Starts a saga. A repeated request with the same input returns the same saga.")
+            .WithSummary("Starts a saga. A repeat with the same input returns the same saga. 'Prefer: wait=N' waits for its end.")
             .Produces<SagaBody>(StatusCodes.Status201Created).ProducesProblems(UnknownSagaDefinition, SagaInputDiffers, Purged, TooLarge);
         sagas.MapGet("/{definition}/{id}", DescribeAsync).WithName("DescribeSaga")
             .WithSummary("Returns a saga as it is now.").ProducesProblems(ActorsErrorCode.NotFound);
@@ -52,12 +52,28 @@ internal static class SagaEndpoints
             NotAllowed, $"Marking a step as done makes the saga go on without it, so it also needs the right '{need.ToRight()}'."));
     }
 
-    private static async Task<Versioned<SagaBody>> StartAsync(HttpContext http, ActorsClient actors, string definition, string id, Body<StartSagaBody> body)
+    private static async Task<Versioned<SagaBody>> StartAsync(
+        HttpContext http, ActorsClient actors, string definition, string id, Wait wait, Body<StartSagaBody> body)
     {
         var start = await actors.Sagas.StartAsync(
             definition, id, body.Value.Input.GetRawText(), body.Value.Tags, http.RequestAborted).ConfigureAwait(false);
         if (start.Created) http.Response.Headers.Location = JsonReplies.PathOf(http.Request);
-        return Answer(start.Saga, start.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+        var saga = await AwaitAsync(start, wait.Time, http.RequestAborted).ConfigureAwait(false);
+        return Answer(saga, start.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+    }
+
+    private static async Task<SagaDescription> AwaitAsync(SagaStart start, TimeSpan wait, CancellationToken cancellationToken)
+    {
+        if (wait == TimeSpan.Zero || start.Saga.IsFinal) return start.Saga;
+        try
+        {
+            return await start.Handle.WaitAsync(wait, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ActorsException)
+        {
+            // The refusal of a read says that nothing was changed, but the saga was started. Its status tells that it has not ended.
+            return start.Saga;
+        }
     }
 
     private static async Task<Versioned<SagaBody>> DescribeAsync(ActorsClient actors, string definition, string id, CancellationToken cancellationToken)

@@ -93,9 +93,9 @@ internal sealed class Placeholder
     /// <summary>Any part of a response can turn out to be a secret, so paths lead through its marks.</summary>
     private (JsonElement Value, bool IsSecret) Locate(SagaValues values)
     {
-        var value = IsItem ? values.Item : values.Root;
+        var value = IsItem ? Find(values.Item, _path[0]) : values[_path[0]];
         var isSecret = false;
-        foreach (var name in _path)
+        foreach (var name in _path.AsSpan(1))
         {
             value = Find(value, name);
             if (!IsResponse || Find(value, SecretJson.Member) is not { ValueKind: not JsonValueKind.Undefined } secret) continue;
@@ -104,7 +104,7 @@ internal sealed class Placeholder
             isSecret = true;
         }
 
-        if (IsSetting && value.ValueKind == JsonValueKind.Undefined) value = Find(Find(values.Root, _path[0]), Variable);
+        if (IsSetting && value.ValueKind == JsonValueKind.Undefined) value = Find(values[_path[0]], Variable);
         return (value, isSecret);
     }
 
@@ -189,22 +189,17 @@ internal sealed record PlaceholderScope(DeclaredMembers Input, ImmutableDictiona
 /// <summary>The values of a saga as one object, in which placeholders are paths.</summary>
 internal sealed class SagaValues(SagaContext saga, IDictionary<string, string> secrets)
 {
-    internal JsonElement Root { get; } = JsonSerializer.SerializeToElement(
-        new
-        {
-            saga.Id,
-            Input = new JsonText(saga.Input),
-            Results = saga.Results.ToDictionary(one => one.Key, one => new JsonText(one.Value)),
-            saga.Refusals,
-            saga.Refused,
-            Secrets = secrets,
-        },
-        StateJson.Options);
+    private static readonly JsonDocumentOptions Deep = new() { MaxDepth = StateJson.Options.MaxDepth };
+
+    private readonly Dictionary<string, JsonElement> _parts = [];
 
     /// <summary>An object with the members "item" and "index"; undefined outside of a loop.</summary>
     internal JsonElement Item { get; private set; }
 
-    /// <summary>Returns the values with those of an item. They share <see cref="Root"/>, which can be large.</summary>
+    /// <summary>The value of a path's first name. It is made when it is used, because most commands use few, and each can be large.</summary>
+    internal JsonElement this[string name] => _parts.TryGetValue(name, out var part) ? part : _parts[name] = Make(name);
+
+    /// <summary>Returns the values with those of an item. They share all other parts.</summary>
     internal SagaValues With(LoopItem? item)
     {
         if (item is null) return this;
@@ -212,4 +207,17 @@ internal sealed class SagaValues(SagaContext saga, IDictionary<string, string> s
         values.Item = JsonSerializer.SerializeToElement(new { Item = new JsonText(item.Json), item.Index }, StateJson.Options);
         return values;
     }
+
+    private JsonElement Make(string name) => name switch
+    {
+        "input" => JsonElement.Parse(saga.Input, Deep),
+        "id" => Serialize(saga.Id),
+        "results" => Serialize(saga.Results.ToDictionary(one => one.Key, one => new JsonText(one.Value))),
+        "refusals" => Serialize(saga.Refusals),
+        "refused" => Serialize(saga.Refused),
+        "secrets" => Serialize(secrets),
+        _ => default,
+    };
+
+    private static JsonElement Serialize<T>(T value) => JsonSerializer.SerializeToElement(value, StateJson.Options);
 }
