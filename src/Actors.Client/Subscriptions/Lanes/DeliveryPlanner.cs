@@ -18,9 +18,13 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
 
     internal int InFlight { get; private set; }
 
+    /// <summary>Whether there are no batches, failures or backlogs. That is the rule, and is decided several times for each event.</summary>
+    internal bool IsPlain => batch is null && window.HeldKeys.Count == 0;
+
     /// <summary>Whether the lane has too few events at hand for another delivery.</summary>
     internal bool NeedsEvents(bool countsBacklogs)
     {
+        if (IsPlain) return window.FindOldestFree() is null;
         var keys = window.Keys.Where(key => IsFree(key) && (countsBacklogs || !key.HasBacklog));
         return batch is null ? !keys.Any() : keys.Sum(key => key.Available.Count()) < batch.Max;
     }
@@ -40,6 +44,13 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
         if (InFlight >= limits.InFlightMax) return null;
         if (InFlight >= InFlightMin && _inFlightLength >= window.LengthMax) return null;
 
+        if (!IsPlain) return ChooseAmongAll(now, utcNow);
+        if (now < _firstAttemptsFrom || InFlight >= window.Keys.Count) return null;
+        return window.FindOldestFree() is { First: { } first } ? new LaneAction.Deliver([first], DeliveryKind.Single) : null;
+    }
+
+    private LaneAction.Deliver? ChooseAmongAll(TimeSpan now, DateTimeOffset utcNow)
+    {
         var isBlocked = window.HasTooManyFailures;
         var ready = Candidates().Where(key => key.IsDue(utcNow) && MayStart(key, now, isBlocked));
         var oldest = ready.Where(GoesAlone).MinBy(SequenceOf);

@@ -18,7 +18,7 @@ internal abstract record LaneAction
     /// <summary>Begin to deliver one event, or a batch.</summary>
     internal sealed record Deliver(IReadOnlyList<PendingEvent> Pending, DeliveryKind Kind) : LaneAction
     {
-        internal IReadOnlyList<FeedEvent> Events { get; } = [.. Pending.Select(pending => pending.Event)];
+        internal IReadOnlyList<FeedEvent> Events => field ??= Pending is [var only] ? [only.Event] : [.. Pending.Select(one => one.Event)];
 
         /// <summary>The epoch of the subscription in which the events were read.</summary>
         internal long? Epoch { get; init; }

@@ -88,7 +88,7 @@ internal sealed class LaneMachine
         }
 
         if ((ReadBacklog(now) ?? ReadWindow()) is { } read) return read;
-        var until = _planner.DueTimes(now, UtcAt(now)).Where(due => due > now).Append(NextTick).Min();
+        var until = _planner.IsPlain ? NextTick : _planner.DueTimes(now, UtcAt(now)).Where(due => due > now).Append(NextTick).Min();
         return new LaneAction.Wait(until, NeedsPermit: delivery is not null);
     }
 
@@ -207,7 +207,7 @@ internal sealed class LaneMachine
 
     private LaneAction.Read? ReadBacklog(TimeSpan now)
     {
-        if (_backlogRead is not null) return null;
+        if (_backlogRead is not null || _window.HeldKeys.Count == 0) return null;
 
         var ready = _window.HeldKeys.Where(key => key.IsDue(UtcAt(now)));
         if (ready.Sum(key => key.LoadedLength) >= LengthMax) return null;

@@ -40,7 +40,7 @@ internal sealed class LaneWindow(LaneLimits limits, BatchLimits? batch)
     /// <summary>The sequence of the latest event in the window that was delivered or has failed.</summary>
     internal long Settled { get; private set; }
 
-    internal bool HasTooManyFailures => _held.Count(key => key.Failure is not null) >= limits.FailedMax;
+    internal bool HasTooManyFailures => _held.Count >= limits.FailedMax && _held.Count(key => key.Failure is not null) >= limits.FailedMax;
 
     internal long NextSequence() => ++_sequence;
 
