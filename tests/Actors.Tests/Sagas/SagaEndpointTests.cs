@@ -42,6 +42,21 @@ public sealed class SagaEndpointTests(SagaHost host) : IClassFixture<SagaHost>
         Assert.Contains(listed.GetProperty("items").EnumerateArray(), saga => Text(saga, "id") == "ok-1");
     }
 
+    [Fact]
+    public async Task A_start_that_prefers_to_wait_returns_the_end()
+    {
+        await RestockAsync("quince", 10);
+        foreach (var status in new[] { HttpStatusCode.Created, HttpStatusCode.OK })
+        {
+            var body = Body("waited", "quince", 3, "4000-0001");
+            var response = await SendAsync(HttpMethod.Put, "/v1/sagas/place-order/waited", body, ("Prefer", "wait=30"));
+
+            var saga = JsonElement.Parse(await response.Content.ReadAsStringAsync(Cancel));
+            Assert.Equal((status, "completed"), (response.StatusCode, Text(saga, "status")));
+            Assert.True(saga.GetProperty("result").TryGetProperty("confirm-order", out _));
+        }
+    }
+
     [Theory]
     [InlineData("declined", 2, "4000-0002", "card-declined")]
     [InlineData("short", 2_000, "4000-0001", "out-of-stock")]

@@ -93,7 +93,7 @@ internal sealed class Placeholder
     /// <summary>Any part of a response can turn out to be a secret, so paths lead through its marks.</summary>
     private (JsonElement Value, bool IsSecret) Locate(SagaValues values)
     {
-        var value = IsItem ? Find(values.Item, _path[0]) : values[_path[0]];
+        var value = IsItem ? Find(values.Item, _path[0]) : values.Part(_path[0]);
         var isSecret = false;
         foreach (var name in _path.AsSpan(1))
         {
@@ -104,7 +104,7 @@ internal sealed class Placeholder
             isSecret = true;
         }
 
-        if (IsSetting && value.ValueKind == JsonValueKind.Undefined) value = Find(values[_path[0]], Variable);
+        if (IsSetting && value.ValueKind == JsonValueKind.Undefined) value = Find(values.Part(_path[0]), Variable);
         return (value, isSecret);
     }
 
@@ -197,7 +197,7 @@ internal sealed class SagaValues(SagaContext saga, IDictionary<string, string> s
     internal JsonElement Item { get; private set; }
 
     /// <summary>The value of a path's first name. It is made when it is used, because most commands use few, and each can be large.</summary>
-    internal JsonElement this[string name] => _parts.TryGetValue(name, out var part) ? part : _parts[name] = Make(name);
+    internal JsonElement Part(string name) => _parts.TryGetValue(name, out var part) ? part : _parts[name] = Make(name);
 
     /// <summary>Returns the values with those of an item. They share all other parts.</summary>
     internal SagaValues With(LoopItem? item)
