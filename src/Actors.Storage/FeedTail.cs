@@ -37,6 +37,15 @@ internal sealed class FeedTail(IRecordDatabase database, TimeProvider time)
     /// <summary>Called when an event shows that the contents of earlier ones are removed, which may be in any database.</summary>
     internal Action? OnPurge { get; init; }
 
+    /// <summary>Null while the tail does not run, because only the tail learns of purges and restores.</summary>
+    internal BacklogPages? Backlog
+    {
+        get
+        {
+            lock (_gate) return _recent?.Backlog;
+        }
+    }
+
     /// <summary>Forgets the events in memory.</summary>
     internal void Forget()
     {
@@ -49,6 +58,8 @@ internal sealed class FeedTail(IRecordDatabase database, TimeProvider time)
         Task caughtUp;
         lock (_gate)
         {
+            // Also for readers that never wait, because there always are events. Those are the ones that need it most.
+            if (_recent is null && filter.MayLag) _starting ??= Start();
             if (_recent is not { } recent) return null;
             if (filter.MayLag) Use(recent, filter);
             if (!filter.MayLag || after <= recent.End) return recent.TryRead(after, filter, limit);

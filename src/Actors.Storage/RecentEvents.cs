@@ -8,7 +8,7 @@ namespace Actors.Storage;
 /// </summary>
 internal sealed class RecentEvents(FeedPosition start)
 {
-    private const int CharactersMax = 4 * 1024 * 1024;
+    internal const int CharactersMax = 4 * 1024 * 1024;
 
     /// <summary>Dropping visits every slice, so it makes room for many events at once.</summary>
     private const int CharactersAfterDrop = CharactersMax / 8 * 7;
@@ -25,6 +25,9 @@ internal sealed class RecentEvents(FeedPosition start)
     private long _characters;
 
     internal FeedPosition End => _all.Last;
+
+    /// <summary>It is replaced and never emptied, so that a read in progress cannot bring back what must be forgotten.</summary>
+    internal BacklogPages Backlog { get; private set; } = new();
 
     internal IEnumerable<FeedSlice> Slices => _slices.Values.SelectMany(lanes => lanes.Values);
 
@@ -80,7 +83,11 @@ internal sealed class RecentEvents(FeedPosition start)
     }
 
     /// <summary>Drops all events, so that readers who still need some ask the database.</summary>
-    internal void Clear() => DropOldest(charactersLeft: 0);
+    internal void Clear()
+    {
+        DropOldest(charactersLeft: 0);
+        Backlog = new BacklogPages();
+    }
 
     /// <summary>Returns the page after a position, or null if only the database has it.</summary>
     internal FeedPage? TryRead(FeedPosition after, FeedFilter filter, int limit)
@@ -105,10 +112,11 @@ internal sealed class RecentEvents(FeedPosition start)
         return _all.Start <= after ? _all : null;
     }
 
-    /// <summary>Forgets the slices that no reader has used since a timestamp, and the older generation of positions.</summary>
+    /// <summary>Forgets the slices that no reader has used since a timestamp, the older generation of positions, and the backlog.</summary>
     internal void Expire(long usedBefore)
     {
         (_droppedEarlier, _dropped) = (_dropped, []);
+        Backlog = new BacklogPages();
         foreach (var (match, lanes) in _slices)
         {
             foreach (var (range, slice) in lanes.Where(lane => lane.Value.UsedAt < usedBefore))
@@ -121,7 +129,7 @@ internal sealed class RecentEvents(FeedPosition start)
         }
     }
 
-    private static long CharactersOf(StoredEvent item) => item.Data.Length + EventCharacters;
+    internal static long CharactersOf(StoredEvent item) => item.Data.Length + EventCharacters;
 
     private static bool Contains(List<FeedPosition> sorted, FeedPosition position)
     {

@@ -43,11 +43,10 @@ internal sealed class StoreFeed(
         List<int>? held = null;
         foreach (var i in map.Feeds)
         {
-            var (id, database) = (drivers[i].Id, databases[i]);
+            var id = drivers[i].Id;
             var position = cursor.Positions.GetValueOrDefault(id);
             var page = await Tails[i].TryReadAsync(position, filter, limit, cancellationToken).ConfigureAwait(false)
-                ?? await queries[i].AskAsync(() => database.ReadFeedAsync(position, filter, limit, cancellationToken))
-                    .ConfigureAwait(false);
+                ?? await ReadStoredAsync(i, position, filter, limit, cancellationToken).ConfigureAwait(false);
             if (page.Gone) return new FeedRead([], after, Gone: true);
 
             if (until?.Positions.GetValueOrDefault(id) is { } end && page.Next > end) page = page.EndAt(end, position);
@@ -115,6 +114,16 @@ internal sealed class StoreFeed(
     internal void ForgetRecentEvents()
     {
         foreach (var tail in Tails) tail.Forget();
+    }
+
+    private Task<FeedPage> ReadStoredAsync(int i, FeedPosition after, FeedFilter filter, int limit, CancellationToken cancellationToken)
+    {
+        if (!BacklogPages.Serves(filter) || Tails[i].Backlog is not { } backlog) return AskAsync(filter, limit, cancellationToken);
+        return backlog.ReadAsync(after, filter, limit, (all, size) => AskAsync(all, size, CancellationToken.None))
+            .WaitAsync(cancellationToken);
+
+        Task<FeedPage> AskAsync(FeedFilter selected, int size, CancellationToken cancel)
+            => queries[i].AskAsync(() => databases[i].ReadFeedAsync(after, selected, size, cancel));
     }
 
     // The end can name a database that this silo has not read, because it does not know of its first move yet.

@@ -11,6 +11,7 @@ internal static class EventLines
     private const int Writers = 64;
     private const int KeysPerWriter = 16;
     private const int Many = 10;
+    private const int Rounds = 3;
 
     /// <summary>How often one writes while delays are measured: far below what either side can do.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
@@ -37,8 +38,7 @@ internal static class EventLines
     {
         await side.StartAsync(0, fromOldest: false, cancellationToken);
         var written = (await WriteAsync(side, length)).Latencies.Count;
-        var alone = await MeasureAsync(side, length);
-        written += alone.Written;
+        written += (await WriteAsync(side, length)).Latencies.Count;
         await side.StopAsync();
 
         await side.StartAsync(1, fromOldest: true, cancellationToken);
@@ -55,11 +55,20 @@ internal static class EventLines
         var delays = Side.Of([new Phase(0, [.. side.Arrivals.Delays])]);
         await side.StopAsync();
 
-        await side.StartAsync(Many, fromOldest: false, cancellationToken);
-        await WriteAsync(side, length);
-        var followed = await MeasureAsync(side, length);
-        await side.StopAsync();
+        // The first round warms up.
+        var rounds = new List<(EventWrites Alone, EventWrites Followed)>();
+        for (var round = 0; round <= Rounds; round++) rounds.Add((await BesideAsync(subscribers: 0), await BesideAsync(Many)));
+        var (alone, followed) = rounds.Skip(1).OrderBy(round => round.Followed.Rate / round.Alone.Rate).ElementAt(Rounds / 2);
         return new EventResult(side.Name, written, caughtUp, Side.Of([new Phase(0, meanwhile)]).P99, delays.P50, delays.P99, alone, followed);
+
+        async Task<EventWrites> BesideAsync(int subscribers)
+        {
+            await side.StartAsync(subscribers, fromOldest: false, cancellationToken);
+            await WriteAsync(side, length);
+            var writes = await MeasureAsync(side, length);
+            await side.StopAsync();
+            return writes;
+        }
     }
 
     private static Task<Phase> WriteAsync(IEventSide side, TimeSpan length)
