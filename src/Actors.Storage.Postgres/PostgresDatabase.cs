@@ -90,7 +90,11 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
         => PostgresReader.ReadReceiptAsync(_member.Reads, key, requestId, cancellationToken);
 
     public Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)
-        => PostgresReader.ScanDueAsync(_member.Reads, slots, limit, cancellationToken);
+        => PostgresReader.ScanDueAsync(_member.Reads, slots, TimeSpan.Zero, limit, cancellationToken);
+
+    Task<IReadOnlyList<DueRecord>> IStoreDriver.ScanAheadAsync(
+        SlotRange slots, TimeSpan ahead, int limit, CancellationToken cancellationToken)
+        => PostgresReader.ScanDueAsync(_member.Reads, slots, ahead, limit, cancellationToken);
 
     public Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken)
         => PostgresListing.ListAsync(_lists, query, _indexes.IsComplete, cancellationToken);

@@ -30,11 +30,15 @@ internal static class SqliteReader
     internal static long Floor(SqliteSession session, RecordKey key)
         => (long?)session.Scalar("select floor from slot_floor where kind = $1 and slot = $2", key.Kind, key.Slot) ?? 0;
 
-    internal static IReadOnlyList<DueRecord> ScanDue(SqliteSession session, SlotRange slots, int limit, DateTimeOffset now)
+    internal static IReadOnlyList<DueRecord> ScanDue(SqliteSession session, SlotRange slots, TimeSpan ahead, int limit, DateTimeOffset now)
         => [.. session.Rows(
-            "select kind, key, due_at from record where due_at is not null and due_at <= $1 and slot between $2 and $3 order by due_at limit $4",
+            """
+            select kind, key, due_at from record where due_at is not null and due_at <= $1 and slot between $2 and $3
+                and (due_at <= $4 or instr(kind, $5) = 1)
+            order by due_at limit $6
+            """,
             row => new DueRecord(RecordKey.Create(row.GetString(0), row.GetString(1)), SqliteValues.Instant(row.GetInt64(2))),
-            SqliteValues.Micros(now), slots.First, slots.Last, limit)];
+            SqliteValues.Micros(now + ahead), slots.First, slots.Last, SqliteValues.Micros(now), StoredKind.Early.Name, limit)];
 
     internal static FeedPosition FeedEnd(SqliteSession session)
         => Position(session, "select position, id from event order by position desc limit 1") ?? Purged(session);

@@ -20,4 +20,7 @@ internal interface IStoreDriver
     IDatabaseEraser Eraser { get; }
 
     Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken);
+
+    /// <summary>As <see cref="IRecordDatabase.ScanDueAsync"/>. It may add those of <see cref="StoredKind.Early"/> that are due soon.</summary>
+    Task<IReadOnlyList<DueRecord>> ScanAheadAsync(SlotRange slots, TimeSpan ahead, int limit, CancellationToken cancellationToken);
 }

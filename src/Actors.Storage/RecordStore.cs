@@ -136,6 +136,11 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     }
 
     public IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanDue(SlotRange slots, int limit, CancellationToken cancellationToken)
+        => ScanAhead(slots, TimeSpan.Zero, limit, cancellationToken);
+
+    /// <inheritdoc cref="IStoreDriver.ScanAheadAsync"/>
+    internal IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanAhead(
+        SlotRange slots, TimeSpan ahead, int limit, CancellationToken cancellationToken)
     {
         var scans = new List<Task<IReadOnlyList<DueRecord>>>();
         var map = _router.Map;
@@ -144,7 +149,8 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         if (!map.IsWhole) _router.RefreshSoon();
         foreach (var (database, held) in map.Shares)
         {
-            if (held.Narrow(slots) is { IsEmpty: false } own) scans.Add(_databases[database].ScanDueAsync(own, limit, cancellationToken));
+            if (held.Narrow(slots) is not { IsEmpty: false } own) continue;
+            scans.Add(_drivers[database].ScanAheadAsync(own, ahead, limit, cancellationToken));
         }
 
         return scans;

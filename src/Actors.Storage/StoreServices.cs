@@ -53,6 +53,11 @@ internal sealed class StoreListings(IRecordStore store, RecordStore wrapped) : S
     internal IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanDue(SlotRange slots, int limit, CancellationToken cancellationToken)
         => Store.ScanDue(slots, limit, cancellationToken);
 
+    /// <inheritdoc cref="IStoreDriver.ScanAheadAsync"/>
+    internal IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanAhead(
+        SlotRange slots, TimeSpan ahead, int limit, CancellationToken cancellationToken)
+        => IsOurs ? Ours.ScanAhead(slots, ahead, limit, cancellationToken) : ScanDue(slots, limit, cancellationToken);
+
     /// <summary>Lists records, and says whether more may follow: <see cref="RecordQuery.BytesMax"/> can end a page early.</summary>
     internal async Task<RecordPage> PageAsync(RecordQuery query, CancellationToken cancellationToken) => IsOurs
         ? await Ours.PageAsync(query, cancellationToken).ConfigureAwait(false)

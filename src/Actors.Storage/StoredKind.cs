@@ -6,7 +6,7 @@ internal sealed record StoredKind(string Name)
     // A kind with the defaults needs no row. Stored rows, indexes and triggers depend on these, so a change needs a migration.
     private static readonly StoredKind[] Table =
     [
-        new("entity/") { MarksReceipts = true, ExtraTag = "actors:timer-failed" },
+        new("entity/") { MarksReceipts = true, ExtraTag = "actors:timer-failed", WakesEarly = true },
         new("lock") { IsEncrypted = false, MovesApart = true },
         new("saga/") { MarksReceipts = true, RequestPrefix = "saga", HasSortKey = true, UnlistedTag = "version:" },
     ];
@@ -19,6 +19,8 @@ internal sealed record StoredKind(string Name)
     internal static StoredKind Apart { get; } = Table.Single(kind => kind.MovesApart);
 
     internal static StoredKind PartlyListed { get; } = Table.Single(kind => kind.UnlistedTag is not null);
+
+    internal static StoredKind Early { get; } = Table.Single(kind => kind.WakesEarly);
 
     internal static StoredKind Sender { get; } = Table.Single(kind => kind.RequestPrefix is not null);
 
@@ -42,6 +44,9 @@ internal sealed record StoredKind(string Name)
 
     /// <summary>How the ids of its requests to other records begin, if a purge must find their receipts too.</summary>
     internal string? RequestPrefix { get; init; }
+
+    /// <summary>Whether a sweep also finds it shortly before it is due, because its grain then waits for the moment by itself.</summary>
+    internal bool WakesEarly { get; init; }
 
     internal static StoredKind Of(string kind)
     {

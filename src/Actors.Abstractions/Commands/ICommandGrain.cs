@@ -25,6 +25,9 @@ public sealed record CommandCall
     /// <summary>Stands for all codes in <see cref="RetriedCodes"/>.</summary>
     public const string AnyCode = "*";
 
+    /// <summary>The characters of the bodies in <see cref="Following"/>, and about those of their replies and events.</summary>
+    internal const int FollowingLengthMax = 128 * 1024;
+
     /// <summary>The command's name in kebab case.</summary>
     [Id(0)]
     public required string Command { get; init; }
@@ -113,6 +116,13 @@ public sealed record CommandCall
     [Id(16)]
     internal BatchLayout? Batch { get; init; }
 
+    /// <summary>
+    /// The next commands of a batch for the same entity. It may execute the first few after this one, and reports that in
+    /// <see cref="CommandReply.Done.Following"/>. Earlier releases ignore them.
+    /// </summary>
+    [Id(17)]
+    internal CommandCall[]? Following { get; init; }
+
     /// <summary>Whether the caller retries the request under the same id after this refusal.</summary>
     public bool Retries(Refusal refusal)
     {
@@ -142,7 +152,12 @@ public abstract record CommandReply
         [property: Id(0)] string Body,
         [property: Id(1)] long Version,
         [property: Id(2)] bool Replayed,
-        [property: Id(3)] bool Unchanged = false) : CommandReply;
+        [property: Id(3)] bool Unchanged = false) : CommandReply
+    {
+        /// <summary>The replies to those of <see cref="CommandCall.Following"/> that were executed. They are durable too.</summary>
+        [Id(4)]
+        internal CommandReply[]? Following { get; init; }
+    }
 
     /// <summary>The command was refused. Nothing was changed.</summary>
     [GenerateSerializer, Immutable, Alias("Actors.Commands.CommandReply.Refused")]

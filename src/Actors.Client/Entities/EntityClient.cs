@@ -24,7 +24,7 @@ public sealed class EntityClient
     {
         _calls = calls;
         Cache = new EntityCache((type, id) => DescribeAsync(type, id, CancellationToken.None), calls.Options.ReadCacheBytesMax, time);
-        Batches = new EntityBatches(calls.Options.CallTimeout, time);
+        Batches = new EntityBatches(calls, time);
     }
 
     internal EntityCache Cache { get; }
@@ -58,27 +58,10 @@ public sealed class EntityClient
         string type, string id, string command, string json, ExecuteOptions? options = null, CancellationToken cancellationToken = default)
     {
         if (Validate(type, id) is { } wrong) throw new EntityRefusedException(type, id, wrong);
-        options ??= new ExecuteOptions();
-        var call = new CommandCall
-        {
-            Command = command,
-            Body = json,
-            RequestId = options.AtMostOnce ? null : options.RequestId ?? RequestIds.New(),
-            IfVersion = options.IfVersion,
-            IfExists = options.IfExists,
-            Fence = options.Fence,
-            KnowsHandlerFailures = true,
-            KeepsReply = options.KeepsReply,
-            Batch = options.Batch,
-        };
+        var call = CallOf(command, json, options);
         var reply = await _calls.InvokeAsync(
             attempt => Grain(type, id).ExecuteAsync(call, attempt), repeatable: call.RequestId is not null, cancellationToken).ConfigureAwait(false);
-        return reply switch
-        {
-            CommandReply.Done done => new Executed(done.Body, done.Version, done.Replayed),
-            CommandReply.Refused refused => throw new EntityRefusedException(type, id, refused.Refusal),
-            _ => throw new InvalidOperationException($"Unknown reply {reply.GetType().Name}. Update the client."),
-        };
+        return Accept(type, id, reply);
     }
 
     /// <summary>Returns the entity, or null if it does not exist.</summary>
@@ -138,7 +121,7 @@ public sealed class EntityClient
         IEnumerable<BatchCommand> commands, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(commands);
-        return await Batches.ExecuteAsync(Batch.Take(commands), ExecuteItemAsync, cancellationToken).ConfigureAwait(false);
+        return await Batches.ExecuteAsync(Batch.Take(commands), (_, send, _) => send(), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Cancels a timer of an entity, or retries one that has failed. Handlers set and cancel timers with their results.</summary>
@@ -206,8 +189,27 @@ public sealed class EntityClient
     internal Task<EntityDescription?> ReadItemAsync(BatchRead item, CancellationToken cancellationToken)
         => ReadAsync(item.Type, item.Id, item.Options, cancellationToken);
 
-    internal Task<Executed> ExecuteItemAsync(BatchCommand item, CancellationToken cancellationToken)
-        => ExecuteAsync(item.Type, item.Id, item.Command, item.Json, item.Options, cancellationToken);
+    internal static CommandCall CallOf(string command, string json, ExecuteOptions? options) => new()
+    {
+        Command = command,
+        Body = json,
+        RequestId = options is { AtMostOnce: true } ? null : options?.RequestId ?? RequestIds.New(),
+        IfVersion = options?.IfVersion,
+        IfExists = options is { IfExists: true },
+        Fence = options?.Fence,
+        KnowsHandlerFailures = true,
+        Batch = options?.Batch,
+    };
+
+    internal static Executed Accept(string type, string id, CommandReply reply) => reply switch
+    {
+        CommandReply.Done done => new Executed(done.Body, done.Version, done.Replayed),
+        CommandReply.Refused refused => throw new EntityRefusedException(type, id, refused.Refusal),
+        _ => throw new InvalidOperationException($"Unknown reply {reply.GetType().Name}. Update the client."),
+    };
+
+    internal static IEntityGrain Grain(GrainCalls calls, string type, string id)
+        => calls.Grain<IEntityGrain>(EntityAttribute.KindOf(type), id);
 
     private async Task<(EntityDescription? Entity, IReadOnlyList<TimerDescription> Timers)> FindAsync(
         string type, string id, CancellationToken cancellationToken)
@@ -223,9 +225,9 @@ public sealed class EntityClient
         };
     }
 
-    private static Refusal? Validate(string type, string id) => Names.ValidateType("entity type", type) ?? Names.Validate("entity id", id);
+    internal static Refusal? Validate(string type, string id) => Names.ValidateType("entity type", type) ?? Names.Validate("entity id", id);
 
-    private IEntityGrain Grain(string type, string id) => _calls.Grain<IEntityGrain>(EntityAttribute.KindOf(type), id);
+    private IEntityGrain Grain(string type, string id) => Grain(_calls, type, id);
 
     private IEntityIndexGrain Index() => _calls.Grain<IEntityIndexGrain>(GrainTypes.EntityIndex, "0");
 }

@@ -29,9 +29,6 @@ public sealed record ExecuteOptions
     /// </summary>
     public Fence? Fence { get; init; }
 
-    /// <inheritdoc cref="CommandCall.KeepsReply"/>
-    internal bool KeepsReply { get; init; }
-
     /// <inheritdoc cref="CommandCall.Batch"/>
     internal BatchLayout? Batch { get; init; }
 }

@@ -5,7 +5,9 @@ using Actors.Erasure;
 using Actors.Records;
 using Actors.Security;
 using Actors.Storage;
+using Actors.Sweeping;
 using Actors.Upgrades;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
@@ -25,6 +27,7 @@ internal sealed partial class EntityGrain(
 
     private BatchClaims? _batches;
     private EntitySends? _sends;
+    private DueAlarm? _alarm;
 
     // A caller's token is read before it may renew a lease.
     protected override bool IsEssential => SecurityEntities.Contains(TypeName);
@@ -37,6 +40,9 @@ internal sealed partial class EntityGrain(
     private EntitySends? Sends
         => Cell.Image.State?.Sends is null ? null : _sends ??= new EntitySends(Key, Cell, targets, logger, SiloEnding);
 
+    private DueAlarm Alarm
+        => _alarm ??= new DueAlarm(this, Key, () => Cell.Now, WakeAsync, ServiceProvider.GetRequiredService<AlarmLimits>(), logger);
+
     private string TypeName => Key.Kind[EntityAttribute.KindPrefix.Length..];
 
     public async Task<CommandReply> ExecuteAsync(CommandCall call, CancellationToken cancellationToken)
@@ -45,9 +51,15 @@ internal sealed partial class EntityGrain(
         if (!await Memory.WaitForRoomAsync() && !IsEssential) throw RecordFaults.NoMemory();
         var started = Time.GetTimestamp();
         var reply = EntityRules.Validate(call) is { } wrong ? new CommandReply.Refused(wrong) : await ReadAndExecuteAsync(type, call);
-        Sends?.Deliver();
-        RetireIfSpent();
         EntityInstruments.Executed(type.Name, OutcomeOf(reply), Time.GetElapsedTime(started));
+        if (call.Following is not null && reply is CommandReply.Done { Replayed: false } done)
+        {
+            reply = done with { Following = await ExecuteFollowingAsync(type, call) };
+        }
+
+        Sends?.Deliver();
+        SetAlarm();
+        RetireIfSpent();
         return UnreadableStates.For(call, reply);
     }
 
@@ -68,10 +80,17 @@ internal sealed partial class EntityGrain(
 
     public override async Task WakeAsync(CancellationToken cancellationToken)
     {
+        if (Cell.Image.State?.DueAt is { } early && Alarm.IsNear(early))
+        {
+            SetAlarm();
+            return;
+        }
+
         if (!await FireTimersAsync()) await ExpireAsync();
 
         // A slow target must not delay the sweeper.
         Sends?.Wake();
+        SetAlarm();
         RetireIfSpent();
     }
 
@@ -94,6 +113,14 @@ internal sealed partial class EntityGrain(
         {
             return new CommandReply.Refused(new Refusal(ActorsErrorCode.RequestIdReused, exception.Message));
         }
+    }
+
+    // What was due already when it was written waits for a sweep, so that a handler which always sets such a timer cannot spin.
+    private void SetAlarm()
+    {
+        if (IsDeactivating) return;
+        if (Cell.Image.State is not { DueAt: { } at } state) _alarm?.Set(null);
+        else if (at > state.UpdatedAt) Alarm.Set(at);
     }
 
     private Task<bool> FireTimersAsync() => new EntityTimers(Key, Cell, registry, targets, logger).FireDueAsync();
@@ -133,17 +160,7 @@ internal sealed partial class EntityGrain(
             var command = type.Read(call.Command, call.Body, out var refusal, call.IsStored);
             if (command is null) return await RefuseAsync(call, refusal!);
 
-            var request = new EntityRequest
-            {
-                Id = Key.Key,
-                Command = command,
-                Lifetime = type.Lifetime,
-                IfVersion = call.IfVersion,
-                IfExists = call.IfExists,
-                Fence = call.Fence,
-                Chain = ChainOf(CalledBy.Current),
-                Targets = targets,
-            };
+            var request = RequestOf(type, call, command);
             return call.Undoes is { } undoes
                 ? await UndoAsync(call, undoes, request)
                 : await CommitAsync(call, (image, now) => EntityMachine.Execute(image, request, now));
@@ -166,6 +183,36 @@ internal sealed partial class EntityGrain(
         }
     }
 
+    /// <summary>Returns the replies to the commands that were executed. The first call has succeeded, so only a doubt is thrown.</summary>
+    private async Task<CommandReply[]> ExecuteFollowingAsync(EntityType type, CommandCall first)
+    {
+        var started = Time.GetTimestamp();
+        var following = new FollowingCommands(first, type, (call, command) => RequestOf(type, call, command), _options.RequestRetention);
+        try
+        {
+            var replies = await Cell.ExecuteAsync(following.Execute);
+            foreach (var reply in replies) EntityInstruments.Executed(type.Name, OutcomeOf(reply), Time.GetElapsedTime(started));
+            return replies;
+        }
+        catch (Exception exception) when (exception is not RecordFaultException { Code: ActorsErrorCode.OutcomeUnknown })
+        {
+            // Nothing was written. The caller sends the next command alone, and learns the reason if it lasts.
+            return [];
+        }
+    }
+
+    private EntityRequest RequestOf(EntityType type, CommandCall call, EntityCommand command) => new()
+    {
+        Id = Key.Key,
+        Command = command,
+        Lifetime = type.Lifetime,
+        IfVersion = call.IfVersion,
+        IfExists = call.IfExists,
+        Fence = call.Fence,
+        Chain = ChainOf(CalledBy.Current),
+        Targets = targets,
+    };
+
     /// <summary>Makes a decision durable, with a receipt of the reply if the call has a request id.</summary>
     private async Task<CommandReply> CommitAsync(CommandCall call, Func<RecordImage<EntityState>, Moment, Decision<EntityState, CommandReply>> decide)
     {
@@ -186,15 +233,7 @@ internal sealed partial class EntityGrain(
         var reply = await Cell.ExecuteAsync(
             (image, now) =>
             {
-                var decision = decide(image, now);
-
-                // A write would store a receipt, and the retry would get the stored refusal. So a refusal that is retried writes nothing.
-                if (decision.Writes && EntityReceipts.IsRetriedRefusal(call, decision.Reply)) decision = Decide.Keep<EntityState, CommandReply>(decision.Reply);
-                if (!decision.Writes && EntityReceipts.IsFinal(call, decision.Reply))
-                {
-                    decision = EntityMachine.WriteReceipt(image, decision.Reply, RetentionOf(call), now);
-                }
-
+                var decision = EntityReceipts.Settle(call, decide(image, now), image, RetentionOf(call), now);
                 written = decision.Writes ? decision.Reply : null;
 
                 // Alone, because two batches with one key must not write it in the same commit.

@@ -25,6 +25,16 @@ internal static class EntityReceipts
     internal static Guid HashOf(CommandCall call) => RequestIdentity.HashOf(
         call.Undoes is { } undoes ? $"{call.Command}\0{undoes}" : call.Command, call.IgnoresBody ? null : call.Body);
 
+    /// <summary>Makes a decision write exactly if its reply needs a receipt or has changed something that must stay.</summary>
+    internal static Decision<EntityState, CommandReply> Settle(
+        CommandCall call, Decision<EntityState, CommandReply> decision, RecordImage<EntityState> image, TimeSpan retention, Moment now)
+    {
+        // A write would store a receipt, and the retry would get the stored refusal. So a refusal that is retried writes nothing.
+        if (IsRetriedRefusal(call, decision.Reply)) return Decide.Keep<EntityState, CommandReply>(decision.Reply);
+        if (decision.Writes || !IsFinal(call, decision.Reply)) return decision;
+        return EntityMachine.WriteReceipt(image, decision.Reply, retention, now);
+    }
+
     /// <summary>
     /// Whether the reply must be stored although it changes nothing. Another attempt of the request may still be under way, and must never be
     /// executed. This applies to final refusals, and to every success of a call that asks for a receipt.

@@ -96,6 +96,7 @@ internal static class KernelServices
     private static void AddSweeping(this IServiceCollection services)
     {
         services.AddActorsOptions<SweepOptions, SweepOptionsValidator>("Actors:Sweeping");
+        services.TryAddSingleton<AlarmLimits>();
         services.AddHostedService<SweeperService>();
         services.AddHostedService<PurgeService>();
     }

@@ -56,7 +56,12 @@ internal sealed class PendingCommand<TState, TReply>(
     /// <summary>Whether the reply comes from an earlier attempt.</summary>
     internal bool Replayed { get; private set; }
 
-    internal override IEnumerable<string> RequestIds => request?.Guard is { } guard ? request.Ids.Append(guard) : request?.Ids ?? [];
+    internal override IEnumerable<string> RequestIds => request switch
+    {
+        null => _decision.BarsMayExist ? _decision.Bars.Select(bar => bar.RequestId) : [],
+        { Guard: { } guard } => request.Ids.Append(guard),
+        _ => request.Ids,
+    };
 
     internal override ImmutableArray<RecordEvent> Events => Writes ? _decision.Events : [];
 
@@ -106,7 +111,7 @@ internal sealed class PendingCommand<TState, TReply>(
 
     internal override void CompleteFrom(StoredReceipt receipt)
     {
-        if (receipt.RequestId == request!.Guard)
+        if (request is null || receipt.RequestId == request.Guard)
         {
             Fail(new BarExistsException());
             return;

@@ -23,12 +23,14 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
 
     private RecordCell<TState>? _cell;
     private IGrainTimer? _retirement;
-    private bool _isDeactivating;
 
     /// <exception cref="RecordFaultException">The record was not loaded, because the silo is short of memory.</exception>
     protected RecordCell<TState> Cell => _cell ?? throw RecordFaults.NoMemory();
 
     protected bool IsLoaded => _cell is not null;
+
+    /// <summary>From now on, Orleans refuses timers.</summary>
+    protected bool IsDeactivating { get; private set; }
 
     /// <summary>Whether the record is loaded even while the silo is short of memory, because leases depend on it.</summary>
     protected virtual bool IsEssential => true;
@@ -72,7 +74,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
 
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
-        _isDeactivating = true;
+        IsDeactivating = true;
         await (_cell?.DrainAsync() ?? Task.CompletedTask).WaitAsync(cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await base.OnDeactivateAsync(reason, cancellationToken);
@@ -89,13 +91,13 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     private protected void KeepAwake(TimeSpan duration)
     {
         // Background work can outlast the activation, and Orleans would throw.
-        if (!_isDeactivating) DelayDeactivation(duration);
+        if (!IsDeactivating) DelayDeactivation(duration);
     }
 
     /// <summary>Ends the activation soon if it <see cref="IsSpent"/> now and then.</summary>
     private protected void RetireIfSpent()
     {
-        if (_retirement is not null || _isDeactivating || !IsSpent) return;
+        if (_retirement is not null || IsDeactivating || !IsSpent) return;
         if (ServiceProvider.GetRequiredService<SheddingSettings>().RetiresEarly) RetireAfter(Linger);
     }
 

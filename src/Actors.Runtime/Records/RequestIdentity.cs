@@ -64,5 +64,5 @@ internal sealed record RequestIdentity<TReply>(
 internal sealed class RequestIdReusedException(string requestId)
     : Exception($"The request id '{requestId}' was already used with another body. Use a new id for a new request.");
 
-/// <summary>A request's <see cref="RequestIdentity{TReply}.Guard"/> exists. Nothing was carried out.</summary>
+/// <summary>A <see cref="RequestIdentity{TReply}.Guard"/>, or another bar that may exist, does. Nothing was carried out.</summary>
 internal sealed class BarExistsException() : Exception("A receipt that the request must write exists already.");

@@ -25,6 +25,9 @@ public sealed class SweepOptions
 
     /// <summary>How long events are kept. Reading from an older cursor fails with 410. 1 min to 3,650 days. Default: 7 days.</summary>
     public TimeSpan EventRetention { get; set; } = TimeSpan.FromDays(7);
+
+    /// <summary>How long before its due time a record that has a <see cref="DueAlarm"/> is woken. A sweep can be a little late.</summary>
+    internal TimeSpan Ahead => Period * 1.5;
 }
 
 internal sealed class SweepOptionsValidator : IValidateOptions<SweepOptions>

@@ -56,10 +56,13 @@ internal sealed partial class SweeperGrain(
         var index = (int)this.GetPrimaryKeyLong();
 
         // If a scan fails, the exception is thrown after the records of the other scans were woken.
-        await Task.WhenAll(store.ScanDue(SlotRange.Split(_options.Sweepers)[index], _options.RowsMax, cancellationToken).Select(async scan =>
+        var scans = store.ScanAhead(SlotRange.Split(_options.Sweepers)[index], _options.Ahead, _options.RowsMax, cancellationToken);
+        await Task.WhenAll(scans.Select(async scan =>
         {
             var due = await store.AskAsync(_ => scan);
-            SweepInstruments.Found(due.Count, due.Count == 0 ? default : time.GetUtcNow() - due.Min(record => record.DueAt));
+            var now = time.GetUtcNow();
+            var lag = due.Count == 0 ? default : now - due.Min(record => record.DueAt);
+            SweepInstruments.Found(due.Count(record => record.DueAt <= now), lag);
             var wakes = Task.WhenAll(due.Select(record => record.Key).Where(_waking.Add).Select(WakeAsync));
 
             // A slow grain continues, and does not hold up the records that become due meanwhile.

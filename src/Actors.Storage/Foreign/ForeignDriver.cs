@@ -27,6 +27,9 @@ internal sealed class ForeignDriver(IRecordDatabase database) : IStoreDriver
 
     internal static IStoreDriver Of(IRecordDatabase database) => database as IStoreDriver ?? new ForeignDriver(database);
 
+    public Task<IReadOnlyList<DueRecord>> ScanAheadAsync(SlotRange slots, TimeSpan ahead, int limit, CancellationToken cancellationToken)
+        => database.ScanDueAsync(slots, limit, cancellationToken);
+
     public async Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
     {
         var probe = WrapperProbe.Begin();

@@ -69,8 +69,12 @@ public sealed class MemoryDatabase : IRecordDatabase, IStoreDriver
     }
 
     public Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)
+        => ((IStoreDriver)this).ScanAheadAsync(slots, TimeSpan.Zero, limit, cancellationToken);
+
+    Task<IReadOnlyList<DueRecord>> IStoreDriver.ScanAheadAsync(
+        SlotRange slots, TimeSpan ahead, int limit, CancellationToken cancellationToken)
     {
-        lock (_gate) return Task.FromResult<IReadOnlyList<DueRecord>>([.. _tables.Due(slots, _clock.GetUtcNow()).Take(limit)]);
+        lock (_gate) return Task.FromResult<IReadOnlyList<DueRecord>>([.. _tables.Due(slots, _clock.GetUtcNow(), ahead).Take(limit)]);
     }
 
     public Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken)

@@ -62,8 +62,10 @@ internal sealed class MemoryTables
     internal ReceiptSnapshot ReadReceipt(RecordKey key, string requestId, DateTimeOffset now)
         => new(Find(key, requestId, now), _records.GetValueOrDefault(key)?.Version ?? 0);
 
-    internal IEnumerable<DueRecord> Due(SlotRange slots, DateTimeOffset now)
-        => _due.TakeWhile(due => due.DueAt <= now).Where(due => slots.Contains(due.Key.Slot)).Select(due => new DueRecord(due.Key, due.DueAt));
+    internal IEnumerable<DueRecord> Due(SlotRange slots, DateTimeOffset now, TimeSpan ahead) => _due
+        .TakeWhile(due => due.DueAt <= now + ahead)
+        .Where(due => slots.Contains(due.Key.Slot) && (due.DueAt <= now || StoredKind.Of(due.Key.Kind).WakesEarly))
+        .Select(due => new DueRecord(due.Key, due.DueAt));
 
     internal IEnumerable<StoredRecord> Matching(RecordQuery query)
         => _records.Values.Where(record =>

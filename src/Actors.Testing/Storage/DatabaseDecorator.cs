@@ -11,6 +11,9 @@ public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase
     /// <summary>The wrapped database.</summary>
     protected IRecordDatabase Inner { get; } = inner;
 
+    /// <summary>Whether it may override <see cref="ScanDueAsync"/>, which every sweep must then pass.</summary>
+    private protected virtual bool MayChangeScans => true;
+
     public int Lanes => Inner.Lanes;
 
     public string Id => _driver.Id;
@@ -38,6 +41,10 @@ public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase
 
     public virtual Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)
         => Inner.ScanDueAsync(slots, limit, cancellationToken);
+
+    Task<IReadOnlyList<DueRecord>> IStoreDriver.ScanAheadAsync(
+        SlotRange slots, TimeSpan ahead, int limit, CancellationToken cancellationToken)
+        => MayChangeScans ? ScanDueAsync(slots, limit, cancellationToken) : _driver.ScanAheadAsync(slots, ahead, limit, cancellationToken);
 
     public virtual Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken)
         => Inner.ListAsync(query, cancellationToken);
@@ -74,6 +81,8 @@ public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase
 internal sealed class KeptDatabase(IRecordDatabase inner) : DatabaseDecorator(inner)
 {
     private volatile bool _closed;
+
+    private protected override bool MayChangeScans => false;
 
     public override Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
         => _closed ? throw new ObjectDisposedException(nameof(KeptDatabase)) : Inner.CommitAsync(writes);

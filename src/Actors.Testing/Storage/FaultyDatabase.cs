@@ -14,6 +14,8 @@ public sealed class FaultyDatabase(IRecordDatabase inner, TimeProvider time) : D
     /// <summary>The delay of <see cref="CommitFault.Delay"/>. Default: 100 ms.</summary>
     public TimeSpan Delay { get; set; } = TimeSpan.FromMilliseconds(100);
 
+    private protected override bool MayChangeScans => false;
+
     public override async Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
     {
         var fault = OnCommit(writes);

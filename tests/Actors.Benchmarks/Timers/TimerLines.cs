@@ -156,7 +156,7 @@ internal static class TimerLines
         var (median, tail) = (delays[delays.Count / 2].TotalSeconds, delays[delays.Count * 99 / 100].TotalSeconds);
         var rate = round.Over == TimeSpan.Zero ? (round.Count / delays[^1].TotalSeconds).ToString("N0", CultureInfo.InvariantCulture) : "";
         Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"| {side} | {round.Name} | {round.Count:N0} | {median:0.00} s | {tail:0.00} s | {rate} |"));
+            CultureInfo.InvariantCulture, $"| {side} | {round.Name} | {round.Count:N0} | {median:0.000} s | {tail:0.000} s | {rate} |"));
     }
 
     /// <param name="Name">Describes when the timers are due.</param>

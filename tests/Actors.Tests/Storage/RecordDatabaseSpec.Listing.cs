@@ -117,5 +117,20 @@ public abstract partial class RecordDatabaseSpec
     private async Task ListsAsync(RecordQuery query, params string[] expected)
         => Assert.Equal(expected, (await ListAsync(query)).Select(record => record.Key.ToString()));
 
+    [Fact]
+    public async Task A_sweep_finds_entities_shortly_before_they_are_due_and_after_all_that_are()
+    {
+        var (due, soon) = (RecordKey.Create("lock", "due"), DueChange.In(TimeSpan.FromMinutes(30)));
+        await CommitAsync(
+            Insert(Key("soon")) with { Due = soon },
+            Insert(RecordKey.Create("lock", "soon")) with { Due = soon },
+            Insert(Key("later")) with { Due = DueChange.In(TimeSpan.FromHours(2)) },
+            Insert(due) with { Due = DueChange.In(TimeSpan.Zero) });
+
+        var found = await Assert.Single(Store.ScanAhead(SlotRange.All, TimeSpan.FromHours(1), 10, Cancel));
+
+        Assert.Equal([due, Key("soon")], found.Select(record => record.Key));
+    }
+
     private Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit) => Assert.Single(Store.ScanDue(slots, limit, Cancel));
 }

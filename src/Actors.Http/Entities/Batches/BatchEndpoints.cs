@@ -62,10 +62,10 @@ internal static class BatchEndpoints
         var items = outcomes.Zip(commands, Describe).ToList();
         return TypedResults.Ok(new CommandOutcomesBody(items.Count(item => item.Problem is not null), items));
 
-        Task<Executed> SendAsync(BatchCommand command, CancellationToken cancel)
+        Task<Executed> SendAsync(BatchCommand command, Func<Task<Executed>> send, CancellationToken cancel)
         {
             guard.Authorize(command.Type, command.Id);
-            return admission.SendAsync(() => actors.Entities.ExecuteItemAsync(command, cancel), reply => reply.Body.Length, cancel);
+            return admission.SendAsync(send, reply => reply.Body.Length, cancel);
         }
 
         CommandOutcomeBody Describe(BatchOutcome<Executed> outcome, BatchCommand command)

@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using Actors.Commands;
+using Actors.Records;
+using Actors.Storage;
+using Actors.Upgrades;
+
+namespace Actors.Entities;
+
+/// <summary>
+/// Decides the <see cref="CommandCall.Following"/> commands of a batch as one write. Pure. It stops before the first that needs more than
+/// a handler's decision, and the caller sends that one alone. See src/Actors.Client/Entities/Reads/README.md.
+/// </summary>
+/// <param name="first">The call that they follow, which was just executed.</param>
+/// <param name="type">The entity's type.</param>
+/// <param name="requestOf">Makes the request for the machine.</param>
+/// <param name="retention">How long receipts are kept.</param>
+internal sealed class FollowingCommands(
+    CommandCall first, EntityType type, Func<CommandCall, EntityCommand, EntityRequest> requestOf, TimeSpan retention)
+{
+    internal Decision<EntityState, CommandReply[]> Execute(RecordImage<EntityState> image, Moment now)
+    {
+        List<Step> steps = [];
+        HashSet<string?> ids = [first.RequestId];
+        var length = 0;
+        foreach (var call in first.Following ?? [])
+        {
+            // Sends have a limit, so they must be delivered between commands.
+            if (length >= CommandCall.FollowingLengthMax || image.State?.Sends is not null) break;
+            if (call.RequestId is not null && !ids.Add(call.RequestId)) break;
+            if (TryDecide(call, image, now) is not { } step) break;
+
+            steps.Add(step);
+            image = image.After(step.Decision.Next);
+            length += step.Length;
+        }
+
+        if (steps.Count == 0) return Decide.Keep<EntityState, CommandReply[]>([]);
+        return new Decision<EntityState, CommandReply[]>
+        {
+            Reply = [.. steps.Select(step => step.Decision.Reply)],
+            Writes = true,
+            Next = image.State,
+            Events = [.. steps.SelectMany(step => step.Decision.Events)],
+            Due = steps.Select(step => step.Decision.Due).LastOrDefault(due => due.Changes),
+            Bars = [.. steps.SelectMany(step => step.Receipts)],
+            BarsMayExist = true,
+            Tokens = steps.Count,
+
+            // A repeat of one of them must not write its receipt in the same commit.
+            CommitsAlone = true,
+        };
+    }
+
+    private Step? TryDecide(CommandCall call, RecordImage<EntityState> image, Moment now)
+    {
+        if (!IsPlain(call)) return null;
+        var identity = CommandIdentities.Of(call, type, retention);
+        if (identity is { Others.IsEmpty: false }) return null;
+        try
+        {
+            if (type.Read(call.Command, call.Body, out _, call.IsStored) is not { } command) return null;
+            var decision = EntityReceipts.Settle(call, EntityMachine.Execute(image, requestOf(call, command), now), image, retention, now);
+            var isHandlers = decision.Reply is CommandReply.Done or CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
+            if (!isHandlers || !decision.Writes || decision.Next is null) return null;
+
+            var reply = EntityReceipts.Write(decision.Reply);
+            var events = decision.Events.Where(one => !one.LatestOnly).Sum(one => StateJson.WriteWhole(one.Data, one.Data.GetType()).Length);
+            return new Step(decision, identity is null ? [] : [new(identity.Id, identity.BodyHash, reply, retention)], reply.Length + events);
+        }
+        catch (Exception)
+        {
+            // The command fails again when it is sent alone, and is reported then.
+            return null;
+        }
+    }
+
+    private bool IsPlain(CommandCall call)
+    {
+        if (call.Undoes is not null || call.ReceiptRetention is not null || LegacyStepIds.IsLegacy(call)) return false;
+        if (EntityRules.Validate(call) is not null) return false;
+        if (BatchItemId.Parse(call.RequestId) is not { } item) return true;
+
+        // The first call has stored the claim of its batch, or has compared itself with it.
+        return BatchItemId.Parse(first.RequestId) is { } claimed
+            && (item.Key, item.Count, call.Batch) == (claimed.Key, claimed.Count, first.Batch);
+    }
+
+    private sealed record Step(Decision<EntityState, CommandReply> Decision, ImmutableArray<NewReceipt> Receipts, int Length);
+}
