@@ -25,7 +25,7 @@ public sealed record CommandCall
     /// <summary>Stands for all codes in <see cref="RetriedCodes"/>.</summary>
     public const string AnyCode = "*";
 
-    /// <summary>The characters of the bodies in <see cref="Following"/>, and about those of their replies and events.</summary>
+    /// <summary>The characters of the bodies in <see cref="Following"/>, and about those of their states, replies and events.</summary>
     internal const int FollowingLengthMax = 128 * 1024;
 
     /// <summary>The command's name in kebab case.</summary>

@@ -51,15 +51,10 @@ internal sealed partial class EntityGrain(
         if (!await Memory.WaitForRoomAsync() && !IsEssential) throw RecordFaults.NoMemory();
         var started = Time.GetTimestamp();
         var reply = EntityRules.Validate(call) is { } wrong ? new CommandReply.Refused(wrong) : await ReadAndExecuteAsync(type, call);
-        EntityInstruments.Executed(type.Name, OutcomeOf(reply), Time.GetElapsedTime(started));
-        if (call.Following is not null && reply is CommandReply.Done { Replayed: false } done)
-        {
-            reply = done with { Following = await ExecuteFollowingAsync(type, call) };
-        }
-
         Sends?.Deliver();
         SetAlarm();
         RetireIfSpent();
+        EntityInstruments.Executed(type.Name, OutcomeOf(reply), Time.GetElapsedTime(started));
         return UnreadableStates.For(call, reply);
     }
 
@@ -161,9 +156,13 @@ internal sealed partial class EntityGrain(
             if (command is null) return await RefuseAsync(call, refusal!);
 
             var request = RequestOf(type, call, command);
-            return call.Undoes is { } undoes
-                ? await UndoAsync(call, undoes, request)
-                : await CommitAsync(call, (image, now) => EntityMachine.Execute(image, request, now));
+            if (call.Undoes is { } undoes) return await UndoAsync(call, undoes, request);
+            Decision<EntityState, CommandReply> own = default;
+            var reply = await CommitAsync(call, (image, now) => own = EntityMachine.Execute(image, request, now));
+
+            // A reply from a receipt, or from a copy of the call, was not checked against the claim of this call's batch.
+            if (call.Following is null || reply is not CommandReply.Done done || !ReferenceEquals(reply, own.Reply)) return reply;
+            return done with { Following = await ExecuteFollowingAsync(type, call) };
         }
         catch (RecordTooLargeException exception)
         {
@@ -187,7 +186,8 @@ internal sealed partial class EntityGrain(
     private async Task<CommandReply[]> ExecuteFollowingAsync(EntityType type, CommandCall first)
     {
         var started = Time.GetTimestamp();
-        var following = new FollowingCommands(first, type, (call, command) => RequestOf(type, call, command), _options.RequestRetention);
+        var following = new FollowingCommands(
+            first, type, RecordType, (call, command) => RequestOf(type, call, command), _options.RequestRetention);
         try
         {
             var replies = await Cell.ExecuteAsync(following.Execute);

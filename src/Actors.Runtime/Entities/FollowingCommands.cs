@@ -12,10 +12,15 @@ namespace Actors.Entities;
 /// </summary>
 /// <param name="first">The call that they follow, which was just executed.</param>
 /// <param name="type">The entity's type.</param>
+/// <param name="record">The type of its record.</param>
 /// <param name="requestOf">Makes the request for the machine.</param>
 /// <param name="retention">How long receipts are kept.</param>
 internal sealed class FollowingCommands(
-    CommandCall first, EntityType type, Func<CommandCall, EntityCommand, EntityRequest> requestOf, TimeSpan retention)
+    CommandCall first,
+    EntityType type,
+    RecordType<EntityState> record,
+    Func<CommandCall, EntityCommand, EntityRequest> requestOf,
+    TimeSpan retention)
 {
     internal Decision<EntityState, CommandReply[]> Execute(RecordImage<EntityState> image, Moment now)
     {
@@ -63,9 +68,12 @@ internal sealed class FollowingCommands(
             var isHandlers = decision.Reply is CommandReply.Done or CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
             if (!isHandlers || !decision.Writes || decision.Next is null) return null;
 
+            // Only the last state is stored, but each must be one that could be.
+            var state = RecordWrites.Serialize(record, decision.Next);
             var reply = EntityReceipts.Write(decision.Reply);
-            var events = decision.Events.Where(one => !one.LatestOnly).Sum(one => StateJson.WriteWhole(one.Data, one.Data.GetType()).Length);
-            return new Step(decision, identity is null ? [] : [new(identity.Id, identity.BodyHash, reply, retention)], reply.Length + events);
+            var events = decision.Events.Sum(one => StateJson.WriteWhole(one.Data, one.Data.GetType()).Length);
+            ImmutableArray<NewReceipt> receipts = identity is null ? [] : [new(identity.Id, identity.BodyHash, reply, retention)];
+            return new Step(decision, receipts, state.Length + reply.Length + events);
         }
         catch (Exception)
         {

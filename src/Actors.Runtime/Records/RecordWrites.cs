@@ -36,15 +36,23 @@ internal static class RecordWrites
         {
             _ = Events([command]);
             _ = command.Receipts();
-            if (command.After.State is not { } state) return null;
-            _ = (type.Facets(state), type.SortKey(state));
-            var large = TooLarge(type.Write(state), type.ReservedBytes(state));
-            return large is null ? null : new RecordTooLargeException(large.Value, RecordWrite.StateBytesMax);
+            if (command.After.State is { } state) _ = Serialize(type, state);
+            return null;
         }
         catch (Exception exception)
         {
             return exception;
         }
+    }
+
+    /// <summary>Returns the text of a state, or throws why it cannot be written.</summary>
+    internal static string Serialize<TState>(RecordType<TState> type, TState state)
+        where TState : class
+    {
+        _ = (type.Facets(state), type.SortKey(state));
+        var text = type.Write(state);
+        if (TooLarge(text, type.ReservedBytes(state)) is { } bytes) throw new RecordTooLargeException(bytes, RecordWrite.StateBytesMax);
+        return text;
     }
 
     private static bool Same(Facets one, Facets other) => one.Status == other.Status && one.Tags.AsSpan().SequenceEqual(other.Tags.AsSpan());

@@ -12,6 +12,7 @@ namespace Actors.Tests.Compatibility;
 internal sealed class WireSamples
 {
     private int _count;
+    private bool _isInArray;
 
     internal static object Create(Type message)
         => new WireSamples().CreateValue(message.IsGenericTypeDefinition ? message.MakeGenericType(typeof(string)) : message);
@@ -74,8 +75,20 @@ internal sealed class WireSamples
         return message;
     }
 
+    // A message can have an array of its own type, so the arrays in an element are empty.
+    private Array CreateArray(Type element)
+    {
+        if (_isInArray) return Array.CreateInstance(element, 0);
+        var array = Array.CreateInstance(element, 1);
+        _isInArray = true;
+        array.SetValue(CreateValue(element), 0);
+        _isInArray = false;
+        return array;
+    }
+
     private object CreateCollection(Type type)
     {
+        if (type.IsArray) return CreateArray(type.GetElementType()!);
         var empty = type.GetField(nameof(ImmutableArray<>.Empty))?.GetValue(null)
             ?? throw new NotSupportedException($"There is no sample of {type}. Add one to {nameof(WireSamples)}.{nameof(CreateValue)}.");
         return type.GetMethod("Add", type.GenericTypeArguments)!.Invoke(empty, [.. type.GenericTypeArguments.Select(CreateValue)])!;

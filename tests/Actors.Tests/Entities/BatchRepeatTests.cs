@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Actors.Entities;
+using Actors.Testing.Storage;
 using Actors.Tests.Requests;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Entities;
 
@@ -173,6 +175,23 @@ public sealed class BatchRepeatTests(TillHost node) : IClassFixture<TillHost>
 
             Assert.Equal(116 - (16 >> count), await node.RingAsync(id, 100, "after"));
         }
+    }
+
+    // The second batch shares the reply to its first item, so that item says nothing about its claim.
+    [Fact]
+    public async Task Of_racing_batches_with_gaps_in_other_places_only_one_is_executed()
+    {
+        const string gap = """{"cents":7},"ifVersion":-1""";
+        var committing = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        node.Database.OnCommit = writes
+            => writes.Any(write => write.Key.Key == "gaps") && committing.TrySetResult() ? CommitFault.Delay : CommitFault.None;
+        var first = SendBatchAsync("gaps", Cents(1), gap, Cents(100));
+        await committing.Task.WaitAsync(Eventually.DefaultTimeout, TestContext.Current.CancellationToken);
+
+        var second = await SendBatchAsync("gaps", Cents(1), Cents(100), gap);
+
+        Assert.Equal(("", "request-id-reused"), (CodeOf((await first)[2]), CodeOf(second[1])));
+        Assert.Equal(101, await node.RingAsync("gaps", -1, "after"));
     }
 
     [Fact]

@@ -87,6 +87,19 @@ public sealed class FollowingCommandTests(TillHost node) : IClassFixture<TillHos
     }
 
     [Fact]
+    public async Task A_state_that_is_too_large_is_refused_also_if_a_later_command_replaces_it()
+    {
+        var text = new string('x', 1_000_000);
+        var stored = $$$"""{"value":{"a":"{{{text}}}"}}""";
+        string[] patches = ["""{"b":1}""", $$"""{"b":"{{text[..60_000]}}"}""", """{"b":null}"""];
+        await node.Host.Client.Entities.ExecuteAsync("document", _id, "put", stored, cancellationToken: Cancel);
+
+        var outcomes = await SendAsync([.. patches.Select(patch => new BatchCommand("document", _id, "patch", $$"""{"value":{{patch}}}"""))]);
+
+        Assert.Equal([null, ActorsErrorCode.TooLarge, null], outcomes.Select(outcome => outcome.Error?.Code));
+    }
+
+    [Fact]
     public async Task A_command_that_was_executed_keeps_its_reply_if_the_batch_reaches_a_limit_before_its_turn()
     {
         var sequence = new CommandSequence(node.Host.Client.Entities.Calls, [Ring(1), Ring(2)]);

@@ -78,13 +78,16 @@ internal sealed class CommandSequence
 
             // An entity that takes few, as in a repeat or on a silo of release 0.3.0, is not sent all of them again and again.
             _offer = Math.Min(OfferMax, (2 * following.Length) + 1);
-            if (attempts == 1) _doubtEnd = doubtBefore;
+            if (!WasRepeatedInDoubt()) _doubtEnd = doubtBefore;
         }
-        catch (ActorsException exception) when (attempts == 1 && exception.Code != ActorsErrorCode.OutcomeUnknown)
+        catch (ActorsException exception) when (!WasRepeatedInDoubt() && exception.Code != ActorsErrorCode.OutcomeUnknown)
         {
             _doubtEnd = doubtBefore;
             throw;
         }
+
+        // A call without an id is only repeated if nothing has happened.
+        bool WasRepeatedInDoubt() => attempts > 1 && call.RequestId is not null;
 
         Task<CommandReply> AttemptAsync(CancellationToken attempt)
         {

@@ -1,9 +1,11 @@
 using System.Linq.Expressions;
 using System.Text;
 using Actors.Entities;
+using Actors.Sweeping;
 using Actors.Testing;
 using Actors.Tests.Storage;
 using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Entities.Queries;
 
@@ -127,12 +129,17 @@ public sealed class QueryResultTests(SharedPostgres postgres)
     {
         await using var store = await ShowStore.CreateAsync("memory", postgres);
         var host = await store.StartAsync<Show>(silo => silo.Configuration["Actors:Sweeping:Period"] = "00:01:00");
+        var alarms = host.Services.GetRequiredService<AlarmLimits>().Places;
+        var taken = 0;
+        while (await alarms.WaitAsync(0, Cancel)) taken++;
         await ShowStore.PutAsync(host, "a", new ShowState(), ttlSeconds: 1);
         await ShowStore.PutAsync(host, "b", new ShowState());
 
         await Eventually.ReadAsync(() => ShowStore.FindAsync(host, "price = 0", limit: 1), ids => ids is ["b"]);
 
-        Assert.Equal(2, await host.Client.Entities.CountAsync(new ListEntities { Type = "show" }, Cancel));
+        var stored = await host.Client.Entities.CountAsync(new ListEntities { Type = "show" }, Cancel);
+        alarms.Release(taken);
+        Assert.Equal(2, stored);
     }
 
     [Theory]

@@ -36,7 +36,9 @@ public sealed class BatchAdmissionTests(HttpNode node) : IClassFixture<HttpNode>
         await Eventually.HoldsAsync(() => HasRoomFor(ResultBytesMax - 1));
         Memory.Keep(ResultBytesMax - 1);
 
-        var (_, reply) = await node.SendAsync(HttpMethod.Post, "/v1/batch/execute", $$"""{"items":[{{command}},{{command}}]}""");
+        // Only one of them has a key, so they share no call.
+        var keyed = command.Replace("\"body\"", "\"idempotencyKey\":\"k\",\"body\"", StringComparison.Ordinal);
+        var (_, reply) = await node.SendAsync(HttpMethod.Post, "/v1/batch/execute", $$"""{"items":[{{command}},{{keyed}}]}""");
         await Eventually.HoldsAsync(() => !Memory.IsFull);
         Memory.Release(ResultBytesMax - 1);
 
