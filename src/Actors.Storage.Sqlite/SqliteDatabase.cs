@@ -67,7 +67,7 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
         => Open.Reader.RunAsync(session => SqliteReader.ReadReceipt(session, key, requestId, _clock.GetUtcNow()), cancellationToken);
 
     public Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)
-        => Open.Lister.RunAsync(session => SqliteReader.ScanDue(session, slots, TimeSpan.Zero, limit, _clock.GetUtcNow()), cancellationToken);
+        => ((IStoreDriver)this).ScanAheadAsync(slots, TimeSpan.Zero, limit, cancellationToken);
 
     Task<IReadOnlyList<DueRecord>> IStoreDriver.ScanAheadAsync(
         SlotRange slots, TimeSpan ahead, int limit, CancellationToken cancellationToken)

@@ -21,6 +21,6 @@ internal interface IStoreDriver
 
     Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken);
 
-    /// <summary>As <see cref="IRecordDatabase.ScanDueAsync"/>. It may add those of <see cref="StoredKind.Early"/> that are due soon.</summary>
+    /// <summary>Finds the due records. It may add those of <see cref="StoredKind.Early"/> that are due soon.</summary>
     Task<IReadOnlyList<DueRecord>> ScanAheadAsync(SlotRange slots, TimeSpan ahead, int limit, CancellationToken cancellationToken);
 }

@@ -16,7 +16,7 @@ internal sealed record BenchOptions
                           lock-security: what tokens and TLS cost; or events; or timers; or webhooks; or sagas, or one of
                           its lines: saga-steps, saga-waits; or pages; or queries; or memory; or backup; or
                           scale or reads, which need redis-server too
-          --records <n>   the size of the large store of pages (default 3000000), or queries or backup (1000000), 60000 to 30000000
+          --records <n>   the size of the large store of pages (default 3000000), or queries, backup or memory (1000000), 60000 to 30000000
           --only growth   adds a second PostgreSQL server under load; takes --records too (default 1000000)
           --only busy-key drains a database under 16 writers of one key with --records receipts (default 2000000)
           --only rate-limits  the limiter beside RedisRateLimiting, and --records keys (default 1000000); needs redis-server

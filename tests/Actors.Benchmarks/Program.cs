@@ -39,7 +39,7 @@ else if (options.Cluster) await ClusterBench.RunAsync(options.Length, interrupte
 else if (options.Scale) await ScaleBench.RunAsync(options.Length, interrupted.Token);
 else if (options.Node) await RunNodesAsync(interrupted.Token);
 else if (options.Events) await EventLines.RunAsync(options, interrupted.Token);
-else if (options.Memory) return await MemoryBench.RunAsync(interrupted.Token) ? 0 : 1;
+else if (options.Memory) return await MemoryBench.RunAsync(options, interrupted.Token) ? 0 : 1;
 else if (options.RateLimits) return await RateLimitBench.RunAsync(options, interrupted.Token) ? 0 : 1;
 else if (options.Backup) await BackupLines.RunAsync(options, interrupted.Token);
 else if (options.Growth) await GrowthBench.RunAsync(options, interrupted.Token);

@@ -32,7 +32,7 @@ internal readonly record struct Decision<TState, TReply>
     /// </summary>
     public ImmutableArray<NewReceipt> Bars { get; init; } = [];
 
-    /// <summary>Whether a bar that exists only fails this command, with a <see cref="BarExistsException"/>, and not the activation.</summary>
+    /// <summary>Whether a bar that exists is a <see cref="BarExistsException"/> for this command, and spares the activation.</summary>
     public bool BarsMayExist { get; init; }
 
     /// <summary>The number of fencing tokens that this decision issues. The version increases by at least as many.</summary>

@@ -32,8 +32,9 @@ internal sealed partial class DueAlarm(
         var wait = _at - now().Utc is { } left
             ? TimeSpan.FromMilliseconds(Math.Ceiling(Math.Max(0, left.TotalMilliseconds)))
             : Timeout.InfiniteTimeSpan;
-        if (_timer is not null) _timer.Change(wait, Timeout.InfiniteTimeSpan);
-        else _timer = grain.RegisterGrainTimer(RingAsync, new GrainTimerCreationOptions(wait, Timeout.InfiniteTimeSpan) { Interleave = true });
+        var never = Timeout.InfiniteTimeSpan;
+        if (_timer is not null) _timer.Change(wait, never);
+        else _timer = grain.RegisterGrainTimer(RingAsync, new GrainTimerCreationOptions(wait, never) { Interleave = true });
     }
 
     private async Task RingAsync(CancellationToken cancellationToken)

@@ -10,11 +10,12 @@ internal static class MemoryBench
     private const int HeapBytes = 256 * 1024 * 1024;
 
     /// <summary>Returns whether there was no fault.</summary>
-    internal static async Task<bool> RunAsync(CancellationToken cancellationToken)
+    internal static async Task<bool> RunAsync(BenchOptions options, CancellationToken cancellationToken)
     {
+        var records = options.Records ?? 1_000_000;
         Console.WriteLine("| store | work | per second | refused | faults | longest renewal gap, s | resident, MiB |");
         Console.WriteLine("|---|---|--:|--:|--:|--:|--:|");
-        var isSound = await RunAsync("SQLite", [], cancellationToken);
+        var isSound = await RunAsync("SQLite", [], records, cancellationToken);
 
         await using var postgres = await PostgresServer.TryStartAsync(cancellationToken)
             ?? throw new InvalidOperationException("PostgreSQL is not installed.");
@@ -23,20 +24,20 @@ internal static class MemoryBench
             ["Actors:Storage:Provider"] = "Postgres",
             ["ConnectionStrings:actors-postgres"] = postgres.ConnectionString,
         };
-        return await RunAsync("PostgreSQL", settings, cancellationToken) && isSound;
+        return await RunAsync("PostgreSQL", settings, records, cancellationToken) && isSound;
     }
 
-    private static async Task<bool> RunAsync(string store, Dictionary<string, string> settings, CancellationToken stopping)
+    private static async Task<bool> RunAsync(string store, Dictionary<string, string> settings, int records, CancellationToken stopping)
     {
         settings["DOTNET_GCHeapHardLimit"] = $"0x{HeapBytes:x}";
         await using var node = await NodeProcess.StartSiloAsync(settings, stopping);
         (string Name, int Count, Func<MemoryLoad, int, Task> Run)[] phases =
         [
-            ("small documents written", 1_000_000, (load, count) => load.PutDocumentsAsync(count, 100, stopping)),
-            ("documents of 100 KB written", 10_000, (load, count) => load.PutDocumentsAsync(count, 100_000, stopping)),
-            ("documents of 100 KB read", 10_000, (load, count) => load.GetDocumentsAsync(count, 100_000, stopping)),
-            ("sagas of three steps", 300_000, (load, count) => load.RunSagasAsync(count, stopping)),
-            ("locks used once", 100_000, (load, count) => load.UseLocksAsync(count, stopping)),
+            ("small documents written", records, (load, count) => load.PutDocumentsAsync(count, 100, stopping)),
+            ("documents of 100 KB written", records / 100, (load, count) => load.PutDocumentsAsync(count, 100_000, stopping)),
+            ("documents of 100 KB read", records / 100, (load, count) => load.GetDocumentsAsync(count, 100_000, stopping)),
+            ("sagas of three steps", records / 10 * 3, (load, count) => load.RunSagasAsync(count, stopping)),
+            ("locks used once", records / 10, (load, count) => load.UseLocksAsync(count, stopping)),
         ];
         foreach (var (name, count, run) in phases)
         {

@@ -52,7 +52,11 @@ internal static class ReadLines
             var items = Enumerable.Range(0, BatchSize)
                 .Select(item => new { type = "counter", id = IdOf(caller, item), command = "add", body = new { amount = 1 } });
             var reply = await PostAsync(cluster.Front, "/v1/batch/execute", new { items });
-            return reply.GetProperty("failed").GetInt32() == 0 ? BatchSize : throw new InvalidOperationException($"{reply}");
+
+            // Items that wait too long for their turn are refused, and do not count.
+            var statuses = reply.GetProperty("items").EnumerateArray().Select(item => item.GetProperty("status").GetInt32()).ToList();
+            if (statuses.Exists(status => status is not (200 or 503))) throw new InvalidOperationException($"{reply}");
+            return statuses.Count(status => status == 200);
         }
     }
 

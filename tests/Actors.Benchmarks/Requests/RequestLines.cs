@@ -10,9 +10,10 @@ internal static class RequestLines
 {
     private const int Many = 64;
     private const int Rounds = 5;
+    private const int WarmUpsMax = 25;
+    private const int SettledCompilations = 40;
 
-    // The runtime compiles hot code again in the background, which takes this long on busy cores.
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(2);
 
     internal static async Task RunAsync(BenchOptions options, CancellationToken cancellationToken)
     {
@@ -54,11 +55,23 @@ internal static class RequestLines
 
             // A batch has many commands in progress by itself.
             int[] loads = work is RequestWork.BatchForOne or RequestWork.BatchForMany ? [1] : [Many, 1];
-            foreach (var side in able) await Phase.RunAsync(CallersOf(side, work, loads[0]), WarmUp);
+            foreach (var side in able) await WarmUpAsync(side, CallersOf(side, work, loads[0]), cancellationToken);
             foreach (var callers in loads) await CompareAsync(able, work, callers, postgres, options.Length, cancellationToken);
         }
 
         foreach (var side in sides) await side.VerifyAsync(cancellationToken);
+    }
+
+    // The runtime compiles hot code twice more in the background. On busy cores that takes half a minute, and doubles the rate.
+    private static async Task WarmUpAsync(RequestSide side, ICaller[] callers, CancellationToken cancellationToken)
+    {
+        for (var round = 0; round < WarmUpsMax; round++)
+        {
+            var before = await side.ReadMetersAsync(cancellationToken);
+            await Phase.RunAsync(callers, WarmUp);
+            var after = await side.ReadMetersAsync(cancellationToken);
+            if (round > 0 && after.Compilations - before.Compilations < SettledCompilations) return;
+        }
     }
 
     private static async Task CompareAsync(
@@ -69,11 +82,12 @@ internal static class RequestLines
         {
             var side = sides[(turn + (turn / sides.Length)) % sides.Length];
             var before = await side.ReadMetersAsync(cancellationToken);
-            var meter = ProcessorMeter.Start(side.Process is { } silo ? [("database", postgres), ("silo", silo)] : [("database", postgres)]);
+            (string, ServerProcess)[] own = side.Process is { } silo ? [("silo", silo)] : [];
+            var meter = ProcessorMeter.Start([("database", postgres), .. own]);
             var phase = await Phase.RunAsync(CallersOf(side, work, callers), length);
             var seconds = meter.Read().ToDictionary();
             var after = await side.ReadMetersAsync(cancellationToken);
-            rounds[side].Add(new RequestRound(phase, seconds, after?.Commits - before?.Commits, after?.Bytes - before?.Bytes));
+            rounds[side].Add(new RequestRound(phase, seconds, after.Commits - before.Commits, after.Bytes - before.Bytes));
         }
 
         var line = string.Create(CultureInfo.InvariantCulture, $"| {WireNames.Of(work)} | {callers} |");

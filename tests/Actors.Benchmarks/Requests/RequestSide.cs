@@ -24,9 +24,7 @@ internal abstract class RequestSide(string name, HttpClient http)
     internal async Task RunAsync(RequestWork work, int caller, long call)
         => Interlocked.Add(ref _added, await AddAsync(work, caller, call));
 
-    /// <summary>The commits and the allocated bytes so far; null if the side does not count them.</summary>
-    internal virtual Task<(double Commits, double Bytes)?> ReadMetersAsync(CancellationToken cancellationToken)
-        => Task.FromResult<(double, double)?>(null);
+    internal abstract Task<Meters> ReadMetersAsync(CancellationToken cancellationToken);
 
     /// <exception cref="InvalidOperationException">The database lacks an acknowledged addition, or has one twice.</exception>
     internal async Task VerifyAsync(CancellationToken cancellationToken)
@@ -53,4 +51,7 @@ internal abstract class RequestSide(string name, HttpClient http)
     }
 
     protected static (string, string) NewKey() => ("Idempotency-Key", Guid.NewGuid().ToString("N"));
+
+    /// <summary>The compiled methods, the commits and the allocated bytes so far. Null if the side does not count them.</summary>
+    internal sealed record Meters(double Compilations, double? Commits = null, double? Bytes = null);
 }

@@ -54,12 +54,13 @@ internal sealed class SiloSide : RequestSide, IAsyncDisposable
 
     internal override bool Offers(RequestWork work) => _hasBatches || work is not (RequestWork.BatchForOne or RequestWork.BatchForMany);
 
-    internal override async Task<(double Commits, double Bytes)?> ReadMetersAsync(CancellationToken cancellationToken)
+    internal override async Task<Meters> ReadMetersAsync(CancellationToken cancellationToken)
     {
         var lines = (await Http.GetStringAsync(new Uri("/metrics", UriKind.Relative), cancellationToken)).Split('\n');
-        return (Total("actors_store_batch_size", "_count"), Total("dotnet_gc_heap_total_allocated", ""));
+        return new Meters(
+            Total("dotnet_jit_compiled_methods"), Total("actors_store_batch_size", "_count"), Total("dotnet_gc_heap_total_allocated"));
 
-        double Total(string metric, string series) => lines
+        double Total(string metric, string series = "") => lines
             .Where(line => line.StartsWith(metric, StringComparison.Ordinal) && line.Contains(series, StringComparison.Ordinal))
             .Sum(line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
     }

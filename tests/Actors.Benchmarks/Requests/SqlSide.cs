@@ -1,3 +1,4 @@
+using System.Runtime;
 using Actors.Benchmarks.Databases;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
@@ -69,6 +70,9 @@ internal sealed class SqlSide : RequestSide, IAsyncDisposable
     }
 
     internal override bool Offers(RequestWork work) => work is RequestWork.Command or RequestWork.Read or RequestWork.EntitySaga;
+
+    internal override Task<Meters> ReadMetersAsync(CancellationToken cancellationToken)
+        => Task.FromResult(new Meters(JitInfo.GetCompiledMethodCount()));
 
     protected override async Task<int> AddAsync(RequestWork work, int caller, long call)
     {

@@ -61,7 +61,8 @@ public sealed class FollowingCommandTests(TillHost node) : IClassFixture<TillHos
 
         var outcomes = await SendAsync(Ring(1), Ring(2), Ring(10, new() { RequestId = "old" }), Ring(3));
 
-        Assert.Equal([("11", false), ("13", false), ("10", true), ("16", false)], outcomes.Select(one => (one.Value.Body, one.Value.Replayed)));
+        Assert.Equal(
+            [("11", false), ("13", false), ("10", true), ("16", false)], outcomes.Select(one => (one.Value.Body, one.Value.Replayed)));
     }
 
     [Fact]
@@ -94,7 +95,8 @@ public sealed class FollowingCommandTests(TillHost node) : IClassFixture<TillHos
         string[] patches = ["""{"b":1}""", $$"""{"b":"{{text[..60_000]}}"}""", """{"b":null}"""];
         await node.Host.Client.Entities.ExecuteAsync("document", _id, "put", stored, cancellationToken: Cancel);
 
-        var outcomes = await SendAsync([.. patches.Select(patch => new BatchCommand("document", _id, "patch", $$"""{"value":{{patch}}}"""))]);
+        var outcomes = await SendAsync(
+            [.. patches.Select(patch => new BatchCommand("document", _id, "patch", $$"""{"value":{{patch}}}"""))]);
 
         Assert.Equal([null, ActorsErrorCode.TooLarge, null], outcomes.Select(outcome => outcome.Error?.Code));
     }

@@ -103,6 +103,10 @@ internal sealed class CommandSequence
         var length = 0L;
         return [.. _calls.Skip(place + 1).Take(_offer).TakeWhile(Fits)];
 
-        bool Fits(CommandCall next) => next.RequestId is not null == hasId && (length += next.Body?.Length ?? 0) <= CommandCall.FollowingLengthMax;
+        bool Fits(CommandCall next)
+        {
+            length += next.Body?.Length ?? 0;
+            return length <= CommandCall.FollowingLengthMax && hasId == (next.RequestId is not null);
+        }
     }
 }

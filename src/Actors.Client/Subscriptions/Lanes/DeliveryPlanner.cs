@@ -18,7 +18,7 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
 
     internal int InFlight { get; private set; }
 
-    /// <summary>Whether there are no batches, failures or backlogs. That is the rule, and is decided several times for each event.</summary>
+    /// <summary>Whether there are no batches, failures or backlogs. That is the usual case, so it has a short way.</summary>
     internal bool IsPlain => batch is null && window.HeldKeys.Count == 0;
 
     /// <summary>Whether the lane has too few events at hand for another delivery.</summary>

@@ -196,7 +196,7 @@ internal sealed class SagaValues(SagaContext saga, IDictionary<string, string> s
     /// <summary>An object with the members "item" and "index"; undefined outside of a loop.</summary>
     internal JsonElement Item { get; private set; }
 
-    /// <summary>The value of a path's first name. It is made when it is used, because most commands use few, and each can be large.</summary>
+    /// <summary>The value of a path's first name. It is made when it is used, because it can be large.</summary>
     internal JsonElement Part(string name) => _parts.TryGetValue(name, out var part) ? part : _parts[name] = Make(name);
 
     /// <summary>Returns the values with those of an item. They share all other parts.</summary>
