@@ -19,16 +19,16 @@ internal static class RequestHeaders
     /// <summary><c>Prefer: wait=N</c>, in whole seconds. Other preferences are ignored, as RFC 7240 requires.</summary>
     internal static TimeSpan Wait(HttpRequest request)
     {
-        foreach (var preference in request.Headers["Prefer"].SelectMany(value => (value ?? "").Split(',', StringSplitOptions.TrimEntries)))
-        {
-            if (!preference.StartsWith("wait=", StringComparison.OrdinalIgnoreCase)) continue;
-            return int.TryParse(preference.AsSpan(5), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= WaitSecondsMax
-                ? TimeSpan.FromSeconds(Math.Min(seconds, AnsweredSecondsMax))
-                : throw Refuse($"'Prefer: {preference}' is not valid. N in 'wait=N' must be a whole number from 0 to {WaitSecondsMax}.");
-        }
-
-        return TimeSpan.Zero;
+        if (WaitText(request) is not { } text) return TimeSpan.Zero;
+        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= WaitSecondsMax
+            ? TimeSpan.FromSeconds(Math.Min(seconds, AnsweredSecondsMax))
+            : throw Refuse($"'Prefer: wait={text}' is not valid. N in 'wait=N' must be a whole number from 0 to {WaitSecondsMax}.");
     }
+
+    /// <summary>The N of <c>Prefer: wait=N</c>, as it was sent; null if there is none.</summary>
+    internal static string? WaitText(HttpRequest request) => request.Headers["Prefer"]
+        .SelectMany(value => (value ?? "").Split(',', StringSplitOptions.TrimEntries))
+        .FirstOrDefault(preference => preference.StartsWith("wait=", StringComparison.OrdinalIgnoreCase))?[5..];
 
     /// <summary>Whether the caller is prepared to wait. Also true for endpoints that never wait.</summary>
     internal static bool Waits(HttpRequest request)

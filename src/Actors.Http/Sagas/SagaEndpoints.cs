@@ -53,27 +53,14 @@ internal static class SagaEndpoints
     }
 
     private static async Task<Versioned<SagaBody>> StartAsync(
-        HttpContext http, ActorsClient actors, string definition, string id, Wait wait, Body<StartSagaBody> body)
+        HttpContext http, ActorsClient actors, TimeProvider time, string definition, string id, StartWait wait, Body<StartSagaBody> body)
     {
+        var began = time.GetTimestamp();
         var start = await actors.Sagas.StartAsync(
             definition, id, body.Value.Input.GetRawText(), body.Value.Tags, http.RequestAborted).ConfigureAwait(false);
         if (start.Created) http.Response.Headers.Location = JsonReplies.PathOf(http.Request);
-        var saga = await AwaitAsync(start, wait.Time, http.RequestAborted).ConfigureAwait(false);
+        var saga = await wait.AwaitAsync(start, time.GetElapsedTime(began), time, http.RequestAborted).ConfigureAwait(false);
         return Answer(saga, start.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
-    }
-
-    private static async Task<SagaDescription> AwaitAsync(SagaStart start, TimeSpan wait, CancellationToken cancellationToken)
-    {
-        if (wait == TimeSpan.Zero || start.Saga.IsFinal) return start.Saga;
-        try
-        {
-            return await start.Handle.WaitAsync(wait, cancellationToken).ConfigureAwait(false);
-        }
-        catch (ActorsException)
-        {
-            // The refusal of a read says that nothing was changed, but the saga was started. Its status tells that it has not ended.
-            return start.Saga;
-        }
     }
 
     private static async Task<Versioned<SagaBody>> DescribeAsync(ActorsClient actors, string definition, string id, CancellationToken cancellationToken)

@@ -58,6 +58,18 @@ public sealed class SagaEndpointTests(SagaHost host) : IClassFixture<SagaHost>
     }
 
     [Theory]
+    [InlineData("120")]
+    [InlineData("1.5")]
+    [InlineData("-1")]
+    public async Task A_start_is_not_refused_for_its_wait(string seconds)
+    {
+        var body = Body($"wait{seconds}", "none", 1, "4000-0001");
+        var response = await SendAsync(HttpMethod.Put, $"/v1/sagas/place-order/wait{seconds}", body, ("Prefer", $"wait={seconds}"));
+
+        Assert.Equal(HttpStatusCode.Created, response.StatusCode);
+    }
+
+    [Theory]
     [InlineData("declined", 2, "4000-0002", "card-declined")]
     [InlineData("short", 2_000, "4000-0001", "out-of-stock")]
     public async Task A_refused_order_is_taken_back(string id, int quantity, string card, string code)
