@@ -46,7 +46,7 @@ internal sealed class CommitRows
 
     internal List<(RecordWrite Write, NewReceipt Item)> Receipts { get; } = [];
 
-    /// <summary>For every write of the batch, by its position, whether <see cref="NoteWritten"/> has seen it.</summary>
+    /// <summary>For every write of the batch, by its position, whether it was written.</summary>
     internal bool[] Written { get; }
 
     /// <summary>Takes a row that <see cref="Update"/> or <see cref="Insert"/> has returned.</summary>
