@@ -30,10 +30,14 @@ var template = Path.Combine(userData, "actors", "template");
 var release = XDocument.Load(Path.Combine(clone, "Directory.Build.props")).Descendants("Version").Single().Value;
 var version = $"{release}-local.{DateTime.UtcNow.ToString("yyyyMMddHHmmss", CultureInfo.InvariantCulture)}";
 
+var elapsed = Stopwatch.StartNew();
+var silence = Stopwatch.StartNew();
+
 try
 {
     Console.WriteLine($"Building Actors {version}. This takes a minute or two.");
     await PackAsync();
+    Report("Installing the template");
     RemoveEarlierBuilds();
     WriteTemplate();
     await DotnetAsync("new", "install", template, "--force");
@@ -47,13 +51,14 @@ catch (Exception fault) when (fault is IOException or UnauthorizedAccessExceptio
 Console.WriteLine($"The packages are in {packages}. Create an application outside the clone: dotnet new actors-app -n Bank");
 return 0;
 
-// Actors.sln would also build the tests and the benchmarks.
+// Actors.sln would also build the sample, the tests and the benchmarks.
 async Task PackAsync()
 {
     var folder = Directory.CreateDirectory(Path.Combine(clone, "artifacts")).FullName;
-    var projects = from library in Directory.EnumerateDirectories(Path.Combine(clone, "src"))
-                   from project in Directory.EnumerateFiles(library, "*.csproj")
-                   select new XElement("Project", new XAttribute("Path", Path.GetRelativePath(folder, project)));
+    var projects = (from library in Directory.EnumerateDirectories(Path.Combine(clone, "src"))
+                    from project in Directory.EnumerateFiles(library, "*.csproj")
+                    where XDocument.Load(project).Descendants("IsPackable").All(packable => packable.Value != "false")
+                    select new XElement("Project", new XAttribute("Path", Path.GetRelativePath(folder, project)))).ToList();
     var solution = Path.Combine(folder, "Packages.slnx");
     new XElement("Solution", projects).Save(solution);
 
@@ -61,7 +66,44 @@ async Task PackAsync()
     var output = "-p:PackageOutputPath=" + packages.Replace("%", "%25").Replace(",", "%2C").Replace(";", "%3B");
 
     // A warning of a later SDK, or an advisory about a dependency, must not stop an installation.
-    await DotnetAsync("pack", solution, $"-p:PackageVersion={version}", "-p:TreatWarningsAsErrors=false", output, "-v", "quiet");
+    // MSBuild's own display would overwrite the lines of progress.
+    string[] options = [$"-p:PackageVersion={version}", "-p:TreatWarningsAsErrors=false", "-v", "quiet", "-tl:off"];
+
+    Report("Downloading dependencies");
+    await WithProgressAsync(DotnetAsync(["restore", solution, .. options]), projects.Count);
+    Report($"Building {projects.Count} packages");
+
+    // The compiler server that has built this script lacks the environment of DotnetAsync, so the packages get their own.
+    string[] pack = ["pack", solution, "--no-restore", "-p:IncludeSymbols=false", "-p:SharedCompilationId=actors-install", output];
+    await WithProgressAsync(DotnetAsync([.. pack, .. options]), projects.Count);
+}
+
+// Watches the folder, because MSBuild's messages depend on the user's language.
+async Task WithProgressAsync(Task work, int total)
+{
+    var suffix = $".{version}.nupkg";
+    var built = new HashSet<string>();
+    Directory.CreateDirectory(packages);
+    bool hasEnded;
+    do
+    {
+        hasEnded = await Task.WhenAny(work, Task.Delay(500)) == work;
+        foreach (var path in Directory.EnumerateFiles(packages, $"*{suffix}"))
+        {
+            if (built.Add(path)) Report($"{built.Count}/{total} {Path.GetFileName(path)[..^suffix.Length]}");
+        }
+
+        if (!hasEnded && silence.Elapsed > TimeSpan.FromSeconds(10)) Report("Still working");
+    }
+    while (!hasEnded);
+
+    await work;
+}
+
+void Report(string progress)
+{
+    Console.WriteLine($"{elapsed.Elapsed.TotalSeconds,4:0} s  {progress}");
+    silence.Restart();
 }
 
 void RemoveEarlierBuilds()
@@ -94,6 +136,9 @@ async Task DotnetAsync(params string[] arguments)
 {
     // In the clone, its global.json selects the SDK.
     var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = clone };
+
+    // The compiler would spend much of a short build on profiling itself. This does not change what it produces.
+    start.Environment["DOTNET_TieredPGO"] = "0";
     using var dotnet = Process.Start(start)!;
     await dotnet.WaitForExitAsync();
     if (dotnet.ExitCode == 0) return;

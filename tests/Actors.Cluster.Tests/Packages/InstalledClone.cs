@@ -8,13 +8,16 @@ public sealed class InstalledClone : IAsyncLifetime
     internal const int InstallCommands = 2;
 
     private readonly UserMachine _machine = new();
-    private Task? _installation;
+    private Task<string>? _installation;
 
     internal static string[] Commands { get; } =
     [
         .. new MarkdownPage("docs/getting-started.md").BlocksIn("sh")
             .SelectMany(block => block.Code.Split('\n', StringSplitOptions.RemoveEmptyEntries)),
     ];
+
+    /// <summary>What the installation has printed.</summary>
+    internal string Output { get; private set; } = "";
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
@@ -36,7 +39,7 @@ public sealed class InstalledClone : IAsyncLifetime
         var install = Commands.Take(InstallCommands)
             .Select(line => line.Replace("URL", "\"file://$PWD/origin\"", StringComparison.Ordinal));
         _installation ??= _machine.RunAsync(string.Join('\n', install.Prepend(createOrigin)), TestContext.Current.CancellationToken);
-        await _installation;
+        Output = await _installation;
         return _machine;
     }
 }
