@@ -64,6 +64,14 @@ internal sealed class ScaleBench : IAsyncDisposable
         Console.WriteLine(ScaleTables.Of(model, fitted));
         Console.WriteLine("Measured, and unknown to the model.");
         Console.WriteLine(ScaleTables.Of(model, [.. measured.Except(fitted)]));
+
+        // Without a cost for each row, a database would have no limit.
+        if (model.DatabasePerRow <= 0)
+        {
+            Console.WriteLine("No limits are calculated: these commits have too few rows to show what a row costs. Use more cores.");
+            return;
+        }
+
         Console.WriteLine($"Calculated additions/s: {LargeCluster.Cores} cores each, commits of up to {LargeCluster.Period * 1000} ms.");
         var large = Calculated.Select(size => new Shape(size.Silos, size.Databases, IsPlaced: false, Rate: 0));
         Console.WriteLine(ScaleTables.Of(new LargeCluster(model), large));
