@@ -1,0 +1,79 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Actors.Manual.Tests.Operations;
+using Actors.Testing;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Actors.Manual.Tests.Recipes;
+
+/// <summary>The recipe of docs/incoming-webhooks.md.</summary>
+[SecondTier]
+public sealed class IncomingWebhookTests
+{
+    private static readonly byte[] Secret = RandomNumberGenerator.GetBytes(32);
+
+    [Fact]
+    public async Task A_payment_counts_once_whether_it_is_early_repeated_or_meets_a_crash()
+    {
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<ProviderEvent>().AddEntity<Bill>());
+        await using var app = await StartReceiverAsync(host);
+        using var provider = Applications.ClientOf(app);
+
+        Assert.Equal(HttpStatusCode.Unauthorized, await PostAsync(provider, "forged", 1, key: [1, 2, 3]));
+        Assert.Equal(HttpStatusCode.OK, await PostAsync(provider, "early", 10, Secret));
+        await host.SettleAsync();
+        Assert.Equal("no-bill", (await host.Client.Entities.ListTimersAsync("provider-event", "early"))![0].Failure?.Code);
+        await host.RestartAsync(crash: true);
+        await host.Client.Entities.Get<Bill>("b-1").ExecuteAsync(new Raise(1000));
+
+        host.LoseReply("twice");
+        var statuses = await Task.WhenAll(PostAsync(provider, "twice", 100, Secret), PostAsync(provider, "twice", 100, Secret));
+        await host.SettleAsync();
+        await host.AdvanceAsync(TimeSpan.FromDays(3));
+        await host.SettleAsync();
+        var redelivered = await PostAsync(provider, "twice", 100, Secret);
+        await host.SettleAsync();
+
+        Assert.All([.. statuses, redelivered], status => Assert.Equal(HttpStatusCode.OK, status));
+        Assert.Equal(890, (await host.Client.Entities.Get<Bill>("b-1").DescribeAsync())?.State.Due);
+    }
+
+    private static async Task<WebApplication> StartReceiverAsync(ActorsTestHost host)
+    {
+        // The host has another client after its restart.
+        var builder = Applications.CreateBuilder();
+        builder.Services.AddTransient(_ => host.Client);
+        var app = builder.Build();
+        app.MapPost("/webhooks/payments", async (HttpRequest request, ActorsClient actors) =>
+        {
+            using var body = new MemoryStream();
+            await request.Body.CopyToAsync(body);
+            if (!IsSigned(body.ToArray(), request.Headers["X-Signature"].ToString())) return Results.Unauthorized();
+
+            var payment = JsonSerializer.Deserialize<PaymentEvent>(body.ToArray(), JsonSerializerOptions.Web)!;
+            await actors.Entities.Get<ProviderEvent>(payment.Id).ExecuteAsync(new Receive(payment.Bill, payment.Cents));
+            return Results.Ok();
+        });
+        await app.StartAsync();
+        return app;
+    }
+
+    private static bool IsSigned(byte[] body, string signature)
+        => CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(signature), Encoding.UTF8.GetBytes(Sign(body, Secret)));
+
+    private static string Sign(byte[] body, byte[] key) => Convert.ToHexString(HMACSHA256.HashData(key, body));
+
+    private static async Task<HttpStatusCode> PostAsync(HttpClient provider, string id, long cents, byte[] key)
+    {
+        var body = JsonSerializer.SerializeToUtf8Bytes(new PaymentEvent(id, "b-1", cents), JsonSerializerOptions.Web);
+        using var content = new ByteArrayContent(body) { Headers = { { "X-Signature", Sign(body, key) } } };
+        using var response = await provider.PostAsync("/webhooks/payments", content);
+        return response.StatusCode;
+    }
+
+    private sealed record PaymentEvent(string Id, string Bill, long Cents);
+}
