@@ -14,8 +14,8 @@ public sealed class ActorsClientOptions
     public TimeSpan CallTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How long to wait for a response before a repeatable call is sent again with the same request id. After four attempts the time
-    /// doubles with each retry. Calls that wait are not sent again. Shorter values recover sooner from a lost silo; longer ones spare
+    /// How long to wait for a response before a repeatable call is sent again with the same request id. From the sixth attempt on, the time
+    /// doubles. Calls that wait are not sent again. Shorter values recover sooner from a lost silo; longer ones spare
     /// slow silos. 50 ms to 5 min. Default: 1 s.
     /// </summary>
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(1);

@@ -31,6 +31,45 @@ public sealed partial class GettingStartedTests(InstalledClone clone) : IClassFi
     }
 
     [Fact]
+    [SecondTier]
+    public async Task The_example_of_the_README_is_a_whole_application()
+    {
+        Requires.Linux("curl");
+        var machine = await clone.InstallAsync();
+        var readme = new MarkdownPage("README.md");
+        var calls = Port().Replace(readme.BlocksIn("bash").First().Code, $":{machine.Port}");
+
+        var output = await machine.RunAsync($"""
+            mkdir readme && cd readme
+            dotnet new actors-app -n First
+            rm First/First/*.cs
+            cat >First/First/Program.cs <<'END'
+            {readme.BlocksIn("csharp").First().Code}
+            END
+            start dotnet run --project First/First
+            {calls}
+            """, Cancel);
+
+        Assert.Contains("\"status\":\"completed\"", output, StringComparison.Ordinal);
+        Assert.Contains("\"state\":{\"cents\":30}", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task Installing_reports_each_package_and_builds_nothing_else()
+    {
+        var root = Path.Combine((await clone.InstallAsync()).Folder, "actors");
+        var built = Directory.GetDirectories(Path.Combine(root, "artifacts", "bin"))
+            .Where(folder => Directory.Exists(Path.Combine(folder, "release")))
+            .Select(Path.GetFileName)
+            .ToList();
+
+        Assert.Contains("Actors.Server", built);
+        Assert.All(built, name => Assert.Contains($"/{built.Count} {name}\n", clone.Output, StringComparison.Ordinal));
+        Assert.Equal(built.Count, Directory.GetFiles(Path.Combine(root, "packages")).Length);
+    }
+
+    [Fact]
     public void The_fourth_command_runs_the_application()
     {
         Assert.StartsWith("git clone ", InstalledClone.Commands[0], StringComparison.Ordinal);

@@ -16,7 +16,7 @@ public sealed partial class CodeBlockTests
     {
         var invented = from page in MarkdownPage.All
                        from block in page.BlocksIn("csharp")
-                       where !IsListOfAliases(block)
+                       where !IsListOfAliases(block) && !IsFirstExample(block)
                        let parts = Omission().Split(block.Code).Select(WithoutSpace).ToList()
                        where !Sources.Any(source => ContainsInOrder(source, parts))
                        select $"{block.Place}:\n{block.Code}";
@@ -88,9 +88,12 @@ public sealed partial class CodeBlockTests
     // They would apply to a whole project. LegacyClientTests checks that their types exist.
     private static bool IsListOfAliases(CodeBlock block)
     {
-        var isOnUpgradePage = block.Place.StartsWith("docs/upgrading.md:", StringComparison.Ordinal);
+        var isOnUpgradePage = block.Place.StartsWith("docs/upgrading-0.1.md:", StringComparison.Ordinal);
         return isOnUpgradePage && block.Code.StartsWith("global using ", StringComparison.Ordinal);
     }
+
+    // GettingStartedTests builds and runs it.
+    private static bool IsFirstExample(CodeBlock block) => block == new MarkdownPage("README.md").BlocksIn("csharp").First();
 
     private static bool Fits(string[] address, string[] route)
     {

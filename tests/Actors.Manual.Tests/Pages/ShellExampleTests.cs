@@ -7,8 +7,8 @@ namespace Actors.Manual.Tests.Pages;
 [SecondTier]
 public sealed partial class ShellExampleTests
 {
-    // These start their own servers: GettingStartedTests, SagaGuideTests and DrillTests run them.
-    private static readonly string[] RunElsewhere = ["docs/getting-started.md", "docs/sagas-over-http.md", "docs/backup.md"];
+    // These start their own servers: GettingStartedTests and SagaGuideTests run them.
+    private static readonly string[] RunElsewhere = ["docs/getting-started.md", "docs/sagas-over-http.md"];
 
     public static TheoryData<string> PageNames
         => [.. MarkdownPage.Manual.Where(page => page.BlocksIn("sh").Any()).Select(page => page.Name).Except(RunElsewhere)];

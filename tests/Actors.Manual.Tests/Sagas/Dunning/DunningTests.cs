@@ -28,8 +28,8 @@ public sealed class DunningTests : IAsyncLifetime
     {
         await using var host = await ActorsTestHost.StartAsync(
             language == "C#" ? Configure : actors => actors.AddEntity<Customer>(), ConfigureSilo);
-        var document = MarkdownPage.Manual.SelectMany(page => page.BlocksIn("json")).Single(block => block.Place.Contains("dunning.md"));
-        var local = document.Code.Replace("https://payments.example", _provider.Url, StringComparison.Ordinal);
+        var document = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "samples", "collect-invoice.json"));
+        var local = document.Replace("https://payments.example", _provider.Url, StringComparison.Ordinal);
         if (language == "JSON") await host.Client.Sagas.DefineAsync("collect-invoice", version: 1, local);
         string[] ids = ["early", "twice", "late", "never"];
         Assert.True(await ReceiveAsync(host, "early", "pay-1"));

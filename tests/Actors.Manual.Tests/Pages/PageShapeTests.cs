@@ -1,0 +1,40 @@
+using System.Text.RegularExpressions;
+using Actors.Tests.Support;
+
+namespace Actors.Manual.Tests.Pages;
+
+public sealed partial class PageShapeTests
+{
+    private const string EdgeCases = "\n## Edge cases\n";
+
+    [Fact]
+    public void Only_Upgrading_names_earlier_releases()
+    {
+        var releases = Directory.GetDirectories(Path.Combine(Repository.Root, "tests", "releases")).Select(Path.GetFileName).ToList();
+        Assert.Contains("0.2.0", releases);
+
+        var named = from page in MarkdownPage.Manual
+                    where !page.Name.StartsWith("docs/upgrading", StringComparison.Ordinal)
+                    from Match version in Version().Matches(page.Prose)
+                    where releases.Contains(version.Value)
+                    select $"{page.Name}: {version.Value}";
+        Findings.AssertNone(named);
+    }
+
+    [Fact]
+    public void Edge_cases_are_one_table_at_the_end_of_a_page()
+    {
+        var sections = (from page in MarkdownPage.Manual
+                        where page.Prose.Contains(EdgeCases, StringComparison.Ordinal)
+                        select (page.Name, Text: page.Prose.Split(EdgeCases, 2)[1])).ToList();
+        Assert.NotEmpty(sections);
+
+        var misshapen = from section in sections
+                        where section.Text.Contains("\n#", StringComparison.Ordinal) || section.Text.Split("\n|---").Length != 2
+                        select section.Name;
+        Findings.AssertNone(misshapen);
+    }
+
+    [GeneratedRegex(@"\b\d+\.\d+\.\d+\b")]
+    private static partial Regex Version();
+}
