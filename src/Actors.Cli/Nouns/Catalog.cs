@@ -34,7 +34,7 @@ internal static class Catalog
                 Reason, Token(Number, "fencingToken"), new(Seconds, "grace", "How long the holder has to finish its work.", "graceSeconds") { Required = true }),
             new("break", "Takes the lock away at once. The holder may still be working.", "DELETE /locks/{NAME}/holder", Reason, Token(IfMatch))),
         new(
-            "role", "Roles: exactly one leader.", [new("ROLE", "role", "/roles?prefix=")],
+            "role", "Roles: one leader at a time.", [new("ROLE", "role", "/roles?prefix=")],
             "role leader term since=leaders.since value",
             new("list", "Lists roles.", "GET /roles", Prefix) { Items = "items" },
             new("get", "Shows a role: who leads it, and who is ready to take over.", "GET /roles/{ROLE}"),

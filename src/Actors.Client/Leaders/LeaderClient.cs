@@ -5,7 +5,7 @@ using Actors.Records;
 
 namespace Actors.Leaders;
 
-/// <summary>Elects leaders of roles. A role has exactly one leader at a time, or as many as it has seats.</summary>
+/// <summary>Elects leaders of roles. A role has at most one leader at a time, or as many as it has seats.</summary>
 public sealed class LeaderClient(GrainCalls calls, TimeProvider time)
 {
     /// <summary>Partition groups: divides a fixed number of partitions among the members of a group.</summary>
