@@ -24,10 +24,12 @@ public sealed partial class DrillTests
         var (lost, restored) = (await CreateAsync(old, "drill"), await CreateAsync(replacement, "drill"));
         var drill = $"'{Repository.Root}/deploy/drill' {lost} {restored} {await CreateAsync(replacement, "imported")}";
 
-        // The variable stands for a real store in the operator's shell. The second run finds the databases of the first.
+        // The variable and the file stand for an operator's real store. The second run finds the databases of the first.
         var commands = $$"""
             export PATH=$PATH:{{ServerBinaries.FindPostgres()}} TMPDIR=$PWD
-            export DRILL_SILO='{{Path.Combine(output.Parent!.Parent!.FullName, "Actors.Silo", output.Name, "Actors.Silo.dll")}}'
+            cp -R '{{Path.Combine(output.Parent!.Parent!.FullName, "Actors.Silo", output.Name)}}' own
+            echo '{"Actors:Storage:Provider": "not-for-the-drill"}' >own/appsettings.json
+            export DRILL_SILO=own/Actors.Silo.dll
             export DRILL_PORTS='{{string.Join(' ', Enumerable.Range(0, 9).Select(_ => LoopbackPorts.Next()))}}'
             export Actors__Storage__Databases__1=not-for-the-drill
             {{drill}} || tail -n 20 ./*/silo-*.log
