@@ -4,7 +4,7 @@ using Actors.Subscriptions;
 
 namespace Actors.Manual.Tests.Recipes;
 
-public sealed class DocumentTable(ActorsClient actors, ISql sql) : ISubscriber
+public sealed class DocumentTable(ActorsClient actors, ISql sql, TimeProvider time) : ISubscriber
 {
     private const string Upsert = """
         insert into document (id, version, body) values (@p0, @p1, @p2)
@@ -23,9 +23,11 @@ public sealed class DocumentTable(ActorsClient actors, ISql sql) : ISubscriber
 
     public async Task RebuildAsync()
     {
-        // From here on, the subscriber gets every change. The list has all earlier ones.
-        await actors.Subscriptions.ActAsync("document-table", new ActOnSubscription { Verb = SubscriptionVerb.Seek });
         await sql.ExecuteAsync("delete from document");
+
+        // Recent events come again, and correct a write that was under way. The list has all earlier changes.
+        var seek = new ActOnSubscription { Verb = SubscriptionVerb.Seek, To = $"{time.GetUtcNow().AddMinutes(-10):O}" };
+        await actors.Subscriptions.ActAsync("document-table", seek);
         await foreach (var entity in actors.Entities.ListAllAsync(new ListEntities { Type = "document" }))
         {
             await sql.ExecuteAsync(Upsert, entity.Id, entity.Version, entity.As<DocumentState>().State.Value.GetRawText());

@@ -36,11 +36,16 @@ public sealed class IncomingWebhookTests
         await host.AdvanceAsync(TimeSpan.FromDays(3));
         await host.SettleAsync();
         var redelivered = await PostAsync(provider, "twice", 100, Secret);
+        Assert.Equal(HttpStatusCode.Conflict, await PostAsync(provider, "twice", 101, Secret));
         await host.SettleAsync();
 
         Assert.All([.. statuses, redelivered], status => Assert.Equal(HttpStatusCode.OK, status));
         Assert.Equal(890, (await host.Client.Entities.Get<Bill>("b-1").DescribeAsync())?.State.Due);
     }
+
+    [Fact]
+    public void A_payment_without_an_amount_is_not_read_as_zero()
+        => Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<PaymentEvent>("""{"id":"1"}""", JsonSerializerOptions.Web));
 
     private static async Task<WebApplication> StartReceiverAsync(ActorsTestHost host)
     {
@@ -48,6 +53,7 @@ public sealed class IncomingWebhookTests
         var builder = Applications.CreateBuilder();
         builder.Services.AddTransient(_ => host.Client);
         var app = builder.Build();
+        app.UseActorsProblems();
         app.MapPost("/webhooks/payments", async (HttpRequest request, ActorsClient actors) =>
         {
             using var body = new MemoryStream();
@@ -74,6 +80,4 @@ public sealed class IncomingWebhookTests
         using var response = await provider.PostAsync("/webhooks/payments", content);
         return response.StatusCode;
     }
-
-    private sealed record PaymentEvent(string Id, string Bill, long Cents);
 }

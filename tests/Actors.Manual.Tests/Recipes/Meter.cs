@@ -13,6 +13,7 @@ public sealed class Meter : Entity<MeterState>, IHandle<Use>, IHandle<Close>
 
     public HandlerResult Handle(Use command)
     {
+        if (command.Units < 1) return Refuse("invalid-units", "Report at least 1 unit.");
         if (State.IsClosed) return Refuse("closed", $"Meter {Id} is billed.");
         if ((Now - command.At).Duration() > Window) return Refuse("out-of-window", "Report usage within 6 hours.");
 

@@ -22,6 +22,9 @@ public sealed class MeteringTests
         await host.RestartAsync(crash: true);
         Assert.Empty(await ReportAsync(host.Client, [.. uses.Reverse()]));
 
+        Use[] invalid = [uses[0] with { Units = 2 }, uses[0] with { Customer = "a/b" }, uses[0] with { Id = "minus", Units = -5 }];
+        Assert.Equal(invalid, await ReportAsync(host.Client, [.. invalid, uses[1]]));
+
         // The receipts are gone by now.
         await AdvanceToAsync(end.AddHours(1));
         Use late = new("late", "ada", end.AddHours(-1), 1000), next = new("next", "ada", end, 7);
@@ -45,14 +48,15 @@ public sealed class MeteringTests
     // Returns the uses that were refused.
     private static async Task<List<Use>> ReportAsync(ActorsClient actors, Use[] uses)
     {
-        var commands = uses.Select(use => BatchCommand.For(Meter.IdOf(use), use, new ExecuteOptions { RequestId = use.Id }));
-        var outcomes = await actors.Entities.ExecuteManyAsync(commands);
-
         List<Use> refused = [];
-        foreach (var (use, outcome) in uses.Zip(outcomes))
+        foreach (var batch in uses.Chunk(1000))
         {
-            if (outcome.Error is EntityRefusedException { Reason: "closed" or "out-of-window" }) refused.Add(use);
-            else if (outcome.Error is { } error) throw error;
+            var commands = batch.Select(use => BatchCommand.For(Meter.IdOf(use), use, new ExecuteOptions { RequestId = use.Id }));
+            foreach (var (use, outcome) in batch.Zip(await actors.Entities.ExecuteManyAsync(commands)))
+            {
+                if (outcome.Error is { IsTransient: true } error) throw error;
+                if (outcome.Error is not null) refused.Add(use);
+            }
         }
 
         return refused;

@@ -3,6 +3,7 @@ using Actors.Entities;
 using Actors.Entities.Documents;
 using Actors.Subscriptions;
 using Actors.Testing;
+using Actors.Tests.Support;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -16,13 +17,9 @@ public sealed class ProjectionTests
     public async Task A_rebuild_needs_no_events_and_keeps_the_changes_that_overtake_it()
     {
         using var sql = new Sql();
-        await using var host = await ActorsTestHost.StartAsync(silo: silo =>
-        {
-            silo.Services.AddSingleton<ISql>(sql);
-            silo.Services.AddSubscriber<DocumentTable>("document-table", options => options.On("entity/document").FromOldest());
-        });
+        await using var host = await StartAsync(sql);
         var start = DateTimeOffset.UtcNow.AddMinutes(-1);
-        foreach (var id in (string[])["changed", "deleted", "kept", "recreated"]) await PutAsync(id, 1);
+        foreach (var id in (string[])["changed", "deleted", "kept", "recreated"]) await PutAsync(host, id, 1);
         await host.SettleAsync();
         Assert.Equal("changed=1 deleted=1 kept=1 recreated=1", sql.Rows());
         await host.AdvanceAsync(TimeSpan.FromDays(32));
@@ -35,22 +32,52 @@ public sealed class ProjectionTests
         // The rebuild has read its page, and writes it after the subscriber has written these changes.
         sql.BeforeNextInsert = async () =>
         {
-            await PutAsync("changed", 2);
-            await PutAsync("created", 2);
+            await PutAsync(host, "changed", 2);
+            await PutAsync(host, "created", 2);
             await host.Client.Entities.Get<Document>("deleted").ExecuteAsync(new Document.Delete());
             await host.Client.Entities.Get<Document>("recreated").ExecuteAsync(new Document.Delete());
             await host.SettleAsync();
-            await PutAsync("recreated", 2);
+            await PutAsync(host, "recreated", 2);
             await host.SettleAsync();
         };
-        await new DocumentTable(host.Client, sql).RebuildAsync();
+        await RebuildAsync(host);
         await host.SettleAsync();
 
         Assert.Equal("changed=2 created=2 kept=1 recreated=2", sql.Rows());
-
-        Task PutAsync(string id, int value)
-            => host.Client.Entities.Get<Document>(id).ExecuteAsync(new Document.Put(JsonSerializer.SerializeToElement(value)));
     }
+
+    [Fact]
+    public async Task A_write_that_was_under_way_before_a_rebuild_brings_no_deleted_document_back()
+    {
+        using var sql = new Sql();
+        await using var host = await StartAsync(sql);
+        var rebuilt = new TaskCompletionSource();
+        sql.BeforeNextInsert = async () =>
+        {
+            await host.Client.Entities.Get<Document>("deleted").ExecuteAsync(new Document.Delete());
+            await RebuildAsync(host);
+            rebuilt.SetResult();
+        };
+
+        await PutAsync(host, "deleted", 1);
+        await rebuilt.Task.WaitAsync(Eventually.DefaultTimeout);
+
+        await Eventually.HoldsAsync(() => sql.Run("select count(*) from document where body is null") is 1L);
+        await host.SettleAsync();
+        Assert.Null(sql.Rows());
+    }
+
+    private static Task<ActorsTestHost> StartAsync(Sql sql) => ActorsTestHost.StartAsync(silo: builder =>
+    {
+        builder.Services.AddSingleton<ISql>(sql);
+        builder.Services.AddTransient<DocumentTable>();
+        builder.Services.AddSubscriber<DocumentTable>("document-table", options => options.On("entity/document").FromOldest());
+    });
+
+    private static Task RebuildAsync(ActorsTestHost host) => host.Services.GetRequiredService<DocumentTable>().RebuildAsync();
+
+    private static async Task PutAsync(ActorsTestHost host, string id, int value)
+        => await host.Client.Entities.Get<Document>(id).ExecuteAsync(new Document.Put(JsonSerializer.SerializeToElement(value)));
 
     private sealed class Sql : ISql, IDisposable
     {
@@ -76,7 +103,7 @@ public sealed class ProjectionTests
 
         internal string? Rows() => Run("select group_concat(id || '=' || body, ' ' order by id) from document") as string;
 
-        private object? Run(string statement, params object?[] parameters)
+        internal object? Run(string statement, params object?[] parameters)
         {
             lock (_connection)
             {

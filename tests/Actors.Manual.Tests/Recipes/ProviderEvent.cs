@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Actors.Commands;
 using Actors.Entities;
 
@@ -8,32 +9,17 @@ public sealed class ProviderEvent : Entity<ProviderEventState>, IHandle<Receive>
 {
     public HandlerResult Handle(Receive command)
     {
-        if (Exists) return Reply();
-        return Update(new ProviderEventState { ReceivedAt = Now }).Send<Bill>(command.Bill, new Settle(command.Cents));
+        if (Exists) return State.Received == command ? Reply() : Refuse("differs", $"Event {Id} came before with other values.");
+        return Update(new ProviderEventState { Received = command }).Send<Bill>(command.Bill, new Settle(command.Cents));
     }
 }
 
 public sealed record ProviderEventState
 {
-    public DateTimeOffset ReceivedAt { get; init; }
+    public Receive? Received { get; init; }
 }
 
 public sealed record Receive(string Bill, long Cents) : ICommand<ProviderEvent>;
 
-[Entity("bill")]
-public sealed class Bill : Entity<BillState>, IHandle<Raise>, IHandle<Settle>
-{
-    public HandlerResult Handle(Raise command) => Update(new BillState { Due = command.Cents });
-
-    public HandlerResult Handle(Settle command)
-        => Exists ? Update(State with { Due = State.Due - command.Cents }) : Refuse("no-bill", $"There is no bill {Id}.");
-}
-
-public sealed record BillState
-{
-    public long Due { get; init; }
-}
-
-public sealed record Raise(long Cents) : ICommand<Bill>;
-
-public sealed record Settle(long Cents) : ICommand<Bill>;
+// The provider's JSON. Without the attribute, a misspelled member would book 0 cents.
+public sealed record PaymentEvent(string Id, string Bill, [property: JsonRequired] long Cents);
