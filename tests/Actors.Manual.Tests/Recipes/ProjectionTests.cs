@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Actors.Entities;
 using Actors.Entities.Documents;
 using Actors.Subscriptions;
 using Actors.Testing;
