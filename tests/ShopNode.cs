@@ -20,7 +20,7 @@ internal sealed class ShopNode : IAsyncDisposable
     private readonly Task<int> _running;
     private WebApplication? _application;
 
-    private ShopNode(IReadOnlyDictionary<string, string> settings)
+    private ShopNode(IReadOnlyDictionary<string, string> settings, Action<IServiceCollection>? addServices)
     {
         var builder = WebApplication.CreateBuilder();
         builder.Logging.ClearProviders();
@@ -37,6 +37,7 @@ internal sealed class ShopNode : IAsyncDisposable
         builder.AddActorsServer(actors => actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly));
         builder.Services.AddSubscriber<SalesCounter>("count-sales", options => options.On<Order, OrderConfirmed>().FromOldest());
         builder.UseOrleans(silo => silo.AddActorsStreams("actors", options => options.On("entity/order").FromOldest()));
+        addServices?.Invoke(builder.Services);
         _running = builder.RunActorsAsync(app =>
         {
             _application = app;
@@ -52,9 +53,10 @@ internal sealed class ShopNode : IAsyncDisposable
     };
 
     /// <summary>Starts a node, and waits until it is ready. Without settings, it has a new SQLite store.</summary>
-    internal static async Task<ShopNode> StartAsync(IReadOnlyDictionary<string, string>? settings = null)
+    internal static async Task<ShopNode> StartAsync(
+        IReadOnlyDictionary<string, string>? settings = null, Action<IServiceCollection>? addServices = null)
     {
-        var node = new ShopNode(settings ?? new Dictionary<string, string>());
+        var node = new ShopNode(settings ?? new Dictionary<string, string>(), addServices);
         try
         {
             await Task.WhenAny(node._started.Task, node._running).WaitAsync(Eventually.DefaultTimeout);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Actors.Storage.Postgres;
 using Actors.Tests.Support;
 using Npgsql;
 
@@ -17,7 +18,8 @@ internal static class PostgresDump
         await RunAsync("psql", connectionString, options, dump, Stream.Null);
 
         // Positions of events contain transaction numbers, so the server must be as far as the one that wrote them.
-        var last = $"greatest({lastTransaction}, (select max(txid::text::bigint) from actors.event))";
+        // After a recovery, they also contain an offset.
+        var last = $"greatest({lastTransaction}, (select max(txid::text::bigint) from actors.event) - {FeedOrder.Offset})";
         var advance = $"do $$ begin while pg_current_xact_id()::text::bigint <= {last} loop commit; end loop; end $$;";
         using var script = new MemoryStream(Encoding.UTF8.GetBytes(advance));
         await RunAsync("psql", connectionString, options, script, Stream.Null);

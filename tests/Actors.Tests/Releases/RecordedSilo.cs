@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using Actors.Tests.Support;
+using Actors.Tests.Support.Stories;
 
 namespace Actors.Tests.Releases;
 
@@ -11,12 +12,20 @@ internal static class RecordedSilo
 
     /// <summary>Returns a silo on these databases. It is not started yet.</summary>
     internal static NodeProcess Create(IReadOnlyList<StoreCopy> databases, Recording recording)
-        => NodeProcess.Silo(SettingsOf(databases, recording));
+    {
+        var silo = NodeProcess.Silo(SettingsOf(databases, recording));
+        StoryStartup.LoadInto(silo);
+        return silo;
+    }
+
+    /// <summary>Starts a node on these databases in this process.</summary>
+    internal static Task<ShopNode> StartNodeAsync(IReadOnlyList<StoreCopy> databases, Recording recording)
+        => ShopNode.StartAsync(SettingsOf(databases, recording), StoryStartup.AddTo);
 
     /// <summary>Checks the stories on a node in this process.</summary>
     internal static async Task PlayAsync(IReadOnlyList<StoreCopy> databases, Recording recording)
     {
-        await using var node = await ShopNode.StartAsync(SettingsOf(databases, recording));
+        await using var node = await StartNodeAsync(databases, recording);
         await CheckAsync(node.Http, databases, recording);
     }
 

@@ -58,6 +58,12 @@ internal sealed record Story(StoryStep[] Steps, DateOnly? Until = null, StorySte
 
     /// <summary>It is filled just before the silo is killed, so that what it sets falls due while no silo runs.</summary>
     public bool FillsLast { get; init; }
+
+    /// <summary>It is filled into a paused store, which has no other stories.</summary>
+    public bool IsPaused { get; init; }
+
+    /// <summary>What the fill must leave in the store: patterns of states, by the kind and key of their rows.</summary>
+    public Dictionary<string, JsonNode>? Rows { get; init; }
 }
 
 /// <summary>A request and its expected response.</summary>
@@ -72,4 +78,7 @@ internal sealed record StoryStep(string Send, int Status)
     public int WithinSeconds { get; init; }
 
     public int Events { get; init; }
+
+    /// <summary>The member of the response's first item that replaces <c>{kept}</c> in the story's later requests.</summary>
+    public string? Keeps { get; init; }
 }

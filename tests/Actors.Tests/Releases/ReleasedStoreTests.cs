@@ -10,12 +10,15 @@ namespace Actors.Tests.Releases;
 public sealed class ReleasedStoreTests(SharedPostgres postgres)
 {
     private const string FirstWithBackups = "0.3.0";
+    private const string FirstWithPause = "0.4.0";
 
     private static readonly string Latest = Recording.Stores.Last(store => Path.GetFileName(store) == "sqlite.db.gz");
 
     public static TheoryData<string> OtherStores => [.. Recording.Stores.Where(store => store != Latest)];
 
     public static TheoryData<string> ReleasesWithBackups => Recordings.Since(FirstWithBackups);
+
+    public static TheoryData<string> ReleasesWithPause => Recordings.Since(FirstWithPause);
 
     [Fact]
     public async Task The_silo_program_continues_the_store_of_the_last_release()
@@ -43,6 +46,7 @@ public sealed class ReleasedStoreTests(SharedPostgres postgres)
     [InlineData("0.1.0/sqlite.db.gz", "5")]
     [InlineData("0.2.0/sqlite.db.gz", "4")]
     [InlineData("0.3.0/sqlite.db.gz", "4")]
+    [InlineData("0.4.0/sqlite.db.gz", "4")]
     public async Task Every_recorded_story_holds_after_an_import(string store, string schema)
     {
         using var file = await StoreCopy.OfAsync(store, postgres);
@@ -70,6 +74,18 @@ public sealed class ReleasedStoreTests(SharedPostgres postgres)
     [MemberData(nameof(ReleasesWithBackups))]
     public Task A_recorded_backup_of_two_databases_is_restored(string release)
         => RestoreAndPlayAsync(release, StoreShape.Named("two-databases"));
+
+    [Theory]
+    [SecondTier]
+    [MemberData(nameof(ReleasesWithPause))]
+    public Task A_paused_store_on_SQLite_waits_until_it_is_resumed(string release)
+        => StoreShape.Named("paused-sqlite").PlayAsync(Path.Combine(Recording.Folder, release), postgres);
+
+    [Theory]
+    [SecondTier]
+    [MemberData(nameof(ReleasesWithPause))]
+    public Task A_paused_store_on_PostgreSQL_waits_until_it_is_resumed(string release)
+        => StoreShape.Named("paused-postgres").PlayAsync(Path.Combine(Recording.Folder, release), postgres);
 
     private async Task RestoreAndPlayAsync(string release, StoreShape shape)
     {

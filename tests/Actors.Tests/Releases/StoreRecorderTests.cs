@@ -3,6 +3,7 @@ using Actors.Cli.Store;
 using Actors.Storage;
 using Actors.Tests.Backups;
 using Actors.Tests.Storage;
+using Actors.Tests.Support.Stories;
 
 namespace Actors.Tests.Releases;
 
@@ -10,7 +11,8 @@ namespace Actors.Tests.Releases;
 [SecondTier]
 public sealed class StoreRecorderTests(SharedPostgres postgres)
 {
-    private readonly Recording _scenario = Recording.Read("scenario.json");
+    private readonly Recording _scenario = Recording.Read("scenario.json").Where(story => !story.IsPaused);
+    private readonly Recording _pausedScenario = Recording.Read("scenario.json").Where(story => story.IsPaused);
 
     [Theory]
     [Trait("Category", "Record")]
@@ -21,15 +23,62 @@ public sealed class StoreRecorderTests(SharedPostgres postgres)
     {
         var shape = StoreShape.Named(name);
         using var filled = await shape.EmptyAsync(postgres);
-        var folder = Environment.GetEnvironmentVariable("ACTORS_RECORD_RELEASE") ?? Directory.CreateDirectory(filled.Folder).FullName;
         await FillAsync(filled.Databases);
 
-        var recording = await DescribeAsync(filled.Databases[0], Path.GetFileName(folder));
-        recording.Write(Path.Combine(folder, shape.Stories));
-        foreach (var (database, file) in filled.Databases.Zip(shape.Files)) await database.SaveAsync(Path.Combine(folder, file));
+        var folder = await SaveAsync(shape, filled, _scenario);
         if (withBackup) BackupCommand.Run(filled.Location, Path.Combine(folder, shape.Backup), TestLocation.Silent);
 
         await shape.PlayAsync(folder, postgres);
+    }
+
+    [Theory]
+    [Trait("Category", "Record")]
+    [InlineData("paused-sqlite")]
+    [InlineData("paused-postgres")]
+    public async Task A_paused_store_that_this_build_records_holds_its_stories(string name)
+    {
+        var shape = StoreShape.Named(name);
+        using var filled = await shape.EmptyAsync(postgres);
+        await FillPausedAsync(filled);
+
+        var folder = await SaveAsync(shape, filled, _pausedScenario);
+
+        await shape.PlayAsync(folder, postgres);
+    }
+
+    /// <summary>Writes the store and its stories, and returns their folder.</summary>
+    private static async Task<string> SaveAsync(StoreShape shape, TestLocation filled, Recording scenario)
+    {
+        var releaseFolder = Environment.GetEnvironmentVariable("ACTORS_RECORD_RELEASE");
+
+        // On a busy machine, what is filled last can fall due before the kill. That spoils only a recording that is kept.
+        await AssertRowsAsync(filled, scenario.Where(story => releaseFolder is not null || !story.FillsLast));
+        var folder = releaseFolder ?? Directory.CreateDirectory(filled.Folder).FullName;
+        var recording = await DescribeAsync(filled.Databases[0], scenario, Path.GetFileName(folder));
+        recording.Write(Path.Combine(folder, shape.Stories));
+        foreach (var (database, file) in filled.Databases.Zip(shape.Files)) await database.SaveAsync(Path.Combine(folder, file));
+        return folder;
+    }
+
+    /// <summary>A story could also pass on a row that has moved on before the kill, and would then test nothing.</summary>
+    private static async Task AssertRowsAsync(TestLocation filled, Recording scenario)
+    {
+        foreach (var (row, pattern) in scenario.Stories.Values.SelectMany(story => story.Rows ?? []))
+        {
+            var state = Assert.Single(await filled.QueryAsync($"select state from record where kind || '/' || key = '{row}'"));
+            var difference = JsonPattern.Differences(pattern, JsonNode.Parse(state)).FirstOrDefault();
+            Assert.True(difference is null, $"In the row '{row}', {difference}: {state}");
+        }
+    }
+
+    private async Task FillPausedAsync(TestLocation store)
+    {
+        await (await store.OpenAsync()).DisposeAsync();
+        await RestoredCommand.RunAsync(store.Location, new Recovery(TimeSpan.Zero, Pauses: true), TestLocation.Silent);
+
+        // Nothing is in progress during a pause, so a kill would leave the same rows as this stop.
+        await using var node = await RecordedSilo.StartNodeAsync(store.Databases, _pausedScenario);
+        await new StoryPlayer(node.Http, _pausedScenario.OwnerToken).PlayAsync(FillsOf(_pausedScenario));
     }
 
     /// <summary>Fills the first database, moves half of its slots to the second if there is one, and kills the silo.</summary>
@@ -42,6 +91,7 @@ public sealed class StoreRecorderTests(SharedPostgres postgres)
         }
 
         await using var silo = RecordedSilo.Create(databases, _scenario);
+        silo.Set(FakeProvider.Fails, "true");
         await silo.StartAsync(TestContext.Current.CancellationToken);
         var player = new StoryPlayer(silo.Http, _scenario.OwnerToken);
         await player.PlayAsync(FillsOf(_scenario.Where(story => !story.FillsLast)));
@@ -64,11 +114,11 @@ public sealed class StoreRecorderTests(SharedPostgres postgres)
         return new() { ["second database"] = new Story([add, ended]) };
     }
 
-    private async Task<Recording> DescribeAsync(StoreCopy filled, string release)
+    private static async Task<Recording> DescribeAsync(StoreCopy filled, Recording scenario, string release)
     {
         var today = DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().UtcDateTime);
-        var stories = _scenario.Stories.ToDictionary(story => story.Key, story => Date(story.Value));
-        var recording = _scenario with { Release = release, MadeOn = today, Stories = stories };
+        var stories = scenario.Stories.ToDictionary(story => story.Key, story => Date(story.Value));
+        var recording = scenario with { Release = release, MadeOn = today, Stories = stories };
         if (filled.Postgres is null) return recording;
 
         var transaction = await filled.QueryAsync("select pg_current_xact_id()::text");

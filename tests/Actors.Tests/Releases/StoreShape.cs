@@ -13,6 +13,8 @@ internal sealed record StoreShape(string Name, params string[] Files)
         new("sqlite", "sqlite.db.gz"),
         new("postgres", "postgres.sql.gz"),
         new("two-databases", "two-databases.first.sql.gz", "two-databases.second.sql.gz"),
+        new("paused-sqlite", "paused-sqlite.db.gz"),
+        new("paused-postgres", "paused-postgres.sql.gz"),
     ];
 
     internal string Stories => $"{Name}.expected.json";
@@ -22,7 +24,11 @@ internal sealed record StoreShape(string Name, params string[] Files)
 
     internal static StoreShape Named(string name) => All.Single(shape => shape.Name == name);
 
-    internal Task<TestLocation> EmptyAsync(SharedPostgres server) => TestLocation.EmptyAsync(Name == "sqlite" ? 0 : Files.Length, server);
+    internal Task<TestLocation> EmptyAsync(SharedPostgres server)
+    {
+        var isSqlite = Name.EndsWith("sqlite", StringComparison.Ordinal);
+        return TestLocation.EmptyAsync(isSqlite ? 0 : Files.Length, server);
+    }
 
     /// <summary>Plays the stories on a copy of the store in a release's folder.</summary>
     internal async Task PlayAsync(string folder, SharedPostgres server)

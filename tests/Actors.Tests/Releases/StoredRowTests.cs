@@ -77,7 +77,8 @@ public sealed class StoredRowTests(SharedPostgres postgres)
         Assert.All(pages.SelectMany(rows => rows), row =>
         {
             var type = States[row.Key.Kind.Split('/')[0]];
-            var written = RecordTypes.Write(JsonSerializer.Deserialize(RowFormats.Unwrap(row), type, StateJson.Options)!);
+            var json = RowFormats.Unwrap(row, knowsThirdFormat: true);
+            var written = RecordTypes.Write(JsonSerializer.Deserialize(json, type, StateJson.Options)!);
             Assert.Empty(JsonPattern.Differences(JsonNode.Parse(row.State), JsonNode.Parse(written)));
         });
     }

@@ -22,12 +22,16 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
 
     private async Task<string?> FindDifferenceAsync(string name, Story story)
     {
-        foreach (var step in story.Steps)
+        var kept = "";
+        foreach (var written in story.Steps)
         {
+            var step = written with { Send = written.Send.Replace("{kept}", kept, StringComparison.Ordinal) };
             try
             {
                 var difference = await Eventually.ReadAsync(
-                    () => CompareAsync(step), found => found is null || !MayChange(step, found), "the response matches");
+                    () => CompareAsync(step, value => kept = value),
+                    found => found is null || !MayChange(step, found),
+                    "the response matches");
                 if (difference is not null) return $"{name}: {step.Send}: {difference}";
             }
             catch (TimeoutException exception)
@@ -48,7 +52,7 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
         return step.WithinSeconds > 0 || (isRead && isLate);
     }
 
-    private async Task<string?> CompareAsync(StoryStep step)
+    private async Task<string?> CompareAsync(StoryStep step, Action<string> keep)
     {
         var cancel = TestContext.Current.CancellationToken;
         using var request = CreateRequest(step);
@@ -63,7 +67,10 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
         var actual = step.Events > 0
             ? await ReadEventsAsync(body, step.Events, cancel)
             : await JsonNode.ParseAsync(body, cancellationToken: cancel);
-        return JsonPattern.Differences(step.Has, actual).FirstOrDefault();
+        if (JsonPattern.Differences(step.Has, actual).FirstOrDefault() is { } difference) return difference;
+
+        if (step.Keeps is { } member) keep((string)actual!["items"]![0]![member]!);
+        return null;
     }
 
     private HttpRequestMessage CreateRequest(StoryStep step)
