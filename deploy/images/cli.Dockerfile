@@ -1,5 +1,5 @@
 # The command 'actors' with pg_dump and pg_restore, for backups.
-# Build from the root of the repository: docker build -f deploy/images/cli.Dockerfile -t actors-cli:0.4.0 .
+# Build from the root of the repository: docker build -f deploy/images/cli.Dockerfile -t actors-cli:0.5.0 .
 FROM mcr.microsoft.com/dotnet/sdk:10.0-noble AS build
 USER app
 WORKDIR /home/app

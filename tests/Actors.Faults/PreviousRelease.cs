@@ -11,7 +11,7 @@ internal sealed record PreviousRelease(string Commit, string ReportedVersion)
 {
     private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
 
-    internal static PreviousRelease Last { get; } = new("3e8ee3abe1ccf97e393eb582874cbbc3ef0096de", "0.3.0");
+    internal static PreviousRelease Last { get; } = new("e16d838ebf5c8c3a1f81892c4a5bbb79b05dfab6", "0.4.0");
 
     /// <summary>It knows no timers, moved slots or ids of stores, so it must be kept from them.</summary>
     internal static PreviousRelease Release020 { get; } = new("d474ea3c344224bd43d2e6a4705cb2087e95579e", "0.1.0");
