@@ -65,6 +65,9 @@ internal sealed class ReceiptTable(DbConnection connection, DbTransaction? trans
         return new RecordedResponse(receipt.Status, details.Headers, details.Bytes ?? Encoding.UTF8.GetBytes(receipt.Text));
     }
 
+    /// <summary>Returns the status of the stored response; null if the receipt has none, because an undo has added it.</summary>
+    internal async Task<int?> FindStatusAsync(string id) => (await ReadAsync(id).ConfigureAwait(false))?.Status;
+
     // No header contains a line break, so this is not the key of another request.
     private static string DetailsId(string id) => $"{id}\n";
 

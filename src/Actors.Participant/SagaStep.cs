@@ -51,6 +51,7 @@ public static partial class SagaStep
     /// Makes the changes in the transaction and returns the response, such as <c>Results.Ok(value)</c>. The transaction is committed if the status is 200 to
     /// 299, except 202. Otherwise it is rolled back, and the step counts as refused (4xx), or is tried again (202, 5xx). Refuse with 409 or 422:
     /// for a pivot, such a response is kept, so that a late attempt is not executed after the saga has compensated.
+    /// For the undo of a step in doubt, it is called only if the step has succeeded.
     /// The result is executed into memory before the commit, and sent after it.
     /// </param>
     /// <returns>The response. 400 if the request has no Idempotency-Key, and 409 if the step was undone before it arrived.</returns>
@@ -70,10 +71,8 @@ public static partial class SagaStep
         // If the same request is in progress elsewhere, this waits until that transaction has ended.
         if (!await receipts.TryAddAsync(id).ConfigureAwait(false)) return await RepeatAsync(http, receipts, id).ConfigureAwait(false);
 
-        // The saga does not know whether the step was executed. If it was not, the receipt that this adds refuses it later.
-        var isUnneeded = headers["Actors-In-Doubt"] == "true" && headers["Actors-Undoes"].ToString() is { Length: > 0 } undone
-            && await receipts.TryAddAsync(undone).ConfigureAwait(false);
-        if (isUnneeded && headers["Actors-Other-Host"] == "true")
+        var step = await DecideStepInDoubtAsync(headers, receipts).ConfigureAwait(false);
+        if (step == StepOutcome.Barred && headers["Actors-Other-Host"] == "true")
         {
             const string Detail = "This database has no receipt of the step, but its host may use another one.";
             return Results.Problem(Detail, statusCode: StatusCodes.Status424FailedDependency, extensions: [new("code", "no-receipt")]);
@@ -81,6 +80,7 @@ public static partial class SagaStep
 
         var isPivot = headers["Actors-Pivot"] == "true";
         if (isPivot) await transaction.SaveAsync(BeforeWork, cancellationToken).ConfigureAwait(false);
+        var isUnneeded = step is StepOutcome.Barred or StepOutcome.Refused;
         var result = isUnneeded ? Results.Ok() : await work(transaction).ConfigureAwait(false);
         var response = await RecordedResponse.RecordAsync(http, result).ConfigureAwait(false);
         var status = response.StatusCode;
@@ -89,6 +89,25 @@ public static partial class SagaStep
         await receipts.StoreAsync(id, response).ConfigureAwait(false);
         await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
         return response;
+    }
+
+    /// <summary>Returns what became of the step that the request undoes; null unless it is the undo of a step in doubt.</summary>
+    private static async Task<StepOutcome?> DecideStepInDoubtAsync(IHeaderDictionary headers, ReceiptTable receipts)
+    {
+        // Without a doubt, the saga's record counts: the receipt may have expired, or an operator may have done the step by hand.
+        if (headers["Actors-In-Doubt"] != "true") return null;
+        var stepId = headers["Actors-Undoes"].ToString();
+        if (stepId.Length == 0) return null;
+
+        // This waits for a step in progress. If it adds the receipt, that refuses the step when it arrives later.
+        if (await receipts.TryAddAsync(stepId).ConfigureAwait(false)) return StepOutcome.Barred;
+
+        return await receipts.FindStatusAsync(stepId).ConfigureAwait(false) switch
+        {
+            null => StepOutcome.Barred,
+            >= 200 and <= 299 => StepOutcome.Executed,
+            _ => StepOutcome.Refused,
+        };
     }
 
     private static async Task<IResult> RepeatAsync(HttpContext http, ReceiptTable receipts, string id)
@@ -117,4 +136,17 @@ public static partial class SagaStep
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Expired rows of actors_receipts were not deleted. The request continues.")]
     private static partial void LogSweepFailed(ILogger logger, Exception exception);
+
+    /// <summary>What the receipt of a step says. No later attempt of the step can change it.</summary>
+    private enum StepOutcome
+    {
+        /// <summary>An undo, this one or an earlier one, came first. The step may still have run in another host's database.</summary>
+        Barred,
+
+        /// <summary>Its refusal is stored, and its changes were rolled back.</summary>
+        Refused,
+
+        /// <summary>Its changes are committed.</summary>
+        Executed,
+    }
 }

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Actors.Participant;
 using Actors.Tests.Storage;
+using Actors.Tests.Support;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
@@ -78,6 +79,63 @@ public abstract class SagaStepTests : IAsyncLifetime
         Assert.Equal(["cancelled"], await EffectsAsync());
     }
 
+    [Theory]
+    [InlineData(409, false)]
+    [InlineData(422, false)]
+    [InlineData(409, true)]
+    public async Task An_undo_in_doubt_changes_nothing_after_a_stored_refusal(int status, bool hasOtherHost)
+    {
+        var refused = await SendAsync("do", "debited", status: status, isPivot: true);
+
+        var undone = await SendAsync("undo", "refunded", undoes: "do", inDoubt: true, hasOtherHost: hasOtherHost);
+
+        Assert.Equal(200, undone.Status);
+        Assert.Equal(refused, await SendAsync("do", "debited", isPivot: true));
+        Assert.Empty(await EffectsAsync());
+    }
+
+    /// <summary>Two sagas can share the own key of a step, and each generates another key for its undo.</summary>
+    [Theory]
+    [InlineData(false, 200)]
+    [InlineData(true, 424)]
+    public async Task An_undo_in_doubt_changes_nothing_after_another_undo_has_barred_the_step(bool hasOtherHost, int expected)
+    {
+        await SendAsync("undo", "refunded", undoes: "do", inDoubt: true);
+
+        var second = await SendAsync("other-undo", "refunded", undoes: "do", inDoubt: true, hasOtherHost: hasOtherHost);
+
+        Assert.Equal(expected, second.Status);
+        Assert.Empty(await EffectsAsync());
+    }
+
+    [Theory]
+    [InlineData(200, new[] { "debited", "refunded" })]
+    [InlineData(409, new string[0])]
+    [InlineData(503, new string[0])]
+    public async Task An_undo_in_doubt_follows_the_outcome_of_a_step_in_progress(int status, string[] expected)
+    {
+        var undo = Task.CompletedTask;
+        await SendAsync("do", "debited", status: status, isPivot: true, duringWork: () =>
+        {
+            // SQLite waits for its lock on the calling thread.
+            undo = Task.Run(() => SendAsync("undo", "refunded", undoes: "do", inDoubt: true), Cancel);
+            return UntilRequestWaitsAsync();
+        });
+
+        await undo.WaitAsync(Eventually.DefaultTimeout, Cancel);
+
+        Assert.Equal(expected, await EffectsAsync());
+    }
+
+    /// <summary>An operator has done the step by hand, and has used <c>mark-done</c>.</summary>
+    [Fact]
+    public async Task A_refused_step_that_the_saga_records_as_done_is_undone()
+    {
+        await SendAsync("do", "debited", status: 409, isPivot: true);
+        await SendAsync("undo", "refunded", undoes: "do");
+        Assert.Equal(["refunded"], await EffectsAsync());
+    }
+
     [Fact]
     public async Task What_is_refused_or_fails_leaves_nothing_and_can_be_repeated()
     {
@@ -151,9 +209,12 @@ public abstract class SagaStepTests : IAsyncLifetime
 
     protected abstract DbConnection Connect();
 
+    /// <summary>Waits until a request is blocked by the transaction of another, if the database shows that.</summary>
+    protected virtual Task UntilRequestWaitsAsync() => Task.CompletedTask;
+
     private async Task<(int Status, string Body)> SendAsync(
         string id, string effect, string? undoes = null, bool inDoubt = false, int status = 200, int value = 0, bool isPivot = false,
-        bool hasOtherHost = false)
+        bool hasOtherHost = false, Func<Task>? duringWork = null)
     {
         using var body = new MemoryStream();
         var http = new DefaultHttpContext { RequestServices = Services, Response = { Body = body } };
@@ -166,6 +227,7 @@ public abstract class SagaStepTests : IAsyncLifetime
         var result = await SagaStep.HandleAsync(http, connection, async transaction =>
         {
             await RunAsync(connection, transaction, $"INSERT INTO effects VALUES ('{effect}')");
+            if (duringWork is not null) await duringWork();
             return status == 0 ? throw new InvalidOperationException() : Results.Json(new { value }, statusCode: status);
         });
         await result.ExecuteAsync(http);
@@ -240,4 +302,11 @@ public sealed class SagaStepOnPostgresTests(SharedPostgres postgres) : SagaStepT
     protected override async Task PrepareAsync() => _database = NpgsqlDataSource.Create(await postgres.CreateDatabaseAsync(TestContext.Current.CancellationToken));
 
     protected override DbConnection Connect() => _database!.CreateConnection();
+
+    protected override async Task UntilRequestWaitsAsync()
+    {
+        await using var waits = _database!.CreateCommand(
+            "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock')");
+        await Eventually.HoldsAsync(async () => await waits.ExecuteScalarAsync() is true, "a request waits for a lock");
+    }
 }
