@@ -9,6 +9,7 @@ namespace Actors.Storage.Postgres;
 internal static class PostgresConnections
 {
     private const int KeepAliveSeconds = 10;
+    private const string Multiplexing = "Multiplexing";
 
     /// <summary>Replaces the options that are ours to choose.</summary>
     /// <param name="text">The address.</param>
@@ -20,8 +21,8 @@ internal static class PostgresConnections
         // A standby would also answer reads, but with outdated data. Npgsql refuses this option for a single host.
         text.TargetSessionAttributes = hosts.Length > 1 ? "primary" : null;
 
-        // Sessions have settings and locks of their own.
-        text.Multiplexing = false;
+        // Sessions have settings and locks of their own. Npgsql 11 has no property for this option, and refuses its keyword.
+        if (text.ShouldSerialize(Multiplexing)) text.Remove(Multiplexing);
         text.MinPoolSize = 0;
         if (hosts.Any(IsSocket))
         {
