@@ -1,7 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
+using Actors.Tests.Stories;
 using Actors.Tests.Support;
-using Actors.Tests.Support.Stories;
 
 namespace Actors.Tests.Releases;
 
@@ -14,7 +14,9 @@ internal static class RecordedSilo
     internal static NodeProcess Create(IReadOnlyList<StoreCopy> databases, Recording recording)
     {
         var silo = NodeProcess.Silo(SettingsOf(databases, recording));
-        StoryStartup.LoadInto(silo);
+        var stories = typeof(StoryStartup).Assembly;
+        silo.Set("DOTNET_STARTUP_HOOKS", stories.Location);
+        silo.Set("ASPNETCORE_HOSTINGSTARTUPASSEMBLIES", stories.GetName().Name!);
         return silo;
     }
 

@@ -3,7 +3,7 @@ using Actors.Cli.Store;
 using Actors.Storage;
 using Actors.Tests.Backups;
 using Actors.Tests.Storage;
-using Actors.Tests.Support.Stories;
+using Actors.Tests.Stories;
 
 namespace Actors.Tests.Releases;
 

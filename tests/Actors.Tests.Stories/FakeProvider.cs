@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Configuration;
 
-namespace Actors.Tests.Support.Stories;
+namespace Actors.Tests.Stories;
 
 /// <summary>A payment provider on the node's own port. It answers with the key that it has received.</summary>
 internal sealed class FakeProvider(IConfiguration configuration) : IStartupFilter

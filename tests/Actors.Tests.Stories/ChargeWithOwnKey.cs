@@ -1,7 +1,7 @@
 using Actors.Sagas;
 using Microsoft.Extensions.Configuration;
 
-namespace Actors.Tests.Support.Stories;
+namespace Actors.Tests.Stories;
 
 /// <summary>Calls <see cref="FakeProvider"/> once. It is a class because a definition in JSON would store the provider's port.</summary>
 [Saga("charge-with-own-key")]

@@ -2,7 +2,7 @@ using Actors.Commands;
 using Actors.Entities;
 using Shop;
 
-namespace Actors.Tests.Support.Stories;
+namespace Actors.Tests.Stories;
 
 /// <summary>Reserves stock with a send, which fails while there is too little.</summary>
 [Entity("sender")]
