@@ -1,6 +1,6 @@
 using Actors.Sagas;
 
-namespace Actors.Tests.Sagas.Loops;
+namespace Actors.Tests.Sagas;
 
 /// <summary>A loop before the pivot and one after it. Each has several batches, and the last batch is not full.</summary>
 [Saga("trip", Version = 4)]

@@ -1,7 +1,7 @@
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
 
-namespace Actors.Tests.Sagas.Refusals;
+namespace Actors.Tests.Sagas;
 
 /// <summary>What a definition may say about going on without a step. Its JSON has ' for ".</summary>
 public sealed class RefusalDefinitionTests

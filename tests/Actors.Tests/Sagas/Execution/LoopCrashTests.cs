@@ -1,6 +1,6 @@
 using Actors.Sagas;
 
-namespace Actors.Tests.Sagas.Loops;
+namespace Actors.Tests.Sagas;
 
 /// <summary>The real driver, with a crash, a lost reply, a second driver or a cancellation at every commit and call.</summary>
 [SecondTier]

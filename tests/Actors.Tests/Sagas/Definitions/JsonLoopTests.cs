@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Actors.Tests.Outbound;
 using Microsoft.AspNetCore.Http;
 
-namespace Actors.Tests.Sagas.Loops;
+namespace Actors.Tests.Sagas;
 
 /// <summary>Loops in JSON over HTTP, with a real service that returns the body that it gets.</summary>
 public sealed class JsonLoopTests : IClassFixture<GuardedSagaNode>

@@ -1,7 +1,7 @@
 using Actors.Commands;
 using Actors.Sagas;
 
-namespace Actors.Tests.Sagas.Loops;
+namespace Actors.Tests.Sagas;
 
 public sealed class BatchRepliesTests
 {

@@ -3,7 +3,7 @@ using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using static Actors.Tests.Sagas.ServiceSaga;
 
-namespace Actors.Tests.Sagas.Refusals;
+namespace Actors.Tests.Sagas;
 
 /// <summary>Sagas in JSON that go on without a step, with a real service.</summary>
 public sealed class RefusalTests(ServiceSagaHost host) : IClassFixture<ServiceSagaHost>

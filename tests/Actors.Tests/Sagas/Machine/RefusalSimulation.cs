@@ -4,7 +4,7 @@ using Actors.Sagas;
 using Actors.Sagas.Targets;
 using Actors.Tests.Records;
 
-namespace Actors.Tests.Sagas.Refusals;
+namespace Actors.Tests.Sagas;
 
 /// <summary>
 /// Drives a saga that charges an entity until a signal arrives. Calls are declined, lose their reply, or arrive at any later time. Between

@@ -3,7 +3,7 @@ using Actors.Records;
 using Actors.Sagas;
 using Actors.Tests.Records;
 
-namespace Actors.Tests.Sagas.Refusals;
+namespace Actors.Tests.Sagas;
 
 /// <summary>Where steps that expect refusals meet operators, late signals and other builds.</summary>
 public sealed class RefusalActionTests

@@ -18,7 +18,7 @@ internal sealed class SagaWorld(CrashMode mode, int at, TimeProvider? clock = nu
 
     private readonly RecordStore _store = new([new MemoryDatabase(clock ?? TimeProvider.System)], new RecordStoreOptions(), TimeProvider.System);
     private readonly SagaRegistry _registry = new(
-        new[] { typeof(TripSaga), typeof(HolidaySaga), typeof(Loops.SeatsSaga) }.Select(type => new SagaDefinitionType(type)));
+        new[] { typeof(TripSaga), typeof(HolidaySaga), typeof(SeatsSaga) }.Select(type => new SagaDefinitionType(type)));
     private readonly ConcurrentQueue<CommandCall> _late = [];
     private readonly ConcurrentBag<Task> _asides = [];
     private readonly List<SagaNode> _nodes = [];

@@ -1,6 +1,6 @@
 using Actors.Sagas;
 
-namespace Actors.Tests.Sagas.Loops;
+namespace Actors.Tests.Sagas;
 
 public sealed class LoopMachineProperties
 {

@@ -4,7 +4,7 @@ using Actors.Storage;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Actors.Tests.Sagas.Loops;
+namespace Actors.Tests.Sagas;
 
 /// <summary>Loops in C# on a node. The loop "pin" has batches of three items.</summary>
 public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>

@@ -4,7 +4,7 @@ using Actors.Records;
 using Actors.Sagas;
 using Actors.Tests.Records;
 
-namespace Actors.Tests.Sagas.Loops;
+namespace Actors.Tests.Sagas;
 
 /// <summary>
 /// Drives the machines of one saga as the driver does. Calls fail at random, and between any two decisions the silo can crash, time can

@@ -1,6 +1,6 @@
 using Actors.Sagas;
 
-namespace Actors.Tests.Sagas.Refusals;
+namespace Actors.Tests.Sagas;
 
 public sealed class RefusalMachineProperties
 {

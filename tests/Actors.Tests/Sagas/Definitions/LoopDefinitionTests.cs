@@ -1,7 +1,7 @@
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
 
-namespace Actors.Tests.Sagas.Loops;
+namespace Actors.Tests.Sagas;
 
 public sealed class LoopDefinitionTests
 {

@@ -4,7 +4,7 @@ using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Actors.Tests.Sagas.Loops;
+namespace Actors.Tests.Sagas;
 
 /// <summary>A node with the shop, and with a saga whose loops call what each test puts into a <see cref="Hall"/>.</summary>
 public sealed class LoopHost : IAsyncLifetime

@@ -3,7 +3,7 @@ using Actors.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using Shop;
 
-namespace Actors.Tests.Sagas.Loops;
+namespace Actors.Tests.Sagas;
 
 public sealed class LoopLabTests
 {
