@@ -52,7 +52,14 @@ public sealed class EventContext
     /// <exception cref="InvalidOperationException">The same type of command was already sent to this target for the event.</exception>
     public async Task<TReply> SendAsync<TTarget, TReply>(string id, ICommand<TTarget, TReply> command, CancellationToken cancellationToken = default)
         where TReply : notnull
-        => StoredJson.Default.Read<TReply>(await SendOnceAsync(id, command, cancellationToken).ConfigureAwait(false));
+    {
+        var outcome = await SendOnceAsync(id, command, cancellationToken).ConfigureAwait(false);
+        if (outcome is CommandOutcome.Applied applied) return StoredJson.Default.Read<TReply>(applied.Reply.Body);
+
+        var refusal = ((CommandOutcome.Refused)outcome).Refusal;
+        if (outcome is CommandOutcome.Purged) refusal = refusal with { Detail = PurgedReply };
+        throw Failure(refusal, TargetAttribute.KindOf(typeof(TTarget)), id);
+    }
 
     /// <summary>
     /// Sends a command like <see cref="SendAsync{TTarget, TReply}"/>, for callers that do not need the reply. So it also succeeds if the
@@ -71,22 +78,16 @@ public sealed class EventContext
     /// <param name="cancellationToken">Stops waiting. The command may still be executed.</param>
     public async Task SendAsync<TTarget>(string id, ICommand<TTarget> command, CancellationToken cancellationToken = default)
     {
-        try
-        {
-            await SendOnceAsync(id, command, cancellationToken).ConfigureAwait(false);
-        }
-        catch (ActorsException exception) when (exception.Code == ActorsErrorCode.Purged)
-        {
-            // The command has had its effect.
-        }
+        var outcome = await SendOnceAsync(id, command, cancellationToken).ConfigureAwait(false);
+        ThrowUnlessExecuted(outcome, TargetAttribute.KindOf(typeof(TTarget)), id);
     }
 
     /// <summary>Makes a subscription the cause of what the calling method does, one hop after the event that it handles.</summary>
     internal static void EnterAs(string subscription, int hops)
         => new CalledBy($"{GrainTypes.Subscription}/{subscription}") { Hops = hops + 1 }.Enter();
 
-    /// <summary>Sends a command under the event's id and the first of its names, and returns its reply as JSON text.</summary>
-    internal static async Task<string> SendAsync(
+    /// <summary>Sends a command under the event's id and the first of its names.</summary>
+    internal static async Task<CommandOutcome> SendAsync(
         GrainCalls calls,
         string subscription,
         FeedEvent received,
@@ -98,27 +99,21 @@ public sealed class EventContext
         CancellationToken cancellationToken)
     {
         var grain = calls.Grain<ICommandGrain>(kind, id);
-        var call = new CommandCall
-        {
-            Command = names[0],
-            Body = body,
-            RequestId = EventRequestIds.Of(subscription, received.Id, names[0]),
-            FormerRequestIds = [.. names[1..].Select(former => EventRequestIds.Of(subscription, received.Id, former))],
-            ReceiptRetention = SubscriptionRules.ReceiptRetention,
-            RetriedCodes = [CommandCall.AnyCode],
-            IgnoresBody = true,
-            KnowsHandlerFailures = true,
-            IsStored = isStored,
-        };
-        var reply = await calls.InvokeAsync(attempt => grain.ExecuteAsync(call, attempt), repeatable: true, cancellationToken).ConfigureAwait(false);
-        if (reply is CommandReply.Done done) return done.Body;
-
-        var refusal = ((CommandReply.Refused)reply).Refusal;
-        if (refusal.Code == ActorsErrorCode.Purged) refusal = refusal with { Detail = PurgedReply };
-        throw new ActorsException(refusal) { RefusedBy = $"{kind}/{id}" };
+        var call = DurableCommand.ForEvent(names, body, subscription, received.Id, SubscriptionRules.ReceiptRetention, isStored);
+        var sending = calls.InvokeAsync(attempt => grain.ExecuteAsync(call, attempt), repeatable: true, cancellationToken);
+        return CommandOutcome.Of(await sending.ConfigureAwait(false));
     }
 
-    private async Task<string> SendOnceAsync<TTarget>(string id, ICommand<TTarget> command, CancellationToken cancellationToken)
+    /// <summary>For callers that do not need the reply, so that a purge of it does not fail them.</summary>
+    internal static void ThrowUnlessExecuted(CommandOutcome outcome, string kind, string id)
+    {
+        if (outcome is CommandOutcome.Applied or CommandOutcome.Purged) return;
+        throw Failure(((CommandOutcome.Refused)outcome).Refusal, kind, id);
+    }
+
+    private static ActorsException Failure(Refusal refusal, string kind, string id) => new(refusal) { RefusedBy = $"{kind}/{id}" };
+
+    private async Task<CommandOutcome> SendOnceAsync<TTarget>(string id, ICommand<TTarget> command, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(command);
         if (Names.Validate("id", id) is { } wrong) throw new ActorsException(wrong);

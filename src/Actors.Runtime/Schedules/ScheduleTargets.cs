@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Erasure;
@@ -12,13 +11,6 @@ namespace Actors.Schedules;
 /// <summary>Checks what a schedule is to do, and does it. Every call can be repeated.</summary>
 internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets commands, SagaCatalog sagas)
 {
-    private static readonly TimeSpan ReceiptRetention = TimeSpan.FromDays(2);
-
-    /// <summary>
-    /// Another build, or a definition that is added again, can end these. A saga refuses its input as an invalid request.
-    /// </summary>
-    private static readonly ImmutableArray<string> Retried = [.. RefusalKinds.EndedByBuild, WireNames.Of(ActorsErrorCode.InvalidRequest)];
-
     /// <summary>Returns the target in the form in which it is stored, with its secrets marked, or why it could never run.</summary>
     internal async Task<(ScheduleTarget Target, Refusal? Refusal)> ReadAsync(
         string name, ScheduleTarget target, DateTimeOffset now, CancellationToken cancellationToken)
@@ -27,9 +19,8 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
         if (target is { EntityType: { } type, Command: { } command })
         {
             var body = target.Body ?? "{}";
-            return commands.Check(type, command, body) is { } unfit
-                ? (target, unfit)
-                : (target with { Body = commands.MarkSecrets(type, command, body) }, null);
+            if (commands.Check(type, command, body) is { } unfit) return (target, unfit);
+            return (target with { Body = commands.MarkSecrets(type, command, body) }, null);
         }
 
         if (await sagas.NewestAsync(target.Saga!, cancellationToken) is not { } saga) return (target, sagas.RefuseUnknown(target.Saga!));
@@ -51,11 +42,14 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
     {
         new CalledBy($"{GrainTypes.Schedule}/{name}").Enter();
         var sending = send.Target.Saga is null ? ExecuteAsync(send, cancellationToken) : StartAsync(name, send, cancellationToken);
-        var refusal = await sending;
+        return await sending switch
+        {
+            null => new AttemptResult(Refusal: null, IsFinal: false),
 
-        // An earlier attempt has taken effect, and its reply was erased since.
-        if (refusal?.Code == ActorsErrorCode.Purged) refusal = null;
-        return new AttemptResult(refusal, IsFinal: refusal is not null && IsFinal(refusal.Code));
+            // An earlier attempt has taken effect. Unlike for a send, that also counts for a saga, because its id names the run.
+            CommandOutcome.Purged => new AttemptResult(Refusal: null, IsFinal: false),
+            { } refused => new AttemptResult(refused.Refusal, IsFinal(refused)),
+        };
     }
 
     /// <summary>Whether a saga has ended, or does not exist.</summary>
@@ -73,39 +67,38 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
         if (target.Saga is not null) return (await ReadAsync(name, stored, now, cancellationToken)).Target == target;
         return Normalize(stored) is { } command && command == Normalize(target);
 
-        string? Normalize(ScheduleTarget one) => commands.Normalize(one.EntityType!, one.Command!, one.Body!);
+        string? Normalize(ScheduleTarget written) => commands.Normalize(written.EntityType!, written.Command!, written.Body!);
     }
 
-    private static bool IsFinal(ActorsErrorCode code) => code.Decides() && !Retried.Contains(WireNames.Of(code));
+    private static bool IsFinal(CommandOutcome.Refused refused)
+    {
+        if (refused is not (CommandOutcome.Rejected or CommandOutcome.IdReused)) return false;
+        return !DurableCommand.RunRetriedCodes.Contains(WireNames.Of(refused.Refusal.Code));
+    }
 
     private static string InputOf(string name, ScheduleTarget target, DateTimeOffset dueAt)
         => target.Body ?? ActorsJson.Write(new Occurrence(name, dueAt));
 
-    private async Task<Refusal?> StartAsync(string name, RunToSend send, CancellationToken cancellationToken)
+    /// <summary>Returns null if the saga was started.</summary>
+    private async Task<CommandOutcome.Refused?> StartAsync(string name, RunToSend send, CancellationToken cancellationToken)
     {
         var (run, target) = send;
         var start = new StartSaga { Input = InputOf(name, target, run.DueAt), Tags = [$"schedule:{name}"] };
         var reply = await Saga(target.Saga!, run.Id).StartAsync(start, cancellationToken);
-        return (reply as SagaReply.Refused)?.Refusal;
+        return reply is SagaReply.Refused refused ? CommandOutcome.Of(refused.Refusal) : null;
     }
 
-    private async Task<Refusal?> ExecuteAsync(RunToSend send, CancellationToken cancellationToken)
+    /// <summary>Returns null if the command was applied.</summary>
+    private async Task<CommandOutcome.Refused?> ExecuteAsync(RunToSend send, CancellationToken cancellationToken)
     {
         var (run, target) = send;
-        var call = new CommandCall
-        {
-            Command = target.Command!,
-            Body = target.Body!,
-            RequestId = $"{GrainTypes.Schedule}/{run.Id}",
-            ReceiptRetention = ReceiptRetention,
-            RetriedCodes = Retried,
-            KnowsHandlerFailures = true,
-            IsStored = true,
-        };
-        var entity = grains.GetRecordGrain<ICommandGrain>(EntityAttribute.KindOf(target.EntityType!), target.EntityId!);
-        if (await entity.ExecuteAsync(call, cancellationToken) is not CommandReply.Refused { Refusal: var refusal }) return null;
-        var record = $"{EntityAttribute.KindOf(target.EntityType!)}/{target.EntityId}";
-        return refusal with { Detail = RefusalQuotes.Write(record, refusal.Explanation), Cause = null };
+        var kind = EntityAttribute.KindOf(target.EntityType!);
+        var entity = grains.GetRecordGrain<ICommandGrain>(kind, target.EntityId!);
+        var reply = await entity.ExecuteAsync(DurableCommand.ForRun(target.Command!, target.Body!, run.Id), cancellationToken);
+        if (CommandOutcome.Of(reply) is not CommandOutcome.Refused refused) return null;
+
+        var quote = RefusalQuotes.Write($"{kind}/{target.EntityId}", refused.Refusal.Explanation);
+        return refused with { Refusal = refused.Refusal with { Detail = quote, Cause = null } };
     }
 
     private ISagaGrain Saga(string definition, string id) => grains.GetRecordGrain<ISagaGrain>(SagaKeys.Kind(definition), id);

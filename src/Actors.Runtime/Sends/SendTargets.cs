@@ -10,8 +10,6 @@ namespace Actors.Sends;
 /// <summary>Carries the sends of handlers to entities and sagas. Every call can be repeated.</summary>
 internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands, SagaRegistry sagas) : ISendTargets
 {
-    private static readonly TimeSpan ReceiptRetention = TimeSpan.FromDays(30);
-
     public (string Kind, string Command) AddressOf(HandlerSend send) => send.Target.IsAssignableTo(typeof(SagaDefinition))
         ? (SagaKeys.Kind(SagaDefinition.NameOf(send.Target)), "start")
         : (TargetAttribute.KindOf(send.Target), WireNames.Of(send.Message.GetType()));
@@ -20,60 +18,64 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
     {
         if (DefinitionOf(send) is { } definition)
         {
-            return sagas.Newest(definition) is { } saga ? saga.ReadInput(send.Key, send.Body).Refusal : sagas.RefuseUnknown(definition);
+            if (sagas.Newest(definition) is not { } saga) return sagas.RefuseUnknown(definition);
+            return saga.ReadInput(send.Key, send.Body).Refusal;
         }
 
-        return send.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal)
-            ? commands.Check(send.Kind[EntityAttribute.KindPrefix.Length..], send.Command, send.Body)
-            : new Refusal(ActorsErrorCode.UnknownEntityType, "It is no entity type. Call your own grains from a saga or a subscriber.");
+        if (!send.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal))
+        {
+            return new Refusal(
+                ActorsErrorCode.UnknownEntityType, "It is no entity type. Call your own grains from a saga or a subscriber.");
+        }
+
+        return commands.Check(send.Kind[EntityAttribute.KindPrefix.Length..], send.Command, send.Body);
     }
 
     public TimeSpan MemoryOf(StoredSend send)
     {
-        var retention = DefinitionOf(send) is { } definition ? sagas.Newest(definition)?.Plan.Retention : null;
-        return retention < ReceiptRetention ? retention.Value : ReceiptRetention;
+        if (DefinitionOf(send) is not { } definition) return DurableCommand.SendRetention;
+
+        var sagaRetention = sagas.Newest(definition)?.Plan.Retention;
+        return sagaRetention < DurableCommand.SendRetention ? sagaRetention.Value : DurableCommand.SendRetention;
     }
 
     public async Task<Refusal?> SendAsync(RecordKey sender, StoredSend send, CancellationToken cancellationToken)
     {
         var by = $"{sender.Kind}/{sender.Key}";
         new CalledBy(by) { Hops = send.Chain.Hops, Width = send.Chain.Width, Path = send.Chain.Path }.Enter();
-        var refusal = await (DefinitionOf(send) is null ? ExecuteAsync(by, send, cancellationToken) : StartAsync(send, cancellationToken));
-        return refusal?.Code switch
+        var startsSaga = DefinitionOf(send) is not null;
+        var refused = await (startsSaga ? StartAsync(send, cancellationToken) : ExecuteAsync(by, send, cancellationToken));
+        return refused switch
         {
-            // An earlier attempt has taken effect, and its reply was erased since. A purged saga may have had another start.
-            ActorsErrorCode.Purged when DefinitionOf(send) is null => null,
+            null => null,
+
+            // The command has taken effect. A purged saga may have had another start.
+            CommandOutcome.Purged when !startsSaga => null,
 
             // The handler's text can quote the target's data, which a purge of the target would not find in the sender.
-            ActorsErrorCode.CommandRefused => refusal with { Detail = $"The target has refused with '{refusal.Reason}'." },
-            _ => refusal,
+            CommandOutcome.Rejected { Refusal: { Code: ActorsErrorCode.CommandRefused } refusal }
+                => refusal with { Detail = $"The target has refused with '{refusal.Reason}'." },
+            _ => refused.Refusal,
         };
     }
 
     private static string? DefinitionOf(StoredSend send)
         => send.Kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal) ? send.Kind[SagaKeys.KindPrefix.Length..] : null;
 
-    private async Task<Refusal?> StartAsync(StoredSend send, CancellationToken cancellationToken)
+    /// <summary>Returns null if the saga was started.</summary>
+    private async Task<CommandOutcome.Refused?> StartAsync(StoredSend send, CancellationToken cancellationToken)
     {
         var saga = grains.GetRecordGrain<ISagaGrain>(send.Kind, send.Key);
-        return (await saga.StartAsync(new StartSaga { Input = send.Body }, cancellationToken) as SagaReply.Refused)?.Refusal;
+        var reply = await saga.StartAsync(new StartSaga { Input = send.Body }, cancellationToken);
+        return reply is SagaReply.Refused refused ? CommandOutcome.Of(refused.Refusal) : null;
     }
 
-    private async Task<Refusal?> ExecuteAsync(string sender, StoredSend send, CancellationToken cancellationToken)
+    /// <summary>Returns null if the command was applied.</summary>
+    private async Task<CommandOutcome.Refused?> ExecuteAsync(string sender, StoredSend send, CancellationToken cancellationToken)
     {
-        var call = new CommandCall
-        {
-            Command = send.Command,
-            Body = send.Body,
-
-            // The sender's id alone can be as long as a request id.
-            RequestId = $"send/{RequestIdentity.HashOf(sender, body: null):N}/{send.Name}/{send.DueAt.UtcTicks:x}",
-            ReceiptRetention = ReceiptRetention,
-            RetriedCodes = [CommandCall.AnyCode],
-            KnowsHandlerFailures = true,
-            IsStored = true,
-        };
+        var senderHash = RequestIdentity.HashOf(sender, body: null);
+        var call = DurableCommand.ForSend(send.Command, send.Body, senderHash, send.Name, send.DueAt);
         var entity = grains.GetRecordGrain<ICommandGrain>(send.Kind, send.Key);
-        return (await entity.ExecuteAsync(call, cancellationToken) as CommandReply.Refused)?.Refusal;
+        return CommandOutcome.Of(await entity.ExecuteAsync(call, cancellationToken)) as CommandOutcome.Refused;
     }
 }

@@ -43,17 +43,9 @@ internal sealed class GrainDelivery(string subscription, SubscriptionConfigurati
         var kind = EntityAttribute.KindOf(command.Type);
         var id = command.Id ?? received.Key;
         var body = command.Body ?? received.Data;
-        try
-        {
-            await EventContext.SendAsync(
-                calls, subscription, received, kind, id, [command.Name], body, isStored: command.Body is not null, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (ActorsException exception) when (exception.Code == ActorsErrorCode.Purged)
-        {
-            // An earlier attempt has executed the command. Only its reply is gone.
-        }
-
+        var isStored = command.Body is not null;
+        var sending = EventContext.SendAsync(calls, subscription, received, kind, id, [command.Name], body, isStored, cancellationToken);
+        EventContext.ThrowUnlessExecuted(await sending.ConfigureAwait(false), kind, id);
         return new DeliveryOutcome.Handled();
     }
 
