@@ -4,6 +4,7 @@ using Actors.Calls;
 using Actors.Entities;
 using Actors.Hosting;
 using Actors.Sagas;
+using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Actors.Testing.Storage;
 using Microsoft.AspNetCore.Builder;

@@ -68,7 +68,7 @@ internal sealed class PurgeCheck(
                 "The saga is encrypted with a key that this silo does not have. Nothing was purged. Add it to Actors:Storage:SecretKeys.");
         }
 
-        if (SagaDescriptions.IsFinal(row.Status)) return null;
+        if (SagaFacets.IsFinal(row.Status)) return null;
 
         var detail = $"The saga is {row.Status}, and needs its data until it has ended. Nothing was changed. "
             + "Wait for its end, or cancel or terminate it.";

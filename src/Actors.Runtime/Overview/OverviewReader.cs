@@ -38,7 +38,7 @@ internal sealed class OverviewReader(
 
         // One after the other, so that only one page of states is in memory.
         var problems = new List<SagaProblem>();
-        foreach (var some in sagas.Where(some => !SagaDescriptions.IsFinal(some.Status))) problems.AddRange(await ListProblemsAsync(some));
+        foreach (var some in sagas.Where(some => !SagaFacets.IsFinal(some.Status))) problems.AddRange(await ListProblemsAsync(some));
         return new ClusterOverview
         {
             At = time.GetUtcNow(),

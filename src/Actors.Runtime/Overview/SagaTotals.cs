@@ -52,7 +52,7 @@ internal sealed class SagaTotals(StoreListings store, TimeProvider time)
         var counts = await CountAsync(SagaSearch.Everything);
         var pause = time.GetElapsedTime(started) * Pause;
         return new Ended(
-            [.. counts.Where(count => SagaDescriptions.IsFinal(count.Status))], at, at + (pause > PauseMin ? pause : PauseMin));
+            [.. counts.Where(count => SagaFacets.IsFinal(count.Status))], at, at + (pause > PauseMin ? pause : PauseMin));
     }
 
     private Task<IReadOnlyList<StatusCount>> CountAsync(RecordQuery query)

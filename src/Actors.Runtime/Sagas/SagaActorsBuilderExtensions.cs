@@ -1,6 +1,7 @@
 using System.Reflection;
 using Actors.Hosting;
 using Actors.Sagas;
+using Actors.Sagas.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Orleans.Hosting;

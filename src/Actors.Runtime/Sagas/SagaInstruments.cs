@@ -43,14 +43,14 @@ public static class SagaInstruments
     /// <summary>
     /// An attempt has ended. The tag is the class of a failure and not its code, because targets can have any number of codes.
     /// </summary>
-    internal static void Called(string definition, SagaFailure? failure, TimeSpan elapsed)
+    internal static void Called(string definition, CallOutcome ending, TimeSpan elapsed)
     {
-        var outcome = failure switch
+        var outcome = ending switch
         {
-            null => "done",
-            { MayHaveRun: true } => "in-doubt",
-            { Retryable: true } => "retryable",
-            _ => "refused",
+            CallOutcome.Failed failed when failed.Kind.MayHaveRun() => "in-doubt",
+            CallOutcome.Failed failed when failed.Kind.IsFinal() => "refused",
+            CallOutcome.Failed => "retryable",
+            _ => "done",
         };
         Calls.Add(1, Tag(definition), new KeyValuePair<string, object?>("outcome", outcome));
         Durations.Record(elapsed.TotalSeconds, Tag(definition));

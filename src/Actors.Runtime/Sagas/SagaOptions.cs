@@ -1,7 +1,3 @@
-using Actors.Hosting;
-using Actors.Outbound;
-using Microsoft.Extensions.Options;
-
 namespace Actors.Sagas;
 
 /// <summary>Options of sagas. Section <c>Actors:Sagas</c>.</summary>
@@ -35,35 +31,4 @@ public sealed class SagaOptions
 
     /// <summary>Hosts whose 409 always is a refusal, and never means that an earlier attempt is in progress. Default: none.</summary>
     public IReadOnlyList<string> FinalConflictHosts { get; set; } = [];
-}
-
-/// <summary>Validates the options and the registered definitions together, so that all errors are reported at once.</summary>
-internal sealed class SagaOptionsValidator(SagaRegistry registry, SettingsWarnings warnings) : IValidateOptions<SagaOptions>
-{
-    public ValidateOptionsResult Validate(string? name, SagaOptions options)
-    {
-        var check = new SettingsCheck("Actors:Sagas")
-            .Range(nameof(options.Lease), options.Lease, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5))
-            .Range(nameof(options.TakeOversMax), options.TakeOversMax, 2, 1000)
-            .Range(nameof(options.ConcurrencyMax), options.ConcurrencyMax, 1, HttpCommandRules.ConcurrencyMax)
-            .Range(nameof(options.WaitPeriod), options.WaitPeriod, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
-        OutboundOptionsValidator.RequireHosts(check, nameof(options.FinalConflictHosts), options.FinalConflictHosts);
-        WarnOfSpellings(options.Secrets);
-        foreach (var warning in registry.Warnings) warnings.Log(warning);
-        List<string> wrong = [.. check.Result().Failures ?? [], .. registry.Faults];
-        return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
-    }
-
-    /// <summary>This is no error, because earlier releases read the two names as two secrets.</summary>
-    private void WarnOfSpellings(IDictionary<string, string> secrets)
-    {
-        foreach (var (name, value) in secrets)
-        {
-            var other = SettingNames.Underscore(name);
-            if (!secrets.TryGetValue(other, out var otherValue) || otherValue == value) continue;
-            warnings.Log(
-                $"Actors:Sagas:Secrets:{name} and Actors:Sagas:Secrets:{other} have different values. "
-                + $"{{{{secrets.{name}}}}} gets the first. If they are one secret, remove one of them.");
-        }
-    }
 }

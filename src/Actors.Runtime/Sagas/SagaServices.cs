@@ -1,5 +1,6 @@
 using Actors.Hosting;
 using Actors.Sagas.Definitions;
+using Actors.Sagas.Targets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 

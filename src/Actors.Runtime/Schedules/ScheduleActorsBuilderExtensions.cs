@@ -1,4 +1,5 @@
 using Actors.Sagas;
+using Actors.Sagas.Definitions;
 using Actors.Schedules;
 using Microsoft.Extensions.DependencyInjection;
 

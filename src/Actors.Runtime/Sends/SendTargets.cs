@@ -2,6 +2,7 @@ using Actors.Commands;
 using Actors.Entities;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Sagas.Definitions;
 using Actors.Security;
 using Actors.Storage;
 

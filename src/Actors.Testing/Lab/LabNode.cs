@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Sagas;
+using Actors.Sagas.Targets;
 using Actors.Schedules;
 using Actors.Storage;
 using Actors.Storage.Memory;

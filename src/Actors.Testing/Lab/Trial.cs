@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Sagas.Targets;
 using Actors.Storage;
 
 namespace Actors.Testing.Lab;
@@ -110,7 +111,7 @@ internal sealed partial class Trial(LabNode node, Fault fault, Trial? first)
             node.Clock.MoveTo(next);
             Timers.FireOne();
         }
-        else if (_late is { } late && _dueAt - _lateSince > SagaCalls.DoubtMax)
+        else if (_late is { } late && _dueAt - _lateSince > StepCall.DoubtMax)
         {
             // No network holds a call for longer than its receipt lasts.
             _late = null;

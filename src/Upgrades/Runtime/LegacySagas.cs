@@ -1,5 +1,6 @@
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Sagas.Definitions;
 using Actors.Storage;
 
 namespace Actors.Upgrades;
@@ -31,7 +32,7 @@ internal static class LegacySagas
     {
         if (saga is not { Start: <= 0 }) return null;
 
-        var blueprint = registry.Of(saga).Blueprint ?? registry.Newest(saga.Definition);
+        var blueprint = registry.BlueprintOf(saga) ?? registry.Newest(saga.Definition);
         var sent = Normalize(input);
         if (HashOf(sent) == saga.InputHash) return saga.InputHash;
 

@@ -32,7 +32,7 @@ internal readonly record struct LegacyStepReceipts(TimeSpan SurelyKept)
     internal bool IsUnprotected(SagaState saga, SagaPlanStep step, SagaAttempt attempt, DateTimeOffset now)
     {
         if (!MayHaveExpired(saga, now)) return false;
-        return attempt.InDoubt || (attempt.Undo && SagaPath.WasInDoubt(saga, step));
+        return attempt.InDoubt || (attempt.Undo && SagaRequests.OfStep(saga, step) is RequestState.InDoubt);
     }
 
     private bool MayHaveExpired(SagaState saga, DateTimeOffset now) => saga.Start <= 0 && now - saga.StartedAt >= SurelyKept;

@@ -109,6 +109,32 @@ public sealed partial class LayeringTests
     }
 
     [Fact]
+    public void A_folder_of_sagas_uses_only_those_below_it()
+    {
+        // The files beside the folders connect them to the host. Of these, every folder may use the options and the metrics.
+        string[] order = ["Machine", "Definitions", "Targets", "Listing", "Execution", SagaSources.NoFolder];
+        string[] shared = ["SagaOptions.cs", "SagaInstruments.cs"];
+        Assert.Equal(order.Order(), SagaSources.All.Select(file => file.Folder).Distinct().Order());
+
+        var upwards = from file in SagaSources.All
+                      from used in SagaSources.UsedBy(file)
+                      where !shared.Contains(used.Name) && order.IndexOf(used.Folder) > order.IndexOf(file.Folder)
+                      select $"{file.Folder}/{file.Name} uses {used.Folder}/{used.Name}";
+        Assert.Empty(upwards);
+    }
+
+    [Fact]
+    public void The_machines_of_sagas_do_not_call_each_other_in_a_circle()
+    {
+        // The row names its own facets and invariants, as that of every record does.
+        var left = SagaSources.All.Where(file => file is { Folder: "Machine", Name: not "SagaState.cs" }).ToHashSet();
+        Assert.NotEmpty(left);
+        while (left.FirstOrDefault(file => !left.Overlaps(SagaSources.UsedBy(file))) is { } lowest) left.Remove(lowest);
+
+        Assert.Empty(left.Select(file => file.Name));
+    }
+
+    [Fact]
     public void Storage_names_kinds_only_in_its_table()
     {
         var naming = from path in Sources()
@@ -132,12 +158,13 @@ public sealed partial class LayeringTests
     {
         string[] deciders =
         [
-            "Machine.cs", "Draft.cs", "SagaPath.cs", "SagaWaits.cs", "SagaDecisions.cs", "PartitionBalance.cs",
+            "Machine.cs", "Draft.cs", "PartitionBalance.cs",
             "LaneWindow.cs", "KeyQueue.cs", "KeyFailure.cs", "LaneReports.cs", "DeliveryPlanner.cs",
         ];
         Assert.All(deciders, suffix => Assert.Contains(Sources(), path => path.EndsWith(suffix, StringComparison.Ordinal)));
         var guilty = from path in Sources()
-                     where deciders.Any(suffix => path.EndsWith(suffix, StringComparison.Ordinal))
+                     where Repository.Under(path, $"{SagaSources.Root}/Machine")
+                         || deciders.Any(suffix => path.EndsWith(suffix, StringComparison.Ordinal))
                      from Match match in Impure().Matches(File.ReadAllText(path))
                      select $"{Repository.Relative(path)}: {match.Value}";
         Assert.Empty(guilty);

@@ -17,14 +17,17 @@ public sealed class PillarTests
     [MemberData(nameof(Pillars))]
     public void A_pillar_has_every_role(string pillar, string noun)
     {
+        // Sagas have enough files for folders of their own.
+        var machine = pillar == "Sagas" ? "Sagas/Machine" : pillar;
+        var execution = pillar == "Sagas" ? "Sagas/Execution" : pillar;
         string[] roles =
         [
             $"Actors.Abstractions/{pillar}/I{noun}Grain.cs",
             $"Actors.Abstractions/{pillar}/{noun}Reply.cs",
             $"Actors.Abstractions/{pillar}/{noun}Description.cs",
-            $"Actors.Runtime/{pillar}/{noun}Machine.cs",
-            $"Actors.Runtime/{pillar}/{noun}State.cs",
-            $"Actors.Runtime/{pillar}/{noun}Grain.cs",
+            $"Actors.Runtime/{machine}/{noun}Machine.cs",
+            $"Actors.Runtime/{machine}/{noun}State.cs",
+            $"Actors.Runtime/{execution}/{noun}Grain.cs",
             $"Actors.Runtime/{pillar}/{noun}Options.cs",
             $"Actors.Runtime/{pillar}/{noun}Instruments.cs",
             $"Actors.Runtime/{pillar}/{noun}Services.cs",

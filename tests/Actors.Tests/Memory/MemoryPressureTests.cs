@@ -7,6 +7,7 @@ using Actors.Hosting;
 using Actors.Locks;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Sagas.Targets;
 using Actors.Storage;
 using Actors.Testing;
 using Actors.Tests.Support;

@@ -77,8 +77,8 @@ internal sealed class ListedNode : IAsyncDisposable
                 Action = WriteAction.Insert,
                 ExpectedVersion = 0,
                 State = StateJson.Write(saga.State),
-                Status = SagaDescriptions.Facets(saga.State).Status,
-                Tags = SagaDescriptions.Facets(saga.State).Tags,
+                Status = SagaFacets.Of(saga.State).Status,
+                Tags = SagaFacets.Of(saga.State).Tags,
             })));
             Assert.All(results, result => Assert.Equal(WriteResult.Committed, result));
         }

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Actors.Commands;
 using Actors.Outbound;
 using Actors.Records;
-using Actors.Sagas.Targets;
 
 namespace Actors.Sagas.Definitions;
 
@@ -72,7 +71,7 @@ internal sealed class HttpCall : JsonCall
 
             var earlier = Templates.Placeholders.Count;
             _headers[name] = Templates.Text(value, PlaceholderUse.Header);
-            if (IdempotencyKeys.IsHeader(name)) ValidateKey(value, Templates.Placeholders[earlier..], scope);
+            if (IdempotencyHeader.Is(name)) ValidateKey(value, Templates.Placeholders[earlier..], scope);
         }
     }
 

@@ -1,9 +1,8 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Actors.Outbound;
-using Actors.Sagas.Targets;
 
-namespace Actors.Sagas;
+namespace Actors.Sagas.Definitions;
 
 /// <summary>Protects the secrets in a service's response. An error loses them. A result keeps them marked, for later steps.</summary>
 /// <param name="sent">The request.</param>
@@ -57,7 +56,7 @@ internal sealed partial class ReplySecrets(SagaCommand sent, IEnumerable<string>
     {
         // A step's own key is no credential. It is made from ids, which operators need to see.
         var headers = (command.Headers ?? [])
-            .Where(header => isSecretHeader(header.Key) && !IdempotencyKeys.IsHeader(header.Key))
+            .Where(header => isSecretHeader(header.Key) && !IdempotencyHeader.Is(header.Key))
             .Select(header => header.Value);
         return SecretScrubber.CredentialsOf(headers).Concat(SecretsOf(command.Body));
     }

@@ -2,7 +2,7 @@ using System.Reflection;
 using Actors.Records;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Actors.Sagas;
+namespace Actors.Sagas.Definitions;
 
 /// <summary>Creates definition classes with the services that their constructors ask for.</summary>
 /// <param name="provider">The silo's services.</param>

@@ -43,9 +43,9 @@ internal sealed partial class SagaCatalog(
     /// <summary>Counts the unfinished sagas of a version. One query has all statuses, so none is missed while it changes.</summary>
     internal async Task<long> CountUnfinishedAsync(string definition, int version, CancellationToken cancellationToken)
     {
-        var query = new RecordQuery { Kind = SagaKeys.Kind(definition), Tag = SagaDescriptions.TagOfVersion(version) };
+        var query = new RecordQuery { Kind = SagaKeys.Kind(definition), Tag = SagaFacets.TagOfVersion(version) };
         var counts = await listings.AskAsync(one => one.CountByStatusAsync(query, cancellationToken));
-        return counts.Where(count => !SagaDescriptions.IsFinal(count.Status)).Sum(count => count.Count);
+        return counts.Where(count => !SagaFacets.IsFinal(count.Status)).Sum(count => count.Count);
     }
 
     internal Refusal RefuseUnknown(string definition) => registry.RefuseUnknown(definition);

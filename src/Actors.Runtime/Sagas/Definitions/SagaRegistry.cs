@@ -3,9 +3,8 @@ using System.Collections.Immutable;
 using System.Reflection;
 using Actors.Records;
 using Actors.Sagas.Checks;
-using Actors.Sagas.Definitions;
 
-namespace Actors.Sagas;
+namespace Actors.Sagas.Definitions;
 
 /// <summary>The saga definitions that this silo has in memory: the classes of its build, and those in JSON that it has read.</summary>
 internal sealed class SagaRegistry
@@ -28,7 +27,11 @@ internal sealed class SagaRegistry
             .OrderBy(entry => entry.Blueprint.Plan.Definition, StringComparer.Ordinal).ThenByDescending(entry => entry.Blueprint.Plan.Version)
             .Select(entry => Describe(entry.Class, entry.Blueprint))]);
         Names = [.. _definitions.Keys.Select(key => key.Name).Distinct().Order(StringComparer.Ordinal)];
+        RecordType = SagaState.Type with { FindBreach = change => SagaInvariants.FindViolation(change, PlanOf(change.Before.State)) };
     }
+
+    /// <summary>The type of a saga's record, which also checks the invariants that need the saga's plan.</summary>
+    internal RecordType<SagaState> RecordType { get; }
 
     /// <summary>Everything that is wrong with the definitions. The silo does not start if there is anything.</summary>
     internal ImmutableArray<string> Faults { get; }
@@ -62,25 +65,34 @@ internal sealed class SagaRegistry
 
     internal SagaBlueprint? Find(string definition, int version) => _definitions.GetValueOrDefault((definition, version)).Blueprint;
 
-    /// <summary>Returns the blueprint that a saga was started with, or why this build cannot execute the saga.</summary>
-    internal (SagaBlueprint? Blueprint, SagaFailure Why) Of(SagaState state)
+    /// <summary>The blueprint that a saga was started with; null if this build cannot execute the saga.</summary>
+    internal SagaBlueprint? BlueprintOf(SagaState saga)
     {
-        if (Documents.TryGetValue(SagaVersion.Of(state), out var document)) return (document, default);
-        if (_superseded.TryGetValue(SagaVersion.Of(state), out var superseded)) return (superseded.Blueprint, default);
-        if (Find(state.Definition, state.DefinitionVersion) is not { } blueprint)
+        var version = SagaVersion.Of(saga);
+        if (Documents.TryGetValue(version, out var document)) return document;
+        if (_superseded.TryGetValue(version, out var superseded)) return superseded.Blueprint;
+
+        var current = Find(saga.Definition, saga.DefinitionVersion);
+        return current?.Plan.Hash == saga.PlanHash ? current : null;
+    }
+
+    /// <summary>The plan that a saga was started with; null if there is no saga, or this build cannot execute it.</summary>
+    internal SagaPlan? PlanOf(SagaState? saga) => saga is null ? null : BlueprintOf(saga)?.Plan;
+
+    /// <summary>Says why a saga has no blueprint in this build.</summary>
+    internal CallOutcome.Failed ExplainMissing(SagaState saga)
+    {
+        var (name, version) = (saga.Definition, saga.DefinitionVersion);
+        if (Find(name, version) is null)
         {
-            return (null, new SagaFailure(
-                SagaErrorCodes.DefinitionMissing,
-                $"This build does not have version {state.DefinitionVersion} of '{state.Definition}'. The saga continues when a build that has it is deployed.",
-                MayHaveRun: false, Retryable: true));
+            var missing = $"This build does not have version {version} of '{name}'. "
+                + "The saga continues when a build that has it is deployed.";
+            return new CallOutcome.Failed(FailureKind.NeedsBuild, SagaErrorCodes.DefinitionMissing, missing);
         }
 
-        return blueprint.Plan.Hash == state.PlanHash
-            ? (blueprint, default)
-            : (null, new SagaFailure(
-                SagaErrorCodes.DefinitionChanged,
-                $"The steps of '{state.Definition}' version {state.DefinitionVersion} have changed since the saga was started. Restore them, and give the changed steps a new version.",
-                MayHaveRun: false, Retryable: true));
+        var changed = $"The steps of '{name}' version {version} have changed since the saga was started. "
+            + "Restore them, and give the changed steps a new version.";
+        return new CallOutcome.Failed(FailureKind.NeedsBuild, SagaErrorCodes.DefinitionChanged, changed);
     }
 
     private static SagaDefinitionDescription Describe(Type definition, SagaBlueprint blueprint)

@@ -1,10 +1,9 @@
 using System.Text;
-using Actors.Commands;
 
 namespace Actors.Sagas;
 
 /// <summary>
-/// Holds the replies of a loop's batch until all have arrived. Together they can be far larger than a saga's record, so it drops the bodies
+/// Holds the replies of a loop's batch until all have arrived. Together they can be far larger than a saga's record, so it drops the results
 /// that the record has no room for.
 /// </summary>
 /// <param name="room">The bytes that the saga can still store.</param>
@@ -13,17 +12,17 @@ internal sealed class BatchReplies(int room)
     // More than a record can have, so nothing is dropped from a batch that fits.
     private const int BytesMax = 2 * SagaState.DataBytesMax;
 
-    private const string NoBody = "null";
+    private const string NoResult = CallOutcome.Done.NoResult;
 
     private readonly Lock _gate = new();
     private readonly SortedDictionary<int, (DoneAttempt Done, int Bytes)> _items = [];
 
-    /// <summary>Takes the reply of an item. Returns it without its body.</summary>
-    internal CommandReply.Done Add(SagaAttempt attempt, CommandReply.Done reply)
+    /// <summary>Takes the reply of an item. Returns it without its result.</summary>
+    internal CallOutcome.Done Add(SagaAttempt attempt, CallOutcome.Done reply)
     {
         // The result of an undo is never stored.
-        var kept = attempt.Undo ? reply with { Body = NoBody } : reply;
-        var bytes = kept.Body == NoBody ? 0 : Encoding.UTF8.GetByteCount(kept.Body);
+        var kept = attempt.Undo ? reply with { Result = NoResult } : reply;
+        var bytes = kept.Result == NoResult ? 0 : Encoding.UTF8.GetByteCount(kept.Result);
         var item = attempt.Item!.Value;
         lock (_gate)
         {
@@ -34,7 +33,7 @@ internal sealed class BatchReplies(int room)
             while (_items.Values.Sum(one => one.Bytes) > BytesMax) Drop(_items.MaxBy(one => (one.Value.Bytes, one.Key)).Key);
         }
 
-        return reply with { Body = NoBody };
+        return reply with { Result = NoResult };
     }
 
     /// <summary>The replies in the order of their items.</summary>
@@ -46,6 +45,6 @@ internal sealed class BatchReplies(int room)
     private void Drop(int item)
     {
         var done = _items[item].Done;
-        _items[item] = (done with { Reply = done.Reply with { Body = NoBody }, IsTooLarge = true }, 0);
+        _items[item] = (done with { Reply = done.Reply with { Result = NoResult, IsTooLarge = true } }, 0);
     }
 }

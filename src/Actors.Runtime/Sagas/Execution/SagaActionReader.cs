@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Actors.Commands;
 using Actors.Records;
+using Actors.Sagas.Definitions;
+using Actors.Sagas.Targets;
 
 namespace Actors.Sagas;
 
@@ -55,9 +57,7 @@ internal sealed class SagaActionReader(string id, SagaBlueprint? blueprint, ICom
         if (blueprint!.Plan.Steps[step].Class == SagaStepClass.Wait) return null;
         try
         {
-            var context = saga.ToContext(id);
-            if (SagaLoops.CurrentItem(saga) is { } item) context = SagaLoops.WithItem(context, saga, saga.Step!, item, undo: false);
-            return blueprint.Command(step, undo: false, context);
+            return blueprint.Command(step, undo: false, StepContexts.Of(id, saga, SagaLoops.CurrentItem(saga)));
         }
         catch (Exception)
         {

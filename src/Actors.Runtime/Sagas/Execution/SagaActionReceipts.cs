@@ -1,3 +1,4 @@
+using Actors.Commands;
 using Actors.Records;
 
 namespace Actors.Sagas;
@@ -6,21 +7,21 @@ namespace Actors.Sagas;
 internal static class SagaActionReceipts
 {
     /// <summary>Executes an action. Returns null if it was accepted before.</summary>
-    internal static async Task<SagaOutcome?> ExecuteOnceAsync(
-        RecordCell<SagaState> cell, ActOnSaga action, Func<RecordImage<SagaState>, Moment, Decision<SagaState, SagaOutcome>> decide)
+    internal static async Task<MachineReply?> ExecuteOnceAsync(
+        RecordCell<SagaState> cell, ActOnSaga action, Func<RecordImage<SagaState>, Moment, SagaDecision> decide)
     {
         // The action is refused, so it needs no receipt.
         if (cell.Image.State is not { } saga) return await cell.ExecuteAsync(decide);
-        var replayed = new SagaOutcome(cell.Image, SagaAction.None.Instance);
+        var replayed = new MachineReply(cell.Image, SagaAction.None.Instance);
 
         // Receipts can outlive their saga, so the id has its start time. It is hashed, because .NET callers can send any text.
         var id = RequestIdentity.HashOf($"{saga.StartedAt.UtcTicks}/{action.RequestId}", body: null);
 
         // The expected version is not compared: it differs when an action on many sagas is repeated.
-        var identity = new RequestIdentity<SagaOutcome>(
+        var identity = new RequestIdentity<MachineReply>(
             id.ToString("N"),
             RequestIdentity.HashOf(WireNames.Of(action.Verb), action.Input ?? action.Result, omitsNulls: true),
-            SagaCalls.ReceiptRetention,
+            DurableCommand.StepRetention,
             Write: _ => "{}",
             Read: _ => replayed);
         try
@@ -36,7 +37,7 @@ internal static class SagaActionReceipts
         }
     }
 
-    private static SagaOutcome RefuseReuse(RecordCell<SagaState> cell, ActOnSaga action)
+    private static MachineReply RefuseReuse(RecordCell<SagaState> cell, ActOnSaga action)
     {
         var detail = $"The request id '{action.RequestId}' was already used for another action on this saga. Use a new id.";
         return SagaDecisions.Refuse(cell.Image, new Refusal(ActorsErrorCode.RequestIdReused, detail)).Reply;

@@ -3,6 +3,7 @@ using Actors.Commands;
 using Actors.Erasure;
 using Actors.Records;
 using Actors.Sagas.Definitions;
+using Actors.Sagas.Targets;
 using Actors.Security;
 using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
@@ -39,7 +40,12 @@ internal sealed class SagaGrain(
 
     protected override bool IsEssential => false;
 
-    protected override bool IsSpent => Cell.Image.State?.IsFinal() is not false;
+    protected override bool IsSpent => Cell.Image.State.Phase() is SagaPhase.Absent or SagaPhase.Ended;
+
+    protected override RecordType<SagaState> RecordType => registry.RecordType;
+
+    /// <summary>The saga's definition; null if there is no saga, or this build cannot execute it.</summary>
+    private SagaBlueprint? Blueprint => Cell.Image.State is { } saga ? registry.BlueprintOf(saga) : null;
 
     private SagaDriver Driver => _driver ?? throw RecordFaults.NoMemory();
 
@@ -49,7 +55,7 @@ internal sealed class SagaGrain(
     {
         await base.OnActivateAsync(cancellationToken);
         if (!IsLoaded) return;
-        if (Cell.Image.State is { } state && registry.Of(state).Blueprint is null) await catalog.FindAsync(SagaVersion.Of(state), cancellationToken);
+        if (Cell.Image.State is { } saga && Blueprint is null) await catalog.FindAsync(SagaVersion.Of(saga), cancellationToken);
         var receipts = LegacyStepReceipts.From(ServiceProvider);
         _driver = new SagaDriver(Key, Cell, registry, this, _options, transport.TimeOf(Key), logger, receipts, transport.LimitsOf(Key));
         RetireIfSpent();
@@ -82,22 +88,14 @@ internal sealed class SagaGrain(
 
     public Task<SagaReply> DescribeAsync(CancellationToken cancellationToken) => DescribeAsync(withCalls: true, cancellationToken);
 
-    private async Task<SagaReply> DescribeAsync(bool withCalls, CancellationToken cancellationToken)
-    {
-        var image = await ReadAsync();
-        return image.State is { } state
-            ? new SagaReply.Done(Describe(state) with { Calls = withCalls ? CallsOf(state) : [] })
-            : new SagaReply.Refused(await catalog.NewestAsync(Definition, cancellationToken) is null ? registry.RefuseUnknown(Definition) : SagaDecisions.NotFound());
-    }
-
     public async Task<SagaReply> ActAsync(ActOnSaga request, CancellationToken cancellationToken)
     {
         if (SagaRules.Validate(request) is { } refusal) return new SagaReply.Refused(refusal);
-        var blueprint = Cell.Image.State is { } state ? registry.Of(state).Blueprint : null;
+        var blueprint = Blueprint;
         var reader = new SagaActionReader(Key.Key, blueprint, targets);
         var by = CalledBy.Current.Name;
         var writes = false;
-        var outcome = await SagaActionReceipts.ExecuteOnceAsync(Cell, request, (image, now) =>
+        var reply = await SagaActionReceipts.ExecuteOnceAsync(Cell, request, (image, now) =>
         {
             var (action, wrong) = reader.Read(request, image.State);
             var decision = wrong is null
@@ -106,17 +104,17 @@ internal sealed class SagaGrain(
             writes = decision.Writes;
             return decision;
         });
-        if (outcome is null) return await DescribeAsync(withCalls: false, cancellationToken);
+        if (reply is null) return await DescribeAsync(withCalls: false, cancellationToken);
 
         // Only an activation that has written may execute the saga.
-        if (writes && outcome.Refusal is null) Driver.Drive();
+        if (writes && reply.Refusal is null) Driver.Drive();
         else await Cell.ConfirmAsync();
-        return ReplyOf(outcome);
+        return ReplyOf(reply);
     }
 
     public async Task<SagaReply> SignalAsync(SignalSaga request, CancellationToken cancellationToken)
     {
-        var blueprint = Cell.Image.State is { } state ? registry.Of(state).Blueprint : null;
+        var blueprint = Blueprint;
         if (blueprint is not null)
         {
             var (payload, refusal) = blueprint.ReadSignal(request.Name, request.Payload);
@@ -126,16 +124,16 @@ internal sealed class SagaGrain(
 
         var by = CalledBy.Current.Name;
         var hadEnded = Cell.Image.State?.IsFinal();
-        var outcome = await Cell.ExecuteAsync(
-            (image, now) => SagaSignals.Signal(image, blueprint?.Plan, request, _options, Process, now, by));
-        if (outcome.Action is not SagaAction.None || outcome.Image.State?.IsFinal() != hadEnded) Driver.Drive();
+        var reply = await Cell.ExecuteAsync(
+            (image, now) => SagaSignalMachine.Signal(image, blueprint?.Plan, request, _options, Process, now, by));
+        if (reply.Action is not SagaAction.None || reply.Image.State?.IsFinal() != hadEnded) Driver.Drive();
         else await Cell.ConfirmAsync();
-        return ReplyOf(outcome);
+        return ReplyOf(reply);
     }
 
     public async Task<SagaReply> AwaitAsync(TimeSpan wait, CancellationToken cancellationToken)
     {
-        if (Cell.Image.State is { } state && !state.IsFinal())
+        if (!IsSpent)
         {
             await HoldAsync(Driver.Ended, wait < WaitMax ? wait : WaitMax, cancellationToken);
         }
@@ -147,9 +145,11 @@ internal sealed class SagaGrain(
         => (await ReadAsync()).State?.History;
 
     public async Task<SagaPlan?> PlanAsync(CancellationToken cancellationToken)
-        => (await ReadAsync()).State is { } state && !ClearingMachine.IsPurged(state) && registry.Of(state).Blueprint is { } blueprint
-            ? SagaPath.Describe(state, blueprint.Plan)
-            : null;
+    {
+        var image = await ReadAsync();
+        if (image.State is not { } saga || ClearingMachine.IsPurged(saga)) return null;
+        return registry.PlanOf(saga) is { } plan ? PlanDescriptions.Of(saga, plan) : null;
+    }
 
     public Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)
     {
@@ -178,33 +178,15 @@ internal sealed class SagaGrain(
 
     private async Task<SagaReply> StartAsync(StartSaga request, SignalSaga? signal, CancellationToken cancellationToken)
     {
-        if ((await catalog.NewestAsync(Definition, cancellationToken) ?? await OwnBlueprintAsync()) is not { } newest)
-        {
-            return new SagaReply.Refused(registry.RefuseUnknown(Definition));
-        }
-
+        var blueprint = await catalog.NewestAsync(Definition, cancellationToken) ?? await OwnBlueprintAsync();
+        if (blueprint is null) return new SagaReply.Refused(registry.RefuseUnknown(Definition));
         if (SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
 
-        // A new saga needs a valid input. For an existing one, only the hash of the input is compared with that of the first start.
-        var (input, refusal) = newest.ReadInput(Key.Key, request.Input);
-        var hash = LegacySagas.MatchInput(Cell.Image.State, registry, Key.Key, request.Input)
-            ?? SagaRepeats.HashOfInput(Cell.Image.State, newest, request.Input);
-        var nonce = request.Nonce is { } bits ? SagaNonces.From(bits) : SagaNonces.New();
-        var origin = new SagaOrigin(nonce, SagaTrace.Current, CalledBy.Current.Name)
-        {
-            OwnKeys = CanHaveOwnKeys(newest),
-            Chain = SagaChain.Of(CalledBy.Current),
-        };
-        if (signal is not null && refusal is null)
-        {
-            (var payload, refusal) = newest.ReadSignal(signal.Name, signal.Payload);
-            origin = origin with { Signal = signal with { Payload = payload } };
-        }
-
-        var outcome = await Cell.ExecuteAsync((image, now) => refusal is null || image.Exists
-            ? SagaMachine.Start(image, newest.Plan, request with { Input = input }, hash, _options, Process, now, origin)
-            : SagaDecisions.Refuse(image, refusal));
-        if (outcome.Created)
+        var start = new StartReader(Key.Key, blueprint, registry, release).Read(request, signal, Cell.Image.State);
+        var reply = await Cell.ExecuteAsync((image, now) => start.Refusal is null || image.Exists
+            ? SagaMachine.Start(image, blueprint.Plan, start.Request, start.InputHash, _options, Process, now, start.Origin)
+            : SagaDecisions.Refuse(image, start.Refusal));
+        if (reply.Created)
         {
             SagaInstruments.Started(Definition);
             Driver.Drive();
@@ -215,21 +197,23 @@ internal sealed class SagaGrain(
         }
 
         // An earlier attempt of the same call may have started it.
-        return ReplyOf(outcome with { Created = outcome.Image.State?.Start == nonce });
+        return ReplyOf(reply with { Created = reply.Image.State?.Start == start.Origin.Nonce });
     }
 
-    /// <summary>A silo of an earlier release could take the saga over, and would send another key.</summary>
-    private bool CanHaveOwnKeys(SagaBlueprint blueprint)
+    private async Task<SagaReply> DescribeAsync(bool withCalls, CancellationToken cancellationToken)
     {
-        var callsServices = blueprint.Plan.Steps.Any(step => step.Do == SagaCommand.HttpKind || step.Undo == SagaCommand.HttpKind);
-        return callsServices && blueprint is not JsonBlueprint && !release.IsKnownToLack(ClusterFeature.OwnKeys);
+        var image = await ReadAsync();
+        if (image.State is { } saga) return new SagaReply.Done(Describe(saga) with { Calls = withCalls ? CallsOf(saga) : [] });
+
+        var isDefined = await catalog.NewestAsync(Definition, cancellationToken) is not null;
+        return new SagaReply.Refused(isDefined ? SagaDecisions.NotFound() : registry.RefuseUnknown(Definition));
     }
 
     /// <summary>A repeated start finds its saga also after the definition was deleted.</summary>
     private async Task<SagaBlueprint?> OwnBlueprintAsync()
     {
         await Cell.ConfirmAsync();
-        return Cell.Image.State is { } state ? registry.Of(state).Blueprint : null;
+        return Blueprint;
     }
 
     private async Task RetireWhenEndedAsync()
@@ -239,18 +223,18 @@ internal sealed class SagaGrain(
     }
 
     // A saga that has ended never changes, so the state in memory is current.
-    private Task<RecordImage<SagaState>> ReadAsync() => Cell.Image.State is { } state && state.IsFinal()
+    private Task<RecordImage<SagaState>> ReadAsync() => Cell.Image.State.Phase() == SagaPhase.Ended
         ? Cell.ExecuteAsync(static (image, _) => Decide.Keep<SagaState, RecordImage<SagaState>>(image))
         : Cell.ReadAsync(static (image, _) => image);
 
-    private SagaReply ReplyOf(SagaOutcome outcome) => outcome.Refusal is { } refusal
+    private SagaReply ReplyOf(MachineReply reply) => reply.Refusal is { } refusal
         ? new SagaReply.Refused(refusal)
-        : new SagaReply.Done(Describe(outcome.Image.State!), outcome.Created);
+        : new SagaReply.Done(Describe(reply.Image.State!), reply.Created);
 
-    private SagaDescription Describe(SagaState state) => registry.Of(state).Blueprint is { } blueprint
-        ? SagaDescriptions.Of(Key.Key, state, blueprint.Plan) with { Undo = SagaPath.StepsToUndo(state, blueprint.Plan) }
-        : SagaDescriptions.Of(Key.Key, state);
+    private SagaDescription Describe(SagaState saga) => registry.PlanOf(saga) is { } plan
+        ? SagaDescriptions.Of(Key.Key, saga, plan) with { Undo = SagaCompensation.StepsToUndo(saga, plan) }
+        : SagaDescriptions.Of(Key.Key, saga);
 
-    private ImmutableArray<SagaCall> CallsOf(SagaState state)
-        => registry.Of(state).Blueprint is { } blueprint ? OpenCalls.Describe(Key.Key, state, blueprint, _options) : [];
+    private ImmutableArray<SagaCall> CallsOf(SagaState saga)
+        => registry.BlueprintOf(saga) is { } blueprint ? OpenCalls.Describe(Key.Key, saga, blueprint, _options) : [];
 }

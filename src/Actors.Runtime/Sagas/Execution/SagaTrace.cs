@@ -34,9 +34,9 @@ internal static class SagaTrace
             .SetTag("actors.saga.attempt", attempt.Number);
     }
 
-    internal static void End(Activity? step, SagaFailure? failure)
+    internal static void End(Activity? step, CallOutcome outcome)
     {
-        if (step is null || failure is not { } why) return;
+        if (step is null || outcome is not CallOutcome.Failed why) return;
         step.SetTag("error.type", why.Code).SetStatus(ActivityStatusCode.Error, why.Detail);
     }
 }

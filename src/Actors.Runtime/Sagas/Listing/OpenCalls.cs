@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
 
 namespace Actors.Sagas;
@@ -11,7 +12,7 @@ internal static class OpenCalls
     {
         if (state.IsFinal()) return false;
 
-        return plan is null ? state.IsAnyInDoubt() : AttemptsOf(state, plan).Any(attempt => IsInDoubt(plan, attempt));
+        return plan is null ? SagaRequests.IsAnyInDoubt(state) : AttemptsOf(state, plan).Any(attempt => IsInDoubt(plan, attempt));
     }
 
     /// <summary>Runs the code of the definition, so it is too slow for lists.</summary>
@@ -43,7 +44,7 @@ internal static class OpenCalls
     private static IEnumerable<SagaAttempt> LaterDoubts(SagaState state, SagaPlan plan)
         => from name in state.Undo.Skip(state.Undone + 1)
            let step = SagaPath.IndexOf(plan, name)
-           where plan.Steps[step].Parallelism is null && SagaPath.WasInDoubt(state, plan.Steps[step])
+           where plan.Steps[step].Parallelism is null && SagaRequests.OfStep(state, plan.Steps[step]) is RequestState.InDoubt
            select new SagaAttempt(step, Undo: false, Number: 1, InDoubt: true);
 
     private static string? KeyOf(StepCall call)
@@ -56,22 +57,22 @@ internal static class OpenCalls
     {
         if (state.Direction == SagaDirection.Forward)
         {
-            return SagaPath.Open(state, plan)
+            return SagaPath.OpenSteps(state, plan)
                 .Where(step => plan.Steps[step].Class is not (SagaStepClass.Wait or SagaStepClass.Condition))
                 .SelectMany(AttemptsOfStep);
         }
 
-        var undone = SagaPath.IndexOf(plan, state.Undo[state.Undone]);
+        var undone = SagaPath.StepToUndo(state, plan);
         var undos = AttemptsOfStep(undone);
-        if (!SagaPath.WasInDoubt(state, plan.Steps[undone])) return undos;
+        if (SagaRequests.OfStep(state, plan.Steps[undone]) is not RequestState.InDoubt) return undos;
 
         // To undo a call by hand, an operator must know whether it was executed.
         return undos.SelectMany(undo => new[] { undo with { Undo = false, InDoubt = true }, undo });
 
         IEnumerable<SagaAttempt> AttemptsOfStep(int step)
         {
-            var attempt = SagaPath.NextAttempt(state, step);
-            return plan.Steps[step].Parallelism is null ? [attempt] : SagaLoops.Attempts(state, attempt);
+            var attempt = SagaRounds.NextAttempt(state, step);
+            return plan.Steps[step].Parallelism is null ? [attempt] : SagaRounds.AttemptsOfBatch(state, attempt);
         }
     }
 
@@ -85,19 +86,20 @@ internal static class OpenCalls
             IsInDoubt = IsInDoubt(call.Blueprint.Plan, call.Attempt),
             Kind = (call.Attempt.Undo ? call.Step.Undo : call.Step.Do)!,
         };
-        if (shown.Kind == SagaCommand.MethodKind) return shown;
+        var target = StepTarget.Of(shown.Kind);
+        if (target is not (EntitySteps or HttpSteps)) return shown;
 
         // The message of a failure can quote anything.
         if (StepCommands.Make(call, out var command) is { } failure) return shown with { Fault = failure.Code };
 
         // The request id of a command stays hidden. With it, another caller could leave a receipt that answers the step.
-        if (shown.Kind != SagaCommand.HttpKind)
+        if (target is EntitySteps)
         {
             return shown with { EntityId = secrets.Value.Hide(command.Key, command), Command = command.Name };
         }
 
-        var key = HttpSteps.KeyOf(call, command);
-        var isOwn = command.Headers?.Keys.Any(IdempotencyKeys.IsHeader) is true;
+        var key = IdempotencyKeys.Of(call, command);
+        var isOwn = command.Headers?.Keys.Any(IdempotencyHeader.Is) is true;
         return shown with
         {
             Method = command.Name,

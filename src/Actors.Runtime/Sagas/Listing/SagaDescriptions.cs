@@ -1,36 +1,11 @@
 using System.Text;
 using Actors.Erasure;
-using Actors.Records;
 
 namespace Actors.Sagas;
 
-/// <summary>Makes descriptions of stored sagas, and the tags that they are found by.</summary>
+/// <summary>Makes descriptions of stored sagas.</summary>
 internal static class SagaDescriptions
 {
-    private const string StepTag = "step:";
-    private const string UserTag = "tag:";
-    private const string VersionTag = "version:";
-
-    private static readonly string[] FinalStatuses =
-        [WireNames.Of(SagaStatus.Completed), WireNames.Of(SagaStatus.Compensated), WireNames.Of(SagaStatus.Terminated)];
-
-    /// <summary>The tag of sagas that are stuck at a step. A running saga has none, so that its writes need no index write.</summary>
-    internal static string TagOfStep(string step) => StepTag + step;
-
-    internal static string TagOfUser(string tag) => UserTag + tag;
-
-    internal static string TagOfVersion(int version) => $"{VersionTag}{version}";
-
-    internal static Facets Facets(SagaState state)
-    {
-        var tags = state.Tags.Select(TagOfUser).Append(TagOfVersion(state.DefinitionVersion));
-        if (state is { Status: SagaStatus.Stuck, Step: { } step }) tags = tags.Append(TagOfStep(step));
-        return new Facets(WireNames.Of(state.Status), [.. tags]);
-    }
-
-    /// <summary>Whether a stored status is that of a saga that has ended.</summary>
-    internal static bool IsFinal(string status) => FinalStatuses.Contains(status);
-
     /// <summary>Describes a saga without running the code of its definition.</summary>
     /// <param name="id">The saga's id.</param>
     /// <param name="state">The saga.</param>
@@ -55,7 +30,7 @@ internal static class SagaDescriptions
         Attempts = state.IsFinal() ? 0 : state.Attempts + RefusalsAtStep(state),
         NextAttemptAt = state.RetryAt,
         DeadlineAt = state.DeadlineAt,
-        Items = SagaLoops.Describe(state, state.Step, withStatuses: false),
+        Items = PlanDescriptions.OfLoop(state, state.Step, withStatuses: false),
         IsInDoubt = OpenCalls.IsAnyInDoubt(state, plan),
         StartedBy = state.History is [{ Op: "start" } start, ..] ? start.By : null,
     };

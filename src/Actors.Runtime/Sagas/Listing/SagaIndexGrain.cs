@@ -111,7 +111,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
     private SagaDescription? Describe(StoredRecord row, SagaSearch search, ListSagas request)
     {
         if (search.Match(row) is not { } state) return null;
-        var saga = SagaDescriptions.Of(row.Key.Key, state, state.IsFinal() ? null : registry.Of(state).Blueprint?.Plan);
+        var saga = SagaDescriptions.Of(row.Key.Key, state, state.IsFinal() ? null : registry.PlanOf(state));
         return request.IsSummary ? saga with { Input = "", Result = null } : saga;
     }
 

@@ -51,9 +51,9 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
     private bool IsTaggedByStep => request is { Step: not null, Statuses: [SagaStatus.Stuck] };
 
     // The store finds rows by one tag only. The step's tag is used first, because few sagas are stuck at a step.
-    private string? Tag => IsTaggedByStep ? SagaDescriptions.TagOfStep(request.Step!) : UserTag;
+    private string? Tag => IsTaggedByStep ? SagaFacets.TagOfStep(request.Step!) : UserTag;
 
-    private string? UserTag => request.Tag is { } tag ? SagaDescriptions.TagOfUser(tag) : null;
+    private string? UserTag => request.Tag is { } tag ? SagaFacets.TagOfUser(tag) : null;
 
     internal static ImmutableArray<string> NamesOf(ImmutableArray<SagaStatus> statuses)
         => [.. statuses.Distinct().Select(status => WireNames.Of(status))];

@@ -1,79 +1,44 @@
+global using SagaDecision = Actors.Records.Decision<Actors.Sagas.SagaState, Actors.Sagas.MachineReply>;
 using Actors.Records;
 using Actors.Storage;
 
 namespace Actors.Sagas;
 
-/// <summary>The decisions that several commands share.</summary>
+/// <summary>Makes the decisions and refusals that need no plan. <see cref="SagaTurn"/> makes those that do.</summary>
 internal static class SagaDecisions
 {
-    internal static Decision<SagaState, SagaOutcome> Keep(RecordImage<SagaState> image, SagaAction action)
-        => Decide.Keep<SagaState, SagaOutcome>(new SagaOutcome(image, action));
+    /// <summary>How often a saga that has ended is checked while no build tells its retention.</summary>
+    private static readonly TimeSpan UnknownRetention = TimeSpan.FromDays(1);
 
-    internal static Decision<SagaState, SagaOutcome> Refuse(RecordImage<SagaState> image, Refusal refusal)
-        => Decide.Keep<SagaState, SagaOutcome>(new SagaOutcome(image, SagaAction.None.Instance) { Refusal = refusal });
+    public static SagaDecision Keep(RecordImage<SagaState> image) => Keep(image, SagaAction.None.Instance);
 
-    internal static Decision<SagaState, SagaOutcome> Write(
-        RecordImage<SagaState> image, SagaState next, SagaAction action, DueChange due, string? @event = null)
-        => Decide.Write(
-            next,
-            new SagaOutcome(image.After(next), action),
-            @event is null ? [] : [EventOf(@event, next)],
-            due);
+    public static SagaDecision Keep(RecordImage<SagaState> image, SagaAction action)
+        => Decide.Keep<SagaState, MachineReply>(new MachineReply(image, action));
 
-    internal static RecordEvent EventOf(string type, SagaState state)
-        => new(type, new SagaChanged(WireNames.Of(state.Status), state.Step, state.LastError ?? state.Cause));
+    public static SagaDecision Refuse(RecordImage<SagaState> image, Refusal refusal)
+        => Decide.Keep<SagaState, MachineReply>(new MachineReply(image, SagaAction.None.Instance) { Refusal = refusal });
+
+    public static SagaDecision Write(
+        RecordImage<SagaState> image, SagaState next, SagaAction action, DueChange due, string? eventType = null)
+    {
+        var reply = new MachineReply(image.After(next), action);
+        return Decide.Write(next, reply, eventType is null ? [] : [EventOf(eventType, next)], due);
+    }
+
+    public static RecordEvent EventOf(string type, SagaState saga)
+        => new(type, new SagaChanged(WireNames.Of(saga.Status), saga.Step, saga.LastError ?? saga.Cause));
 
     /// <summary>Ends the saga with a final status. Its event is named after the status, such as "saga-completed".</summary>
-    internal static Decision<SagaState, SagaOutcome> End(RecordImage<SagaState> image, SagaState state, SagaStatus status, SagaPlan? plan)
+    public static SagaDecision End(RecordImage<SagaState> image, SagaState saga, SagaStatus status, SagaPlan? plan)
     {
-        var ended = SagaLoops.DropLists(state) with { Status = status, DeadlineAt = null };
+        var ended = SagaLoops.DropLists(saga) with { Status = status, DeadlineAt = null };
         return Write(image, ended, SagaAction.None.Instance, DueAfterEnd(plan), $"saga-{WireNames.Of(status)}");
     }
 
-    /// <summary>Begins to compensate: decides which steps are undone. A saga with nothing to undo is compensated at once.</summary>
-    internal static Decision<SagaState, SagaOutcome> Compensate(
-        RecordImage<SagaState> image, SagaState state, SagaPlan plan, SagaError cause, IEnumerable<int> inDoubt, DueChange due, Moment now)
-        => BeginUndo(image, SagaLoops.TurnBack(state, plan, inDoubt), plan, cause, inDoubt, due, now);
-
-    private static Decision<SagaState, SagaOutcome> BeginUndo(
-        RecordImage<SagaState> image, SagaState state, SagaPlan plan, SagaError cause, IEnumerable<int> inDoubt, DueChange due, Moment now)
+    public static SagaDecision Stuck(RecordImage<SagaState> image, SagaState saga, SagaError error, Moment now)
     {
-        var undo = SagaPath.UndoList(state, plan, inDoubt);
-        var next = state with
-        {
-            Direction = SagaDirection.Backward,
-            Status = SagaStatus.Compensating,
-            Step = undo.IsEmpty ? null : undo[0],
-            Undo = undo,
-            Undone = 0,
-            Attempts = 0,
-            InDoubt = false,
-            CallSince = undo is [var first, ..] && SagaPath.WasInDoubt(state, SagaPath.StepOf(plan, first)) ? state.CallSince : now.Utc,
-            InProgressSince = null,
-            DeadlineAt = null,
-            Cause = cause,
-            LastError = null,
-            TakeOvers = 0,
-            RetryAt = null,
-            UpdatedAt = now.Utc,
-            Version = image.VersionAfter(),
-        };
-        return undo.IsEmpty
-            ? End(image, next, SagaStatus.Compensated, plan)
-            : Write(image, next, SagaPath.Next(next, plan), due, "saga-compensating");
-    }
-
-    /// <summary>The saga compensates because its deadline has passed.</summary>
-    internal static Decision<SagaState, SagaOutcome> MissDeadline(RecordImage<SagaState> image, SagaState state, SagaPlan plan, DueChange due, Moment now)
-    {
-        var cause = new SagaError(state.Step, SagaErrorCodes.Deadline, $"The saga's deadline, {state.DeadlineAt - state.StartedAt} after its start, has passed.");
-        return Compensate(image, state.AddHistory(now, "deadline", "accepted", state.Step), plan, cause, state.InDoubt ? SagaPath.Open(state, plan) : [], due, now);
-    }
-
-    internal static Decision<SagaState, SagaOutcome> Stuck(RecordImage<SagaState> image, SagaState state, SagaError error, Moment now)
-    {
-        var op = state.Direction == SagaDirection.Forward ? "do" : "undo";
-        var next = state.AddHistory(now, op, "stuck", error.Step, state.Attempts, error.Code, error.Detail, item: error.Item) with
+        var op = saga.Direction == SagaDirection.Forward ? "do" : "undo";
+        var stuck = saga.AddHistory(now, op, "stuck", error.Step, saga.Attempts, error.Code, error.Detail, item: error.Item) with
         {
             Status = SagaStatus.Stuck,
             Step = error.Step,
@@ -82,28 +47,35 @@ internal static class SagaDecisions
             UpdatedAt = now.Utc,
             Version = image.VersionAfter(),
         };
-        return Write(image, next, SagaAction.None.Instance, DueChange.Never, "saga-stuck");
+        return Write(image, stuck, SagaAction.None.Instance, DueChange.Never, "saga-stuck");
     }
 
     /// <summary>When a saga with a stored delay is due: at the end of the delay, or at its deadline if that is earlier.</summary>
-    internal static DueChange DueAfterDelay(SagaState state, Moment now)
+    public static DueChange DueAfterDelay(SagaState saga, Moment now)
     {
-        var at = state.DeadlineAt < state.RetryAt ? state.DeadlineAt.Value : state.RetryAt!.Value;
+        var at = saga.DeadlineAt < saga.RetryAt ? saga.DeadlineAt.Value : saga.RetryAt!.Value;
         return DueChange.In(at > now.Utc ? at - now.Utc : TimeSpan.Zero);
     }
 
-    /// <summary>When a saga that has ended is due for deletion; see <see cref="SagaMachine.Expire"/>.</summary>
-    internal static DueChange DueAfterEnd(SagaPlan? plan)
-        => plan is { Retention: null } ? DueChange.Never : DueChange.In(plan?.Retention ?? TimeSpan.FromDays(1));
+    /// <summary>When a saga that has ended is due for deletion.</summary>
+    public static DueChange DueAfterEnd(SagaPlan? plan) => plan switch
+    {
+        null => DueChange.In(UnknownRetention),
+        { Retention: { } retention } => DueChange.In(retention),
+        _ => DueChange.Never,
+    };
 
-    internal static Refusal NotFound() => new(ActorsErrorCode.NotFound, "The saga does not exist. Start it first.");
+    public static Refusal NotFound() => new(ActorsErrorCode.NotFound, "The saga does not exist. Start it first.");
 
-    internal static Refusal Conflict(SagaState state, string rule)
-        => new Refusal(ActorsErrorCode.SagaActionConflict, $"The saga is {WireNames.Of(state.Status)}. {rule}").With("sagaStatus", WireNames.Of(state.Status));
+    public static Refusal Conflict(SagaState saga, string rule)
+    {
+        var status = WireNames.Of(saga.Status);
+        return new Refusal(ActorsErrorCode.SagaActionConflict, $"The saga is {status}. {rule}").With("sagaStatus", status);
+    }
 
-    internal static Refusal PlanMissing(SagaState state) => new(
+    public static Refusal PlanMissing(SagaState saga) => new(
         ActorsErrorCode.SagaActionConflict,
-        $"This build does not have the steps that the saga was started with ('{state.Definition}' version {state.DefinitionVersion}). "
+        $"This build does not have the steps that the saga was started with ('{saga.Definition}' version {saga.DefinitionVersion}). "
         + "Use a build that has them, or terminate the saga.");
 
     /// <summary>The data of a saga's events.</summary>

@@ -17,19 +17,33 @@ internal static class SagaDelays
         return step.Retry.SpansDays ? SagaRetry.Patient : step.Retry;
     }
 
+    /// <summary>The delay before the same request is sent again.</summary>
+    /// <param name="plan">The saga's plan.</param>
+    /// <param name="failed">The last attempt.</param>
+    /// <param name="waited">The time since the first attempt.</param>
+    /// <param name="jitter">A random number from 0 to 1, which shortens the delay by up to a half.</param>
+    internal static TimeSpan BeforeRepeat(SagaPlan plan, FailedAttempt failed, TimeSpan waited, double jitter)
+    {
+        var retry = RetryOf(plan, failed.Attempt);
+        return failed.Failure.Kind.IsPending()
+            ? WhilePending(retry, waited, failed.Failure.RetryAfter)
+            : After(retry, failed.Attempt.Number, failed.Failure.RetryAfter, jitter);
+    }
+
     /// <summary>The delay after a number of failures. One above an hour is a promise to somebody, so it has no jitter.</summary>
-    internal static TimeSpan After(SagaRetry retry, int failures, SagaFailure last, double jitter)
+    internal static TimeSpan After(SagaRetry retry, int failures, TimeSpan atLeast, double jitter)
     {
         var backoff = new Backoff(retry.Delay, retry.DelayMax, retry.DelayFactor);
-        return AtLeast(backoff.After(failures, backoff.After(failures) > SagaRules.DurationMax ? 0 : jitter), last);
+        var isLong = backoff.After(failures) > SagaRules.DurationMax;
+        return Longer(backoff.After(failures, isLong ? 0 : jitter), atLeast);
     }
 
     /// <summary>The longer a target works on the command, the less often it is asked. This needs no count of the attempts.</summary>
-    internal static TimeSpan WhilePending(SagaRetry retry, TimeSpan waited, SagaFailure last)
+    private static TimeSpan WhilePending(SagaRetry retry, TimeSpan waited, TimeSpan atLeast)
     {
         var ticks = Math.Clamp(waited.Ticks, retry.Delay.Ticks, retry.DelayMax.Ticks);
-        return AtLeast(TimeSpan.FromTicks(Math.Min(ticks, SagaRules.DurationMax.Ticks)), last);
+        return Longer(TimeSpan.FromTicks(Math.Min(ticks, SagaRules.DurationMax.Ticks)), atLeast);
     }
 
-    private static TimeSpan AtLeast(TimeSpan delay, SagaFailure last) => delay > last.RetryAfter ? delay : last.RetryAfter;
+    private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
 }

@@ -1,15 +1,14 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
-using Actors.Commands;
 using Actors.Records;
 using Actors.Storage;
 
 namespace Actors.Sagas;
 
 /// <summary>
-/// Decides how a loop starts, and what the outcomes of its items do to a saga. Pure. <see cref="SagaStepMachine.Failed"/> decides what
-/// follows a failure, as for any step. The README has the safety argument.
+/// Keeps the books of a loop: its list, and the status and result of each item. What follows a failure is decided as for any step, by
+/// <see cref="SagaStepMachine.Failed"/>. The README has the safety argument.
 /// </summary>
 internal static class SagaLoopMachine
 {
@@ -17,16 +16,17 @@ internal static class SagaLoopMachine
     private static readonly JsonDocumentOptions Nestable = new() { MaxDepth = ActorsJson.DepthMax - 2 };
 
     /// <summary>Stores the list, and opens its first batch. A list that is already stored stays as it is.</summary>
-    public static Decision<SagaState, SagaOutcome> Start(
+    public static SagaDecision Start(
         RecordImage<SagaState> image, SagaPlan plan, SagaAttempt attempt, ImmutableArray<LoopItem> items, Moment now)
     {
-        if (!SagaPath.IsAt(image.State, plan, attempt)) return SagaStepMachine.Ignore(image, plan);
-        var step = plan.Steps[attempt.Step];
-        var state = image.State!.WithLoop(step.Name, SagaLoop.Of(items, step.Parallelism!.Value));
-        if (state.CheckSize() is not { } full) return NextBatch(image, state, plan, attempt, now);
+        var turn = new SagaTurn(image, plan, now);
+        if (!IsAwaited(turn, attempt)) return turn.Ignore();
 
-        var detail = $"The list does not fit. {full.Detail}";
-        var failure = new SagaFailure(SagaErrorCodes.TooLarge, detail, MayHaveRun: false, Retryable: false);
+        var step = plan.Steps[attempt.Step];
+        var saga = image.State!.WithLoop(step.Name, SagaLoop.Of(items, step.Parallelism!.Value));
+        if (saga.CheckSize() is not { } full) return NextBatch(turn, saga, attempt);
+
+        var failure = new CallOutcome.Failed(FailureKind.Invalid, SagaErrorCodes.TooLarge, $"The list does not fit. {full.Detail}");
         return SagaStepMachine.Failed(image, plan, [new FailedAttempt(attempt, failure)], jitter: 0, now);
     }
 
@@ -34,102 +34,117 @@ internal static class SagaLoopMachine
     /// Stores in one write which items of the batch were done or undone, and which of the others are in doubt. If none is left, the same
     /// write opens the next batch, or moves on to the next step.
     /// </summary>
-    public static Decision<SagaState, SagaOutcome> Record(
+    public static SagaDecision Record(
         RecordImage<SagaState> image, SagaPlan plan, IEnumerable<DoneAttempt> replies, IEnumerable<FailedAttempt> failures, Moment now)
     {
-        var done = replies.Where(one => SagaPath.IsAt(image.State, plan, one.Attempt)).ToList();
-        var doubted = failures
-            .Where(one => SagaPath.IsAt(image.State, plan, one.Attempt) && LeavesDoubt(plan, one))
-            .Select(one => one.Attempt.Item!.Value)
-            .Where(item => !image.State!.IsInDoubt(item))
-            .ToList();
-        if (done.Count == 0 && doubted.Count == 0) return SagaStepMachine.Ignore(image, plan);
+        var turn = new SagaTurn(image, plan, now);
+        var done = replies.Where(item => SagaTable.Decide(image.State, plan, item.Attempt, item.Reply) == SagaMove.Advance).ToList();
+        var newDoubts = NewDoubts(turn, failures);
+        if (done.Count == 0 && newDoubts.Count == 0) return turn.Ignore();
 
         var before = image.State!;
-        var (loop, tooLarge) = Apply(before, done);
-        var finished = done.Select(one => one.Attempt.Item!.Value).Except(tooLarge).ToList();
-        var state = before.WithLoop(before.Step!, loop) with
+        var stored = StoreReplies(before, done);
+        var saga = before.WithLoop(before.Step!, stored.Loop) with
         {
-            ItemsInDoubt = (before.ItemsInDoubt ?? []).Union(doubted).Union(tooLarge).Except(finished),
+            ItemsInDoubt = (before.ItemsInDoubt ?? []).Union(newDoubts).Union(stored.TooLarge).Except(stored.Finished),
         };
-        if (finished.Count == SagaLoops.Batch(before).Length) return NextBatch(image, state, plan, done[0].Attempt, now);
-        if (tooLarge is [var item, ..]) return SagaDecisions.Stuck(image, state, TooLarge(state, item), now);
-        if (finished.Count > 0) state = state with { TakeOvers = 0, UpdatedAt = now.Utc, Version = image.VersionAfter() };
-        if (state.LastError?.Item is { } failed && finished.Contains(failed)) state = state with { LastError = null };
-        return Continue(image, state, plan, now);
+        if (stored.Finished.Count == SagaLoops.Batch(before).Length) return NextBatch(turn, saga, done[0].Attempt);
+        if (stored.TooLarge is [var tooLarge, ..]) return turn.Stuck(saga, ExplainTooLarge(saga, tooLarge));
+
+        if (stored.Finished.Count > 0) saga = turn.NewVersion(saga) with { TakeOvers = 0 };
+        if (saga.LastError?.Item is { } failed && stored.Finished.Contains(failed)) saga = saga with { LastError = null };
+        return Continue(turn, saga);
     }
 
-    /// <summary>Prepares a saga for an operator's "mark-done" of its current item.</summary>
-    public static SagaState BeforeMarkDone(SagaState state)
+    /// <summary>An operator has done or undone the current item.</summary>
+    public static SagaDecision MarkDone(RecordImage<SagaState> image, SagaPlan plan, DoneAttempt done, Moment now)
     {
+        var saga = image.State!;
+
         // Otherwise the operator would have to mark each of the remaining items too.
-        var isFull = state.LastError is { Code: SagaErrorCodes.TooLarge, Item: { } item } && state.IsInDoubt(item);
-        if (isFull) state = state.WithLoop(state.Step!, state.LoopOf(state.Step)! with { DropsResults = true });
-        return state with { LastError = null };
+        var isFull = saga.LastError is { Code: SagaErrorCodes.TooLarge, Item: { } item } && SagaRequests.IsItemInDoubt(saga, item);
+        if (isFull) saga = saga.WithLoop(saga.Step!, saga.LoopOf(saga.Step)! with { DropsResults = true });
+        return Record(image with { State = saga with { LastError = null } }, plan, [done], failures: [], now);
     }
+
+    private static bool IsAwaited(SagaTurn turn, SagaAttempt attempt)
+        => turn.Image.State.Phase().IsActive() && SagaRounds.IsOpen(turn.Image.State!, turn.Plan, attempt);
+
+    private static List<int> NewDoubts(SagaTurn turn, IEnumerable<FailedAttempt> failures) =>
+    [
+        .. failures
+            .Where(failed => IsAwaited(turn, failed.Attempt))
+            .Where(failed => SagaRequests.LeavesDoubt(turn.Plan, failed) || MustKeepItsId(turn.Plan, failed))
+            .Select(failed => failed.Attempt.Item!.Value)
+            .Where(item => !SagaRequests.IsItemInDoubt(turn.Image.State!, item)),
+    ];
 
     /// <summary>An operator's retry can give all items of the batch new request ids, unless one of them is in doubt.</summary>
-    private static bool LeavesDoubt(SagaPlan plan, FailedAttempt one)
+    private static bool MustKeepItsId(SagaPlan plan, FailedAttempt failed)
     {
-        var canBeRenewed = one.Attempt.Undo || one.Attempt.Step > plan.Pivot;
-        return one.MayHaveRun || (canBeRenewed && SagaNonces.IsRedirect(one.Failure.Code));
+        var canGetNewId = failed.Attempt.StageIn(plan) is SagaStage.AfterPivot or SagaStage.Undo;
+        return canGetNewId && SagaNonces.IsRedirect(failed.Failure.Code);
     }
 
-    /// <summary>Returns the loop with the replies, and the items that stay open because their result does not fit.</summary>
-    private static (SagaLoop Loop, List<int> TooLarge) Apply(SagaState state, List<DoneAttempt> done)
+    private static StoredReplies StoreReplies(SagaState saga, List<DoneAttempt> done)
     {
-        var loop = state.LoopOf(state.Step)!;
-        var room = state.BytesLeft();
+        var loop = saga.LoopOf(saga.Step)!;
+        var room = saga.BytesLeft();
+        List<int> finished = [];
         List<int> tooLarge = [];
-        foreach (var (attempt, reply, isTooLarge) in done)
+        foreach (var (attempt, reply) in done)
         {
             var item = attempt.Item!.Value;
-            var bytes = Encoding.UTF8.GetByteCount(reply.Body);
             var status = reply.Unchanged ? ItemStatus.Unchanged : ItemStatus.Done;
             if (attempt.Undo)
             {
                 loop = loop.With(item, ItemStatus.Undone);
             }
-            else if (!isTooLarge && bytes <= room && IsNestable(reply.Body))
+            else if (Fits(reply, room))
             {
-                loop = loop.With(item, status).WithResult(item, reply.Body);
-                room -= bytes;
+                loop = loop.With(item, status).WithResult(item, reply.Result);
+                room -= Encoding.UTF8.GetByteCount(reply.Result);
             }
-            else if ((!isTooLarge && reply.Body == "null") || loop.DropsResults)
+            else if (loop.DropsResults || reply is { Result: CallOutcome.Done.NoResult, IsTooLarge: false })
             {
                 loop = loop.With(item, status);
             }
             else
             {
                 tooLarge.Add(item);
+                continue;
             }
+
+            finished.Add(item);
         }
 
-        return (loop, tooLarge);
+        return new StoredReplies(loop, finished, tooLarge);
     }
 
-    private static Decision<SagaState, SagaOutcome> NextBatch(
-        RecordImage<SagaState> image, SagaState state, SagaPlan plan, SagaAttempt attempt, Moment now)
+    private static SagaDecision NextBatch(SagaTurn turn, SagaState saga, SagaAttempt attempt)
     {
-        var step = state.Step!;
-        var loop = state.LoopOf(step)!;
-        var next = SagaStepMachine.Progress(state, image, now);
-        if (attempt.Undo)
-        {
-            if (loop.HasItemsToUndo()) return Continue(image, next, plan, now);
-            return SagaStepMachine.Undone(image with { State = state }, plan, attempt, now);
-        }
+        var step = saga.Step!;
+        var loop = saga.LoopOf(step)!;
+        if (attempt.Undo && !loop.HasItemsToUndo()) return SagaCompensation.Advance(turn, saga, attempt);
 
-        if (loop.Statuses.Length < loop.Count) return Continue(image, next.WithLoop(step, loop.OpenBatch()), plan, now);
+        var next = turn.NewRound(saga);
+        if (attempt.Undo) return Continue(turn, next);
+        if (loop.Statuses.Length < loop.Count) return Continue(turn, next.WithLoop(step, loop.OpenBatch()));
+
         var result = new SagaResult(step, new JsonText(loop.ResultsAsJson()));
         var ended = next.WithLoop(step, loop with { Results = [] });
-        return Continue(image, SagaStepMachine.Move(ended, plan, result, attempt.Number, now), plan, now);
+        return Continue(turn, SagaProgress.AddResult(turn, ended, result, attempt.Number));
     }
 
-    private static Decision<SagaState, SagaOutcome> Continue(RecordImage<SagaState> image, SagaState state, SagaPlan plan, Moment now)
-        => state.Direction == SagaDirection.Forward
-            ? SagaWaits.Arrive(image, state, plan, DueChange.Keep, now)
-            : SagaDecisions.Write(image, state, SagaPath.Next(state, plan), DueChange.Keep);
+    private static SagaDecision Continue(SagaTurn turn, SagaState saga) => saga.Direction == SagaDirection.Forward
+        ? SagaProgress.Arrive(turn, saga, DueChange.Keep)
+        : turn.Continue(saga, DueChange.Keep);
+
+    private static bool Fits(CallOutcome.Done reply, int room)
+    {
+        if (reply.IsTooLarge) return false;
+        return Encoding.UTF8.GetByteCount(reply.Result) <= room && IsNestable(reply.Result);
+    }
 
     private static bool IsNestable(string json)
     {
@@ -144,16 +159,15 @@ internal static class SagaLoopMachine
         }
     }
 
-    private static SagaError TooLarge(SagaState state, int item)
+    private static SagaError ExplainTooLarge(SagaState saga, int item)
     {
         var detail = $"Item {item} was done, but its result does not fit into the saga's record. "
             + "Mark it as done to continue without the results that do not fit. Before the pivot, you can also cancel the saga.";
-        return new SagaError(state.Step, SagaErrorCodes.TooLarge, detail) { Item = item };
+        return new SagaError(saga.Step, SagaErrorCodes.TooLarge, detail) { Item = item };
     }
-}
 
-/// <summary>An attempt that was executed.</summary>
-/// <param name="Attempt">The attempt.</param>
-/// <param name="Reply">Its reply.</param>
-/// <param name="IsTooLarge">Whether the reply has lost its body, because that does not fit into the saga's record.</param>
-internal sealed record DoneAttempt(SagaAttempt Attempt, CommandReply.Done Reply, bool IsTooLarge = false);
+    /// <param name="Loop">The loop with the replies.</param>
+    /// <param name="Finished">The items that are no longer open.</param>
+    /// <param name="TooLarge">The items that stay open, because their result does not fit.</param>
+    private sealed record StoredReplies(SagaLoop Loop, List<int> Finished, List<int> TooLarge);
+}

@@ -4,7 +4,7 @@ using Actors.Storage;
 
 namespace Actors.Sagas;
 
-/// <summary>Decides how sagas start, change their driver and expire. Pure: the cell makes its decisions durable.</summary>
+/// <summary>Decides how sagas start, change their driver and expire.</summary>
 internal static class SagaMachine
 {
     /// <summary>Starts the saga, or finds the saga that was started before.</summary>
@@ -16,7 +16,7 @@ internal static class SagaMachine
     /// <param name="process">The current process.</param>
     /// <param name="now">The current time.</param>
     /// <param name="origin">What a new saga keeps of this call.</param>
-    public static Decision<SagaState, SagaOutcome> Start(
+    public static SagaDecision Start(
         RecordImage<SagaState> image,
         SagaPlan plan,
         StartSaga request,
@@ -26,16 +26,9 @@ internal static class SagaMachine
         Moment now,
         SagaOrigin origin)
     {
-        if (ClearingMachine.IsPurged(image.State)) return SagaDecisions.Refuse(image, ClearingMachine.SagaPurged);
-        if (image.State is { } existing)
-        {
-            return existing.InputHash == inputHash
-                ? SagaDecisions.Keep(image, SagaAction.None.Instance)
-                : SagaDecisions.Refuse(image, new Refusal(
-                    ActorsErrorCode.SagaInputDiffers, "A saga with this id was started with different input. Use the same input or a new id."));
-        }
+        if (image.State is { } existing) return RepeatStart(image, existing, inputHash);
 
-        var state = new SagaState
+        var saga = new SagaState
         {
             Definition = plan.Definition,
             DefinitionVersion = plan.Version,
@@ -57,24 +50,26 @@ internal static class SagaMachine
             OwnKeys = origin.OwnKeys,
             Chain = origin.Chain,
         };
-        if (state.CheckSize(origin.Signal?.Payload ?? "") is { } full) return SagaDecisions.Refuse(image, full);
-        state = SagaPath.Advance(state, plan).AddHistory(now, "start", "accepted", by: origin.By);
-        List<RecordEvent> events = [SagaDecisions.EventOf("saga-started", state)];
+        if (saga.CheckSize(origin.Signal?.Payload ?? "") is { } full) return SagaDecisions.Refuse(image, full);
+
+        saga = SagaPath.Advance(saga, plan).AddHistory(now, "start", "accepted", by: origin.By);
+        List<RecordEvent> events = [SagaDecisions.EventOf("saga-started", saga)];
         if (origin.Signal is { } signal)
         {
-            events.Add(SagaSignals.EventOf(state, signal));
-            state = SagaSignals.Add(state, signal, now, origin.By);
+            events.Add(SagaSignals.EventOf(saga, signal));
+            saga = SagaSignals.Add(saga, signal, now, origin.By);
         }
 
-        var arrived = SagaWaits.Arrive(image, state, plan, DueChange.In(options.Lease), now);
+        var arrived = SagaProgress.Arrive(new SagaTurn(image, plan, now), saga, DueChange.In(options.Lease));
         return arrived with { Reply = arrived.Reply with { Created = true }, Events = [.. events, .. arrived.Events] };
     }
 
     /// <summary>The saga is due but already executed by this activation: moves its due time.</summary>
-    public static Decision<SagaState, SagaOutcome> Renew(RecordImage<SagaState> image, SagaOptions options)
-        => image.State is { RetryAt: null } state && IsMoving(state)
-            ? SagaDecisions.Write(image, state, SagaAction.None.Instance, DueChange.In(options.Lease))
-            : SagaDecisions.Keep(image, SagaAction.None.Instance);
+    public static SagaDecision Renew(RecordImage<SagaState> image, SagaOptions options)
+    {
+        if (!image.State.Phase().IsReady()) return SagaDecisions.Keep(image);
+        return SagaDecisions.Write(image, image.State!, SagaAction.None.Instance, DueChange.In(options.Lease));
+    }
 
     /// <summary>
     /// This activation begins to execute the saga. The previous one may still be alive: this write fences it, and the call under way is
@@ -86,34 +81,33 @@ internal static class SagaMachine
     /// <param name="process">The current process.</param>
     /// <param name="driverEnded">Whether the process that executed the saga has ended without handing it over.</param>
     /// <param name="now">The current time.</param>
-    public static Decision<SagaState, SagaOutcome> TakeOver(
+    public static SagaDecision TakeOver(
         RecordImage<SagaState> image, SagaPlan plan, SagaOptions options, string process, bool driverEnded, Moment now)
     {
-        if (image.State is not { } state || !(IsMoving(state) || state.Status == SagaStatus.Waiting)) return SagaDecisions.Keep(image, SagaAction.None.Instance);
-        var isLate = state.DeadlineAt <= now.Utc;
-        if (state.RetryAt > now.Utc && !isLate) return SagaDecisions.Write(image, state, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(state, now));
-        var next = state with
+        var phase = image.State.Phase();
+        if (!phase.ContinuesByItself()) return SagaDecisions.Keep(image);
+
+        var saga = image.State!;
+        var isEarly = saga.RetryAt > now.Utc && !saga.IsLate(now);
+        if (isEarly) return SagaDecisions.Write(image, saga, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(saga, now));
+
+        var turn = new SagaTurn(image, plan, now);
+        var lease = DueChange.In(options.Lease);
+        var taken = SagaRequests.Interrupt(saga) with
         {
-            Status = SagaPath.StatusOf(state.Direction),
+            Status = saga.Direction.ActiveStatus(),
             Driver = process,
-            TakeOvers = driverEnded ? state.TakeOvers + 1 : state.TakeOvers,
-            InDoubt = state.InDoubt || state.Driver is not null,
+            TakeOvers = driverEnded ? saga.TakeOvers + 1 : saga.TakeOvers,
             RetryAt = null,
-            LastError = state.Status == SagaStatus.Waiting ? null : state.LastError,
+            LastError = phase == SagaPhase.AwaitingBuild ? null : saga.LastError,
         };
-        if (isLate) return SagaDecisions.MissDeadline(image, next, plan, DueChange.In(options.Lease), now);
-        if (next.TakeOvers >= options.TakeOversMax)
-        {
-            return SagaDecisions.Stuck(image, next, new SagaError(
-                next.Step, SagaErrorCodes.Poison, $"{next.TakeOvers} processes ended while they executed this step. Find out why they ended, then retry the saga."), now);
-        }
+        if (taken.IsLate(now)) return SagaCompensation.MissDeadline(turn, taken, lease);
+        if (taken.TakeOvers >= options.TakeOversMax) return turn.Stuck(taken, ExplainPoison(taken));
+        if (driverEnded) taken = taken.AddHistory(now, "take-over", "accepted", taken.Step);
 
-        if (driverEnded) next = next.AddHistory(now, "take-over", "accepted", next.Step);
-
-        // The signal has arrived while the saga waited for another build.
-        var isEnded = next.Status == SagaStatus.Running && SagaSignals.Ends(next, plan.Steps[next.Cursor]);
-        if (isEnded) return SagaWaits.Arrive(image, next, plan, DueChange.In(options.Lease), now);
-        return SagaDecisions.Write(image, next, SagaPath.Next(next, plan), DueChange.In(options.Lease));
+        // The signal can have arrived while the saga waited for another build.
+        var hasSignal = taken.Direction == SagaDirection.Forward && SagaSignals.EndsAttempts(taken, plan.Steps[taken.Cursor]);
+        return hasSignal ? SagaProgress.Arrive(turn, taken, lease) : turn.Continue(taken, lease);
     }
 
     /// <summary>
@@ -121,33 +115,33 @@ internal static class SagaMachine
     /// </summary>
     /// <param name="image">The record.</param>
     /// <param name="mayHaveCalled">Whether this activation may have made a call that the record does not tell of.</param>
-    public static Decision<SagaState, SagaOutcome> HandOver(RecordImage<SagaState> image, bool mayHaveCalled = true)
+    public static SagaDecision HandOver(RecordImage<SagaState> image, bool mayHaveCalled = true)
     {
-        if (image.State is not { RetryAt: null } state || !IsMoving(state)) return SagaDecisions.Keep(image, SagaAction.None.Instance);
-        var next = state with { Driver = null, InDoubt = state.InDoubt || (mayHaveCalled && state.MayBeCalling()) };
-        return SagaDecisions.Write(image, next, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
+        if (!image.State.Phase().IsReady()) return SagaDecisions.Keep(image);
+
+        var saga = image.State!;
+        var handedOver = mayHaveCalled ? SagaRequests.Interrupt(saga) : saga with { Driver = null };
+        return SagaDecisions.Write(image, handedOver, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
     }
 
     /// <summary>This build cannot execute the saga, so it waits for another build.</summary>
-    public static Decision<SagaState, SagaOutcome> Wait(RecordImage<SagaState> image, string code, string detail, SagaOptions options)
+    public static SagaDecision AwaitBuild(RecordImage<SagaState> image, string code, string detail, SagaOptions options)
     {
-        if (image.State is not { } state || !(IsMoving(state) || state.Status == SagaStatus.Waiting)) return SagaDecisions.Keep(image, SagaAction.None.Instance);
-        var waiting = state with
-        {
-            Status = SagaStatus.Waiting,
-            Driver = null,
-            InDoubt = state.InDoubt || state.MayBeCalling(),
-            LastError = new SagaError(state.Step, code, detail),
-        };
-        var @event = state.Status == SagaStatus.Waiting ? null : "saga-waiting";
-        return SagaDecisions.Write(image, waiting, SagaAction.None.Instance, DueChange.In(options.WaitPeriod), @event);
+        var phase = image.State.Phase();
+        if (!phase.ContinuesByItself()) return SagaDecisions.Keep(image);
+
+        var saga = image.State!;
+        var waiting = SagaRequests.Interrupt(saga) with { Status = SagaStatus.Waiting, LastError = new SagaError(saga.Step, code, detail) };
+        var eventType = phase == SagaPhase.AwaitingBuild ? null : "saga-waiting";
+        return SagaDecisions.Write(image, waiting, SagaAction.None.Instance, DueChange.In(options.WaitPeriod), eventType);
     }
 
-    /// <summary>The saga is stuck, for a reason that another attempt cannot change.</summary>
-    public static Decision<SagaState, SagaOutcome> Stop(RecordImage<SagaState> image, SagaError error, Moment now)
-        => image.State is { } state && IsMoving(state)
-            ? SagaDecisions.Stuck(image, state with { InDoubt = true }, error, now)
-            : SagaDecisions.Keep(image, SagaAction.None.Instance);
+    /// <summary>The outcome of a call cannot be stored. So the call is in doubt, and the saga is stuck.</summary>
+    public static SagaDecision Stop(RecordImage<SagaState> image, SagaError error, Moment now)
+    {
+        if (!image.State.Phase().IsActive()) return SagaDecisions.Keep(image);
+        return SagaDecisions.Stuck(image, image.State! with { InDoubt = true }, error, now);
+    }
 
     /// <summary>The saga has ended and is due: deletes it if its retention is over. Replies whether it was deleted.</summary>
     /// <param name="image">The record.</param>
@@ -155,13 +149,27 @@ internal static class SagaMachine
     /// <param name="now">The current time.</param>
     public static Decision<SagaState, bool> Expire(RecordImage<SagaState> image, SagaPlan? plan, Moment now)
     {
-        if (image.State is not { } state || !state.IsFinal()) return Decide.Keep<SagaState, bool>(false);
-        if (plan?.Retention is not { } kept) return Decide.Write(state, false, due: SagaDecisions.DueAfterEnd(plan));
-        var left = state.UpdatedAt + kept - now.Utc;
-        return left <= TimeSpan.Zero ? Decide.Remove<SagaState, bool>(true) : Decide.Write(state, false, due: DueChange.In(left));
+        if (image.State.Phase() != SagaPhase.Ended) return Decide.Keep<SagaState, bool>(false);
+
+        var saga = image.State!;
+        if (plan?.Retention is not { } retention) return Decide.Write(saga, false, due: SagaDecisions.DueAfterEnd(plan));
+
+        var left = saga.UpdatedAt + retention - now.Utc;
+        return left <= TimeSpan.Zero ? Decide.Remove<SagaState, bool>(true) : Decide.Write(saga, false, due: DueChange.In(left));
     }
 
-    private static bool IsMoving(SagaState state) => state.Status is SagaStatus.Running or SagaStatus.Compensating;
+    private static SagaDecision RepeatStart(RecordImage<SagaState> image, SagaState existing, string inputHash)
+    {
+        const string OtherInput = "A saga with this id was started with different input. Use the same input or a new id.";
+        if (ClearingMachine.IsPurged(existing)) return SagaDecisions.Refuse(image, ClearingMachine.SagaPurged);
+        if (existing.InputHash != inputHash) return SagaDecisions.Refuse(image, new Refusal(ActorsErrorCode.SagaInputDiffers, OtherInput));
+        return SagaDecisions.Keep(image);
+    }
+
+    private static SagaError ExplainPoison(SagaState saga) => new(
+        saga.Step,
+        SagaErrorCodes.Poison,
+        $"{saga.TakeOvers} processes ended while they executed this step. Find out why they ended, then retry the saga.");
 }
 
 /// <summary>What a start takes from its surroundings.</summary>
@@ -178,14 +186,4 @@ internal sealed record SagaOrigin(long Nonce, string? Trace = null, string? By =
 
     /// <inheritdoc cref="SagaState.Chain"/>
     public SagaChain? Chain { get; init; }
-}
-
-/// <summary>The result of a decision: the saga after it, and what the driver does next.</summary>
-internal sealed record SagaOutcome(RecordImage<SagaState> Image, SagaAction Action)
-{
-    /// <summary>Why the request was refused, or null.</summary>
-    public Refusal? Refusal { get; init; }
-
-    /// <summary>Whether the request started the saga.</summary>
-    public bool Created { get; init; }
 }

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace Actors.Sagas;
 
 /// <summary>The random number in the request ids of a saga, and when it may change. The README has the safety argument.</summary>
@@ -8,8 +6,6 @@ internal static class SagaNonces
     // Above every version of a record, which earlier releases used instead.
     private const long Min = 1L << 62;
 
-    internal static long New() => From(BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))));
-
     internal static long From(long randomBits) => Min | (randomBits & long.MaxValue);
 
     internal static bool IsRedirect(string code) => code.StartsWith("http-3", StringComparison.Ordinal);
@@ -17,14 +13,15 @@ internal static class SagaNonces
     /// <summary>Whether an operator's retry needs a new request id, because a target may have stored its refusal of the old one.</summary>
     internal static bool NeedsRenewal(SagaState saga, SagaPlan plan)
     {
-        if (saga is not { Start: >= Min, Status: SagaStatus.Stuck, LastError.Code: { } code } || saga.IsAnyInDoubt()) return false;
+        if (saga is not { Start: >= Min, Status: SagaStatus.Stuck, LastError.Code: { } code }) return false;
+        if (SagaRequests.IsAnyInDoubt(saga)) return false;
 
         // A service that was not reached has stored nothing, and one that redirects may have executed the request.
         if (code == WireNames.Of(ActorsErrorCode.Unavailable) || IsRedirect(code)) return false;
         if (saga.Direction == SagaDirection.Backward) return SagaPath.StepOf(plan, saga.Step!).Undo == SagaCommand.HttpKind;
 
         // Up to the pivot, an undo may still have to name the request id of its step.
-        return saga.Cursor > plan.Pivot && SagaPath.Open(saga, plan).Any(step => MayStoreRefusals(plan.Steps[step]));
+        return saga.Cursor > plan.Pivot && SagaPath.OpenSteps(saga, plan).Any(step => MayStoreRefusals(plan.Steps[step]));
     }
 
     private static bool MayStoreRefusals(SagaPlanStep step) => step.Do == SagaCommand.HttpKind || step.ExpectsRefusals;

@@ -1,20 +1,25 @@
 using System.Collections.Immutable;
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using Actors.Records;
+using Actors.Security;
 using Actors.Upgrades;
 
 namespace Actors.Sagas;
 
-/// <summary>The record of a saga.</summary>
+/// <summary>
+/// The row of a saga, as it is stored. <see cref="SagaPhases"/> says what the saga is doing, and <see cref="SagaRequests"/> what it knows
+/// about its requests.
+/// </summary>
 internal sealed record SagaState
 {
-    private const int HistoryMax = 200;
+    /// <summary>The limit of the input, the results, the signals and the lists together. The record has room for more.</summary>
+    internal const int DataBytesMax = 512 * 1024;
 
     internal static RecordType<SagaState> Type { get; } = new()
     {
-        Facets = SagaDescriptions.Facets,
+        Facets = SagaFacets.Of,
+        FindBreach = change => SagaInvariants.FindViolation(change, plan: null),
         SortKey = saga => StoredStarts.Of(saga.StartedAt),
         Upgrade = LegacySagas.Upgrade,
         KnowsThirdFormat = true,
@@ -22,10 +27,6 @@ internal sealed record SagaState
         // After these ends nothing depends on the loops. Of a terminated saga, they tell which items were left done.
         NeedsSecondFormat = saga => saga is { Loops: not null, Status: not (SagaStatus.Completed or SagaStatus.Compensated) },
     };
-
-    // Together these keep the record well below its limit, so that there is always room to say that the saga is stuck, and to cancel it.
-    private const int HistoryDetailsMax = 20_000;
-    internal const int DataBytesMax = 512 * 1024;
 
     /// <summary>Release 0.3.0 would drop the refusals, which are part of request ids. It must be the first member of the row.</summary>
     [JsonPropertyOrder(-1)]
@@ -163,44 +164,49 @@ internal sealed record SagaState
 
     internal SagaState WithLoop(string step, SagaLoop loop) => this with { Loops = (Loops ?? []).SetItem(step, loop) };
 
-    internal StepRefusals RefusalsOf(string? step) => step is null ? default : Refusals?.GetValueOrDefault(step) ?? default;
+    internal StepRefusals RefusalsOf(string? step) => step is null || Refusals is null ? default : Refusals.GetValueOrDefault(step);
 
-    /// <summary>Whether a call can be in progress that the record does not tell of. Only a driver makes calls.</summary>
-    internal bool MayBeCalling() => Driver is not null && RetryAt is null;
+    internal SagaState WithRefusals(string step, StepRefusals refusals)
+        => this with { Refusals = (Refusals ?? []).SetItem(step, refusals) };
 
-    internal bool IsInDoubt(int item) => ItemsInDoubt?.Contains(item) is true;
+    internal SagaResult? FindResult(string step) => Results.FirstOrDefault(result => result.Step == step);
 
-    /// <summary>Whether the current call, or that of any item of the batch, may have been executed.</summary>
-    internal bool IsAnyInDoubt() => InDoubt || ItemsInDoubt is { IsEmpty: false };
+    /// <summary>The result of a step as JSON text; null if it was not done.</summary>
+    internal string? ResultOf(string step) => FindResult(step)?.Value.Text;
 
     /// <summary>The number in the request ids of the saga's steps, or of its undos.</summary>
     internal long NonceOf(bool undo) => undo || Direction == SagaDirection.Forward ? Start - Renewals : Start;
 
-    /// <summary>The result of a step as JSON text; null if it was not done.</summary>
-    internal string? ResultOf(string step) => Results.FirstOrDefault(result => result.Step == step)?.Value.Text;
+    internal bool IsFinal() => this.Phase() == SagaPhase.Ended;
+
+    /// <summary>Whether the saga has a deadline that has passed.</summary>
+    internal bool IsLate(Moment now) => DeadlineAt <= now.Utc;
+
+    /// <summary>
+    /// Whether the last attempt of the current step or undo has failed, as far as attempts are stored, and another one follows.
+    /// </summary>
+    internal bool IsRetrying()
+    {
+        var hasFailed = Attempts > 0 || LastError is not null;
+        return hasFailed && this.Phase().IsActive();
+    }
 
     /// <summary>Returns a refusal if the input, the results and the signals are too large, together with more JSON text, or null.</summary>
     internal Refusal? CheckSize(string more = "")
-        => Encoding.UTF8.GetByteCount(more) <= BytesLeft()
-            ? null
-            : new Refusal(ActorsErrorCode.TooLarge, $"The input, results and signals of a saga can have at most {DataBytesMax} bytes together. Use ids instead of large values.");
+    {
+        if (Encoding.UTF8.GetByteCount(more) <= BytesLeft()) return null;
+        return new Refusal(
+            ActorsErrorCode.TooLarge,
+            $"The input, results and signals of a saga can have at most {DataBytesMax} bytes together. Use ids instead of large values.");
+    }
 
     /// <summary>How much more data the saga can store. The lists of its loops count too.</summary>
     internal int BytesLeft()
     {
-        var values = Results.Concat(Signals).Select(one => one.Value.Text).Append(Input.Text).Sum(Encoding.UTF8.GetByteCount);
-        return DataBytesMax - values - (Loops?.Values.Sum(loop => loop.Bytes()) ?? 0);
+        var values = Results.Concat(Signals).Select(result => result.Value.Text).Append(Input.Text).Sum(Encoding.UTF8.GetByteCount);
+        var lists = Loops?.Values.Sum(loop => loop.Bytes()) ?? 0;
+        return DataBytesMax - values - lists;
     }
-
-    /// <summary>Whether a step, or an item of it, was done but had nothing to change.</summary>
-    internal bool WasUnchanged(string step, int? item = null) => item is null
-        ? Results.Any(result => result.Step == step && result.Unchanged)
-        : LoopOf(step)!.Statuses[item.Value] == ItemStatus.Unchanged;
-
-    /// <summary>Whether the last attempt of the current step or undo has failed, as far as attempts are stored, and another one follows.</summary>
-    internal bool IsRetrying() => (Attempts > 0 || LastError is not null) && Status is SagaStatus.Running or SagaStatus.Compensating;
-
-    internal bool IsFinal() => Status is SagaStatus.Completed or SagaStatus.Compensated or SagaStatus.Terminated;
 
     /// <summary>The input, the results and the items of the current loop, as JSON text.</summary>
     internal IEnumerable<string> Values() => Results.Select(result => result.Value)
@@ -209,47 +215,6 @@ internal sealed record SagaState
         .Append(Input)
         .Select(value => value.Text);
 
-    /// <summary>What the definition's code can use to make commands.</summary>
-    internal SagaContext ToContext(string id) => new(
-        id, Input.Text, Results.ToImmutableDictionary(result => result.Step, result => result.Value.Text, StringComparer.Ordinal), Cause)
-    {
-        Refusals = RefusalsOf(Step).Count,
-        Refused = (Refusals ?? []).Where(one => one.Value.Code is not null).ToImmutableDictionary(one => one.Key, one => one.Value.Code!),
-    };
-
-    /// <summary>Returns the state with one more entry in the history. A full one drops its oldest entry after the start.</summary>
-    internal SagaState AddHistory(
-        Moment now,
-        string op,
-        string outcome,
-        string? step = null,
-        int attempt = 0,
-        string? code = null,
-        string? detail = null,
-        string? by = null,
-        int? item = null)
-    {
-        var entry = new SagaHistoryEntry
-        {
-            At = now.Utc,
-            Op = op,
-            Outcome = outcome,
-            Step = step,
-            Attempt = attempt,
-            Code = code,
-            Detail = detail,
-            By = by,
-            Item = item,
-        };
-        var history = History.Add(entry);
-        while (history.Length > HistoryMax || history.Sum(one => one.Detail?.Length) > HistoryDetailsMax)
-        {
-            history = history.RemoveAt(history[0].Op == "start" ? 1 : 0);
-        }
-
-        return this with { History = history };
-    }
-
     /// <summary>
     /// The hash of an input as it was sent. It tells a repeated start from one with different input. Members that are null are ignored: a
     /// newer .NET caller sends null for an optional member that an older one does not know.
@@ -257,18 +222,23 @@ internal sealed record SagaState
     internal static string HashOf(string input) => RequestIdentity.HashOf("start", input, omitsNulls: true).ToString("N");
 }
 
-/// <summary>JSON text that is stored as JSON and not as a string.</summary>
-[JsonConverter(typeof(Converter))]
-internal readonly record struct JsonText(string Text)
+/// <summary>The reply of a step that was done.</summary>
+internal sealed record SagaResult(string Step, JsonText Value)
 {
-    private sealed class Converter : JsonConverter<JsonText>
-    {
-        public override JsonText Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
-        {
-            using var document = JsonDocument.ParseValue(ref reader);
-            return new JsonText(document.RootElement.GetRawText());
-        }
+    /// <summary>Whether the step had nothing to change. What it found belongs to another caller, so the saga must not undo it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Unchanged { get; init; }
+}
 
-        public override void Write(Utf8JsonWriter writer, JsonText value, JsonSerializerOptions options) => writer.WriteRawValue(value.Text);
-    }
+/// <summary>The final refusals of a step.</summary>
+/// <param name="Count">How many had a code that is retried. The step's next request has this number in its id.</param>
+/// <param name="Code">The code of the refusal after which the saga went on; null if it did not.</param>
+internal readonly record struct StepRefusals(int Count, string? Code);
+
+/// <summary>
+/// Where a saga is in a chain of sends. Its steps pass that on, so that an entity and a saga cannot start each other without end.
+/// </summary>
+internal sealed record SagaChain(int Hops, int Width, string? Path)
+{
+    internal static SagaChain? Of(CalledBy cause) => cause.Width > 0 ? new SagaChain(cause.Hops, cause.Width, cause.Path) : null;
 }

@@ -6,28 +6,31 @@ using Actors.Security;
 namespace Actors.Sagas.Targets;
 
 /// <summary>Steps that send a command to an entity or another grain. It keeps a receipt, so it executes a step at most once.</summary>
-internal sealed class EntitySteps(StepSender sender) : StepTarget(sender)
+internal sealed class EntitySteps : StepTarget
 {
+    internal static EntitySteps Instance { get; } = new();
+
     /// <summary>Whether the undo goes to the target of its step, which has the step's receipt.</summary>
     internal static bool SharesTarget(StepCall call, SagaCommand undo)
-        => call.Step.Do == undo.Kind && StepCommands.Make(call.Undone(), out var command) is null && command.Key == undo.Key;
-
-    internal override Task<CommandReply> SendAsync(StepCall call, SagaCommand command, bool needsReceipt, CancellationToken stopping)
     {
-        var request = StepSender.Describe(call, command, needsReceipt) with
-        {
-            ReceiptRetention = SagaCalls.ReceiptRetention,
-            RetriedCodes = UnstoredRefusals(call),
-            IgnoresBody = true,
-            KnowsHandlerFailures = true,
-        };
-        return Sender.SendAsync(command with { Sender = SenderOf(call) }, request, call.Step.Timeout, stopping);
+        if (call.Step.Do != undo.Kind) return false;
+        return StepCommands.Make(call.Undone(), out var command) is null && command.Key == undo.Key;
+    }
+
+    internal override Task<CommandReply> SendAsync(StepRequest request, StepSender sender, CancellationToken stopping)
+    {
+        var (call, command, _) = request;
+        var sent = DurableCommand.ForEntityStep(command.Name, command.Body, call.RequestId, request.Undoes, UnstoredRefusals(call));
+        return sender.SendAsync(command with { Sender = SenderOf(call) }, sent, call.Step.Timeout, stopping);
     }
 
     internal override DoubtRemedy RemedyOf(StepCall call, SagaCommand undo)
     {
+        var failure = StepCommands.Make(call.Undone(), out _);
+
         // Another build may be able to make the step's command. The repeat then makes the saga wait for it.
-        if (StepCommands.Make(call.Undone(), out _) is { } failure) return failure.AwaitsBuild ? DoubtRemedy.Repeat : DoubtRemedy.Undo;
+        if (failure?.Kind == FailureKind.NeedsBuild) return DoubtRemedy.Repeat;
+        if (failure is not null) return DoubtRemedy.Undo;
         return SharesTarget(call, undo) ? DoubtRemedy.Undo : DoubtRemedy.Repeat;
     }
 

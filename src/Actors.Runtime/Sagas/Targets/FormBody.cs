@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Actors.Sagas;
+namespace Actors.Sagas.Targets;
 
 /// <summary>
 /// Writes a JSON object as a form. Nested members are named "a[b]", the values of an array repeat its name, and null is left out.

@@ -5,7 +5,7 @@ using Actors.Sagas.Definitions;
 namespace Actors.Sagas.Targets;
 
 /// <summary>Steps that send a request to a service. docs/sagas-over-http.md has the contract.</summary>
-internal sealed class HttpSteps(StepSender sender, SagaLimits? limits) : StepTarget(sender)
+internal sealed class HttpSteps : StepTarget
 {
     /// <summary>The code with which a service says that it cannot know whether another host has executed a step.</summary>
     internal const string NoReceipt = "no-receipt";
@@ -13,24 +13,22 @@ internal sealed class HttpSteps(StepSender sender, SagaLimits? limits) : StepTar
     /// <summary>An HTTP call ends by its own timeout, because only it knows whether the request has left.</summary>
     private static readonly TimeSpan TimeoutMargin = TimeSpan.FromSeconds(1);
 
-    /// <summary>Ends the waits of requests for a slot, because the saga has changed. Requests that were sent continue.</summary>
-    internal CancellationToken Interrupted { get; set; }
-
-    /// <summary>The request's <c>Idempotency-Key</c>.</summary>
-    internal static string KeyOf(StepCall call, SagaCommand command) => IdempotencyKeys.Of(call, command);
+    internal static HttpSteps Instance { get; } = new();
 
     /// <summary>Returns the undo for a host that did not get the step.</summary>
     internal static SagaCommand ToOtherHost(SagaCommand undo)
         => undo with { Headers = (undo.Headers ?? []).SetItem("Actors-Other-Host", "true") };
 
-    internal override async Task<CommandReply> SendAsync(StepCall call, SagaCommand command, bool needsReceipt, CancellationToken stopping)
+    internal override async Task<CommandReply> SendAsync(StepRequest request, StepSender sender, CancellationToken stopping)
     {
-        var request = StepSender.Describe(call, command, needsReceipt);
-        command = command with { Headers = HeadersOf(call, command, needsReceipt), Attempt = AttemptOf(call, command) };
-        if (limits is null) return await Sender.SendAsync(command, request, call.Step.Timeout, stopping);
+        var call = request.Call;
+        var sent = request.ToCall();
+        var timeout = sender.IsDebugged() ? Timeout.InfiniteTimeSpan : call.Step.Timeout;
+        var command = request.Command with { Headers = HeadersOf(request), Attempt = AttemptOf(call, request.Command, timeout) };
+        if (sender.Limits is not { } limits) return await sender.SendAsync(command, sent, call.Step.Timeout, stopping);
 
-        using var slot = await limits.TakeSlotAsync(command.Attempt.Destination, command.Http!.ConcurrencyMax, Interrupted);
-        if (slot is not null) return await Sender.SendAsync(command, request, call.Step.Timeout + TimeoutMargin, stopping);
+        using var slot = await limits.TakeSlotAsync(command.Attempt.Destination, command.Http!.ConcurrencyMax, sender.Interrupted);
+        if (slot is not null) return await sender.SendAsync(command, sent, call.Step.Timeout + TimeoutMargin, stopping);
 
         var detail = $"Too many requests of this step to {HostOf(command)} are in progress. "
             + "If the service can take more, raise the step's limit or Actors:Sagas:ConcurrencyMax.";
@@ -52,8 +50,9 @@ internal sealed class HttpSteps(StepSender sender, SagaLimits? limits) : StepTar
     private static string HostOf(SagaCommand command) => new Uri(command.Key).Authority;
 
     /// <summary>Adds the headers that say what the request belongs to.</summary>
-    private static ImmutableDictionary<string, string> HeadersOf(StepCall call, SagaCommand command, bool needsReceipt)
+    private static ImmutableDictionary<string, string> HeadersOf(StepRequest request)
     {
+        var (call, command, needsReceipt) = request;
         var headers = IdempotencyKeys.Remove(command.Headers)
             .SetItem("Actors-Saga", $"{Uri.EscapeDataString(call.State.Definition)}/{Uri.EscapeDataString(call.Id)}")
             .SetItem("Actors-Step", call.Step.Name);
@@ -72,16 +71,16 @@ internal sealed class HttpSteps(StepSender sender, SagaLimits? limits) : StepTar
         return decidesDoubt || goesOn || call.Step.Class == SagaStepClass.Pivot;
     }
 
-    private HttpAttempt AttemptOf(StepCall call, SagaCommand command)
+    private static HttpAttempt AttemptOf(StepCall call, SagaCommand command, TimeSpan timeout)
     {
         var (state, attempt, step) = (call.State, call.Attempt, call.Step);
         var use = call.Blueprint is JsonBlueprint json ? json.UseOf(step.Name) : ResultUse.Stored;
         var latest = state.History.LastOrDefault(entry => entry.Op is "do" or "undo" or "retry");
         return new HttpAttempt
         {
-            IdempotencyKey = KeyOf(call, command),
+            IdempotencyKey = IdempotencyKeys.Of(call, command),
             Destination = $"{state.Definition}/{step.Name}/{(attempt.Undo ? "undo" : "do")}/{HostOf(command)}",
-            Timeout = Sender.IsDebugged() ? Timeout.InfiniteTimeSpan : step.Timeout,
+            Timeout = timeout,
             InDoubt = attempt.InDoubt && step.Class != SagaStepClass.Query,
             IsRetry = attempt.Number > 1,
             IsForced = attempt.Number == 1 && latest?.Op == "retry",

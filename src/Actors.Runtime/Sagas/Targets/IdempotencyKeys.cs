@@ -8,10 +8,9 @@ namespace Actors.Sagas.Targets;
 /// <summary>The <c>Idempotency-Key</c> of a request: the step's own, or else one that is made from its request id.</summary>
 internal static class IdempotencyKeys
 {
-    internal const string Header = "Idempotency-Key";
     internal const int LengthMax = 255;
 
-    internal static bool IsHeader(string name) => name.Equals(Header, StringComparison.OrdinalIgnoreCase);
+    private const string Header = IdempotencyHeader.Name;
 
     internal static string Of(StepCall call, SagaCommand command)
     {
@@ -31,7 +30,7 @@ internal static class IdempotencyKeys
     }
 
     internal static ImmutableDictionary<string, string> Remove(ImmutableDictionary<string, string>? headers)
-        => headers?.RemoveRange(headers.Keys.Where(IsHeader)) ?? [];
+        => headers?.RemoveRange(headers.Keys.Where(IdempotencyHeader.Is)) ?? [];
 
     /// <summary>
     /// Returns what is wrong with the request's own key, or null. The text does not have the key, which may have a secret.
@@ -62,7 +61,7 @@ internal static class IdempotencyKeys
     private static bool UsesOwn(StepCall call) => call.State.OwnKeys || call.Blueprint is JsonBlueprint;
 
     private static List<string> OwnKeys(SagaCommand command)
-        => [.. (command.Headers ?? []).Where(header => IsHeader(header.Key)).Select(header => header.Value)];
+        => [.. (command.Headers ?? []).Where(header => IdempotencyHeader.Is(header.Key)).Select(header => header.Value)];
 
     /// <summary>A short key of ASCII characters, because services limit it: the id of a saga can have any characters.</summary>
     private static string Generate(StepCall call)

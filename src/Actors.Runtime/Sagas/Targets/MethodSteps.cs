@@ -3,10 +3,10 @@ using Actors.Commands;
 namespace Actors.Sagas.Targets;
 
 /// <summary>Steps that call a method of the application. A method has no receipts, so it runs at least once.</summary>
-internal sealed class MethodSteps(StepSender sender) : StepTarget(sender)
+internal sealed class MethodSteps : StepTarget
 {
-    internal override Task<CommandReply> SendAsync(StepCall call, SagaCommand command, bool needsReceipt, CancellationToken stopping)
-        => Sender.SendAsync(command, StepSender.Describe(call, command, needsReceipt), call.Step.Timeout, stopping);
+    internal static MethodSteps Instance { get; } = new();
 
-    internal override DoubtRemedy RemedyOf(StepCall call, SagaCommand undo) => DoubtRemedy.Undo;
+    internal override Task<CommandReply> SendAsync(StepRequest request, StepSender sender, CancellationToken stopping)
+        => sender.SendAsync(request.Command, request.ToCall(), request.Call.Step.Timeout, stopping);
 }

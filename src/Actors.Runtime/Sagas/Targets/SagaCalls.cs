@@ -1,99 +1,79 @@
 using Actors.Commands;
-using Actors.Sagas.Targets;
 using Actors.Upgrades;
 
-namespace Actors.Sagas;
+namespace Actors.Sagas.Targets;
 
 /// <summary>Executes one attempt of a step or of its undo, through the <see cref="StepTarget"/> of its kind.</summary>
-internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyReceipts = default, SagaLimits? limits = null)
+internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyReceipts = default)
 {
-    /// <summary>How long targets keep the receipts of sagas.</summary>
-    internal static readonly TimeSpan ReceiptRetention = TimeSpan.FromDays(90);
+    private static readonly CallOutcome.Done WithoutResult = new(CallOutcome.Done.NoResult);
 
-    /// <summary>
-    /// How long a call in doubt is retried. The margin before its receipt expires covers late calls and differing clocks.
-    /// </summary>
-    internal static readonly TimeSpan DoubtMax = ReceiptRetention - TimeSpan.FromDays(1);
-
-    private readonly EntitySteps _entities = new(sender);
-    private readonly MethodSteps _methods = new(sender);
-
-    internal HttpSteps Services { get; } = new(sender, limits);
-
-    /// <summary>Returns the reply or the failure. Throws only if <paramref name="stopping"/> is cancelled.</summary>
-    internal async Task<(CommandReply.Done? Reply, SagaFailure Failure)> AttemptAsync(StepCall call, CancellationToken stopping)
+    /// <summary>Throws only if <paramref name="stopping"/> is cancelled.</summary>
+    internal async Task<CallOutcome> AttemptAsync(StepCall call, CancellationToken stopping)
     {
-        var (state, attempt, step) = (call.State, call.Attempt, call.Step);
-        if (step.Class == SagaStepClass.Wait) return EndWait(state, step);
+        if (call.Step.Class == SagaStepClass.Wait) return EndWait(call.State, call.Step);
 
-        var undoesDoubt = attempt.Undo && SagaPath.WasInDoubt(state, step);
-        var hasEffect = step.Class is not (SagaStepClass.Condition or SagaStepClass.Query);
-        var needsExpiredReceipt = hasEffect && (attempt.InDoubt || undoesDoubt) && call.Now - state.CallSince > DoubtMax;
-        if (needsExpiredReceipt) return (null, StepFailures.Expired(step, attempt, undoesDoubt));
-        if (StepCommands.Make(call, out var command) is { } failure) return (null, failure);
-        if (step.Class == SagaStepClass.Condition) return (Done(command.Body), default);
+        var undoesDoubt = call.UndoneRequest is RequestState.InDoubt;
+        var needsReceipt = call.Attempt.InDoubt || undoesDoubt;
+        if (needsReceipt && call.MayHaveLostReceipt) return StepFailures.Expired(call.Step, call.Attempt, undoesDoubt);
+        if (StepCommands.Make(call, out var command) is { } failure) return failure;
         if (undoesDoubt) return await UndoDoubtAsync(call, command, stopping);
-
-        var asksTarget = attempt.Undo && legacyReceipts.DecidesUndo(state, step, call.Now) && EntitySteps.SharesTarget(call, command);
-        return await CallAsync(call, command, asksTarget, stopping);
+        return await SendAsync(new StepRequest(call, command, NeedsReceipt: AsksWhatWasChanged(call, command)), stopping);
     }
-
-    private static CommandReply.Done Done(string json) => new(json, Version: 0, Replayed: false);
 
     /// <summary>The time is over. While the saga was paused, or waited for another build, the signal may have arrived.</summary>
-    private static (CommandReply.Done? Reply, SagaFailure Failure) EndWait(SagaState state, SagaPlanStep step)
+    private static CallOutcome EndWait(SagaState saga, SagaPlanStep step)
     {
-        if (SagaWaits.Find(state.Signals, step.Name) is { } signal) return (Done(signal.Value.Text), default);
-        return step.Do == SagaCommand.DelayKind ? (Done("null"), default) : (null, StepFailures.NoSignal(step));
+        if (SagaSignals.FindPending(saga, step.Name) is { } signal) return new CallOutcome.Done(signal.Value.Text);
+        return step.Do == SagaCommand.DelayKind ? WithoutResult : StepFailures.NoSignal(step);
     }
 
-    private StepTarget TargetOf(string kind) => kind switch
+    /// <summary>If a step that was done had nothing to change, its receipt tells the target that there is nothing to undo.</summary>
+    private bool AsksWhatWasChanged(StepCall call, SagaCommand command)
     {
-        SagaCommand.HttpKind => Services,
-        SagaCommand.MethodKind => _methods,
-        _ => _entities,
-    };
+        if (!call.Attempt.Undo) return false;
+        if (call.UndoneRequest is RequestState.Done { Unchanged: true }) return true;
+        return legacyReceipts.DecidesUndo(call.State, call.Step, call.Now) && EntitySteps.SharesTarget(call, command);
+    }
 
-    /// <summary>Undoes a step in doubt. If the undo's target cannot know what the step has changed, a repeat of it finds that out.</summary>
-    private async Task<(CommandReply.Done? Reply, SagaFailure Failure)> UndoDoubtAsync(
-        StepCall call, SagaCommand undo, CancellationToken stopping)
+    /// <summary>
+    /// Undoes a step in doubt. If the undo's target cannot know what the step has changed, a repeat of it finds that out.
+    /// </summary>
+    private async Task<CallOutcome> UndoDoubtAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
     {
-        var remedy = TargetOf(call.Step.Do!).RemedyOf(call, undo);
-        if (remedy == DoubtRemedy.Undo) return await CallAsync(call, undo, asksTarget: true, stopping);
+        var remedy = StepTarget.Of(call.Step.Do!).RemedyOf(call, undo);
+        if (remedy == DoubtRemedy.Undo) return await SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping);
         if (remedy == DoubtRemedy.AskOtherHost)
         {
-            var asked = await CallAsync(call, HttpSteps.ToOtherHost(undo), asksTarget: true, stopping);
-            if (asked.Failure.Code != HttpSteps.NoReceipt) return asked;
+            var asked = await SendAsync(new StepRequest(call, HttpSteps.ToOtherHost(undo), NeedsReceipt: true), stopping);
+            if (asked is not CallOutcome.Failed { Code: HttpSteps.NoReceipt }) return asked;
         }
 
-        var repeat = call.Undone();
-        if (StepCommands.Make(repeat, out var command) is { } wrong) return (null, wrong);
+        var repeated = await RepeatStepAsync(call.Undone(), stopping);
+        var isDecided = repeated is CallOutcome.Done or CallOutcome.Failed { Kind: FailureKind.Refused };
+        if (!isDecided) return repeated;
 
-        var (reply, failure) = await CallAsync(repeat, command, asksTarget: false, stopping);
-        var isDecided = reply is not null || (!failure.MayHaveRun && !failure.Retryable);
-        if (!isDecided) return (null, failure);
-
-        var needsUndo = remedy == DoubtRemedy.RepeatAndUndo || reply is { Unchanged: false };
-        return needsUndo
-            ? await CallAsync(call, undo, asksTarget: reply is null, stopping)
-            : (Done("null") with { Unchanged = true }, default);
+        var hasChanged = repeated is CallOutcome.Done { Unchanged: false };
+        if (!hasChanged && remedy != DoubtRemedy.RepeatAndUndo) return WithoutResult with { Unchanged = true };
+        return await SendAsync(new StepRequest(call, undo, NeedsReceipt: repeated is not CallOutcome.Done), stopping);
     }
 
-    private async Task<(CommandReply.Done? Reply, SagaFailure Failure)> CallAsync(
-        StepCall call, SagaCommand command, bool asksTarget, CancellationToken stopping)
+    private async Task<CallOutcome> RepeatStepAsync(StepCall step, CancellationToken stopping)
+    {
+        if (StepCommands.Make(step, out var command) is { } failure) return failure;
+        return await SendAsync(new StepRequest(step, command, NeedsReceipt: false), stopping);
+    }
+
+    private async Task<CallOutcome> SendAsync(StepRequest request, CancellationToken stopping)
     {
         try
         {
-            // If the step had nothing to change, its receipt tells the target that there is nothing to undo.
-            var needsReceipt = asksTarget || (call.Attempt.Undo && call.State.WasUnchanged(call.Step.Name, call.Attempt.Item));
-            var reply = await TargetOf(command.Kind).SendAsync(call, command, needsReceipt, stopping);
-            return reply is CommandReply.Refused refused
-                ? (null, StepFailures.Of(refused.Refusal, call))
-                : ((CommandReply.Done)reply, default);
+            var reply = await StepTarget.Of(request.Command.Kind).SendAsync(request, sender, stopping);
+            return StepOutcomes.Of(CommandOutcome.Of(reply), request.Call);
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
-            return (null, StepFailures.Of(exception, call.Step));
+            return StepFailures.Of(exception, request.Call.Step);
         }
     }
 }

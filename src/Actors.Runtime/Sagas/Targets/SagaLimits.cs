@@ -3,7 +3,7 @@ using Actors.Hosting;
 using Actors.Outbound;
 using Microsoft.Extensions.Options;
 
-namespace Actors.Sagas;
+namespace Actors.Sagas.Targets;
 
 /// <summary>What the sagas of a silo share: the budget of background work, and for each destination its slots and its breaker.</summary>
 internal sealed class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> options, TimeProvider time)

@@ -4,7 +4,7 @@ using Actors.Outbound;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
-namespace Actors.Sagas;
+namespace Actors.Sagas.Targets;
 
 /// <summary>Sends the commands of steps whose target is not a grain: services outside of the cluster, and methods of the application.</summary>
 internal sealed class SagaParticipants(

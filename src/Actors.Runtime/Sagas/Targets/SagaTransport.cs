@@ -2,7 +2,7 @@ using Actors.Commands;
 using Actors.Records;
 using Actors.Storage;
 
-namespace Actors.Sagas;
+namespace Actors.Sagas.Targets;
 
 /// <summary>Carries all calls of sagas to their targets. The saga lab derives from it to lose, repeat and delay them.</summary>
 internal class SagaTransport(IGrainFactory grains, SagaParticipants participants, TimeProvider time)

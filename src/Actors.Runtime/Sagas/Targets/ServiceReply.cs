@@ -3,8 +3,9 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Actors.Commands;
 using Actors.Outbound;
+using Actors.Sagas.Definitions;
 
-namespace Actors.Sagas;
+namespace Actors.Sagas.Targets;
 
 /// <summary>Decides what a service's response says about a step. docs/sagas-over-http.md has the rules.</summary>
 internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOptions options)

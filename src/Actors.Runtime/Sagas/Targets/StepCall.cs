@@ -1,3 +1,4 @@
+using Actors.Commands;
 using Actors.Upgrades;
 
 namespace Actors.Sagas.Targets;
@@ -10,9 +11,26 @@ namespace Actors.Sagas.Targets;
 /// <param name="Now">The current time.</param>
 internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState State, SagaAttempt Attempt, DateTimeOffset Now)
 {
+    /// <summary>
+    /// How long a call in doubt is retried. The margin before its receipt expires covers late calls and differing clocks.
+    /// </summary>
+    internal static readonly TimeSpan DoubtMax = DurableCommand.StepRetention - TimeSpan.FromDays(1);
+
     internal SagaPlanStep Step => Blueprint.Plan.Steps[Attempt.Step];
 
     internal bool IsForward => State.Direction == SagaDirection.Forward;
+
+    /// <summary>For an undo: what the saga knows about the request that it undoes. Otherwise null.</summary>
+    internal RequestState? UndoneRequest => Attempt switch
+    {
+        { Undo: false } => null,
+        { Item: { } item } => SagaRequests.OfItem(State, Step.Name, item),
+        _ => SagaRequests.OfStep(State, Step),
+    };
+
+    /// <summary>Whether the step has an effect, and its target may no longer know if it has executed it.</summary>
+    internal bool MayHaveLostReceipt
+        => Step.Class is not (SagaStepClass.Condition or SagaStepClass.Query) && Now - State.CallSince > DoubtMax;
 
     /// <summary>The codes of the refusals after which the same request is sent again.</summary>
     internal IReadOnlyList<string> RetriedCodes

@@ -6,26 +6,30 @@ namespace Actors.Sagas.Targets;
 /// <summary>Runs the code of a definition that makes commands and lists. That has no effect.</summary>
 internal static class StepCommands
 {
-    /// <summary>
-    /// Makes the command, or returns why it failed. An attempt in doubt stays in doubt: another build may have sent the command.
-    /// </summary>
-    internal static SagaFailure? Make(StepCall call, out SagaCommand command)
+    /// <summary>Makes the command, or returns why it failed.</summary>
+    internal static CallOutcome.Failed? Make(StepCall call, out SagaCommand command)
     {
         command = default;
+        var inDoubt = call.Attempt.InDoubt;
         try
         {
             command = call.Blueprint.Command(call.Attempt.Step, call.Attempt.Undo, WithoutGroup(ContextOf(call), call));
-            if (SagaCommand.ValidateKey(command.Kind, command.Key) is { } wrong) return StepFailures.OfDefinition(wrong.Detail, call);
-            return IdempotencyKeys.Validate(call, command) is { } fault ? StepFailures.OfKey(fault, call) : null;
+            if (SagaCommand.ValidateKey(command.Kind, command.Key) is { } wrongTarget)
+            {
+                return StepFailures.CannotBeMade(SagaErrorCodes.DefinitionFailed, wrongTarget.Detail, inDoubt);
+            }
+
+            var wrongKey = IdempotencyKeys.Validate(call, command);
+            return wrongKey is null ? null : StepFailures.CannotBeMade(SagaErrorCodes.InvalidKey, wrongKey, inDoubt);
         }
         catch (Exception exception)
         {
-            return StepFailures.OfDefinition(exception, call.Blueprint, call.Attempt.InDoubt);
+            return StepFailures.OfDefinition(exception, call.Blueprint, inDoubt);
         }
     }
 
     /// <summary>Makes the list of a loop, or returns why it failed.</summary>
-    internal static SagaFailure? MakeList(StepCall call, out ImmutableArray<LoopItem> items)
+    internal static CallOutcome.Failed? MakeList(StepCall call, out ImmutableArray<LoopItem> items)
     {
         items = [];
         try
@@ -51,8 +55,7 @@ internal static class StepCommands
     /// <summary>Any part of a response can be marked as a secret. The types of a saga class would read such an object as empty.</summary>
     private static SagaContext ContextOf(StepCall call)
     {
-        var context = call.State.ToContext(call.Id);
-        if (call.Attempt.Item is { } item) context = SagaLoops.WithItem(context, call.State, call.State.Step!, item, call.Attempt.Undo);
+        var context = StepContexts.Of(call.Id, call.State, call.Attempt.Item, call.Attempt.Undo);
         if (call.Blueprint is JsonBlueprint) return context;
 
         var responses = call.Blueprint.Plan.Steps

@@ -4,19 +4,16 @@ using Actors.Commands;
 namespace Actors.Sagas.Targets;
 
 /// <summary>Sends a command through the saga's grain, and waits for its reply until the timeout.</summary>
-internal sealed class StepSender(ISagaHost host, TimeProvider time)
+internal sealed class StepSender(ISagaHost host, TimeProvider time, SagaLimits? limits = null)
 {
     /// <summary>Whether a debugger is attached to this process. An unanswered call then has no time limit.</summary>
     internal Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
 
-    /// <summary>What every target gets.</summary>
-    internal static CommandCall Describe(StepCall call, SagaCommand command, bool needsReceipt) => new()
-    {
-        Command = command.Name,
-        Body = command.Body,
-        RequestId = call.RequestId,
-        Undoes = needsReceipt ? call.Undone().RequestId : null,
-    };
+    /// <summary>What the sagas of this silo share; null for a saga that is simulated.</summary>
+    internal SagaLimits? Limits => limits;
+
+    /// <summary>Ends the waits of requests for a slot, because the saga has changed. Requests that were sent continue.</summary>
+    internal CancellationToken Interrupted { get; set; }
 
     /// <exception cref="TimeoutException">There is no reply in time.</exception>
     internal async Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)

@@ -1,4 +1,5 @@
 using Actors.Sagas;
+using Actors.Sagas.Definitions;
 using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

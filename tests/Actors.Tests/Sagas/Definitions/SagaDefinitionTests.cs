@@ -1,5 +1,6 @@
 using Actors.Commands;
 using Actors.Sagas;
+using Actors.Sagas.Definitions;
 
 namespace Actors.Tests.Sagas;
 
@@ -81,9 +82,11 @@ public sealed class SagaDefinitionTests
             StartedAt = default,
             UpdatedAt = default,
         };
-        Assert.NotNull(registry.Of(state).Blueprint);
-        Assert.Equal(SagaErrorCodes.DefinitionMissing, registry.Of(state with { DefinitionVersion = 1 }).Why.Code);
-        Assert.Equal(SagaErrorCodes.DefinitionChanged, registry.Of(state with { PlanHash = "other" }).Why.Code);
+        Assert.NotNull(registry.BlueprintOf(state));
+        Assert.Null(registry.BlueprintOf(state with { DefinitionVersion = 1 }));
+        Assert.Null(registry.BlueprintOf(state with { PlanHash = "other" }));
+        Assert.Equal(SagaErrorCodes.DefinitionMissing, registry.ExplainMissing(state with { DefinitionVersion = 1 }).Code);
+        Assert.Equal(SagaErrorCodes.DefinitionChanged, registry.ExplainMissing(state with { PlanHash = "other" }).Code);
     }
 
     [Theory]

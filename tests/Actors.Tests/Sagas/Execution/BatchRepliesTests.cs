@@ -1,4 +1,3 @@
-using Actors.Commands;
 using Actors.Sagas;
 
 namespace Actors.Tests.Sagas;
@@ -16,8 +15,8 @@ public sealed class BatchRepliesTests
             var batch = new BatchReplies(Room);
             foreach (var (item, size) in items) batch.Add(Attempt(item, undo: false), Reply(new string('1', size)));
 
-            Assert.Equal([true, false, false, true, true, false], batch.ToList().Select(done => done.IsTooLarge));
-            Assert.Equal([4, 400_000, 400_000, 4, 4, 10], batch.ToList().Select(done => done.Reply.Body.Length));
+            Assert.Equal([true, false, false, true, true, false], batch.ToList().Select(done => done.Reply.IsTooLarge));
+            Assert.Equal([4, 400_000, 400_000, 4, 4, 10], batch.ToList().Select(done => done.Reply.Result.Length));
         }
     }
 
@@ -34,5 +33,5 @@ public sealed class BatchRepliesTests
 
     private static SagaAttempt Attempt(int item, bool undo) => new(0, undo, 1, InDoubt: false) { Item = item };
 
-    private static CommandReply.Done Reply(string body) => new(body, Version: 0, Replayed: false);
+    private static CallOutcome.Done Reply(string body) => new(body);
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Actors.Sagas;
+using Actors.Sagas.Targets;
 using Actors.Storage;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
@@ -123,7 +124,7 @@ public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>
         var (handle, release) = await StartUntilSecondBatchAsync();
         await handle.ActAsync(new ActOnSaga { Verb = SagaVerb.Pause, RequestId = "1" }, Cancel);
         release.SetResult("late");
-        await host.Node.AdvanceAsync(SagaCalls.DoubtMax + TimeSpan.FromHours(1));
+        await host.Node.AdvanceAsync(StepCall.DoubtMax + TimeSpan.FromHours(1));
 
         await handle.CancelAsync(cancellationToken: Cancel);
         Assert.Equal(SagaErrorCodes.DoubtExpired, (await ReachesAsync(handle, SagaStatus.Stuck)).Error?.Code);

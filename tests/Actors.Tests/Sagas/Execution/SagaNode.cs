@@ -1,6 +1,7 @@
 using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Sagas.Targets;
 using Actors.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -19,7 +20,7 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     {
         _world = world;
         _cell = new RecordCell<SagaState>(
-            SagaWorld.Key, new StoreRecords(new CrashingStore(this, world), world.Store), SagaState.Type, TimeProvider.System, _ => { });
+            SagaWorld.Key, new StoreRecords(new CrashingStore(this, world), world.Store), world.Registry.RecordType, TimeProvider.System, _ => { });
         _driver = new SagaDriver(
             SagaWorld.Key, _cell, world.Registry, this, SagaWorld.Options, TimeProvider.System, NullLogger.Instance);
     }
@@ -36,7 +37,7 @@ internal sealed class SagaNode : ISagaHost, IDisposable
             if (!_cell.Image.Exists)
             {
                 var input = ActorsJson.Write(SagaWorld.Input);
-                var origin = new SagaOrigin(SagaNonces.New(), SagaTrace.Current);
+                var origin = new SagaOrigin(SagaNonces.From(Random.Shared.NextInt64()), SagaTrace.Current);
                 var turn = await _cell.ExecuteAsync((image, now) => SagaMachine.Start(
                     image, _world.Plan, new StartSaga { Input = input }, SagaState.HashOf(input), SagaWorld.Options, Process, now, origin));
                 if (turn.Created) _driver.Drive();

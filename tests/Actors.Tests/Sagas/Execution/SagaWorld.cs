@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Actors.Commands;
 using Actors.Sagas;
+using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Actors.Storage.Memory;
 

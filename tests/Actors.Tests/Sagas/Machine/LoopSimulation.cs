@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
-using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas;
-using Actors.Tests.Records;
 
 namespace Actors.Tests.Sagas;
 
@@ -13,9 +11,9 @@ namespace Actors.Tests.Sagas;
 internal sealed class LoopSimulation
 {
     private static readonly SagaOptions Options = new() { TakeOversMax = 3 };
-    private static readonly SagaFailure No = new("no", "No.", MayHaveRun: false, Retryable: false);
-    private static readonly SagaFailure Busy = new("unavailable", "Later.", MayHaveRun: false, Retryable: true);
-    private static readonly SagaFailure Timeout = new("timeout", "No reply.", MayHaveRun: true, Retryable: true);
+    private static readonly CallOutcome.Failed No = new(FailureKind.Refused, "no", "No.");
+    private static readonly CallOutcome.Failed Busy = new(FailureKind.Transient, "unavailable", "Later.");
+    private static readonly CallOutcome.Failed Timeout = new(FailureKind.Unanswered, "timeout", "No reply.");
     private static readonly SagaVerb[] Verbs = [SagaVerb.Cancel, SagaVerb.Pause, SagaVerb.Resume, SagaVerb.Retry, SagaVerb.MarkDone];
 
     private readonly Random _random;
@@ -72,7 +70,7 @@ internal sealed class LoopSimulation
             action = action switch
             {
                 SagaAction.Call call => Call(call.Attempt),
-                SagaAction.Delay delay => Disturb() ? TakeOver() : SagaPath.Resume(_image.State, Plan, delay.Then),
+                SagaAction.Delay delay => Disturb() ? TakeOver() : SagaRounds.Resume(_image.State, Plan, delay.Then),
                 _ => Continue(),
             };
         }
@@ -88,14 +86,14 @@ internal sealed class LoopSimulation
             return Disturb() ? TakeOver() : Apply(SagaLoopMachine.Start(_image, Plan, attempt, items, _now));
         }
 
-        var attempts = attempt.Item is null ? [attempt] : SagaLoops.Attempts(State, attempt).ToList();
+        var attempts = attempt.Item is null ? [attempt] : SagaRounds.AttemptsOfBatch(State, attempt).ToList();
         Assert.InRange(attempts.Count, 1, BatchSize);
         List<DoneAttempt> done = [];
         List<FailedAttempt> failed = [];
         foreach (var one in attempts)
         {
             if (Send(one) is { } failure) failed.Add(new FailedAttempt(one, failure));
-            else done.Add(new DoneAttempt(one, new CommandReply.Done($"{one.Item ?? 0}", Version: 1, Replayed: false)));
+            else done.Add(new DoneAttempt(one, new CallOutcome.Done($"{one.Item ?? 0}")));
         }
 
         if (Disturb()) return TakeOver();
@@ -106,7 +104,7 @@ internal sealed class LoopSimulation
         return Disturb() ? TakeOver() : Apply(SagaStepMachine.Failed(_image, Plan, failed, jitter: 0, _now));
     }
 
-    private SagaFailure? Send(SagaAttempt attempt)
+    private CallOutcome.Failed? Send(SagaAttempt attempt)
     {
         var call = attempt.NameOf(Plan.Steps[attempt.Step]);
         var effects = attempt.Undo ? Undone : Executed;
@@ -114,12 +112,12 @@ internal sealed class LoopSimulation
         if (!attempt.Undo) Sent.Add(call);
         else if (!UndoSent.Contains(call)) UndoSent.Add(call);
 
-        SagaFailure? failure = _random.NextDouble() < _failures ? Pick(No, Busy, Timeout, Timeout) : null;
+        CallOutcome.Failed? failure = _random.NextDouble() < _failures ? Pick(No, Busy, Timeout, Timeout) : null;
 
         // A target answers a repeat from its receipt.
         if (failure == No && effects.Contains(call)) failure = null;
         if (failure is null || (failure == Timeout && Pick(true, false))) effects.Add(call);
-        if (!attempt.Undo && failure is not { MayHaveRun: false }) MayHaveRun.Add(call);
+        if (!attempt.Undo && failure?.Kind.MayHaveRun() is not false) MayHaveRun.Add(call);
         return failure;
     }
 
@@ -165,10 +163,9 @@ internal sealed class LoopSimulation
         (saga.Direction == SagaDirection.Forward ? Executed : Undone).Add(call);
     }
 
-    /// <summary>Only what survives the stored format counts.</summary>
-    private SagaAction Apply(Decision<SagaState, SagaOutcome> decision)
+    private SagaAction Apply(Decision<SagaState, MachineReply> decision)
     {
-        if (decision.Writes) _image = _image.After(SagaState.Type.Reload(decision.Next!));
+        _image = _image.Commit(decision, Plan, _now);
         return decision.Reply.Action;
     }
 

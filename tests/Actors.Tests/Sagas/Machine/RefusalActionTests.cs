@@ -16,8 +16,8 @@ public sealed class RefusalActionTests
     private const string Payment = """{"by":"Ada"}""";
 
     private static readonly SagaOptions Options = new();
-    private static readonly SagaFailure No = new("no", "No.", MayHaveRun: false, Retryable: false) { IsRefusal = true };
-    private static readonly SagaFailure Lost = new("http-303", "Unknown.", MayHaveRun: true, Retryable: false);
+    private static readonly CallOutcome.Failed No = new(FailureKind.Refused, "no", "No.");
+    private static readonly CallOutcome.Failed Lost = new(FailureKind.Undecidable, "http-303", "Unknown.");
 
     private RecordImage<SagaState> _image = new(null, 0);
     private Moment _now = new(TimeSpan.Zero, DateTimeOffset.UnixEpoch);
@@ -27,7 +27,7 @@ public sealed class RefusalActionTests
 
     private SagaPlan Plan => _blueprint.Plan;
 
-    private SagaAttempt Attempt => SagaPath.NextAttempt(State, State.Cursor);
+    private SagaAttempt Attempt => SagaRounds.NextAttempt(State, State.Cursor);
 
     [Fact]
     public void A_signal_that_was_accepted_is_in_the_result_also_if_its_wait_is_skipped()
@@ -67,7 +67,7 @@ public sealed class RefusalActionTests
     {
         Start(Charge);
 
-        var refusal = SagaSignals.Signal(_image, plan: null, new SignalSaga("paid", Payment), Options, "silo", _now).Reply.Refusal;
+        var refusal = SagaSignalMachine.Signal(_image, plan: null, new SignalSaga("paid", Payment), Options, "silo", _now).Reply.Refusal;
 
         Assert.Equal(ActorsErrorCode.Unavailable, refusal?.Code);
     }
@@ -152,21 +152,21 @@ public sealed class RefusalActionTests
     {
         _blueprint = RefusalDefinitionTests.Read(steps);
         var start = new StartSaga { Input = """{"list":[1]}""" };
-        Apply(SagaMachine.Start(_image, Plan, start, "hash", Options, "silo", _now, new SagaOrigin(SagaNonces.New())));
+        Apply(SagaMachine.Start(_image, Plan, start, "hash", Options, "silo", _now, new SagaOrigin(SagaNonces.From(Random.Shared.NextInt64()))));
     }
 
     private void Done(string reply)
-        => Apply(SagaStepMachine.Done(_image, Plan, Attempt, new CommandReply.Done(reply, Version: 0, Replayed: false), _now));
+        => Apply(SagaStepMachine.Done(_image, Plan, Attempt, new CallOutcome.Done(reply), _now));
 
-    private void Fail(SagaFailure failure)
+    private void Fail(CallOutcome.Failed failure)
         => Apply(SagaStepMachine.Failed(_image, Plan, [new FailedAttempt(Attempt, failure)], jitter: 0, _now));
 
-    private SagaOutcome Signal() => Apply(SagaSignals.Signal(_image, Plan, new SignalSaga("paid", Payment), Options, "silo", _now));
+    private MachineReply Signal() => Apply(SagaSignalMachine.Signal(_image, Plan, new SignalSaga("paid", Payment), Options, "silo", _now));
 
-    private SagaOutcome Act(SagaVerb verb)
+    private MachineReply Act(SagaVerb verb)
         => Apply(SagaOperatorMachine.Act(_image, Plan, new ActOnSaga { Verb = verb, RequestId = $"{verb}" }, Options, "silo", _now));
 
-    private SagaOutcome Apply(Decision<SagaState, SagaOutcome> decision)
+    private MachineReply Apply(Decision<SagaState, MachineReply> decision)
     {
         if (decision.Writes) _image = _image.After(SagaState.Type.Reload(decision.Next!));
         return decision.Reply;

@@ -2,7 +2,6 @@ using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Targets;
-using Actors.Tests.Records;
 
 namespace Actors.Tests.Sagas;
 
@@ -59,7 +58,7 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
             action = Disturb() ?? action switch
             {
                 SagaAction.Call call => await CallAsync(calls, call.Attempt),
-                SagaAction.Delay delay => SagaPath.Resume(State, Plan, delay.Then),
+                SagaAction.Delay delay => SagaRounds.Resume(State, Plan, delay.Then),
                 _ => Wake(),
             };
         }
@@ -105,11 +104,11 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
 
     private async Task<SagaAction> CallAsync(SagaCalls calls, SagaAttempt attempt)
     {
-        var (reply, failure) = await calls.AttemptAsync(new StepCall("1", _blueprint, State, attempt, _now.Utc), CancellationToken.None);
+        var outcome = await calls.AttemptAsync(new StepCall("1", _blueprint, State, attempt, _now.Utc), CancellationToken.None);
         if (Disturb() is { } instead) return instead;
-        return reply is null
+        return outcome is CallOutcome.Failed failure
             ? Apply(SagaStepMachine.Failed(_image, Plan, [new FailedAttempt(attempt, failure)], jitter: 0, _now))
-            : Apply(SagaStepMachine.Done(_image, Plan, attempt, reply, _now));
+            : Apply(SagaStepMachine.Done(_image, Plan, attempt, (CallOutcome.Done)outcome, _now));
     }
 
     /// <summary>Returns the next action, or null if the driver continues as it would have.</summary>
@@ -118,7 +117,7 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
         var (signals, deployments) = (State.Status == SagaStatus.Waiting ? 0.5 : 0.04, State.RetryAt is null ? 0.02 : 0.2);
         if (Plan.Signals.Any() && Happens(signals) && Signal() is var resumed and not SagaAction.None) return resumed;
         if (Happens(0.03)) return Apply(SagaMachine.TakeOver(_image, Plan, Options, "other", driverEnded: true, _now));
-        if (Happens(deployments)) return Apply(SagaMachine.Wait(_image, SagaErrorCodes.DefinitionMissing, "Missing.", Options));
+        if (Happens(deployments)) return Apply(SagaMachine.AwaitBuild(_image, SagaErrorCodes.DefinitionMissing, "Missing.", Options));
         return Happens(0.02) ? Act(SagaVerb.Pause) : null;
     }
 
@@ -126,7 +125,7 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
     {
         var rests = State.RetryAt is not null || State.Status is SagaStatus.Stuck or SagaStatus.Paused;
         if (rests && !State.InDoubt) SentBeforeSignal ??= Sent.Count;
-        return Apply(SagaSignals.Signal(_image, Plan, new SignalSaga("paid", "{}"), Options, "silo", _now));
+        return Apply(SagaSignalMachine.Signal(_image, Plan, new SignalSaga("paid", "{}"), Options, "silo", _now));
     }
 
     private SagaAction Wake()
@@ -146,9 +145,9 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
 
     private bool Happens(double chance) => _random.NextDouble() < chance;
 
-    private SagaAction Apply(Decision<SagaState, SagaOutcome> decision)
+    private SagaAction Apply(Decision<SagaState, MachineReply> decision)
     {
-        if (decision.Writes) _image = _image.After(SagaState.Type.Reload(decision.Next!));
+        _image = _image.Commit(decision, Plan, _now);
         return decision.Reply.Action;
     }
 }

@@ -1,4 +1,3 @@
-using Actors.Commands;
 using Actors.Feed;
 using Actors.Records;
 using Actors.Sagas;
@@ -10,10 +9,10 @@ public sealed class SagaMachineTests
 {
     private const string Process = "one";
     private static readonly SagaOptions Options = new();
-    private static readonly SagaFailure Doubt = new("timeout", "No answer.", MayHaveRun: true, Retryable: true);
-    private static readonly SagaFailure No = new("no", "No.", MayHaveRun: false, Retryable: false);
-    private static readonly SagaFailure Busy = new("unavailable", "Later.", MayHaveRun: false, Retryable: true);
-    private static readonly CommandReply.Done Reply = new("{}", 1, Replayed: false);
+    private static readonly CallOutcome.Failed Doubt = new(FailureKind.Unanswered, "timeout", "No answer.");
+    private static readonly CallOutcome.Failed No = new(FailureKind.Refused, "no", "No.");
+    private static readonly CallOutcome.Failed Busy = new(FailureKind.Transient, "unavailable", "Later.");
+    private static readonly CallOutcome.Done Reply = new("{}");
 
     private RecordImage<SagaState> _image = new(null, 40);
     private Moment _now = new(TimeSpan.Zero, new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
@@ -243,7 +242,7 @@ public sealed class SagaMachineTests
         Start();
         Done(1);
         Fail(2, No);
-        var waiting = Apply(SagaMachine.Wait(_image, SagaErrorCodes.DefinitionMissing, "Not here.", Options));
+        var waiting = Apply(SagaMachine.AwaitBuild(_image, SagaErrorCodes.DefinitionMissing, "Not here.", Options));
         Assert.Equal((SagaStatus.Waiting, SagaErrorCodes.DefinitionMissing), (_image.State!.Status, _image.State.LastError?.Code));
         Assert.Equal(DueChange.In(TimeSpan.FromSeconds(15)), waiting.Due);
         var resumed = TakeOver(ended: false);
@@ -274,7 +273,7 @@ public sealed class SagaMachineTests
         Apply(SagaMachine.Renew(_image, Options));
         TakeOver();
         Apply(SagaMachine.HandOver(_image));
-        Apply(SagaMachine.Wait(_image, SagaErrorCodes.DefinitionMissing, "Not here.", Options));
+        Apply(SagaMachine.AwaitBuild(_image, SagaErrorCodes.DefinitionMissing, "Not here.", Options));
         TakeOver(ended: false);
         Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(3, Undo: false, 5, InDoubt: true), Busy)], 0, _now));
         Assert.True(_image.Version > read);
@@ -282,7 +281,7 @@ public sealed class SagaMachineTests
         Done(3);
         Assert.Equal(ActorsErrorCode.PreconditionFailed, Terminate(read).Reply.Refusal?.Code);
 
-        Decision<SagaState, SagaOutcome> Terminate(long version) => SagaOperatorMachine.Act(
+        Decision<SagaState, MachineReply> Terminate(long version) => SagaOperatorMachine.Act(
             _image, TripSaga.Plan, new ActOnSaga { Verb = SagaVerb.Terminate, RequestId = "r", IfVersion = version }, Options, Process, _now);
     }
 
@@ -297,7 +296,7 @@ public sealed class SagaMachineTests
         Assert.False(TakeOver().Writes);
         Assert.Equal(ActorsErrorCode.SagaActionConflict, Act(SagaVerb.Retry).Reply.Refusal?.Code);
         Assert.Equal(new SagaAttempt(2, Undo: false, 1, InDoubt: true), Attempt(Act(SagaVerb.Resume)));
-        Assert.Equal(["flight", "hotel", "note"], SagaPath.StepsToUndo(_image.State!, TripSaga.Plan));
+        Assert.Equal(["flight", "hotel", "note"], SagaCompensation.StepsToUndo(_image.State!, TripSaga.Plan));
         Act(SagaVerb.Pause);
         Act(SagaVerb.Cancel);
         Assert.Equal(["flight", "hotel", "note"], _image.State!.Undo);
@@ -317,7 +316,7 @@ public sealed class SagaMachineTests
         Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(2, Undo: true, 1, InDoubt: false), No)], 0, _now));
         Assert.Equal(SagaStatus.Stuck, _image.State!.Status);
         Assert.Equal(new SagaAttempt(1, Undo: true, 1, InDoubt: false), Attempt(Act(SagaVerb.MarkDone)));
-        Assert.Equal(["hotel", "note"], SagaPath.StepsToUndo(_image.State!, TripSaga.Plan));
+        Assert.Equal(["hotel", "note"], SagaCompensation.StepsToUndo(_image.State!, TripSaga.Plan));
     }
 
     [Fact]
@@ -331,9 +330,9 @@ public sealed class SagaMachineTests
     public void Facets_carry_the_status_the_version_the_users_tags_and_the_step_of_stuck_sagas_only()
     {
         Start();
-        Assert.Equal(["tag:vip", "version:2"], SagaDescriptions.Facets(_image.State!).Tags);
+        Assert.Equal(["tag:vip", "version:2"], SagaFacets.Of(_image.State!).Tags);
         Apply(SagaMachine.Stop(_image, new SagaError("hotel", "too-large", "Too large."), _now));
-        var stuck = SagaDescriptions.Facets(_image.State!);
+        var stuck = SagaFacets.Of(_image.State!);
         Assert.Equal("stuck", stuck.Status);
         Assert.Contains("step:hotel", stuck.Tags);
     }
@@ -358,11 +357,11 @@ public sealed class SagaMachineTests
         Assert.Equal(json, StateJson.Write(StateJson.Read<SagaState>(json)));
     }
 
-    private static SagaAttempt Attempt(Decision<SagaState, SagaOutcome> decision) => Assert.IsType<SagaAction.Call>(decision.Reply.Action).Attempt;
+    private static SagaAttempt Attempt(Decision<SagaState, MachineReply> decision) => Assert.IsType<SagaAction.Call>(decision.Reply.Action).Attempt;
 
-    private Decision<SagaState, SagaOutcome> Start() => Apply(SagaMachine.Start(_image, TripSaga.Plan, new StartSaga { Input = "{\"id\":1}", Tags = ["vip"] }, "h", Options, Process, _now, new(Nonce: 1)));
+    private Decision<SagaState, MachineReply> Start() => Apply(SagaMachine.Start(_image, TripSaga.Plan, new StartSaga { Input = "{\"id\":1}", Tags = ["vip"] }, "h", Options, Process, _now, new(Nonce: 1)));
 
-    private Decision<SagaState, SagaOutcome> TakeOver(bool ended = true) => Apply(SagaMachine.TakeOver(_image, TripSaga.Plan, Options, Process, ended, _now));
+    private Decision<SagaState, MachineReply> TakeOver(bool ended = true) => Apply(SagaMachine.TakeOver(_image, TripSaga.Plan, Options, Process, ended, _now));
 
     private void ToPivot()
     {
@@ -371,10 +370,10 @@ public sealed class SagaMachineTests
         Done(2);
     }
 
-    private Decision<SagaState, SagaOutcome> Done(int step) => Apply(
+    private Decision<SagaState, MachineReply> Done(int step) => Apply(
         SagaStepMachine.Done(_image, TripSaga.Plan, new SagaAttempt(step, Undo: false, 1, InDoubt: false), Reply, _now));
 
-    private Decision<SagaState, SagaOutcome> Fail(int step, SagaFailure failure, double jitter = 0) => Apply(
+    private Decision<SagaState, MachineReply> Fail(int step, CallOutcome.Failed failure, double jitter = 0) => Apply(
         SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(step, Undo: false, 1, InDoubt: false), failure)], jitter, _now));
 
     [Theory]
@@ -388,10 +387,10 @@ public sealed class SagaMachineTests
         Assert.Equal((type, "wrong order"), (deed.Type, ((SagaDecisions.SagaActed)deed.Data).Reason));
     }
 
-    private Decision<SagaState, SagaOutcome> Act(SagaVerb verb) => Apply(
+    private Decision<SagaState, MachineReply> Act(SagaVerb verb) => Apply(
         SagaOperatorMachine.Act(_image, TripSaga.Plan, new ActOnSaga { Verb = verb, RequestId = Guid.NewGuid().ToString() }, Options, Process, _now));
 
-    private Decision<SagaState, SagaOutcome> Apply(Decision<SagaState, SagaOutcome> decision)
+    private Decision<SagaState, MachineReply> Apply(Decision<SagaState, MachineReply> decision)
     {
         if (decision.Writes) _image = decision.Reply.Image;
         _now = _now with { Elapsed = _now.Elapsed + TimeSpan.FromSeconds(1), Utc = _now.Utc };

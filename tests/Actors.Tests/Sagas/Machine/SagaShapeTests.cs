@@ -1,4 +1,3 @@
-using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
@@ -9,8 +8,8 @@ namespace Actors.Tests.Sagas;
 public sealed class SagaShapeTests
 {
     private static readonly SagaOptions Options = new();
-    private static readonly SagaFailure Doubt = new("timeout", "No answer.", MayHaveRun: true, Retryable: true);
-    private static readonly SagaFailure No = new("no", "No.", MayHaveRun: false, Retryable: false);
+    private static readonly CallOutcome.Failed Doubt = new(FailureKind.Unanswered, "timeout", "No answer.");
+    private static readonly CallOutcome.Failed No = new(FailureKind.Refused, "no", "No.");
 
     private SagaPlan _plan = HolidaySaga.Plan;
     private RecordImage<SagaState> _image;
@@ -20,7 +19,7 @@ public sealed class SagaShapeTests
 
     private SagaState State => _image.State!;
 
-    private string Statuses => string.Join(' ', SagaPath.Describe(State, _plan).Steps.Select(step => WireNames.Of(step.Status!.Value)));
+    private string Statuses => string.Join(' ', PlanDescriptions.Of(State, _plan).Steps.Select(step => WireNames.Of(step.Status!.Value)));
 
     [Fact]
     [SagaScenario(57)]
@@ -52,7 +51,7 @@ public sealed class SagaShapeTests
         var delayed = Fail(("hotel", Doubt), ("car", Doubt with { RetryAfter = TimeSpan.FromMinutes(9) }));
         Assert.Equal(DueChange.In(TimeSpan.FromMinutes(9)), delayed.Due);
         Assert.True(Assert.IsType<SagaAction.Call>(Act(SagaVerb.Retry).Reply.Action).Attempt.InDoubt);
-        Assert.Equal([0, 2], SagaPath.Open(State, _plan));
+        Assert.Equal([0, 2], SagaPath.OpenSteps(State, _plan));
     }
 
     [Fact]
@@ -63,7 +62,7 @@ public sealed class SagaShapeTests
         Act(SagaVerb.Cancel);
         Done("car");
         Assert.Equal(("flight", called), (State.Step, State.CallSince));
-        Fail(("flight", Doubt with { Code = SagaErrorCodes.DoubtExpired, Retryable = false }));
+        Fail(("flight", Doubt with { Code = SagaErrorCodes.DoubtExpired, Kind = FailureKind.Undecidable }));
         Act(SagaVerb.Retry);
         Assert.Equal(("hotel", called), (Assert.Single(State.Undo), State.CallSince));
     }
@@ -198,7 +197,7 @@ public sealed class SagaShapeTests
         Decide(expensive: false);
         Done("voucher");
         Assert.Equal(ActorsErrorCode.SagaActionConflict, Act(SagaVerb.Compensate).Reply.Refusal?.Code);
-        Fail(("pay", Doubt with { Retryable = false }));
+        Fail(("pay", Doubt with { Kind = FailureKind.Undecidable }));
         Assert.Equal("saga-compensation-forced", Act(SagaVerb.Compensate).Events[0].Type);
         Assert.Equal(["voucher", "car", "flight", "hotel"], State.Undo);
     }
@@ -208,7 +207,7 @@ public sealed class SagaShapeTests
     {
         Decide(expensive: false);
         Done("voucher");
-        Fail(("pay", Doubt with { Retryable = false }));
+        Fail(("pay", Doubt with { Kind = FailureKind.Undecidable }));
         var retry = new ActOnSaga { Verb = SagaVerb.Retry, RequestId = "r", Input = "{}" };
         Assert.Equal(ActorsErrorCode.SagaActionConflict, SagaOperatorMachine.Act(_image, _plan, retry, Options, "one", _now).Reply.Refusal?.Code);
     }
@@ -256,21 +255,21 @@ public sealed class SagaShapeTests
 
     private SagaAttempt Attempt(string step) => new(SagaPath.IndexOf(_plan, step), State.Direction == SagaDirection.Backward, 1, InDoubt: false);
 
-    private Decision<SagaState, SagaOutcome> Done(string step, string result = "{}")
-        => Apply(SagaStepMachine.Done(_image, _plan, Attempt(step), new CommandReply.Done(result, 1, Replayed: false), _now));
+    private Decision<SagaState, MachineReply> Done(string step, string result = "{}")
+        => Apply(SagaStepMachine.Done(_image, _plan, Attempt(step), new CallOutcome.Done(result), _now));
 
-    private Decision<SagaState, SagaOutcome> Fail(params (string Step, SagaFailure Why)[] failed)
+    private Decision<SagaState, MachineReply> Fail(params (string Step, CallOutcome.Failed Why)[] failed)
         => Apply(SagaStepMachine.Failed(_image, _plan, [.. failed.Select(one => new FailedAttempt(Attempt(one.Step), one.Why))], 0, _now));
 
-    private Decision<SagaState, SagaOutcome> Wake() => Apply(SagaMachine.TakeOver(_image, _plan, Options, "one", driverEnded: false, _now));
+    private Decision<SagaState, MachineReply> Wake() => Apply(SagaMachine.TakeOver(_image, _plan, Options, "one", driverEnded: false, _now));
 
-    private Decision<SagaState, SagaOutcome> Approve()
-        => Apply(SagaSignals.Signal(_image, _plan, new SignalSaga("approval", "{}"), Options, "one", _now));
+    private Decision<SagaState, MachineReply> Approve()
+        => Apply(SagaSignalMachine.Signal(_image, _plan, new SignalSaga("approval", "{}"), Options, "one", _now));
 
-    private Decision<SagaState, SagaOutcome> Act(SagaVerb verb, string? result = null)
+    private Decision<SagaState, MachineReply> Act(SagaVerb verb, string? result = null)
         => Apply(SagaOperatorMachine.Act(_image, _plan, new ActOnSaga { Verb = verb, RequestId = $"{Guid.NewGuid()}", Result = result }, Options, "one", _now));
 
-    private Decision<SagaState, SagaOutcome> Apply(Decision<SagaState, SagaOutcome> decision)
+    private Decision<SagaState, MachineReply> Apply(Decision<SagaState, MachineReply> decision)
     {
         if (decision.Writes) _image = decision.Reply.Image;
         return decision;

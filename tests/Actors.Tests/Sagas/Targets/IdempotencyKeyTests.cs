@@ -44,7 +44,7 @@ public sealed class IdempotencyKeyTests
 
         var failure = StepCommands.Make(call, out _);
 
-        Assert.Equal((SagaErrorCodes.InvalidKey, false, false), (failure?.Code, failure?.MayHaveRun, failure?.Retryable));
+        Assert.Equal((SagaErrorCodes.InvalidKey, FailureKind.Invalid), (failure?.Code, failure?.Kind));
         Assert.Contains(reason, failure?.Detail);
     }
 
@@ -66,7 +66,7 @@ public sealed class IdempotencyKeyTests
             .ToBlueprint(new SagaAttribute("bill"));
         var now = new Moment(TimeSpan.Zero, DateTimeOffset.UnixEpoch);
         var start = new StartSaga { Input = ActorsJson.Write(SagaWorld.Input) };
-        var origin = new SagaOrigin(SagaNonces.New()) { OwnKeys = ownKeys };
+        var origin = new SagaOrigin(SagaNonces.From(Random.Shared.NextInt64())) { OwnKeys = ownKeys };
         var state = SagaMachine.Start(
             new RecordImage<SagaState>(null, 0), blueprint.Plan, start, "", SagaWorld.Options, "silo", now, origin).Next!;
         return new StepCall("1", blueprint, state, new SagaAttempt(0, Undo: false, 1, InDoubt: false), now.Utc);

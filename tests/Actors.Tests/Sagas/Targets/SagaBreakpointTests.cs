@@ -38,8 +38,8 @@ public sealed class SagaBreakpointTests : ISagaHost
 
         time.Advance(SagaRetry.DefaultTimeout * 2);
         _reply.SetResult(new CommandReply.Done("{}", 1, Replayed: false));
-        var (reply, failure) = await attempt;
-        Assert.Equal((debugged, !debugged), (reply is not null, failure.MayHaveRun));
+        var failure = await attempt as CallOutcome.Failed;
+        Assert.Equal(debugged ? null : FailureKind.Unanswered, failure?.Kind);
     }
 
     bool ISagaHost.HasEnded(string process) => false;

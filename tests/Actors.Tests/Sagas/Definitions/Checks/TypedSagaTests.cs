@@ -1,5 +1,6 @@
 using Actors.Commands;
 using Actors.Sagas;
+using Actors.Sagas.Definitions;
 using Actors.Testing;
 using Actors.Tests.Security;
 using Actors.Tests.Support;

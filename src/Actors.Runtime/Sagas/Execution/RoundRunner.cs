@@ -1,0 +1,176 @@
+using System.Diagnostics;
+using Actors.Records;
+using Actors.Sagas.Targets;
+using Actors.Storage;
+using Actors.Upgrades;
+using Microsoft.Extensions.Logging;
+
+namespace Actors.Sagas;
+
+/// <summary>
+/// Sends the requests of one round at the same time, and passes their outcomes to the machines. Runs in the grain's turns.
+/// </summary>
+internal sealed partial class RoundRunner(
+    RecordKey key,
+    RecordCell<SagaState> cell,
+    ISagaHost host,
+    SagaOptions options,
+    StepSender sender,
+    TimeProvider time,
+    ILogger logger,
+    LegacyStepReceipts legacyReceipts)
+{
+    private readonly SagaCalls _calls = new(sender, legacyReceipts);
+    private CancellationTokenSource? _queueing;
+
+    /// <summary>The saga has changed: requests that still wait for a slot are not sent.</summary>
+    internal void Interrupt() => _queueing?.Cancel();
+
+    /// <summary>Returns when the outcomes are durable.</summary>
+    internal async Task<MachineReply> RunAsync(SagaBlueprint blueprint, SagaState saga, SagaAttempt first, CancellationToken stopping)
+    {
+        var call = new StepCall(key.Key, blueprint, saga, first, cell.Now.Utc);
+        var needsList = call.Step.Parallelism is not null && first.Item is null;
+        if (needsList) return await StartLoopAsync(call);
+
+        var batch = first.Item is null ? null : new BatchReplies(saga.BytesLeft());
+        var finished = await AttemptAllAsync(call, batch, stopping);
+        try
+        {
+            return await StoreAsync(blueprint.Plan, finished, batch);
+        }
+        finally
+        {
+            foreach (var attempt in finished) attempt.Span?.Dispose();
+        }
+    }
+
+    /// <summary>This build cannot execute the saga's next round.</summary>
+    internal async Task<MachineReply> AwaitBuildAsync(CallOutcome.Failed why)
+    {
+        var reply = await cell.ExecuteAsync((image, _) => SagaMachine.AwaitBuild(image, why.Code, why.Detail, options));
+        LogWaiting(key, why.Code, why.Detail);
+
+        // Another silo may have the build that can execute the saga, and the next activation may be there.
+        if (reply.Image.State.Phase() == SagaPhase.AwaitingBuild) host.Deactivate();
+        return reply;
+    }
+
+    private Task<MachineReply> StartLoopAsync(StepCall call)
+    {
+        var plan = call.Blueprint.Plan;
+        return StepCommands.MakeList(call, out var items) is { } failure
+            ? StoreAsync(plan, [new FinishedAttempt(call.Attempt, failure, Span: null)], batch: null)
+            : DecideAsync(plan, call.Attempt, (image, now) => SagaLoopMachine.Start(image, plan, call.Attempt, items, now));
+    }
+
+    private async Task<FinishedAttempt[]> AttemptAllAsync(StepCall first, BatchReplies? batch, CancellationToken stopping)
+    {
+        var attempts = SagaRounds.AttemptsOf(first.State, first.Blueprint.Plan, first.Attempt);
+        using var queueing = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        _queueing = queueing;
+        sender.Interrupted = queueing.Token;
+        try
+        {
+            return await Task.WhenAll(attempts.Select(attempt => AttemptAsync(first with { Attempt = attempt }, batch, stopping)));
+        }
+        finally
+        {
+            _queueing = null;
+        }
+    }
+
+    private async Task<FinishedAttempt> AttemptAsync(StepCall call, BatchReplies? batch, CancellationToken stopping)
+    {
+        var saga = call.State;
+        if (legacyReceipts.IsUnprotected(saga, call.Step, call.Attempt, call.Now)) LogReceiptExpired(key, call.Step.Name);
+
+        var span = SagaTrace.StartStep(key.Key, saga, call.Step.Name, call.Attempt);
+        using var interrupted = span is null ? default : stopping.Register(span.Dispose);
+        var started = time.GetTimestamp();
+        var outcome = await _calls.AttemptAsync(call, stopping);
+        stopping.ThrowIfCancellationRequested();
+
+        SagaTrace.End(span, outcome);
+        SagaInstruments.Called(saga.Definition, outcome, time.GetElapsedTime(started));
+        var isPostponed = outcome is CallOutcome.Failed failed && !failed.Kind.IsFinal();
+        if (isPostponed) SagaInstruments.Postponed(saga.Definition, cell.Now.Utc - saga.UpdatedAt);
+        if (batch is not null && outcome is CallOutcome.Done done) outcome = batch.Add(call.Attempt, done);
+        return new FinishedAttempt(call.Attempt, outcome, span);
+    }
+
+    /// <summary>
+    /// Stores the results first: one write for each step, or one for a batch of items. Then the failures are decided together.
+    /// </summary>
+    private async Task<MachineReply> StoreAsync(SagaPlan plan, FinishedAttempt[] round, BatchReplies? batch)
+    {
+        MachineReply? reply = null;
+        List<FailedAttempt> failures = [];
+        foreach (var (attempt, outcome, span) in round)
+        {
+            // The commit and the log line belong to the span of their step.
+            if (span is not null) Activity.Current = span;
+            if (outcome is CallOutcome.Failed failure)
+            {
+                failures.Add(new FailedAttempt(attempt, failure));
+                Log(plan, attempt, failure);
+            }
+            else if (batch is null)
+            {
+                var done = (CallOutcome.Done)outcome;
+                reply = await DecideAsync(plan, attempt, (image, now) => SagaStepMachine.Done(image, plan, attempt, done, now));
+            }
+        }
+
+        if (batch is not null)
+        {
+            var items = batch.ToList();
+            reply = await DecideAsync(plan, round[0].Attempt, (image, now) => SagaLoopMachine.Record(image, plan, items, failures, now));
+        }
+
+        if (failures.Count == 0) return reply!;
+
+        var jitter = Random.Shared.NextDouble();
+        reply = await DecideAsync(plan, failures[0].Attempt, (image, now) => SagaStepMachine.Failed(image, plan, failures, jitter, now));
+        return reply.Action is SagaAction.AwaitBuild wait ? await AwaitBuildAsync(wait.Why) : reply;
+    }
+
+    private async Task<MachineReply> DecideAsync(
+        SagaPlan plan, SagaAttempt attempt, Func<RecordImage<SagaState>, Moment, SagaDecision> decide)
+    {
+        try
+        {
+            return await cell.ExecuteAsync(decide);
+        }
+        catch (RecordTooLargeException exception)
+        {
+            var detail = $"The result of the step cannot be stored: {exception.Message}";
+            var error = new SagaError(plan.Steps[attempt.Step].Name, SagaErrorCodes.TooLarge, detail);
+            return await cell.ExecuteAsync((image, now) => SagaMachine.Stop(image, error, now));
+        }
+    }
+
+    private void Log(SagaPlan plan, SagaAttempt attempt, CallOutcome.Failed failure)
+    {
+        // These get the warning that the saga waits.
+        if (failure.Kind is FailureKind.NeedsBuild or FailureKind.NeedsBuildMidway) return;
+        LogAttemptFailed(key, attempt.NameOf(plan.Steps[attempt.Step]), attempt.Undo, attempt.Number, failure.Code, failure.Detail);
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Saga '{Key}' continues at step '{Step}', whose receipt from before the upgrade may have expired. "
+            + "The step or its undo may take effect twice, or the undo not at all. Check the step's target.")]
+    private partial void LogReceiptExpired(RecordKey key, string step);
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "Saga '{Key}': step '{Step}' (undo: {Undo}), attempt {Attempt} failed ({Code}): {Detail}")]
+    private partial void LogAttemptFailed(RecordKey key, string step, bool undo, int attempt, string code, string detail);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Saga '{Key}' is waiting ({Code}): {Detail}")]
+    private partial void LogWaiting(RecordKey key, string code, string detail);
+
+    /// <summary>An attempt with its outcome. Its span stays open until that is stored.</summary>
+    private sealed record FinishedAttempt(SagaAttempt Attempt, CallOutcome Outcome, Activity? Span);
+}

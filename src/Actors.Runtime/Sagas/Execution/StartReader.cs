@@ -1,0 +1,53 @@
+using System.Security.Cryptography;
+using Actors.Sagas.Definitions;
+using Actors.Security;
+using Actors.Upgrades;
+
+namespace Actors.Sagas;
+
+/// <summary>Reads a caller's start, and brings it into the form that <see cref="SagaMachine.Start"/> takes.</summary>
+internal readonly struct StartReader(string id, SagaBlueprint blueprint, SagaRegistry registry, ClusterRelease release)
+{
+    /// <param name="request">The start.</param>
+    /// <param name="signal">The signal that comes with it, or null.</param>
+    /// <param name="existing">The saga with this id, or null.</param>
+    internal ReadStart Read(StartSaga request, SignalSaga? signal, SagaState? existing)
+    {
+        var (input, refusal) = blueprint.ReadInput(id, request.Input);
+        var hash = LegacySagas.MatchInput(existing, registry, id, request.Input)
+            ?? SagaRepeats.HashOfInput(existing, blueprint, request.Input);
+        var nonce = SagaNonces.From(request.Nonce ?? RandomBits());
+        var origin = new SagaOrigin(nonce, SagaTrace.Current, CalledBy.Current.Name)
+        {
+            OwnKeys = CanHaveOwnKeys(),
+            Chain = SagaChain.Of(CalledBy.Current),
+        };
+        if (signal is not null && refusal is null)
+        {
+            (var payload, refusal) = blueprint.ReadSignal(signal.Name, signal.Payload);
+            origin = origin with { Signal = signal with { Payload = payload } };
+        }
+
+        return new ReadStart(request with { Input = input }, hash, origin, refusal);
+    }
+
+    private static long RandomBits() => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
+
+    private bool CanHaveOwnKeys()
+    {
+        // A definition in JSON always uses its own keys.
+        if (blueprint is JsonBlueprint) return false;
+
+        var callsServices = blueprint.Plan.Steps.Any(step => step.Do == SagaCommand.HttpKind || step.Undo == SagaCommand.HttpKind);
+
+        // A silo of an earlier release could take the saga over, and would send another key.
+        return callsServices && !release.IsKnownToLack(ClusterFeature.OwnKeys);
+    }
+}
+
+/// <summary>A start that was read.</summary>
+/// <param name="Request">The request, with the input in the form in which it is stored.</param>
+/// <param name="InputHash">The hash of the input as it was sent. For an existing saga, only that is compared.</param>
+/// <param name="Origin">What a new saga keeps of the call.</param>
+/// <param name="Refusal">Why no new saga can start with this input and signal, or null.</param>
+internal readonly record struct ReadStart(StartSaga Request, string InputHash, SagaOrigin Origin, Refusal? Refusal);

@@ -1,0 +1,56 @@
+namespace Actors.Sagas;
+
+/// <summary>Describes how far a saga is with each step of its plan, and with each item of a loop.</summary>
+internal static class PlanDescriptions
+{
+    public static SagaPlan Of(SagaState saga, SagaPlan plan)
+    {
+        var steps = plan.Steps.Select((step, index) => step with
+        {
+            Status = StatusOfStep(saga, plan, index),
+            Items = OfLoop(saga, step.Name, withStatuses: true),
+        });
+        return plan with { Steps = [.. steps] };
+    }
+
+    /// <summary>Returns null if the saga has started no such loop.</summary>
+    public static SagaItems? OfLoop(SagaState saga, string? step, bool withStatuses)
+    {
+        if (saga.LoopOf(step) is not { } loop) return null;
+
+        var statuses = Enumerable.Range(0, loop.Count).Select(item => StatusOfItem(loop, item, saga.Direction));
+        return new SagaItems
+        {
+            Total = loop.Count,
+            Done = loop.Statuses.Count(SagaLoop.IsDone),
+            Undone = loop.Statuses.Count(status => status == ItemStatus.Undone),
+            Current = step == saga.Step ? SagaLoops.CurrentItem(saga) : null,
+            Statuses = withStatuses ? [.. statuses] : [],
+        };
+    }
+
+    private static SagaStepStatus StatusOfStep(SagaState saga, SagaPlan plan, int index)
+    {
+        var step = plan.Steps[index];
+        var placeInUndo = saga.Undo.IndexOf(step.Name);
+        if (placeInUndo >= 0) return placeInUndo < saga.Undone ? SagaStepStatus.Undone : SagaStepStatus.ToUndo;
+        if (SagaRequests.OfStep(saga, step) is RequestState.Done) return SagaStepStatus.Done;
+        if (step.Do is null || SagaPath.IsSkipped(saga, plan, step)) return SagaStepStatus.Skipped;
+        if (saga.Direction == SagaDirection.Backward || index < saga.Cursor) return SagaStepStatus.NotDone;
+        return SagaPath.OpenSteps(saga, plan).Contains(index) ? SagaStepStatus.Current : SagaStepStatus.Pending;
+    }
+
+    private static SagaStepStatus StatusOfItem(SagaLoop loop, int item, SagaDirection direction)
+    {
+        var isForward = direction == SagaDirection.Forward;
+        if (item >= loop.Statuses.Length) return isForward ? SagaStepStatus.Pending : SagaStepStatus.NotDone;
+        return loop.Statuses[item] switch
+        {
+            ItemStatus.NotDone => SagaStepStatus.NotDone,
+            ItemStatus.Undone => SagaStepStatus.Undone,
+            _ when !isForward => SagaStepStatus.ToUndo,
+            ItemStatus.Open => SagaStepStatus.Current,
+            _ => SagaStepStatus.Done,
+        };
+    }
+}

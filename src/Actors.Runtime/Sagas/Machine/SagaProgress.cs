@@ -1,0 +1,70 @@
+using Actors.Storage;
+
+namespace Actors.Sagas;
+
+/// <summary>Moves a saga forward, from one step to the next.</summary>
+internal static class SagaProgress
+{
+    /// <summary>The cursor is at the next step. The saga calls it, waits there, or ends.</summary>
+    /// <param name="turn">The turn.</param>
+    /// <param name="saga">The saga, with the cursor at the step.</param>
+    /// <param name="due">When the saga is due if the step does not wait.</param>
+    public static SagaDecision Arrive(SagaTurn turn, SagaState saga, DueChange due)
+    {
+        var plan = turn.Plan;
+        saga = UseSignals(turn, saga);
+        if (saga.Step is null) return turn.End(SagaSignals.TakeAll(saga, plan), SagaStatus.Completed);
+        if (saga.IsLate(turn.Now)) return SagaCompensation.MissDeadline(turn, saga, due);
+
+        // The pivot is called only after this write, so a deadline can never undo it.
+        if (saga.Cursor >= plan.Pivot) saga = saga with { DeadlineAt = null };
+        if (saga.Cursor > plan.Pivot) saga = SagaLoops.DropLists(saga);
+
+        var step = plan.Steps[saga.Cursor];
+        if (step.Class != SagaStepClass.Wait) return turn.Continue(saga, due);
+        return turn.Sleep(saga with { Chain = null }, until: turn.Now.Utc + step.Timeout);
+    }
+
+    /// <summary>Stores the result of a step, and moves the cursor to the next one.</summary>
+    public static SagaState AddResult(SagaTurn turn, SagaState saga, SagaResult result, int attempt)
+    {
+        var done = saga.AddHistory(turn.Now, "do", "done", result.Step, attempt) with
+        {
+            Results = saga.Results.Add(result),
+            Signals = saga.Signals.RemoveAll(signal => signal.Step == result.Step),
+        };
+        return SagaPath.Advance(done, turn.Plan);
+    }
+
+    /// <summary>Moves the cursor past a step that was certainly not executed, and never will be.</summary>
+    public static SagaState Skip(SagaTurn turn, SagaState saga)
+    {
+        var step = turn.Plan.Steps[saga.Cursor];
+        var detail = SagaSignals.EndsAttempts(saga, step)
+            ? $"The signal '{step.Until}' has arrived."
+            : "The saga goes on without this step.";
+        var noted = saga.AddHistory(turn.Now, "do", "skipped", step.Name, detail: detail);
+        var skipped = SagaSignals.Take(noted, step) with { Cursor = saga.Cursor + 1 };
+        return turn.NewRound(SagaPath.Advance(skipped, turn.Plan));
+    }
+
+    /// <summary>Moves past the steps whose signals have already arrived.</summary>
+    private static SagaState UseSignals(SagaTurn turn, SagaState saga)
+    {
+        while (saga.Step is { } name)
+        {
+            if (SagaSignals.FindPending(saga, name) is { } signal)
+            {
+                saga = turn.NewRound(AddResult(turn, saga, signal, attempt: 0));
+                continue;
+            }
+
+            // A request in doubt is repeated also after its signal.
+            if (SagaRequests.OfOpen(saga) is RequestState.InDoubt) break;
+            if (!SagaSignals.EndsAttempts(saga, turn.Plan.Steps[saga.Cursor])) break;
+            saga = Skip(turn, saga);
+        }
+
+        return saga;
+    }
+}

@@ -1,0 +1,96 @@
+using Actors.Storage;
+
+namespace Actors.Sagas;
+
+/// <summary>The actions with which an operator makes a saga go on: retry, resume and mark-done.</summary>
+internal static class SagaRepairs
+{
+    /// <summary>Continues a saga that is stuck or paused, or ends the delay before its next attempt.</summary>
+    public static SagaDecision Continue(SagaTurn turn, SagaState saga, ActOnSaga request, DueChange lease)
+    {
+        if (request.Input is not null && NeedsItsInput(saga, turn.Plan))
+        {
+            var rule = $"The step '{saga.Step}' may have been executed with the current input. Retry it without another one.";
+            return SagaDecisions.Refuse(turn.Image, SagaDecisions.Conflict(saga, rule));
+        }
+
+        var delayEnd = request.Verb == SagaVerb.Resume ? SagaRetries.EndOfInterruptedDelay(saga, turn.Plan) : null;
+        if (delayEnd > turn.Now.Utc) return turn.Sleep(saga with { Status = SagaStatus.Running }, until: delayEnd.Value);
+
+        var next = saga with
+        {
+            Renewals = SagaNonces.NeedsRenewal(saga, turn.Plan) ? saga.Renewals + 1 : saga.Renewals,
+            Input = request.Input is { } input ? new JsonText(input) : saga.Input,
+            Status = saga.Direction.ActiveStatus(),
+            Attempts = 0,
+            TakeOvers = 0,
+            LastError = null,
+            RetryAt = null,
+        };
+        if (request.Input is not null && next.CheckSize() is { } full) return SagaDecisions.Refuse(turn.Image, full);
+        if (saga.LastError?.Code == SagaErrorCodes.DoubtExpired) return ConfirmNotExecuted(turn, next, lease);
+        return GoOn(turn, next, lease);
+    }
+
+    /// <summary>Takes the current step, item or undo for done. If an attempt is still in progress, its outcome is ignored.</summary>
+    public static SagaDecision MarkDone(SagaTurn turn, SagaState saga, string? result, DueChange lease)
+    {
+        var attempt = SagaRounds.NextAttempt(saga, SagaPath.IndexOf(turn.Plan, saga.Step!));
+        var step = turn.Plan.Steps[attempt.Step];
+        if (CheckResult(saga, step, result) is { } refusal) return SagaDecisions.Refuse(turn.Image, refusal);
+
+        var reply = new CallOutcome.Done(result ?? DefaultResult(saga, step, attempt));
+        var active = turn.Image with { State = saga with { Status = saga.Direction.ActiveStatus(), Attempts = 0, RetryAt = null } };
+        var done = attempt.Item is null
+            ? SagaStepMachine.Done(active, turn.Plan, attempt, reply, turn.Now)
+            : SagaLoopMachine.MarkDone(active, turn.Plan, new DoneAttempt(attempt, reply), turn.Now);
+
+        // The saga had no due time, and the outcome of a call keeps the one that there is.
+        return done.Next.Phase().IsReady() ? done with { Due = lease } : done;
+    }
+
+    /// <summary>
+    /// Whether a request in doubt must stay as it is. A refusal of a changed one would say nothing about the earlier one.
+    /// </summary>
+    private static bool NeedsItsInput(SagaState saga, SagaPlan plan)
+    {
+        if (!SagaRequests.IsAnyInDoubt(saga)) return false;
+        if (saga.Direction == SagaDirection.Backward) return false;
+        return saga.Cursor <= plan.Pivot || plan.Steps[saga.Cursor].ExpectsRefusals;
+    }
+
+    /// <summary>The operator confirms that the request in doubt was not executed. This replaces its expired receipt.</summary>
+    private static SagaDecision ConfirmNotExecuted(SagaTurn turn, SagaState saga, DueChange lease)
+    {
+        var plan = turn.Plan;
+        saga = saga with { ItemsInDoubt = null };
+        var undoesDoubt = SagaRequests.OfStep(saga, SagaPath.StepOf(plan, saga.Step!)) is RequestState.InDoubt;
+        if (!undoesDoubt) return GoOn(turn, saga with { InDoubt = false, CallSince = turn.Now.Utc }, lease);
+
+        // The step needs no undo, so the list is made again. The other members of its group stay in doubt.
+        var others = SagaPath.OpenSteps(saga, plan).Where(step => saga.Undo.IndexOf(plan.Steps[step].Name) > saga.Undone);
+        return SagaCompensation.Begin(turn, saga, saga.Cause!, [.. others], lease);
+    }
+
+    private static SagaDecision GoOn(SagaTurn turn, SagaState saga, DueChange lease)
+        => saga.Direction == SagaDirection.Forward ? SagaProgress.Arrive(turn, saga, lease) : turn.Continue(saga, lease);
+
+    private static Refusal? CheckResult(SagaState saga, SagaPlanStep step, string? result)
+    {
+        if (step.Class == SagaStepClass.Condition && result is not ("true" or "false"))
+        {
+            return SagaDecisions.Conflict(saga, $"The step '{saga.Step}' is a condition. Add the result true or false.");
+        }
+
+        return result is null ? null : saga.CheckSize(result);
+    }
+
+    private static string DefaultResult(SagaState saga, SagaPlanStep step, SagaAttempt attempt)
+    {
+        if (SagaSignals.FindPending(saga, step.Name) is { } signal) return signal.Value.Text;
+
+        // A loop without a list is skipped as a whole, and later steps expect an array.
+        var isWholeLoop = step.Parallelism is not null && attempt.Item is null;
+        return isWholeLoop ? "[]" : CallOutcome.Done.NoResult;
+    }
+}

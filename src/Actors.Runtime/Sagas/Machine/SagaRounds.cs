@@ -1,0 +1,60 @@
+namespace Actors.Sagas;
+
+/// <summary>
+/// Finds the requests that a saga sends next. A round has those that are sent together: the request of one step or undo, those of the open
+/// members of a group, or those of a batch of items.
+/// </summary>
+internal static class SagaRounds
+{
+    /// <summary>The next action of a driver that has nothing in flight.</summary>
+    public static SagaAction Next(SagaState? saga, SagaPlan plan)
+    {
+        // A stored delay is ended by a take-over, not by this driver.
+        if (!saga.Phase().IsReady()) return SagaAction.None.Instance;
+
+        var step = saga!.Direction == SagaDirection.Forward ? saga.Cursor : SagaPath.StepToUndo(saga, plan);
+        return new SagaAction.Call(NextAttempt(saga, step));
+    }
+
+    /// <summary>The action after a wait in memory: the attempt that was planned, unless the saga has moved on.</summary>
+    public static SagaAction Resume(SagaState? saga, SagaPlan plan, SagaAttempt planned)
+    {
+        var isStillDue = saga.Phase().IsActive() && IsOpen(saga!, plan, planned);
+        return isStillDue ? new SagaAction.Call(planned) : Next(saga, plan);
+    }
+
+    /// <summary>The next attempt of a step, or of its undo if the saga compensates.</summary>
+    public static SagaAttempt NextAttempt(SagaState saga, int step)
+    {
+        var isUndo = saga.Direction == SagaDirection.Backward;
+        var isInDoubt = SagaRequests.OfOpen(saga) is RequestState.InDoubt;
+        return new SagaAttempt(step, isUndo, saga.Attempts + 1, isInDoubt) { Item = SagaLoops.CurrentItem(saga) };
+    }
+
+    /// <summary>One attempt for each request of the round that <paramref name="first"/> belongs to.</summary>
+    public static IEnumerable<SagaAttempt> AttemptsOf(SagaState saga, SagaPlan plan, SagaAttempt first) => first switch
+    {
+        { Item: not null } => AttemptsOfBatch(saga, first),
+        { Undo: true } => [first],
+        _ => SagaPath.OpenSteps(saga, plan).Select(step => first with { Step = step }),
+    };
+
+    /// <summary>One attempt for each item of the current batch. Each has its own doubt.</summary>
+    public static IEnumerable<SagaAttempt> AttemptsOfBatch(SagaState saga, SagaAttempt first)
+        => SagaLoops.Batch(saga).Select(item => first with
+        {
+            Item = item,
+            InDoubt = SagaRequests.OfOpen(saga, item) is RequestState.InDoubt,
+        });
+
+    /// <summary>Whether the request of the attempt is in the current round of a saga that has not ended.</summary>
+    public static bool IsOpen(SagaState saga, SagaPlan plan, SagaAttempt attempt)
+        => IsAtStep(saga, plan, attempt) && IsAtItem(saga, attempt.Item);
+
+    private static bool IsAtStep(SagaState saga, SagaPlan plan, SagaAttempt attempt) => saga.Direction == SagaDirection.Forward
+        ? !attempt.Undo && SagaPath.OpenSteps(saga, plan).Contains(attempt.Step)
+        : attempt.Undo && attempt.Step == SagaPath.StepToUndo(saga, plan);
+
+    private static bool IsAtItem(SagaState saga, int? item)
+        => item is { } index ? SagaLoops.Batch(saga).Contains(index) : saga.LoopOf(saga.Step) is null;
+}
