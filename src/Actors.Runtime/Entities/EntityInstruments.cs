@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics.Metrics;
+using Actors.Commands;
 using Actors.Storage;
 
 namespace Actors.Entities;
@@ -29,10 +30,10 @@ public static class EntityInstruments
     /// <summary>Starts the series at 0, so that a rate includes the first expiry.</summary>
     internal static void Begin() => Expiries.Add(0);
 
-    internal static void Executed(string type, string outcome, TimeSpan elapsed)
+    internal static void Executed(string type, CommandReply reply, TimeSpan elapsed)
     {
         var tags = new KeyValuePair<string, object?>("actors.entity.type", type);
-        Commands.Add(1, tags, new KeyValuePair<string, object?>("outcome", outcome));
+        Commands.Add(1, tags, new KeyValuePair<string, object?>("outcome", OutcomeOf(reply)));
         Duration.Record(elapsed.TotalSeconds, tags);
     }
 
@@ -47,4 +48,12 @@ public static class EntityInstruments
     }
 
     internal static void Expired() => Expiries.Add(1);
+
+    private static string OutcomeOf(CommandReply reply) => reply switch
+    {
+        CommandReply.Done { Replayed: true } => "replayed",
+        CommandReply.Done => "done",
+        CommandReply.Refused { Refusal.Code: ActorsErrorCode.StateUnreadable } => "unreadable",
+        _ => "refused",
+    };
 }

@@ -59,19 +59,20 @@ internal sealed class FollowingCommands(
     private Step? TryDecide(CommandCall call, RecordImage<EntityState> image, Moment now)
     {
         if (!IsPlain(call)) return null;
-        var identity = CommandIdentities.Of(call, type, retention);
+        var identity = call.RequestId is null ? null : CommandIdentities.Of(call, type, retention, EntityReceipts.Read);
         if (identity is { Others.IsEmpty: false }) return null;
         try
         {
             if (type.Read(call.Command, call.Body, out _, call.IsStored) is not { } command) return null;
-            var decision = EntityReceipts.Settle(call, EntityMachine.Execute(image, requestOf(call, command), now), image, retention, now);
-            var isHandlers = decision.Reply is CommandReply.Done or CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
-            if (!isHandlers || !decision.Writes || decision.Next is null) return null;
+            var executed = EntityMachine.Execute(image, requestOf(call, command), now);
+            var decision = EntityReceipts.Settle(call, executed, image, retention, now);
+            if (!IsFromHandler(decision.Reply)) return null;
+            if (!decision.Writes || decision.Next is null) return null;
 
             // Only the last state is stored, but each must be one that could be.
             var state = RecordWrites.Serialize(record, decision.Next);
             var reply = EntityReceipts.Write(decision.Reply);
-            var events = decision.Events.Sum(one => StateJson.WriteWhole(one.Data, one.Data.GetType()).Length);
+            var events = decision.Events.Sum(@event => StateJson.WriteWhole(@event.Data, @event.Data.GetType()).Length);
             ImmutableArray<NewReceipt> receipts = identity is null ? [] : [new(identity.Id, identity.BodyHash, reply, retention)];
             return new Step(decision, receipts, state.Length + reply.Length + events);
         }
@@ -82,9 +83,13 @@ internal sealed class FollowingCommands(
         }
     }
 
+    private static bool IsFromHandler(CommandReply reply)
+        => reply is CommandReply.Done or CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
+
     private bool IsPlain(CommandCall call)
     {
-        if (call.Undoes is not null || call.ReceiptRetention is not null || LegacyStepIds.IsLegacy(call)) return false;
+        if (call.Undoes is not null || call.ReceiptRetention is not null) return false;
+        if (LegacyRequests.HasTwoIds(call)) return false;
         if (EntityRules.Validate(call) is not null) return false;
         if (BatchItemId.Parse(call.RequestId) is not { } item) return true;
 

@@ -4,7 +4,7 @@ using Actors.Records;
 using Actors.Storage;
 using Shop;
 
-namespace Actors.Tests.Entities;
+namespace Actors.Tests.Entities.Inbox;
 
 /// <summary>What was refused for good is never carried out, whoever still has an attempt of it under way.</summary>
 public sealed class EntityRefusalTests(EntityHost host) : IClassFixture<EntityHost>

@@ -4,7 +4,7 @@ using Actors.Storage;
 using Actors.Testing.Storage;
 using Actors.Tests.Support;
 
-namespace Actors.Tests.Entities;
+namespace Actors.Tests.Entities.Inbox;
 
 /// <summary>The commands of a batch for one entity, which share a write after the first.</summary>
 public sealed class FollowingCommandTests(TillHost node) : IClassFixture<TillHost>

@@ -4,7 +4,7 @@ using Actors.Testing.Storage;
 using Actors.Tests.Requests;
 using Actors.Tests.Support;
 
-namespace Actors.Tests.Entities;
+namespace Actors.Tests.Entities.Inbox;
 
 /// <summary>Batches that are sent again with their key, changed or not.</summary>
 public sealed class BatchRepeatTests(TillHost node) : IClassFixture<TillHost>

@@ -6,7 +6,7 @@ using Actors.Testing.Storage;
 using Actors.Tests.Support;
 using Shop;
 
-namespace Actors.Tests.Entities;
+namespace Actors.Tests.Entities.Inbox;
 
 public sealed class EntityUndoTests(EntityHost host) : IClassFixture<EntityHost>
 {

@@ -13,33 +13,36 @@ internal sealed class BatchClaims(RecordCell<EntityState> cell, TimeSpan retenti
     private const int RecentMax = 16;
 
     /// <summary>Far shorter than a claim is kept.</summary>
-    private static readonly TimeSpan Memory = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(10);
 
     /// <summary>Recent claims by their keys. They save the further items of a batch a read.</summary>
     private readonly Dictionary<string, (BatchLayout Layout, TimeSpan At)> _recent = [];
 
     /// <summary>Executes an item, and stores the claim with it if it writes.</summary>
-    internal delegate Task<(CommandReply Reply, bool IsWritten)> Commit(NewReceipt? claim);
+    internal delegate Task<InboxReply> Commit(NewReceipt? claim);
 
     /// <summary>Executes an item, unless its key belongs to another batch. The layout is null if its id has arrived on its own.</summary>
-    internal async Task<CommandReply> CommitAsync(BatchItemId item, BatchLayout? layout, Commit commit)
+    internal async Task<InboxReply> CommitAsync(BatchItemId item, BatchLayout? layout, Commit commit)
     {
         // Nearly every batch is new, so its first write asks the store instead of a read.
         var seemsNew = item.Position == 1 && layout is not null;
         while (true)
         {
             var claimed = seemsNew ? null : await FindAsync(item.Key);
-            if (claimed is not null && await CompareAsync(item, layout ?? new(item.Count), claimed) is { } refused) return refused;
+            var refused = claimed is null ? null : await CompareAsync(item, layout ?? new BatchLayout(item.Count), claimed);
+            if (refused is not null) return new InboxReply(refused, ReplyOrigin.Unwritten);
 
             try
             {
-                // A caller's own id can have this form by chance, so it claims nothing.
-                if (claimed is not null || layout is null) return (await commit(claim: null)).Reply;
+                if (claimed is not null) return await commit(claim: null);
 
-                var (reply, isWritten) = await commit(ClaimOf(item, layout));
-                if (!isWritten) return await FinishAsync(item, layout, reply);
+                // A caller's own id can have this form by chance, so it claims nothing.
+                if (layout is null) return await commit(claim: null);
+
+                var result = await commit(ClaimOf(item, layout));
+                if (result.Origin != ReplyOrigin.Written) return await FinishAsync(item, layout, result);
                 if (layout.Count > 1) Remember(item.Key, layout);
-                return reply;
+                return result;
             }
             catch (BarExistsException)
             {
@@ -57,20 +60,26 @@ internal sealed class BatchClaims(RecordCell<EntityState> cell, TimeSpan retenti
         => new(IdOf(item.Key), RequestIdentity.AnyBody, StateJson.Write(new[] { layout.Count, layout.Gaps, layout.GapsHash }), retention);
 
     /// <summary>Writes the claim if its item has not, because the batch reports the ids of this item and the later ones.</summary>
-    private async ValueTask<CommandReply> FinishAsync(BatchItemId item, BatchLayout layout, CommandReply reply)
+    private async ValueTask<InboxReply> FinishAsync(BatchItemId item, BatchLayout layout, InboxReply result)
     {
-        if (await FindAsync(item.Key) is { } claimed) return await CompareAsync(item, layout, claimed) ?? reply;
+        if (await FindAsync(item.Key) is { } claimed)
+        {
+            var refused = await CompareAsync(item, layout, claimed);
+            return refused is null ? result : new InboxReply(refused, ReplyOrigin.Unwritten);
+        }
 
         // Only a last item succeeds without a receipt, and then no id is reported.
-        if (reply is CommandReply.Done { Replayed: false }) return reply;
+        if (result.Reply is CommandReply.Done { Replayed: false }) return result;
+
         var claim = ClaimOf(item, layout);
-        return await cell.ExecuteAsync(
-            (image, now) => EntityMachine.WriteReceipt(image, reply, retention, now) with { Bars = [claim], CommitsAlone = true });
+        await cell.ExecuteAsync(
+            (image, now) => EntityMachine.WriteReceipt(image, result.Reply, retention, now) with { Bars = [claim], CommitsAlone = true });
+        return result;
     }
 
     private async ValueTask<BatchLayout?> FindAsync(string key)
     {
-        if (_recent.TryGetValue(key, out var known) && cell.Now.Elapsed - known.At < Memory) return known.Layout;
+        if (_recent.TryGetValue(key, out var known) && cell.Now.Elapsed - known.At < CacheDuration) return known.Layout;
         if (await cell.FindReceiptAsync(IdOf(key)) is not { } receipt) return null;
 
         var numbers = StateJson.Read<int[]>(receipt.Reply);

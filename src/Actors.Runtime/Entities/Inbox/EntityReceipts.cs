@@ -12,19 +12,6 @@ internal static class EntityReceipts
 {
     private const string Repeated = "This is the stored reply to the first request with this id. Use a new request id to try again.";
 
-    /// <summary>What tells a repeat of the request from other requests; null if it has no request id.</summary>
-    internal static RequestIdentity<CommandReply>? IdentityOf(CommandCall call, TimeSpan retention) => call.RequestId is { } id
-        ? new RequestIdentity<CommandReply>(
-            id,
-            HashOf(call),
-            retention,
-            Write,
-            Read)
-        : null;
-
-    internal static Guid HashOf(CommandCall call) => RequestIdentity.HashOf(
-        call.Undoes is { } undoes ? $"{call.Command}\0{undoes}" : call.Command, call.IgnoresBody ? null : call.Body);
-
     /// <summary>Makes a decision write exactly if its reply needs a receipt or has changed something that must stay.</summary>
     internal static Decision<EntityState, CommandReply> Settle(
         CommandCall call, Decision<EntityState, CommandReply> decision, RecordImage<EntityState> image, TimeSpan retention, Moment now)
@@ -35,24 +22,9 @@ internal static class EntityReceipts
         return EntityMachine.WriteReceipt(image, decision.Reply, retention, now);
     }
 
-    /// <summary>
-    /// Whether the reply must be stored although it changes nothing. Another attempt of the request may still be under way, and must never be
-    /// executed. This applies to final refusals, and to every success of a call that asks for a receipt.
-    /// </summary>
-    internal static bool IsFinal(CommandCall call, CommandReply reply)
-        => call.RequestId is not null
-            && (reply as CommandReply.Refused)?.Refusal.Code.Decides() is not false
-            && (reply is CommandReply.Refused refused ? !call.Retries(refused.Refusal) : AsksForReceipt(call));
-
-    private static bool AsksForReceipt(CommandCall call) => call.KeepsReply || call.ReceiptRetention is not null;
-
     /// <summary>Whether the request of a receipt has changed something. A refused or barred request has not.</summary>
     internal static bool HasChanged(StoredReceipt receipt)
         => Read(receipt with { BodyHash = default }) is CommandReply.Done { Unchanged: false };
-
-    /// <summary>Whether the reply is a refusal after which the caller retries the request under the same id.</summary>
-    internal static bool IsRetriedRefusal(CommandCall call, CommandReply reply)
-        => call.RequestId is not null && reply is CommandReply.Refused refused && call.Retries(refused.Refusal);
 
     /// <summary>The receipt that bars a request: it is refused if it arrives later.</summary>
     internal static NewReceipt Bar(string requestId, TimeSpan retention) => new(
@@ -78,15 +50,31 @@ internal static class EntityReceipts
     internal static CommandReply Read(StoredReceipt receipt)
     {
         if (receipt.BodyHash == RequestIdentity.PurgedBody) return PurgedReceipts.Repeat;
-        var kept = StateJson.Read<StoredReply>(receipt.Reply);
-        return kept.Body is { } body
-            ? new CommandReply.Done(body, kept.Version, Replayed: true, kept.Unchanged)
-            : new CommandReply.Refused(new Refusal(kept.Code, $"{kept.Detail} {Repeated}")
-            {
-                Reason = kept.Reason,
-                Facts = kept.Facts ?? ImmutableDictionary<string, string>.Empty,
-            });
+        var stored = StateJson.Read<StoredReply>(receipt.Reply);
+        if (stored.Body is { } body) return new CommandReply.Done(body, stored.Version, Replayed: true, stored.Unchanged);
+        return new CommandReply.Refused(new Refusal(stored.Code, $"{stored.Detail} {Repeated}")
+        {
+            Reason = stored.Reason,
+            Facts = stored.Facts ?? ImmutableDictionary<string, string>.Empty,
+        });
     }
+
+    /// <summary>
+    /// Whether the reply must be stored although it changes nothing. Another attempt of the request may still be under way, and must never
+    /// be executed. This applies to final refusals, and to every success of a call that asks for a receipt.
+    /// </summary>
+    private static bool IsFinal(CommandCall call, CommandReply reply)
+    {
+        if (call.RequestId is null) return false;
+        if (reply is not CommandReply.Refused refused) return AsksForReceipt(call);
+        return refused.Refusal.Code.Decides() && !call.Retries(refused.Refusal);
+    }
+
+    private static bool AsksForReceipt(CommandCall call) => call.KeepsReply || call.ReceiptRetention is not null;
+
+    /// <summary>Whether the reply is a refusal after which the caller retries the request under the same id.</summary>
+    private static bool IsRetriedRefusal(CommandCall call, CommandReply reply)
+        => call.RequestId is not null && reply is CommandReply.Refused refused && call.Retries(refused.Refusal);
 
     private sealed record StoredReply
     {

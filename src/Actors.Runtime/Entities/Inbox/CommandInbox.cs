@@ -1,0 +1,146 @@
+using Actors.Commands;
+using Actors.Records;
+using Actors.Security;
+using Actors.Storage;
+using Actors.Upgrades;
+using Microsoft.Extensions.Logging;
+
+namespace Actors.Entities;
+
+/// <summary>
+/// The only way of a call into an entity. It makes each request take effect at most once, as the README in this folder argues. It runs on
+/// the grain's scheduler.
+/// </summary>
+internal sealed partial class CommandInbox(
+    RecordKey key,
+    RecordCell<EntityState> cell,
+    EntityType type,
+    RecordType<EntityState> recordType,
+    ISendTargets targets,
+    TimeSpan retention,
+    TimeProvider time,
+    ILogger logger)
+{
+    private readonly CommandCommits _commits = new(cell, type, retention);
+
+    // Null until the first undo, which most entities never get.
+    private Undos? _undos;
+
+    internal static CommandReply Refuse(RequestIdReusedException exception)
+        => new CommandReply.Refused(new Refusal(ActorsErrorCode.RequestIdReused, exception.Message));
+
+    /// <summary>Executes a valid call, or answers it as a repeat.</summary>
+    internal async Task<CommandReply> ExecuteAsync(CommandCall call)
+    {
+        if (LegacyRequests.HasTwoIds(call))
+        {
+            if (await LegacyRequests.FindReceiptAsync(cell, call) is { } receipt) return EntityReceipts.Read(receipt);
+            call = await LegacyRequests.WithStoredUndoesAsync(cell, call);
+        }
+
+        if (_undos?.FindRunning(call.RequestId) is { } undo) await undo;
+        try
+        {
+            return await HandleAsync(call);
+        }
+        catch (RequestIdReusedException exception)
+        {
+            return Refuse(exception);
+        }
+    }
+
+    /// <summary>Commits a decision that no handler makes, such as an operator's action, unless its call is a repeat.</summary>
+    /// <exception cref="RequestIdReusedException">The request id belongs to another request. Nothing was written.</exception>
+    internal Task<InboxReply> CommitAsync(CommandCall call, CommandDecider decide) => _commits.CommitAsync(call, decide);
+
+    private async Task<CommandReply> HandleAsync(CommandCall call)
+    {
+        try
+        {
+            var command = type.Read(call.Command, call.Body, out var unreadable, call.IsStored);
+            if (command is null) return await RefuseAsync(call, unreadable!);
+
+            var request = RequestOf(call, command);
+            CommandDecider execute = (image, now) => EntityMachine.Execute(image, request, now);
+            if (call.Undoes is { } undoes)
+            {
+                _undos ??= new Undos(key, cell, _commits, logger);
+                return (await _undos.ExecuteAsync(call, undoes, execute)).Reply;
+            }
+
+            var result = await _commits.CommitAsync(call, execute);
+            if (call.Following is null || result.Reply is not CommandReply.Done done) return result.Reply;
+
+            // The reply to a repeat was not checked against the claim of this call's batch.
+            if (result.IsRepeat) return done;
+            return done with { Following = await ExecuteFollowingAsync(call) };
+        }
+        catch (RecordTooLargeException exception)
+        {
+            var tooLarge = new Refusal(ActorsErrorCode.TooLarge, $"{exception.Message} Nothing was changed.")
+                .With("bytes", exception.Bytes)
+                .With("bytesMax", exception.BytesMax);
+            return await RefuseAsync(call, tooLarge);
+        }
+        catch (Exception exception) when (exception is not (RecordFaultException or RequestIdReusedException))
+        {
+            // An earlier attempt may have been executed, and have left the state on which the handler throws. Its receipt answers then.
+            var reply = await RefuseAsync(call, HandlerFailures.Refuse(call.Command, exception, type.HasSecrets(call.Command)));
+            if (reply is not CommandReply.Refused { Refusal.Code: ActorsErrorCode.HandlerFailed }) return reply;
+
+            LogCommandFailed(exception, key, call.Command);
+            if (call.KnowsHandlerFailures) return reply;
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Refuses a command that this build cannot execute, unless an earlier attempt has a receipt. Another build could accept the same
+    /// request, so the refusal is final only when it is stored.
+    /// </summary>
+    private async Task<CommandReply> RefuseAsync(CommandCall call, Refusal refusal)
+    {
+        var refused = new CommandReply.Refused(refusal);
+        if (call.RequestId is null) return refused;
+
+        var result = await _commits.CommitAsync(call, (_, _) => Decide.Keep<EntityState, CommandReply>(refused));
+        return result.Reply;
+    }
+
+    /// <summary>Returns the replies to the commands that were executed. The first call has succeeded, so only a doubt is thrown.</summary>
+    private async Task<CommandReply[]> ExecuteFollowingAsync(CommandCall first)
+    {
+        var started = time.GetTimestamp();
+        var following = new FollowingCommands(first, type, recordType, RequestOf, retention);
+        try
+        {
+            var replies = await cell.ExecuteAsync(following.Execute);
+            foreach (var reply in replies) EntityInstruments.Executed(type.Name, reply, time.GetElapsedTime(started));
+            return replies;
+        }
+        catch (Exception exception) when (exception is not RecordFaultException { Code: ActorsErrorCode.OutcomeUnknown })
+        {
+            // Nothing was written. The caller sends the next command alone, and learns the reason if it lasts.
+            return [];
+        }
+    }
+
+    private EntityRequest RequestOf(CommandCall call, EntityCommand command)
+    {
+        var caller = CalledBy.Current;
+        return new EntityRequest
+        {
+            Id = key.Key,
+            Command = command,
+            Lifetime = type.Lifetime,
+            IfVersion = call.IfVersion,
+            IfExists = call.IfExists,
+            Fence = call.Fence,
+            Chain = new SendChain(caller.Hops, caller.Width, caller.Path),
+            Targets = targets,
+        };
+    }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The command '{Command}' of '{Key}' failed. Nothing was changed.")]
+    private partial void LogCommandFailed(Exception exception, RecordKey key, string command);
+}
