@@ -21,6 +21,7 @@ internal sealed record EntityState
         NeedsSecondFormat = entity => entity.Timers is not null || entity.Sends is not null || entity.OwnTtl == Timeout.InfiniteTimeSpan,
         KnowsThirdFormat = true,
         Upgrade = (entity, row, _) => entity is { State: not null, Version: 0 } ? entity with { Version = row.Version } : entity,
+        FindBreach = EntityInvariants.FindBreach,
     };
 
     /// <summary>Keeps release 0.3.0 from dropping the sends. It must be the first member of the row.</summary>
@@ -66,12 +67,15 @@ internal sealed record EntityState
     /// <summary>What operators see as the entity's timers.</summary>
     internal IEnumerable<StoredTimer> TimersAndSends => Sends is null ? Timers ?? [] : (Timers ?? []).Concat(Sends);
 
+    /// <summary>When the next timer fires or the entity expires; null if neither will happen.</summary>
+    internal DateTimeOffset? OwnDueAt => HasTimerBeforeExpiry() ? Timers![0].NextAt : ExpiresAt;
+
     /// <summary>When the next timer fires, a send is tried, or the entity expires; null if none of that will happen.</summary>
     internal DateTimeOffset? NextDueAt
     {
         get
         {
-            var own = HasTimerBeforeExpiry() ? Timers![0].NextAt : ExpiresAt;
+            var own = OwnDueAt;
             if (Sends is null) return own;
             var send = SendList.Heads(Sends).Min(head => head.NextAt);
             return own < send ? own : send;

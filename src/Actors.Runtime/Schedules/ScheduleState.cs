@@ -18,6 +18,7 @@ internal sealed record ScheduleState
         Facets = Facets,
         KnowsThirdFormat = true,
         Upgrade = (state, _, _) => LegacySchedules.Upgrade(state),
+        FindBreach = ScheduleInvariants.FindBreach,
     };
 
     /// <summary>Keeps release 0.3.0 from reading times that it would get wrong. It must be the first member of the row.</summary>

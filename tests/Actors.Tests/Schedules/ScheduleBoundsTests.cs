@@ -2,6 +2,7 @@ using System.Globalization;
 using Actors.Records;
 using Actors.Schedules;
 using Actors.Storage;
+using Actors.Tests.Records;
 using Actors.Upgrades;
 
 namespace Actors.Tests.Schedules;
@@ -173,7 +174,8 @@ public sealed class ScheduleBoundsTests
 
     private ScheduleOutcome Apply(Decision<ScheduleState, ScheduleOutcome> decision)
     {
-        if (decision.Writes) _image = _image.After(ScheduleState.Type.Read(RowOf(decision.Next!)));
+        if (!decision.Writes) return decision.Reply;
+        _image = _image.Apply(decision, now: default) with { State = ScheduleState.Type.Read(RowOf(decision.Next!)) };
         return decision.Reply;
     }
 }

@@ -1,5 +1,6 @@
 using Actors.Records;
 using Actors.Schedules;
+using Actors.Tests.Records;
 
 namespace Actors.Tests.Schedules;
 
@@ -109,7 +110,8 @@ public sealed class ScheduleMachineTests
 
     private ScheduleOutcome Apply(Decision<ScheduleState, ScheduleOutcome> decision)
     {
-        if (decision.Writes) _image = _image.After(StateJson.Read<ScheduleState>(StateJson.Write(decision.Next)));
+        if (!decision.Writes) return decision.Reply;
+        _image = _image.Apply(decision, now: default) with { State = StateJson.Read<ScheduleState>(StateJson.Write(decision.Next)) };
         return decision.Reply;
     }
 }

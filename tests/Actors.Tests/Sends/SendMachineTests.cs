@@ -256,7 +256,8 @@ public sealed class SendMachineTests
         private TReply Apply<TReply>(Decision<EntityState, TReply> decision)
         {
             if (!decision.Writes) return decision.Reply;
-            Image = Image.After(reloads && decision.Next is { } next ? EntityState.Type.Reload(next) : decision.Next);
+            Image = Image.Apply(decision, Moment);
+            if (reloads && Image.State is { } next) Image = Image with { State = EntityState.Type.Reload(next) };
             if (decision.Due.Changes) DueAt = Now + decision.Due.After;
             Events.AddRange(decision.Events.Select(one => one.Type));
             return decision.Reply;

@@ -261,7 +261,8 @@ public sealed class TimerMachineTests
         private TReply Apply<TReply>(Decision<EntityState, TReply> decision)
         {
             if (!decision.Writes) return decision.Reply;
-            Image = Image.After(decision.Next is { } next ? Reload(next) : null);
+            Image = Image.Apply(decision, Moment);
+            if (Image.State is { } next) Image = Image with { State = Reload(next) };
             if (decision.Due.Changes) DueAt = Now + decision.Due.After;
             Events.AddRange(decision.Events.Select(one => one.Type));
             return decision.Reply;
