@@ -13,7 +13,7 @@ internal sealed record StoredKind(string Name)
 
     private static readonly StoredKind Default = new("");
 
-    // The schema has room for one kind of each.
+    // The schema and the drivers' SQL have room for one kind of each. A second one needs changes there, and throws here.
     internal static StoredKind Sorted { get; } = Table.Single(kind => kind.HasSortKey);
 
     internal static StoredKind Apart { get; } = Table.Single(kind => kind.MovesApart);
