@@ -140,7 +140,7 @@ internal static class SagaMachine
     public static SagaDecision Stop(RecordImage<SagaState> image, SagaError error, Moment now)
     {
         if (!image.State.Phase().IsActive()) return SagaDecisions.Keep(image);
-        return SagaDecisions.Stuck(image, image.State! with { InDoubt = true }, error, now);
+        return SagaDecisions.Stuck(image, SagaRequests.PutInDoubt(image.State!), error, now);
     }
 
     /// <summary>The saga has ended and is due: deletes it if its retention is over. Replies whether it was deleted.</summary>

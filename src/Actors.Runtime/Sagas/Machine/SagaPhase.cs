@@ -44,6 +44,8 @@ internal static class SagaPhases
         { Status: SagaStatus.Stuck } => SagaPhase.Stuck,
         { Status: SagaStatus.Paused } => SagaPhase.Paused,
         { Status: SagaStatus.Waiting } => SagaPhase.AwaitingBuild,
+
+        // Both sleep until a stored time, but only a delay follows a failure.
         { RetryAt: not null, LastError: null } => SagaPhase.Waiting,
         { RetryAt: not null } => SagaPhase.Delayed,
         { Driver: null } => SagaPhase.HandedOver,

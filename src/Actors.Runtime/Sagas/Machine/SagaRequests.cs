@@ -65,6 +65,9 @@ internal static class SagaRequests
     /// </summary>
     public static SagaState Interrupt(SagaState saga) => saga with { InDoubt = saga.InDoubt || saga.Phase().HasDriver(), Driver = null };
 
+    /// <summary>The open requests were sent, and the row will not have their outcomes.</summary>
+    public static SagaState PutInDoubt(SagaState saga) => saga with { InDoubt = true };
+
     /// <summary>
     /// The steps whose open requests are in doubt after a round. That includes a member of the group whose reply was ignored because the
     /// saga was paused.
@@ -92,13 +95,15 @@ internal static class SagaRequests
     public static ImmutableArray<int> StepsInDoubtAtCancellation(SagaState saga, SagaPlan plan)
     {
         var isLoop = saga.LoopOf(saga.Step) is not null;
+
+        // No phase says this alone: a saga that awaits a build keeps its stored delay.
         var isAtRest = saga.RetryAt is not null || saga.Phase().IsHalted();
         var knowsEachItem = isAtRest && !saga.InDoubt;
         return isLoop && knowsEachItem ? [] : [.. SagaPath.OpenSteps(saga, plan)];
     }
 
     /// <summary>No undo follows a refusal of these requests, so their targets are asked to refuse attempts that arrive later too.</summary>
-    private static bool RefusalLasts(SagaPlan plan, SagaAttempt attempt)
+    public static bool RefusalLasts(SagaPlan plan, SagaAttempt attempt)
     {
         if (attempt.Undo) return false;
         return attempt.Step == plan.Pivot || plan.Steps[attempt.Step].ExpectsRefusals;

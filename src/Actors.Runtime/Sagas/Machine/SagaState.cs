@@ -86,7 +86,10 @@ internal sealed record SagaState
     /// <summary>The loops that have stored their list, by step; null if there are none.</summary>
     public ImmutableDictionary<string, SagaLoop>? Loops { get; init; }
 
-    /// <summary>The steps to undo, in order. It is decided when the saga begins to compensate, and does not change after that.</summary>
+    /// <summary>
+    /// The steps to undo, in order. It is decided when the saga begins to compensate. Only an operator who ends an expired doubt
+    /// changes it.
+    /// </summary>
     public ImmutableArray<string> Undo { get; init; } = [];
 
     /// <summary>How many steps of <see cref="Undo"/> were undone.</summary>

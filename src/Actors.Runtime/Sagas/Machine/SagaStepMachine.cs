@@ -29,7 +29,10 @@ internal static class SagaStepMachine
         if (round.Count == 0) return turn.Ignore();
 
         var saga = image.State!;
-        var decisive = round.MinBy(failed => PriorityOf(failed, MoveOf(failed)))!;
+        var decisive = round.Find(failed => MoveOf(failed) == SagaMove.AwaitBuild)
+            ?? round.Find(failed => failed.Failure.Kind == FailureKind.NeedsOperator)
+            ?? round.Find(failed => MoveOf(failed) != SagaMove.Repeat)
+            ?? round[0];
         return MoveOf(decisive) switch
         {
             SagaMove.AwaitBuild => SagaDecisions.Keep(image, new SagaAction.AwaitBuild(decisive.Failure)),
@@ -45,15 +48,6 @@ internal static class SagaStepMachine
         SagaMove MoveOf(FailedAttempt failed) => SagaTable.Decide(image.State, plan, failed.Attempt, failed.Failure);
     }
 
-    /// <summary>The first request with the lowest number decides for its round.</summary>
-    private static int PriorityOf(FailedAttempt failed, SagaMove move) => move switch
-    {
-        SagaMove.AwaitBuild => 1,
-        SagaMove.GetStuck when failed.Failure.Kind == FailureKind.NeedsOperator => 2,
-        SagaMove.Repeat => 4,
-        _ => 3,
-    };
-
     private static SagaDecision Advance(SagaTurn turn, SagaState saga, SagaAttempt attempt, CallOutcome.Done reply)
     {
         var step = turn.Plan.Steps[attempt.Step];
@@ -63,7 +57,7 @@ internal static class SagaStepMachine
         // A step without a result always fits, so an operator can mark this one as done.
         if (reply.Result != CallOutcome.Done.NoResult && moved.CheckSize() is { } full)
         {
-            return turn.Stuck(saga with { InDoubt = true }, new SagaError(step.Name, SagaErrorCodes.TooLarge, full.Detail));
+            return turn.Stuck(SagaRequests.PutInDoubt(saga), new SagaError(step.Name, SagaErrorCodes.TooLarge, full.Detail));
         }
 
         var isGroupOpen = moved.Step is not null && SagaPath.AreParallel(turn.Plan, attempt.Step, moved.Cursor);
@@ -73,11 +67,10 @@ internal static class SagaStepMachine
         var next = turn.NewRound(moved) with
         {
             Attempts = saga.Attempts,
-            InDoubt = true,
             CallSince = saga.CallSince,
             InProgressSince = saga.InProgressSince,
         };
-        return turn.Continue(next, DueChange.Keep);
+        return turn.Continue(SagaRequests.PutInDoubt(next), DueChange.Keep);
     }
 
     private static SagaDecision SendNewRequest(SagaTurn turn, SagaState saga, FailedAttempt refused, double jitter)

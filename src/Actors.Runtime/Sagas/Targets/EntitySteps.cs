@@ -40,6 +40,7 @@ internal sealed class EntitySteps : StepTarget
         var saga = new CalledBy($"{SagaKeys.Kind(call.State.Definition)}/{call.Id}");
         if (call.State.Chain is not { } chain) return saga;
 
+        // Each command that the saga can send to an entity can continue the chain, so the chain gets that many times as wide.
         var commands = call.Blueprint.Plan.Steps
             .Where(step => IsEntity(step.Do) || IsEntity(step.Undo))
             .Sum(step => (long?)call.State.LoopOf(step.Name)?.Count ?? 1);

@@ -66,9 +66,13 @@ internal sealed class HttpSteps : StepTarget
     private static bool NeedsLastingRefusal(StepCall call)
     {
         if (call.Attempt.Undo) return false;
-        var decidesDoubt = !call.IsForward;
-        var goesOn = call.Step is { ExpectsRefusals: true, Class: not SagaStepClass.Query };
-        return decidesDoubt || goesOn || call.Step.Class == SagaStepClass.Pivot;
+
+        // This repeat decides a step in doubt before its undo.
+        if (!call.IsForward) return true;
+
+        // A late attempt of a query does no harm.
+        if (call.Step.Class == SagaStepClass.Query) return false;
+        return SagaRequests.RefusalLasts(call.Blueprint.Plan, call.Attempt);
     }
 
     private static HttpAttempt AttemptOf(StepCall call, SagaCommand command, TimeSpan timeout)

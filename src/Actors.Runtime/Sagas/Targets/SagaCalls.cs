@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Actors.Commands;
 using Actors.Upgrades;
 
@@ -15,7 +16,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
 
         var undoesDoubt = call.UndoneRequest is RequestState.InDoubt;
         var needsReceipt = call.Attempt.InDoubt || undoesDoubt;
-        if (needsReceipt && call.MayHaveLostReceipt) return StepFailures.Expired(call.Step, call.Attempt, undoesDoubt);
+        if (needsReceipt && call.ReceiptMayHaveExpired) return StepFailures.Expired(call.Step, call.Attempt, undoesDoubt);
         if (StepCommands.Make(call, out var command) is { } failure) return failure;
         if (undoesDoubt) return await UndoDoubtAsync(call, command, stopping);
         return await SendAsync(new StepRequest(call, command, NeedsReceipt: AsksWhatWasChanged(call, command)), stopping);
@@ -39,23 +40,42 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
     /// <summary>
     /// Undoes a step in doubt. If the undo's target cannot know what the step has changed, a repeat of it finds that out.
     /// </summary>
-    private async Task<CallOutcome> UndoDoubtAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
-    {
-        var remedy = StepTarget.Of(call.Step.Do!).RemedyOf(call, undo);
-        if (remedy == DoubtRemedy.Undo) return await SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping);
-        if (remedy == DoubtRemedy.AskOtherHost)
+    private Task<CallOutcome> UndoDoubtAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
+        => StepTarget.Of(call.Step.Do!).RemedyOf(call, undo) switch
         {
-            var asked = await SendAsync(new StepRequest(call, HttpSteps.ToOtherHost(undo), NeedsReceipt: true), stopping);
-            if (asked is not CallOutcome.Failed { Code: HttpSteps.NoReceipt }) return asked;
-        }
+            DoubtRemedy.Undo => SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping),
+            DoubtRemedy.AskOtherHost => AskOtherHostAsync(call, undo, stopping),
+            DoubtRemedy.Repeat => RepeatAndUndoChangeAsync(call, undo, stopping),
+            DoubtRemedy.RepeatAndUndo => RepeatAndUndoAsync(call, undo, stopping),
+            _ => throw new UnreachableException("The target has no remedy for a doubt."),
+        };
 
-        var repeated = await RepeatStepAsync(call.Undone(), stopping);
-        var isDecided = repeated is CallOutcome.Done or CallOutcome.Failed { Kind: FailureKind.Refused };
-        if (!isDecided) return repeated;
+    private async Task<CallOutcome> AskOtherHostAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
+    {
+        var asked = await SendAsync(new StepRequest(call, HttpSteps.ToOtherHost(undo), NeedsReceipt: true), stopping);
+        return asked is CallOutcome.Failed { Code: HttpSteps.NoReceipt } ? await RepeatAndUndoChangeAsync(call, undo, stopping) : asked;
+    }
 
-        var hasChanged = repeated is CallOutcome.Done { Unchanged: false };
-        if (!hasChanged && remedy != DoubtRemedy.RepeatAndUndo) return WithoutResult with { Unchanged = true };
-        return await SendAsync(new StepRequest(call, undo, NeedsReceipt: repeated is not CallOutcome.Done), stopping);
+    private async Task<CallOutcome> RepeatAndUndoChangeAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
+    {
+        var repeat = await RepeatStepAsync(call.Undone(), stopping);
+        return repeat switch
+        {
+            CallOutcome.Done { Unchanged: false } => await SendAsync(new StepRequest(call, undo, NeedsReceipt: false), stopping),
+            CallOutcome.Done or CallOutcome.Failed { Kind: FailureKind.Refused } => WithoutResult with { Unchanged = true },
+            _ => repeat,
+        };
+    }
+
+    private async Task<CallOutcome> RepeatAndUndoAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
+    {
+        var repeat = await RepeatStepAsync(call.Undone(), stopping);
+        return repeat switch
+        {
+            CallOutcome.Done => await SendAsync(new StepRequest(call, undo, NeedsReceipt: false), stopping),
+            CallOutcome.Failed { Kind: FailureKind.Refused } => await SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping),
+            _ => repeat,
+        };
     }
 
     private async Task<CallOutcome> RepeatStepAsync(StepCall step, CancellationToken stopping)

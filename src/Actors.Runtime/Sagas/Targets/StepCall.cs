@@ -29,7 +29,7 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
     };
 
     /// <summary>Whether the step has an effect, and its target may no longer know if it has executed it.</summary>
-    internal bool MayHaveLostReceipt
+    internal bool ReceiptMayHaveExpired
         => Step.Class is not (SagaStepClass.Condition or SagaStepClass.Query) && Now - State.CallSince > DoubtMax;
 
     /// <summary>The codes of the refusals after which the same request is sent again.</summary>

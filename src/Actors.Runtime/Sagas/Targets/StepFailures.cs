@@ -40,14 +40,7 @@ internal static class StepFailures
 
     internal static CallOutcome.Failed Expired(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt)
     {
-        var call = (IsUndo: attempt.Undo && !undoesDoubt, attempt.Item) switch
-        {
-            (IsUndo: true, Item: null) => $"the undo of '{step.Name}'",
-            (IsUndo: true, Item: _) => $"the undo of any item in the current batch of '{step.Name}'",
-            (IsUndo: false, Item: not null) => $"any item of '{step.Name}' that has no result",
-            _ when !attempt.Undo && step.Group is not null => $"any step of '{step.Group}' that has no result",
-            _ => $"'{step.Name}'",
-        };
+        var call = NameRequestsInDoubt(step, attempt, undoesDoubt);
         var detail = $"It was unknown for more than {StepCall.DoubtMax.TotalDays} days whether {call} was executed, "
             + "and its target no longer has the receipt. Make sure that it was not executed, or undo it manually. Then retry the saga.";
         return Create(FailureKind.Undecidable, SagaErrorCodes.DoubtExpired, detail);
@@ -58,4 +51,15 @@ internal static class StepFailures
 
     internal static CallOutcome.Failed Create(FailureKind kind, string code, string detail)
         => new(kind, code, detail.Length <= DetailLengthMax ? detail : detail[..DetailLengthMax]);
+
+    private static string NameRequestsInDoubt(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt)
+    {
+        var isItem = attempt.Item is not null;
+        var isUndoInDoubt = attempt.Undo && !undoesDoubt;
+        if (isUndoInDoubt && isItem) return $"the undo of any item in the current batch of '{step.Name}'";
+        if (isUndoInDoubt) return $"the undo of '{step.Name}'";
+        if (isItem) return $"any item of '{step.Name}' that has no result";
+        if (!attempt.Undo && step.Group is not null) return $"any step of '{step.Group}' that has no result";
+        return $"'{step.Name}'";
+    }
 }
