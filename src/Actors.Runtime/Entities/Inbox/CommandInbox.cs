@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Entities;
 
 /// <summary>
-/// The only way of a call into an entity. It makes each request take effect at most once, as the README in this folder argues. It runs on
-/// the grain's scheduler.
+/// Takes every command that is sent to an entity. It makes each request take effect at most once, as the README in this folder argues. It
+/// runs on the grain's scheduler.
 /// </summary>
 internal sealed partial class CommandInbox(
     RecordKey key,
