@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using Actors.Calls;
 using Actors.Entities;
 using Actors.Hosting;
-using Actors.Sagas;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Actors.Testing.Storage;

@@ -1,7 +1,6 @@
 using System.Reflection;
 using Actors.Entities;
 using Actors.Records;
-using Actors.Sagas;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,5 @@
 using Actors.Entities;
 using Actors.Hosting;
-using Actors.Sagas;
 using Actors.Sagas.Definitions;
 using Microsoft.Extensions.Options;
 

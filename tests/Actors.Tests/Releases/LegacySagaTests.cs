@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Actors.Sagas;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Actors.Tests.Support;

@@ -1,4 +1,3 @@
-using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Tests.Records;
