@@ -41,6 +41,18 @@ public sealed record HttpCommand(string Method, string Address, object? Body = n
     /// </summary>
     public IReadOnlyList<string> RefusedCodes { get; init; } = [];
 
+    /// <summary>
+    /// Where a refusal has its code, such as "error.code" or "errors.0.code". The code is taken in the service's own spelling.
+    /// Default: null, the member <c>code</c>.
+    /// </summary>
+    public string? RefusalCodePath { get; init; }
+
+    /// <summary>
+    /// How long the service remembers an <c>Idempotency-Key</c>. A request in doubt is repeated for nine tenths of that time. Then the saga
+    /// is stuck with <see cref="SagaErrorCodes.DoubtExpired"/>. 1 s to 3,650 days. Default: null, and it is repeated for 89 days.
+    /// </summary>
+    public TimeSpan? KeyLifetime { get; init; }
+
     /// <summary>How long the service may say that it still works on the request. 1 s to 89 days. Default: null, no limit.</summary>
     public TimeSpan? InProgressMax { get; init; }
 

@@ -7,6 +7,7 @@ internal static class HttpCommandRules
     internal const int StatusMax = 599;
     internal const int ConcurrencyMax = 10_000;
     internal static readonly TimeSpan InProgressMax = TimeSpan.FromDays(89);
+    internal static readonly TimeSpan KeyLifetimeMax = TimeSpan.FromDays(SagaRules.RetentionDaysMax);
 
     /// <summary>Returns everything that is wrong.</summary>
     internal static IEnumerable<string> Validate(HttpCommand command)
@@ -24,6 +25,17 @@ internal static class HttpCommandRules
         foreach (var path in command.SecretResults.Where(path => path.Split('.').Any(IsNoName)))
         {
             yield return $"The secret result '{path}' is no path. Use names or '*', separated by '.', such as 'cards.*.number'.";
+        }
+
+        if (command.RefusalCodePath is { } codePath && codePath.Split('.').Any(name => IsNoName(name) || name == "*"))
+        {
+            yield return $"The path of the refusal's code, '{codePath}', is not valid. Use names or numbers, separated by '.', "
+                + "such as 'error.code'.";
+        }
+
+        if (command.KeyLifetime < SagaRules.WaitMin || command.KeyLifetime > KeyLifetimeMax)
+        {
+            yield return $"KeyLifetime is {command.KeyLifetime}. Use 1 s to {KeyLifetimeMax.Days} days.";
         }
 
         if (command.InProgressMax < SagaRules.WaitMin || command.InProgressMax > InProgressMax)

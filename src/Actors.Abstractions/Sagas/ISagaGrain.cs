@@ -104,6 +104,21 @@ public sealed record ActOnSaga
     [Id(5)]
     public string? Result { get; init; }
 
+    /// <summary>With <see cref="SagaVerb.MarkDone"/>: the step that the saga must be at. Null: any.</summary>
+    [Id(6)]
+    public string? Step { get; init; }
+
+    /// <summary>With <see cref="SagaVerb.MarkDone"/>: the item of a loop that the saga must be at, from 0. Null: any.</summary>
+    [Id(7)]
+    public int? Item { get; init; }
+
+    /// <summary>
+    /// With <see cref="SagaVerb.Retry"/>: the step that the saga is stuck at. The operator confirms that its calls in doubt were not
+    /// executed, and will not be. Null: they stay in doubt.
+    /// </summary>
+    [Id(8)]
+    public string? NotExecuted { get; init; }
+
     [Obsolete("Use SagaRules.ReasonLengthMax."), EditorBrowsable(EditorBrowsableState.Never)]
     public const int ReasonLengthMax = SagaRules.ReasonLengthMax;
 }

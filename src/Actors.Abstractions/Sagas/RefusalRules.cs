@@ -8,7 +8,7 @@ internal static class RefusalRules
     [
         SagaErrorCodes.Timeout, SagaErrorCodes.CallFailed, SagaErrorCodes.UnderWay, SagaErrorCodes.InProgressExpired,
         SagaErrorCodes.HeldBack, SagaErrorCodes.UnreadableReply, SagaErrorCodes.DoubtExpired, SagaErrorCodes.DefinitionFailed,
-        SagaErrorCodes.Poison, "outcome-unknown", "unavailable", "overloaded", "fenced", "row-held",
+        SagaErrorCodes.RequestChanged, SagaErrorCodes.Poison, "outcome-unknown", "unavailable", "overloaded", "fenced", "row-held",
     ];
 
     /// <summary>Returns what is wrong with a step, as the ends of sentences.</summary>
@@ -28,7 +28,7 @@ internal static class RefusalRules
         if (step.ContinueOn is []) yield return "continues on no code. Name the codes of the refusals, such as 'card-declined'.";
         foreach (var code in step.ContinueOn ?? [])
         {
-            if (Names.ValidateType("code", code) is { } wrong) yield return $"cannot continue on this code. {wrong.Detail}";
+            if (RefusalCodes.Validate(code, step.Do) is { } wrong) yield return $"cannot continue on this code. {wrong}";
             if (!Undecided.Contains(code)) continue;
             yield return $"cannot continue on '{code}', which is no refusal: the step may have been executed. Use a code of its target.";
         }

@@ -38,6 +38,12 @@ public static class SagaErrorCodes
     /// <summary>It was unknown for too long whether the command was executed: its target no longer has the receipt.</summary>
     public const string DoubtExpired = "doubt-expired";
 
+    /// <summary>A request is in doubt, and the definition now makes one with another address, key or body. That was not sent.</summary>
+    public const string RequestChanged = "request-changed";
+
+    /// <summary>The store was restored, and the saga may have done or undone steps in the time that was lost.</summary>
+    public const string Restored = "restored";
+
     /// <summary>The definition's code threw an exception instead of making the command.</summary>
     public const string DefinitionFailed = "definition-failed";
 

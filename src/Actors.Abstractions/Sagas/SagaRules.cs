@@ -24,6 +24,9 @@ public static class SagaRules
     /// <summary>The longest reason of an operator's action, in characters.</summary>
     public const int ReasonLengthMax = 500;
 
+    /// <summary>The tag of a saga that has taken a response for a refusal because of its wording.</summary>
+    internal const string GuessedTag = "actors:refusal-guessed";
+
     internal const int AttemptsMax = 10_000;
     internal const int DefaultParallelism = 10;
     internal const int ParallelismMax = 100;

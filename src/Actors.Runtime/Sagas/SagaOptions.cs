@@ -31,4 +31,10 @@ public sealed class SagaOptions
 
     /// <summary>Hosts whose 409 always is a refusal, and never means that an earlier attempt is in progress. Default: none.</summary>
     public IReadOnlyList<string> FinalConflictHosts { get; set; } = [];
+
+    /// <summary>
+    /// Whether a 409 or 422 after an attempt in doubt counts as a refusal because of its wording, if the request declares no refusals. That
+    /// can be wrong, so turn it off once your requests declare theirs. Default: true.
+    /// </summary>
+    public bool GuessRefusals { get; set; } = true;
 }

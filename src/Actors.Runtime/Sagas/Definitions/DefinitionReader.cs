@@ -137,8 +137,8 @@ internal sealed class DefinitionReader
             Do = command?.Kind,
             Undo = undo?.Kind,
             Timeout = part["timeoutSeconds"]?.Seconds(TimeoutMin, DurationMax) ?? plan.Timeout,
-            Retry = ReadRetry(part["retry"], plan.Retry),
-            UndoRetry = ReadRetry(part["undoRetry"], plan.UndoRetry),
+            Retry = ReadRetry(part["retry"], plan.Retry, command),
+            UndoRetry = ReadRetry(part["undoRetry"], plan.UndoRetry, undo),
             Parallelism = list is null ? null : part["parallelism"]?.Integer(1, ParallelismMax) ?? DefaultParallelism,
             ContinueOn = part["continueOn"]?.Items.Select(code => ReadRefusal(code, command)).ToImmutableArray(),
             Until = until?.Require("name").Name("signal name"),
@@ -146,14 +146,20 @@ internal sealed class DefinitionReader
         return new JsonStep(plan, command, undo, until is null ? null : new DeclaredMembers(until.Require("signal"))) { List = list };
     }
 
+    private static string ReadCode(DefinitionPart part, JsonCall? command)
+    {
+        if (command is not HttpCall) return part.Name("code");
+        return RefusalCodes.Validate(part.Text, command.Kind) is { } wrong ? throw part.Fault(wrong) : part.Text;
+    }
+
     private static string ReadRefusal(DefinitionPart part, JsonCall? command)
     {
-        var code = part.Name("code");
+        var code = ReadCode(part, command);
         if (command is not HttpCall request || !request.LeavesDoubt(code)) return code;
         throw part.Fault($"After '{code}' the request may have been executed. If not, add the status to 'refusedStatuses'.");
     }
 
-    private static SagaRetry ReadRetry(DefinitionPart? part, SagaRetry usual)
+    private static SagaRetry ReadRetry(DefinitionPart? part, SagaRetry usual, JsonCall? command)
     {
         if (part is null) return usual;
         part.Allow("attempts", "delaySeconds", "delayFactor", "delayMaxSeconds", "retriedCodes");
@@ -164,7 +170,7 @@ internal sealed class DefinitionReader
             Delay = delay,
             DelayFactor = part["delayFactor"]?.Number(1, DelayFactorMax) ?? usual.DelayFactor,
             DelayMax = part["delayMaxSeconds"]?.Seconds(delay, DelayMax) ?? (delay > usual.DelayMax ? delay : usual.DelayMax),
-            RetriedCodes = [.. part["retriedCodes"]?.Items.Select(code => code.Name("code")) ?? []],
+            RetriedCodes = [.. part["retriedCodes"]?.Items.Select(code => ReadCode(code, command)) ?? []],
         };
     }
 

@@ -46,7 +46,8 @@ internal sealed class HttpCall : JsonCall
     {
         part.Allow(
             "url", "method", "headers", "body", "form",
-            "doneStatuses", "refusedStatuses", "refusedCodes", "inProgressMaxSeconds", "concurrencyMax", "secretResults");
+            "doneStatuses", "refusedStatuses", "refusedCodes", "refusalCodePath", "keyLifetimeSeconds",
+            "inProgressMaxSeconds", "concurrencyMax", "secretResults");
         _url = part.Require("url");
 
         // Otherwise who starts a saga would choose where its secrets are sent.
@@ -126,6 +127,8 @@ internal sealed class HttpCall : JsonCall
             DoneStatuses = Statuses("doneStatuses"),
             RefusedStatuses = Statuses("refusedStatuses"),
             RefusedCodes = Texts("refusedCodes"),
+            RefusalCodePath = part["refusalCodePath"]?.Text,
+            KeyLifetime = part["keyLifetimeSeconds"]?.Seconds(SagaRules.WaitMin, HttpCommandRules.KeyLifetimeMax),
             InProgressMax = part["inProgressMaxSeconds"]?.Seconds(SagaRules.WaitMin, HttpCommandRules.InProgressMax),
             ConcurrencyMax = part["concurrencyMax"]?.Integer(1, HttpCommandRules.ConcurrencyMax),
             SecretResults = Texts("secretResults"),
