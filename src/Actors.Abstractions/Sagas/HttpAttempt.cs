@@ -13,6 +13,15 @@ internal sealed record HttpAttempt
     /// <summary>Whether an earlier attempt may have been executed, or may still be in progress.</summary>
     public required bool InDoubt { get; init; }
 
+    /// <summary>Whether an earlier saga can have sent the same key, because that is not random.</summary>
+    public bool HasStableKey { get; init; }
+
+    /// <summary>Whether the request is that of a step that has an undo.</summary>
+    public bool CanBeUndone { get; init; }
+
+    /// <summary>The codes that the step retries or continues on.</summary>
+    public IReadOnlyList<string> ListedCodes { get; init; } = [];
+
     /// <summary>Whether an earlier attempt has failed.</summary>
     public required bool IsRetry { get; init; }
 
@@ -36,7 +45,7 @@ internal enum ResultUse
 {
     Unknown = 0,
 
-    /// <summary>The saga compensates, so only the status counts.</summary>
+    /// <summary>The request is an undo, so only the status counts.</summary>
     Discarded = 1,
     Stored = 2,
     Whole = 3,

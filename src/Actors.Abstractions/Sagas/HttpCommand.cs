@@ -6,7 +6,7 @@ namespace Actors.Sagas;
 /// The command of a step whose target is a service outside of the cluster: an HTTP request. The silo sends it again, with the same header
 /// <c>Idempotency-Key</c>, until the response says what has happened: 2xx that the step was done, 409 and 422 that it was refused and changed nothing. After 202 and
 /// 425 the service still works on it. After 408, 429, 5xx and no response it is unknown.
-/// After an attempt in doubt, a 409 is a refusal only if it names its reason; see <see cref="RefusedCodes"/>.
+/// After an attempt in doubt, a 409 or 422 is a refusal only if it is declared as one; see <see cref="RefusedCodes"/>.
 /// </summary>
 /// <param name="Method">The HTTP method.</param>
 /// <param name="Address">The absolute address. It needs https and a public host, unless the setting <c>Actors:Outbound:Allow</c> contains the host.</param>
@@ -36,8 +36,8 @@ public sealed record HttpCommand(string Method, string Address, object? Body = n
     public IReadOnlyList<int> RefusedStatuses { get; init; } = [];
 
     /// <summary>
-    /// Values of the member <c>code</c> that make a refusal final after an attempt in doubt. A 409 with another code then stays in doubt.
-    /// Default: none, and a 409 is final if its code is in kebab case and does not suggest that the request is in progress.
+    /// Codes that make a refusal final after an attempt in doubt. A response with another code then leaves the doubt.
+    /// Default: none, and the setting <c>Actors:Sagas:GuessRefusals</c> decides whether a 409 or 422 is judged by its wording.
     /// </summary>
     public IReadOnlyList<string> RefusedCodes { get; init; } = [];
 

@@ -150,6 +150,9 @@ public enum SagaVerb
     /// </summary>
     MarkDone = 6,
 
-    /// <summary>Undo all steps of a saga that is stuck at its pivot. The operator confirms that the pivot was not executed, and will not be.</summary>
+    /// <summary>
+    /// Undo all steps of a saga that is stuck at its pivot, or was restored before it. The operator confirms that the steps which the saga
+    /// does not know as done were not executed, and will not be.
+    /// </summary>
     Compensate = 7,
 }

@@ -39,14 +39,16 @@ public class SagaContext<TInput>
     /// </summary>
     public int Refusals => _context.Refusals;
 
+    private SagaContext Past => _context.IsForecast ? throw new InvalidOperationException("The saga has not started.") : _context;
+
     /// <summary>The code of the refusal after which the saga went on without an earlier step; null if it did not.</summary>
-    public string? RefusalOf(string step) => _context.Refused.GetValueOrDefault(step);
+    public string? RefusalOf(string step) => Past.Refused.GetValueOrDefault(step);
 
     /// <inheritdoc cref="RefusalOf(string)"/>
     public string? RefusalOf<TResult>(StepResult<TResult> step) => RefusalOf(StepResult<TResult>.NameOf(step));
 
     /// <summary>Whether an earlier step was done and has a result.</summary>
-    public bool HasResult(string step) => _context.Results.ContainsKey(step);
+    public bool HasResult(string step) => Past.Results.ContainsKey(step);
 
     /// <summary>Whether an earlier step was done, or has taken the signal.</summary>
     public bool HasResult<TResult>(StepResult<TResult> step) => HasResult(StepResult<TResult>.NameOf(step));
@@ -54,12 +56,15 @@ public class SagaContext<TInput>
     /// <summary>
     /// The reply of an earlier step. That of a loop is an array with the replies of its items; the loop's own undo gets that of its item.
     /// </summary>
+    /// <remarks>If an undo reads the reply of its own step while that is in doubt, the saga first repeats the step.</remarks>
     /// <exception cref="InvalidOperationException">The step was not done, or does not exist.</exception>
     public TResult Result<TResult>(string step)
     {
         var source = _results.Find(step);
+        _context.RequireWhole(step);
         if (!_context.Results.TryGetValue(step, out var json))
         {
+            if (source is not null && source.Step == _undone) throw new MissingResultException(step, $"The step '{step}' has no result.");
             throw new InvalidOperationException(source is null
                 ? $"No step or signal has a result named '{step}'. {_results.Allowed}"
                 : $"The step '{step}' has no result, because it was not done. Ask HasResult first.");
@@ -102,7 +107,7 @@ public sealed class SagaContext<TInput, TItem> : SagaContext<TInput>
     public int Index { get; }
 
     /// <summary>In the undo of a loop, the reply to this item.</summary>
-    /// <exception cref="InvalidOperationException">The item has no result, for example because it is in doubt.</exception>
+    /// <exception cref="InvalidOperationException">The item has no result.</exception>
     public TResult ItemResult<TResult>(StepResult<TResult[]> loop) => Result<TResult>(StepResult<TResult[]>.NameOf(loop));
 }
 
@@ -124,6 +129,19 @@ public sealed record SagaContext(string Id, string Input, ImmutableDictionary<st
 
     /// <summary>The steps whose results are responses of other services, in which unknown and absent members are normal.</summary>
     internal ImmutableHashSet<string> Responses { get; init; } = [];
+
+    /// <summary>The loops that have gone on without the results that did not fit.</summary>
+    internal ImmutableHashSet<string> Incomplete { get; init; } = [];
+
+    /// <summary>Whether the command is made before the start, so that it is unknown how earlier steps will end.</summary>
+    internal bool IsForecast { get; init; }
+
+    /// <exception cref="LoopListException">The result of the step lacks those of some items.</exception>
+    internal void RequireWhole(string step)
+    {
+        if (!Incomplete.Contains(step)) return;
+        throw new LoopListException(SagaErrorCodes.TooLarge, $"The step needs the results of '{step}', and some of them did not fit.");
+    }
 }
 
 /// <summary>This silo cannot read what a step needs, such as an input that does not match its type in this build. Another one may be able to.</summary>

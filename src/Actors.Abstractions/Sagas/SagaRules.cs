@@ -54,6 +54,9 @@ public static class SagaRules
         ArgumentNullException.ThrowIfNull(request);
         if (request.Reason is { Length: > ReasonLengthMax } reason) return Invalid($"The reason has {reason.Length} characters. Use at most {ReasonLengthMax}.");
         if (request.Input is not null && request.Verb != SagaVerb.Retry) return Invalid("Only 'retry' can change the input.");
+        if (request.NotExecuted is not null && request.Verb != SagaVerb.Retry) return Invalid("Only 'retry' takes 'notExecuted'.");
+        var namesCall = request.Step is not null || request.Item is not null;
+        if (namesCall && request.Verb != SagaVerb.MarkDone) return Invalid("Only 'mark-done' takes a step or an item.");
         if (request.Result is not { } result) return null;
         if (request.Verb != SagaVerb.MarkDone) return Invalid("Only 'mark-done' has a result.");
         return result.Length <= InputLengthMax && IsJson(result) ? null : Invalid($"The result is not valid. Use JSON of at most {InputLengthMax} characters.");

@@ -114,8 +114,8 @@ public sealed class SagaStepBuilder<TInput>
         => Do<TService, object?>(WithoutResult(method));
 
     /// <summary>
-    /// Sets the command that undoes the step. The undo can be sent although the step was never executed, so it must not need the step's
-    /// result. An entity then has nothing to undo, and refuses the step's command if it arrives later.
+    /// Sets the command that undoes the step. It can be sent although the step was never executed. An entity then has nothing to undo,
+    /// and refuses the step's command if it arrives later. If the undo reads the step's result, a step in doubt is repeated first.
     /// </summary>
     /// <typeparam name="TTarget">The entity class that handles the command.</typeparam>
     /// <param name="key">Returns the entity's id.</param>
@@ -128,7 +128,7 @@ public sealed class SagaStepBuilder<TInput>
 
     /// <summary>
     /// Sets the HTTP request that undoes the step. It can be sent although the step was never executed. The header <c>Actors-Undoes</c> has the
-    /// <c>Idempotency-Key</c> of the step's request.
+    /// <c>Idempotency-Key</c> of the step's request. If the undo reads the step's result, a step in doubt is repeated first.
     /// </summary>
     /// <param name="command">Returns the request. It must return the same request on every attempt.</param>
     public SagaStepBuilder<TInput> Undo(Func<SagaContext<TInput>, HttpCommand> command)

@@ -37,4 +37,10 @@ public sealed class SagaOptions
     /// can be wrong, so turn it off once your requests declare theirs. Default: true.
     /// </summary>
     public bool GuessRefusals { get; set; } = true;
+
+    /// <summary>
+    /// Makes generated idempotency keys from this secret and the saga's id, so that a saga which a restore has lost gets them again. It
+    /// applies to new sagas that are kept for 100 days or more. At least 32 characters. Default: none, and the keys are random.
+    /// </summary>
+    public string? KeySecret { get; set; }
 }

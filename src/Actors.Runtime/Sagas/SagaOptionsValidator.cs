@@ -1,6 +1,7 @@
 using Actors.Hosting;
 using Actors.Outbound;
 using Actors.Sagas.Definitions;
+using Actors.Sagas.Targets;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Sagas;
@@ -18,8 +19,22 @@ internal sealed class SagaOptionsValidator(SagaRegistry registry, SettingsWarnin
         OutboundOptionsValidator.RequireHosts(check, nameof(options.FinalConflictHosts), options.FinalConflictHosts);
         WarnOfSpellings(options.Secrets);
         foreach (var warning in registry.Warnings) warnings.Log(warning);
-        List<string> wrong = [.. check.Result().Failures ?? [], .. registry.Faults];
+        List<string> wrong = [.. check.Result().Failures ?? [], .. registry.Faults, .. CheckKeySecret(options.KeySecret)];
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
+    }
+
+    private string[] CheckKeySecret(string? secret)
+    {
+        if (string.IsNullOrEmpty(secret)) return [];
+        foreach (var (_, plan) in registry.Plans.Where(one => DerivedNonces.CallsServices(one.Plan) && DerivedNonces.IsDeletedTooSoon(one.Plan)))
+        {
+            warnings.Log(
+                $"Actors:Sagas:KeySecret does not apply to the saga '{plan.Definition}', whose ids can be used again while services "
+                + $"remember their keys. Set its RetentionDays to {DerivedNonces.RetentionDaysMin} or more.");
+        }
+
+        if (secret.Length >= DerivedNonces.SecretLengthMin) return [];
+        return [$"Actors:Sagas:KeySecret (Actors__Sagas__KeySecret) is too short. Use at least {DerivedNonces.SecretLengthMin} characters."];
     }
 
     /// <summary>This is no error, because earlier releases read the two names as two secrets.</summary>

@@ -70,6 +70,7 @@ internal sealed class Placeholder
     /// <exception cref="DefinitionException">It is missing, or cannot be used here.</exception>
     internal JsonElement Read(SagaValues values)
     {
+        if (_path is ["results", var step, ..]) RequireResult(step, values.Saga);
         var value = Locate(values).Value;
         if (value.ValueKind == JsonValueKind.Undefined)
         {
@@ -89,6 +90,13 @@ internal sealed class Placeholder
     }
 
     internal string ReadText(SagaValues values) => _use == PlaceholderUse.Address ? Uri.EscapeDataString(TextOf(Read(values))) : TextOf(Read(values));
+
+    private void RequireResult(string step, SagaContext saga)
+    {
+        saga.RequireWhole(step);
+        if (_use == PlaceholderUse.Condition || saga.Results.ContainsKey(step)) return;
+        throw new MissingResultException(step, Fault("has no value.").Message);
+    }
 
     /// <summary>Any part of a response can turn out to be a secret, so paths lead through its marks.</summary>
     private (JsonElement Value, bool IsSecret) Locate(SagaValues values)
@@ -110,7 +118,8 @@ internal sealed class Placeholder
 
     private static string TextOf(JsonElement value) => value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText();
 
-    private static JsonElement Find(JsonElement parent, string name) => parent.ValueKind switch
+    /// <summary>A member of an object, or an item of an array; undefined if there is none.</summary>
+    internal static JsonElement Find(JsonElement parent, string name) => parent.ValueKind switch
     {
         JsonValueKind.Object when parent.TryGetProperty(name, out var member) => member,
         JsonValueKind.Array when int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var i) && i < parent.GetArrayLength() => parent[i],
@@ -192,6 +201,8 @@ internal sealed class SagaValues(SagaContext saga, IDictionary<string, string> s
     private static readonly JsonDocumentOptions Deep = new() { MaxDepth = StateJson.Options.MaxDepth };
 
     private readonly Dictionary<string, JsonElement> _parts = [];
+
+    internal SagaContext Saga => saga;
 
     /// <summary>An object with the members "item" and "index"; undefined outside of a loop.</summary>
     internal JsonElement Item { get; private set; }

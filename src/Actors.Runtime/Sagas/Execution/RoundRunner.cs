@@ -13,6 +13,7 @@ namespace Actors.Sagas;
 internal sealed partial class RoundRunner(
     RecordKey key,
     RecordCell<SagaState> cell,
+    SagaWrites writes,
     ISagaHost host,
     SagaOptions options,
     StepSender sender,
@@ -22,6 +23,9 @@ internal sealed partial class RoundRunner(
 {
     private readonly SagaCalls _calls = new(sender, legacyReceipts);
     private CancellationTokenSource? _queueing;
+
+    /// <summary>Whether a request has left whose outcome the row does not have.</summary>
+    internal bool HasUnstoredCalls => sender.HasSent;
 
     /// <summary>The saga has changed: requests that still wait for a slot are not sent.</summary>
     internal void Interrupt() => _queueing?.Cancel();
@@ -34,10 +38,12 @@ internal sealed partial class RoundRunner(
         if (needsList) return await StartLoopAsync(call);
 
         var batch = first.Item is null ? null : new BatchReplies(saga.BytesLeft());
-        var finished = await AttemptAllAsync(call, batch, stopping);
+        var finished = await AttemptAllAsync(await PrepareAsync(call), batch, stopping);
         try
         {
-            return await StoreAsync(blueprint.Plan, finished, batch);
+            var reply = await StoreAsync(blueprint.Plan, finished, batch);
+            sender.HasSent = false;
+            return reply;
         }
         finally
         {
@@ -45,10 +51,17 @@ internal sealed partial class RoundRunner(
         }
     }
 
-    /// <summary>This build cannot execute the saga's next round.</summary>
-    internal async Task<MachineReply> AwaitBuildAsync(CallOutcome.Failed why)
+    /// <summary>The saga has left a round before it was sent. Whatever has moved the saga could not know that.</summary>
+    internal Task<MachineReply> WithdrawAsync(SagaPlan plan, SagaState saga, SagaAttempt first)
     {
-        var reply = await cell.ExecuteAsync((image, _) => SagaMachine.AwaitBuild(image, why.Code, why.Detail, options));
+        var round = SagaRounds.AttemptsOf(saga, plan, first).Select(attempt => new FailedAttempt(attempt, StepFailures.Withdrawn()));
+        return EndDoubtsAsync(plan, replies: [], [.. round]);
+    }
+
+    /// <summary>This build cannot execute the saga's next round.</summary>
+    internal async Task<MachineReply> AwaitBuildAsync(CallOutcome.Failed why, bool mayHaveCalled = true)
+    {
+        var reply = await cell.ExecuteAsync((image, _) => SagaMachine.AwaitBuild(image, why.Code, why.Detail, options, mayHaveCalled));
         LogWaiting(key, why.Code, why.Detail);
 
         // Another silo may have the build that can execute the saga, and the next activation may be there.
@@ -59,20 +72,35 @@ internal sealed partial class RoundRunner(
     private Task<MachineReply> StartLoopAsync(StepCall call)
     {
         var plan = call.Blueprint.Plan;
-        return StepCommands.MakeList(call, out var items) is { } failure
+        var failure = StepCommands.MakeList(call, out var items) ?? SharedKeys.CheckItems(call, items);
+        return failure is not null
             ? StoreAsync(plan, [new FinishedAttempt(call.Attempt, failure, Span: null)], batch: null)
             : DecideAsync(plan, call.Attempt, (image, now) => SagaLoopMachine.Start(image, plan, call.Attempt, items, now));
     }
 
-    private async Task<FinishedAttempt[]> AttemptAllAsync(StepCall first, BatchReplies? batch, CancellationToken stopping)
+    /// <summary>Makes the commands of the round. Usually the write that has opened it has their fingerprints.</summary>
+    private async ValueTask<List<StepCall>> PrepareAsync(StepCall first)
     {
         var attempts = SagaRounds.AttemptsOf(first.State, first.Blueprint.Plan, first.Attempt);
+        var calls = attempts.Select(attempt => Fingerprints.WithCommand(first with { Attempt = attempt })).ToList();
+        var outdated = calls.FindAll(Fingerprints.IsOutdated);
+        if (outdated.Count == 0) return calls;
+
+        await cell.ExecuteAsync((image, _) => image.State is { } current && !current.IsFinal()
+            ? Decide.Write(outdated.Aggregate(current, Fingerprints.Add), true, due: DueChange.Keep)
+            : Decide.Keep<SagaState, bool>(false));
+        var saga = outdated.Aggregate(first.State, Fingerprints.Add);
+        return calls.ConvertAll(call => call with { State = saga });
+    }
+
+    private async Task<FinishedAttempt[]> AttemptAllAsync(List<StepCall> calls, BatchReplies? batch, CancellationToken stopping)
+    {
         using var queueing = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _queueing = queueing;
         sender.Interrupted = queueing.Token;
         try
         {
-            return await Task.WhenAll(attempts.Select(attempt => AttemptAsync(first with { Attempt = attempt }, batch, stopping)));
+            return await Task.WhenAll(calls.Select(call => AttemptAsync(call, batch, stopping)));
         }
         finally
         {
@@ -95,8 +123,9 @@ internal sealed partial class RoundRunner(
         SagaInstruments.Called(saga.Definition, outcome, time.GetElapsedTime(started));
         var isPostponed = outcome is CallOutcome.Failed failed && !failed.Kind.IsFinal();
         if (isPostponed) SagaInstruments.Postponed(saga.Definition, cell.Now.Utc - saga.UpdatedAt);
-        if (batch is not null && outcome is CallOutcome.Done done) outcome = batch.Add(call.Attempt, done);
-        return new FinishedAttempt(call.Attempt, outcome, span);
+        var attempt = outcome is CallOutcome.Done { IsOfStep: true } ? call.Undone().Attempt : call.Attempt;
+        if (batch is not null && outcome is CallOutcome.Done done) outcome = batch.Add(attempt, done);
+        return new FinishedAttempt(attempt, outcome, span);
     }
 
     /// <summary>
@@ -104,6 +133,9 @@ internal sealed partial class RoundRunner(
     /// </summary>
     private async Task<MachineReply> StoreAsync(SagaPlan plan, FinishedAttempt[] round, BatchReplies? batch)
     {
+        await NoteGuessAsync(plan, round);
+        await EndDoubtsAsync(plan, round, batch);
+
         MachineReply? reply = null;
         List<FailedAttempt> failures = [];
         foreach (var (attempt, outcome, span) in round)
@@ -132,15 +164,40 @@ internal sealed partial class RoundRunner(
 
         var jitter = Random.Shared.NextDouble();
         reply = await DecideAsync(plan, failures[0].Attempt, (image, now) => SagaStepMachine.Failed(image, plan, failures, jitter, now));
-        return reply.Action is SagaAction.AwaitBuild wait ? await AwaitBuildAsync(wait.Why) : reply;
+        return reply.Action is SagaAction.AwaitBuild wait ? await AwaitBuildAsync(wait.Why, wait.LeavesDoubt) : reply;
     }
+
+    private Task NoteGuessAsync(SagaPlan plan, FinishedAttempt[] round)
+    {
+        if (Array.Find(round, finished => finished.Outcome.IsGuess) is not { Attempt: var attempt }) return Task.CompletedTask;
+        return cell.ExecuteAsync((image, now) => LegacyConflicts.Note(image, plan.Steps[attempt.Step].Name, attempt.Item, now));
+    }
+
+    private Task EndDoubtsAsync(SagaPlan plan, FinishedAttempt[] round, BatchReplies? batch)
+    {
+        var ending = Array.FindAll(round, one => SagaTable.Decide(cell.Image.State, plan, one.Attempt, one.Outcome) == SagaMove.EndDoubt);
+        if (ending.Length == 0) return Task.CompletedTask;
+
+        List<DoneAttempt> replies = [];
+        List<FailedAttempt> failures = [];
+        foreach (var (attempt, outcome, _) in ending)
+        {
+            if (outcome is CallOutcome.Done done) replies.Add(new DoneAttempt(attempt, done));
+            else failures.Add(new FailedAttempt(attempt, (CallOutcome.Failed)outcome));
+        }
+
+        return EndDoubtsAsync(plan, batch?.ToList() ?? replies, failures);
+    }
+
+    private Task<MachineReply> EndDoubtsAsync(SagaPlan plan, List<DoneAttempt> replies, List<FailedAttempt> failures)
+        => cell.ExecuteAsync(writes.Of((image, now) => SagaDoubtMachine.End(image, plan, replies, failures, now)));
 
     private async Task<MachineReply> DecideAsync(
         SagaPlan plan, SagaAttempt attempt, Func<RecordImage<SagaState>, Moment, SagaDecision> decide)
     {
         try
         {
-            return await cell.ExecuteAsync(decide);
+            return await cell.ExecuteAsync(writes.Of(decide));
         }
         catch (RecordTooLargeException exception)
         {

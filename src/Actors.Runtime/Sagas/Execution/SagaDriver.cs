@@ -25,13 +25,17 @@ internal sealed partial class SagaDriver(
     SagaLimits? limits = null)
     : IDisposable
 {
-    private readonly RoundRunner _rounds = new(key, cell, host, options, new StepSender(host, time, limits), time, logger, legacyReceipts);
+    private readonly SagaWrites _writes = new(key.Key, registry);
+    private readonly RoundRunner _rounds = new(
+        key, cell, new SagaWrites(key.Key, registry), host, options, SenderOf(cell, host, time, limits), time, logger, legacyReceipts);
+
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private Task _run = Task.CompletedTask;
     private CancellationTokenSource? _delay;
     private bool _hasChanged;
+    private bool _hasDriven;
     private bool _isWaking;
     private bool _isBackground;
 
@@ -46,10 +50,18 @@ internal sealed partial class SagaDriver(
     {
         _isBackground = isBackground;
         _hasChanged = true;
+        _hasDriven = true;
         _delay?.Cancel();
         _rounds.Interrupt();
         CompleteIfEnded(cell.Image.State);
         if (_run.IsCompleted && !_stopping.IsCancellationRequested) _run = RunAsync();
+    }
+
+    /// <summary>A signal was stored. If it ends the current step, a request that waits for its turn need wait no longer.</summary>
+    internal void OnSignal(string name)
+    {
+        if (cell.Image.State is not { Direction: SagaDirection.Forward, Step: not null } saga) return;
+        if (registry.PlanOf(saga)?.Steps[saga.Cursor].Until == name) _rounds.Interrupt();
     }
 
     /// <summary>The saga is due: continues it, or moves its due time if this activation already executes it.</summary>
@@ -82,7 +94,9 @@ internal sealed partial class SagaDriver(
         await _run;
         try
         {
-            await cell.ExecuteAsync((image, _) => SagaMachine.HandOver(image));
+            // An activation that has only read the saga does not know what another one has sent.
+            var mayHaveCalled = !_hasDriven || _rounds.HasUnstoredCalls;
+            await cell.ExecuteAsync((image, _) => SagaMachine.HandOver(image, mayHaveCalled));
         }
         catch (RecordFaultException exception)
         {
@@ -91,6 +105,13 @@ internal sealed partial class SagaDriver(
     }
 
     public void Dispose() => _stopping.Dispose();
+
+    /// <summary>The repeat of a step in doubt is wanted as long as its undo is.</summary>
+    private static StepSender SenderOf(RecordCell<SagaState> cell, ISagaHost host, TimeProvider time, SagaLimits? limits)
+        => new(host, time, limits)
+        {
+            IsWanted = call => SagaRounds.IsWanted(cell.Image.State, call.Blueprint.Plan, call.Attempt with { Undo = !call.IsForward }),
+        };
 
     private async Task ExpireAsync(SagaState saga)
     {
@@ -111,7 +132,8 @@ internal sealed partial class SagaDriver(
         }
 
         var driverEnded = before.Driver is { } driver && host.HasEnded(driver);
-        var reply = await cell.ExecuteAsync((image, now) => SagaMachine.TakeOver(image, plan, options, host.Process, driverEnded, now));
+        var reply = await cell.ExecuteAsync(
+            _writes.Of((image, now) => SagaMachine.TakeOver(image, plan, options, host.Process, driverEnded, now)));
         if (driverEnded) SagaInstruments.TakenOver(before.Definition);
 
         var phase = reply.Image.State.Phase();
@@ -168,16 +190,16 @@ internal sealed partial class SagaDriver(
             if (cell.Now.IsPaused)
             {
                 // The saga stays due, so the first sweep after the store's pause continues it.
-                var isUnsent = reply.Action is SagaAction.Call { Attempt.InDoubt: false };
-                await cell.ExecuteAsync((image, _) => SagaMachine.HandOver(image, mayHaveCalled: !isUnsent));
+                await cell.ExecuteAsync((image, _) => SagaMachine.HandOver(image, _rounds.HasUnstoredCalls));
                 return;
             }
 
+            var current = reply.Image.State!;
             reply = reply.Action switch
             {
-                SagaAction.Call call when _isBackground && limits is not null => await CallInTurnAsync(blueprint, call.Attempt),
-                SagaAction.Call call => await _rounds.RunAsync(blueprint, reply.Image.State!, call.Attempt, _stopping.Token),
-                SagaAction.Delay delay => await DelayAsync(plan, delay),
+                SagaAction.Call call when _isBackground && limits is not null => await CallInTurnAsync(blueprint, current, call.Attempt),
+                SagaAction.Call call => await _rounds.RunAsync(blueprint, current, call.Attempt, _stopping.Token),
+                SagaAction.Delay delay => await DelayAsync(plan, current, delay),
                 _ => throw new UnreachableException($"Unknown action {reply.Action}."),
             };
         }
@@ -185,17 +207,17 @@ internal sealed partial class SagaDriver(
         if (reply.Image.State is { } saga) OnStopped(saga);
     }
 
-    private async Task<MachineReply> CallInTurnAsync(SagaBlueprint blueprint, SagaAttempt attempt)
+    private async Task<MachineReply> CallInTurnAsync(SagaBlueprint blueprint, SagaState saga, SagaAttempt attempt)
     {
         using var turn = await limits!.Budget.EnterAsync(_stopping.Token);
 
         // An operator may have acted while the saga waited for its turn.
-        var reply = await ResumeAsync(blueprint.Plan, attempt);
+        var reply = await ResumeAsync(blueprint.Plan, saga, attempt);
         if (reply.Action is not SagaAction.Call call) return reply;
         return await _rounds.RunAsync(blueprint, reply.Image.State!, call.Attempt, _stopping.Token);
     }
 
-    private async Task<MachineReply> DelayAsync(SagaPlan plan, SagaAction.Delay delay)
+    private async Task<MachineReply> DelayAsync(SagaPlan plan, SagaState saga, SagaAction.Delay delay)
     {
         using (var ending = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token))
         {
@@ -206,11 +228,14 @@ internal sealed partial class SagaDriver(
         }
 
         _stopping.Token.ThrowIfCancellationRequested();
-        return await ResumeAsync(plan, delay.Then);
+        return await ResumeAsync(plan, saga, delay.Then);
     }
 
-    private Task<MachineReply> ResumeAsync(SagaPlan plan, SagaAttempt planned)
-        => cell.ExecuteAsync((image, _) => SagaDecisions.Keep(image, SagaRounds.Resume(image.State, plan, planned)));
+    private Task<MachineReply> ResumeAsync(SagaPlan plan, SagaState before, SagaAttempt planned)
+    {
+        if (!SagaRounds.IsAwaited(cell.Image.State, plan, planned)) return _rounds.WithdrawAsync(plan, before, planned);
+        return cell.ExecuteAsync((image, _) => SagaDecisions.Keep(image, SagaRounds.Resume(image.State, plan, planned)));
+    }
 
     private void OnStopped(SagaState saga)
     {

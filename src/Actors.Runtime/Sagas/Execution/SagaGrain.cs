@@ -49,6 +49,8 @@ internal sealed class SagaGrain(
 
     private SagaDriver Driver => _driver ?? throw RecordFaults.NoMemory();
 
+    private SagaWrites Writes => new(Key.Key, registry);
+
     private string Definition => Key.Kind[SagaKeys.KindPrefix.Length..];
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
@@ -83,7 +85,15 @@ internal sealed class SagaGrain(
     public async Task<SagaReply> SignalOrStartAsync(SignalSaga signal, StartSaga start, CancellationToken cancellationToken)
     {
         var started = await StartAsync(start, signal, cancellationToken);
-        return started is SagaReply.Done { Created: false } ? await SignalAsync(signal, cancellationToken) : started;
+        return started switch
+        {
+            SagaReply.Done { Created: false } => await SignalAsync(signal, remark: null),
+
+            // The input is only for a saga that does not exist. A new version or an operator can have changed it.
+            SagaReply.Refused { Refusal.Code: ActorsErrorCode.SagaInputDiffers }
+                => await SignalAsync(signal, "The signal came with a start that has other input than the saga."),
+            _ => started,
+        };
     }
 
     public Task<SagaReply> DescribeAsync(CancellationToken cancellationToken) => DescribeAsync(withCalls: true, cancellationToken);
@@ -95,7 +105,7 @@ internal sealed class SagaGrain(
         var reader = new SagaActionReader(Key.Key, blueprint, targets);
         var by = CalledBy.Current.Name;
         var writes = false;
-        var reply = await SagaActionReceipts.ExecuteOnceAsync(Cell, request, (image, now) =>
+        var reply = await SagaActionReceipts.ExecuteOnceAsync(Cell, request, Writes.Of((image, now) =>
         {
             var (action, wrong) = reader.Read(request, image.State);
             var decision = wrong is null
@@ -103,7 +113,7 @@ internal sealed class SagaGrain(
                 : SagaDecisions.Refuse(image, wrong);
             writes = decision.Writes;
             return decision;
-        });
+        }));
         if (reply is null) return await DescribeAsync(withCalls: false, cancellationToken);
 
         // Only an activation that has written may execute the saga.
@@ -112,24 +122,7 @@ internal sealed class SagaGrain(
         return ReplyOf(reply);
     }
 
-    public async Task<SagaReply> SignalAsync(SignalSaga request, CancellationToken cancellationToken)
-    {
-        var blueprint = Blueprint;
-        if (blueprint is not null)
-        {
-            var (payload, refusal) = blueprint.ReadSignal(request.Name, request.Payload);
-            if (refusal is not null) return new SagaReply.Refused(refusal);
-            request = request with { Payload = SagaRepeats.PayloadOf(Cell.Image.State!, blueprint, request.Name, payload) };
-        }
-
-        var by = CalledBy.Current.Name;
-        var hadEnded = Cell.Image.State?.IsFinal();
-        var reply = await Cell.ExecuteAsync(
-            (image, now) => SagaSignalMachine.Signal(image, blueprint?.Plan, request, _options, Process, now, by));
-        if (reply.Action is not SagaAction.None || reply.Image.State?.IsFinal() != hadEnded) Driver.Drive();
-        else await Cell.ConfirmAsync();
-        return ReplyOf(reply);
-    }
+    public Task<SagaReply> SignalAsync(SignalSaga request, CancellationToken cancellationToken) => SignalAsync(request, remark: null);
 
     public async Task<SagaReply> AwaitAsync(TimeSpan wait, CancellationToken cancellationToken)
     {
@@ -182,10 +175,10 @@ internal sealed class SagaGrain(
         if (blueprint is null) return new SagaReply.Refused(registry.RefuseUnknown(Definition));
         if (SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
 
-        var start = new StartReader(Key.Key, blueprint, registry, release).Read(request, signal, Cell.Image.State);
-        var reply = await Cell.ExecuteAsync((image, now) => start.Refusal is null || image.Exists
+        var start = new StartReader(Key.Key, blueprint, registry, release, _options).Read(request, signal, Cell.Image.State);
+        var reply = await Cell.ExecuteAsync(Writes.Of((image, now) => start.Refusal is null || image.Exists
             ? SagaMachine.Start(image, blueprint.Plan, start.Request, start.InputHash, _options, Process, now, start.Origin)
-            : SagaDecisions.Refuse(image, start.Refusal));
+            : SagaDecisions.Refuse(image, start.Refusal)));
         if (reply.Created)
         {
             SagaInstruments.Started(Definition);
@@ -197,7 +190,28 @@ internal sealed class SagaGrain(
         }
 
         // An earlier attempt of the same call may have started it.
-        return ReplyOf(reply with { Created = reply.Image.State?.Start == start.Origin.Nonce });
+        var saga = reply.Image.State;
+        return ReplyOf(reply with { Created = (saga?.CallerNonce ?? saga?.Start) == start.Origin.Nonce });
+    }
+
+    private async Task<SagaReply> SignalAsync(SignalSaga request, string? remark)
+    {
+        var blueprint = Blueprint;
+        if (blueprint is not null)
+        {
+            var (payload, refusal) = blueprint.ReadSignal(request.Name, request.Payload);
+            if (refusal is not null) return new SagaReply.Refused(refusal);
+            request = request with { Payload = SagaRepeats.PayloadOf(Cell.Image.State!, blueprint, request.Name, payload) };
+        }
+
+        var by = CalledBy.Current.Name;
+        var hadEnded = Cell.Image.State?.IsFinal();
+        var reply = await Cell.ExecuteAsync(
+            Writes.Of((image, now) => SagaSignalMachine.Signal(image, blueprint?.Plan, request, _options, Process, now, by, remark)));
+        Driver.OnSignal(request.Name);
+        if (reply.Action is not SagaAction.None || reply.Image.State?.IsFinal() != hadEnded) Driver.Drive();
+        else await Cell.ConfirmAsync();
+        return ReplyOf(reply);
     }
 
     private async Task<SagaReply> DescribeAsync(bool withCalls, CancellationToken cancellationToken)

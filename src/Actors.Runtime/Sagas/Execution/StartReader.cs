@@ -1,12 +1,14 @@
 using System.Security.Cryptography;
 using Actors.Sagas.Definitions;
+using Actors.Sagas.Targets;
 using Actors.Security;
 using Actors.Upgrades;
 
 namespace Actors.Sagas;
 
 /// <summary>Reads a caller's start, and brings it into the form that <see cref="SagaMachine.Start"/> takes.</summary>
-internal readonly struct StartReader(string id, SagaBlueprint blueprint, SagaRegistry registry, ClusterRelease release)
+internal readonly struct StartReader(
+    string id, SagaBlueprint blueprint, SagaRegistry registry, ClusterRelease release, SagaOptions options)
 {
     /// <param name="request">The start.</param>
     /// <param name="signal">The signal that comes with it, or null.</param>
@@ -19,9 +21,12 @@ internal readonly struct StartReader(string id, SagaBlueprint blueprint, SagaReg
         var nonce = SagaNonces.From(request.Nonce ?? RandomBits());
         var origin = new SagaOrigin(nonce, SagaTrace.Current, CalledBy.Current.Name)
         {
+            DerivedNonce = DerivedNonces.Of(blueprint.Plan, id, options.KeySecret),
             OwnKeys = CanHaveOwnKeys(),
             Chain = SagaChain.Of(CalledBy.Current),
         };
+        var sendsOwnKeys = origin.OwnKeys || blueprint is JsonBlueprint;
+        if (existing is null && sendsOwnKeys) refusal ??= SharedKeys.CheckStart(id, blueprint, input);
         if (signal is not null && refusal is null)
         {
             (var payload, refusal) = blueprint.ReadSignal(signal.Name, signal.Payload);
@@ -38,10 +43,9 @@ internal readonly struct StartReader(string id, SagaBlueprint blueprint, SagaReg
         // A definition in JSON always uses its own keys.
         if (blueprint is JsonBlueprint) return false;
 
-        var callsServices = blueprint.Plan.Steps.Any(step => step.Do == SagaCommand.HttpKind || step.Undo == SagaCommand.HttpKind);
 
         // A silo of an earlier release could take the saga over, and would send another key.
-        return callsServices && !release.IsKnownToLack(ClusterFeature.OwnKeys);
+        return DerivedNonces.CallsServices(blueprint.Plan) && !release.IsKnownToLack(ClusterFeature.OwnKeys);
     }
 }
 

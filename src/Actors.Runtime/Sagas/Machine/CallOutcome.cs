@@ -7,6 +7,9 @@ internal abstract record CallOutcome
     {
     }
 
+    /// <summary>Whether this rests on a response that was taken for a refusal because of its wording.</summary>
+    public bool IsGuess { get; init; }
+
     /// <summary>The target has executed the request.</summary>
     /// <param name="Result">Its reply as JSON text.</param>
     public sealed record Done(string Result) : CallOutcome
@@ -19,6 +22,9 @@ internal abstract record CallOutcome
 
         /// <summary>Whether the result was dropped, because it does not fit into the saga's record.</summary>
         public bool IsTooLarge { get; init; }
+
+        /// <summary>For the attempt of an undo: whether it has only repeated its step in doubt, and this is the step's result.</summary>
+        public bool IsOfStep { get; init; }
     }
 
     /// <summary>The attempt has no result.</summary>
@@ -29,6 +35,12 @@ internal abstract record CallOutcome
     {
         /// <summary>How long the target asks not to be called again.</summary>
         public TimeSpan RetryAfter { get; init; }
+
+        /// <summary>Whether the refusal can come from something in front of the target, such as a gateway.</summary>
+        public bool IsUndeclared { get; init; }
+
+        /// <summary>The step whose result the definition has asked for in vain, or null.</summary>
+        public string? MissingResult { get; init; }
     }
 }
 
@@ -46,7 +58,7 @@ internal enum FailureKind
     /// <summary>The target was unavailable, or has refused with a code that the step retries.</summary>
     Transient,
 
-    /// <summary>The silo did not send the request, to spare a busy service.</summary>
+    /// <summary>The silo did not send the request: to spare a busy service, or because the saga no longer wants it.</summary>
     HeldBack,
 
     /// <summary>This build, or that of the target, cannot execute the request.</summary>

@@ -22,7 +22,7 @@ internal abstract record SagaAction
     public sealed record Delay(TimeSpan For, SagaAttempt Then) : SagaAction;
 
     /// <summary>Leaves the saga to a silo with another build.</summary>
-    public sealed record AwaitBuild(CallOutcome.Failed Why) : SagaAction;
+    public sealed record AwaitBuild(CallOutcome.Failed Why, bool LeavesDoubt) : SagaAction;
 }
 
 /// <summary>What a machine replies: the saga after its decision, and what the driver does next.</summary>

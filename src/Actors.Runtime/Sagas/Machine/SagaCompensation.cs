@@ -31,10 +31,17 @@ internal static class SagaCompensation
 
     public static SagaDecision MissDeadline(SagaTurn turn, SagaState saga, DueChange due)
     {
+        saga = SagaLostTime.AddDoubt(saga, turn.Plan);
+        if (SagaLostTime.WhyReview(saga, turn.Plan) is { } restored) return turn.Stuck(saga, restored);
+        if (SagaLostTime.MayHaveGoneFurther(saga, turn.Plan))
+        {
+            return turn.Stuck(saga, SagaLostTime.ExplainTurnBack(saga, SagaErrorCodes.Deadline));
+        }
+
         var detail = $"The saga's deadline, {saga.DeadlineAt - saga.StartedAt} after its start, has passed.";
         var cause = new SagaError(saga.Step, SagaErrorCodes.Deadline, detail);
         var noted = saga.AddHistory(turn.Now, "deadline", "accepted", saga.Step);
-        return Begin(turn, noted, cause, SagaRequests.StepsInDoubtAtDeadline(saga, turn.Plan), due);
+        return Begin(turn, noted, cause, SagaRequests.StepsInDoubt(saga, turn.Plan), due);
     }
 
     /// <summary>A step is undone. Moves on to the next one.</summary>
@@ -49,13 +56,26 @@ internal static class SagaCompensation
         return UndoNext(turn, next, saga.CallSince, DueChange.Keep, eventType: null);
     }
 
+    /// <summary>A doubt has ended. Those that are left still come first, and a loop without items to undo is left out.</summary>
+    public static SagaDecision Reorder(SagaTurn turn, SagaState saga)
+    {
+        if (saga.LoopOf(saga.Step)?.HasOpenItems() is true) return turn.Continue(turn.NewVersion(saga), DueChange.Keep);
+
+        var left = saga.Undo[saga.Undone..]
+            .Where(name => saga.LoopOf(name)?.HasItemsToUndo() is not false)
+            .OrderBy(name => SagaRequests.OfStep(saga, SagaPath.StepOf(turn.Plan, name)) is not RequestState.InDoubt)
+            .ToList();
+        var next = turn.NewRound(saga) with { Undo = [.. saga.Undo[..saga.Undone], .. left], Step = left.FirstOrDefault() };
+        return UndoNext(turn, next, saga.CallSince, DueChange.Keep, eventType: null);
+    }
+
     /// <summary>The steps that are still to be undone; while the saga goes forward, those that a cancellation would undo.</summary>
     public static ImmutableArray<string> StepsToUndo(SagaState saga, SagaPlan plan)
     {
         if (saga.IsFinal()) return [];
         if (saga.Direction == SagaDirection.Backward) return saga.Undo[saga.Undone..];
         if (saga.Cursor >= plan.Pivot) return [];
-        return UndoList(saga, plan, [.. SagaPath.OpenSteps(saga, plan)]);
+        return UndoList(saga, plan, SagaRequests.StepsInDoubt(SagaRequests.Interrupt(saga), plan));
     }
 
     private static SagaDecision UndoNext(SagaTurn turn, SagaState saga, DateTimeOffset doubtSince, DueChange due, string? eventType)

@@ -31,7 +31,14 @@ internal static class SagaDecisions
     /// <summary>Ends the saga with a final status. Its event is named after the status, such as "saga-completed".</summary>
     public static SagaDecision End(RecordImage<SagaState> image, SagaState saga, SagaStatus status, SagaPlan? plan)
     {
-        var ended = SagaLoops.DropLists(saga) with { Status = status, DeadlineAt = null };
+        var ended = SagaLoops.DropLists(saga) with
+        {
+            Status = status,
+            DeadlineAt = null,
+            Fingerprints = null,
+            KeyOwners = null,
+            Recovery = null,
+        };
         return Write(image, ended, SagaAction.None.Instance, DueAfterEnd(plan), $"saga-{WireNames.Of(status)}");
     }
 

@@ -68,7 +68,7 @@ internal static class SagaLoopMachine
     }
 
     private static bool IsAwaited(SagaTurn turn, SagaAttempt attempt)
-        => turn.Image.State.Phase().IsActive() && SagaRounds.IsOpen(turn.Image.State!, turn.Plan, attempt);
+        => SagaRounds.IsAwaited(turn.Image.State, turn.Plan, attempt);
 
     private static List<int> NewDoubts(SagaTurn turn, IEnumerable<FailedAttempt> failures) =>
     [
@@ -140,7 +140,8 @@ internal static class SagaLoopMachine
         ? SagaProgress.Arrive(turn, saga, DueChange.Keep)
         : turn.Continue(saga, DueChange.Keep);
 
-    private static bool Fits(CallOutcome.Done reply, int room)
+    /// <summary>Whether a result can be stored in so many bytes, and inside of an array.</summary>
+    public static bool Fits(CallOutcome.Done reply, int room)
     {
         if (reply.IsTooLarge) return false;
         return Encoding.UTF8.GetByteCount(reply.Result) <= room && IsNestable(reply.Result);

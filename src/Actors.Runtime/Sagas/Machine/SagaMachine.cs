@@ -33,7 +33,8 @@ internal static class SagaMachine
             Definition = plan.Definition,
             DefinitionVersion = plan.Version,
             PlanHash = plan.Hash,
-            Start = origin.Nonce,
+            Start = origin.DerivedNonce ?? origin.Nonce,
+            CallerNonce = origin.DerivedNonce is null ? null : origin.Nonce,
             Input = new JsonText(request.Input),
             InputHash = inputHash,
             Status = SagaStatus.Running,
@@ -93,13 +94,17 @@ internal static class SagaMachine
 
         var turn = new SagaTurn(image, plan, now);
         var lease = DueChange.In(options.Lease);
-        var taken = SagaRequests.Interrupt(saga) with
+        var interrupted = SagaRequests.Interrupt(saga);
+
+        // The error of a refusal says that its delay still lasts.
+        var isErrorOver = phase == SagaPhase.AwaitingBuild || interrupted.IsAfterRefusal();
+        var taken = SagaRequests.StartClock(interrupted, plan, now.Utc) with
         {
             Status = saga.Direction.ActiveStatus(),
             Driver = process,
             TakeOvers = driverEnded ? saga.TakeOvers + 1 : saga.TakeOvers,
             RetryAt = null,
-            LastError = phase == SagaPhase.AwaitingBuild ? null : saga.LastError,
+            LastError = isErrorOver ? null : saga.LastError,
         };
         if (taken.IsLate(now)) return SagaCompensation.MissDeadline(turn, taken, lease);
         if (taken.TakeOvers >= options.TakeOversMax) return turn.Stuck(taken, ExplainPoison(taken));
@@ -120,18 +125,19 @@ internal static class SagaMachine
         if (!image.State.Phase().IsReady()) return SagaDecisions.Keep(image);
 
         var saga = image.State!;
-        var handedOver = mayHaveCalled ? SagaRequests.Interrupt(saga) : saga with { Driver = null };
+        var handedOver = Release(saga, mayHaveCalled);
         return SagaDecisions.Write(image, handedOver, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
     }
 
     /// <summary>This build cannot execute the saga, so it waits for another build.</summary>
-    public static SagaDecision AwaitBuild(RecordImage<SagaState> image, string code, string detail, SagaOptions options)
+    public static SagaDecision AwaitBuild(
+        RecordImage<SagaState> image, string code, string detail, SagaOptions options, bool mayHaveCalled = true)
     {
         var phase = image.State.Phase();
         if (!phase.ContinuesByItself()) return SagaDecisions.Keep(image);
 
         var saga = image.State!;
-        var waiting = SagaRequests.Interrupt(saga) with { Status = SagaStatus.Waiting, LastError = new SagaError(saga.Step, code, detail) };
+        var waiting = Release(saga, mayHaveCalled) with { Status = SagaStatus.Waiting, LastError = new SagaError(saga.Step, code, detail) };
         var eventType = phase == SagaPhase.AwaitingBuild ? null : "saga-waiting";
         return SagaDecisions.Write(image, waiting, SagaAction.None.Instance, DueChange.In(options.WaitPeriod), eventType);
     }
@@ -158,6 +164,9 @@ internal static class SagaMachine
         return left <= TimeSpan.Zero ? Decide.Remove<SagaState, bool>(true) : Decide.Write(saga, false, due: DueChange.In(left));
     }
 
+    private static SagaState Release(SagaState saga, bool mayHaveCalled)
+        => mayHaveCalled ? SagaRequests.Interrupt(saga) : saga with { Driver = null };
+
     private static SagaDecision RepeatStart(RecordImage<SagaState> image, SagaState existing, string inputHash)
     {
         const string OtherInput = "A saga with this id was started with different input. Use the same input or a new id.";
@@ -178,6 +187,9 @@ internal static class SagaMachine
 /// <param name="By">The caller's name, or null.</param>
 internal sealed record SagaOrigin(long Nonce, string? Trace = null, string? By = null)
 {
+    /// <summary>The number for the request ids instead of the random one, or null. A saga that is started again gets the same.</summary>
+    public long? DerivedNonce { get; init; }
+
     /// <summary>A signal that the saga has before its first step, or null.</summary>
     public SignalSaga? Signal { get; init; }
 

@@ -25,10 +25,12 @@ internal static class SagaOperatorMachine
         if (CheckVersion(before, request) is { } outdated) return SagaDecisions.Refuse(image, outdated);
         if (request.Verb == SagaVerb.Cancel && IsCancelled(before)) return SagaDecisions.Keep(image);
         if (Check(before, plan, request.Verb) is { } refusal) return SagaDecisions.Refuse(image, refusal);
+        if (CheckPlace(before, request) is { } elsewhere) return SagaDecisions.Refuse(image, elsewhere);
 
         var item = request.Verb == SagaVerb.MarkDone ? SagaLoops.CurrentItem(before) : null;
         var op = WireNames.Of(request.Verb);
-        var saga = before.AddHistory(now, op, "accepted", before.Step, detail: request.Reason, by: by, item: item) with
+        var outcome = request.NotExecuted is null ? "accepted" : "not-executed";
+        var saga = before.AddHistory(now, op, outcome, before.Step, detail: request.Reason, by: by, item: item) with
         {
             Chain = null,
             InProgressSince = null,
@@ -63,6 +65,23 @@ internal static class SagaOperatorMachine
         return new Refusal(ActorsErrorCode.PreconditionFailed, detail).With("version", $"{saga.Version}");
     }
 
+    /// <summary>What an operator has found out about one call must not apply to another.</summary>
+    private static Refusal? CheckPlace(SagaState saga, ActOnSaga request)
+    {
+        if (request.NotExecuted is not null && saga.Phase() != SagaPhase.Stuck)
+        {
+            return SagaDecisions.Conflict(saga, "Only the step of a stuck saga can be confirmed as not executed.");
+        }
+
+        var item = SagaLoops.CurrentItem(saga);
+        var isOtherStep = (request.Step ?? request.NotExecuted ?? saga.Step) != saga.Step;
+        var isOtherItem = (request.Item ?? item) != item;
+        if (!isOtherStep && !isOtherItem) return null;
+
+        var place = item is null ? $"the step '{saga.Step}'" : $"item {item} of the step '{saga.Step}'";
+        return SagaDecisions.Conflict(saga, $"It is at {place}, but the request names another call. Read it and decide again.");
+    }
+
     /// <summary>Whether a cancellation has nothing left to do.</summary>
     private static bool IsCancelled(SagaState saga)
     {
@@ -90,7 +109,10 @@ internal static class SagaOperatorMachine
             SagaVerb.Cancel when saga.Cursor >= plan!.Pivot => NotCancellable(
                 $"The saga has reached the step '{saga.Step}' and cannot be cancelled after its pivot '{plan.Steps[plan.Pivot].Name}'. "
                 + "It can be terminated, which undoes nothing."),
-            SagaVerb.Compensate when !IsStuckAtPivot(saga, plan!)
+            SagaVerb.Cancel when SagaLostTime.MayHaveGoneFurther(saga, plan!) => Conflict(
+                "The store was restored, and the saga may have done further steps in the lost time. A cancellation would not undo those. "
+                + "Compare it with the records of its services. Then 'compensate' undoes the steps that it knows."),
+            SagaVerb.Compensate when !CanBeMadeToCompensate(saga, plan!)
                 => Conflict("Only a saga that is stuck at its pivot can be made to compensate. Before the pivot, cancel it."),
             SagaVerb.MarkDone when !phase.IsHalted()
                 => Conflict("Only the step of a stuck or paused saga can be marked as done. Pause it first."),
@@ -102,16 +124,20 @@ internal static class SagaOperatorMachine
         static Refusal NotCancellable(string detail) => new(ActorsErrorCode.SagaNotCancellable, detail);
     }
 
-    private static bool IsStuckAtPivot(SagaState saga, SagaPlan plan)
+    private static bool CanBeMadeToCompensate(SagaState saga, SagaPlan plan)
     {
-        if (saga.Phase() != SagaPhase.Stuck) return false;
-        return saga.Direction == SagaDirection.Forward && saga.Cursor == plan.Pivot;
+        if (saga.IsFinal() || saga.Direction == SagaDirection.Backward) return false;
+        if (saga.Cursor == plan.Pivot) return saga.Phase() == SagaPhase.Stuck;
+        var isRestored = saga.Recovery is not null || saga.LastError?.Code == SagaErrorCodes.Restored;
+        return isRestored && saga.Cursor < plan.Pivot;
     }
 
     private static SagaDecision TurnBack(SagaTurn turn, SagaState saga, string? reason, DueChange lease)
     {
+        if (turn.Image.State.Phase().HasDriver()) saga = SagaRequests.PutInDoubt(saga);
+        saga = SagaLostTime.AddDoubt(saga, turn.Plan);
         var cause = new SagaError(saga.Step, SagaErrorCodes.Cancelled, reason ?? "The saga was cancelled.");
-        return SagaCompensation.Begin(turn, saga, cause, SagaRequests.StepsInDoubtAtCancellation(saga, turn.Plan), lease);
+        return SagaCompensation.Begin(turn, saga, cause, SagaRequests.StepsInDoubt(saga, turn.Plan), lease);
     }
 
     private static SagaDecision Pause(RecordImage<SagaState> image, SagaState saga)

@@ -12,6 +12,7 @@ internal static class SagaProgress
     public static SagaDecision Arrive(SagaTurn turn, SagaState saga, DueChange due)
     {
         var plan = turn.Plan;
+        if (SagaLostTime.WhyReview(saga, plan) is { } restored) return turn.Stuck(SagaLostTime.AddDoubt(saga, plan), restored);
         saga = UseSignals(turn, saga);
         if (saga.Step is null) return turn.End(SagaSignals.TakeAll(saga, plan), SagaStatus.Completed);
         if (saga.IsLate(turn.Now)) return SagaCompensation.MissDeadline(turn, saga, due);
@@ -22,7 +23,7 @@ internal static class SagaProgress
 
         var step = plan.Steps[saga.Cursor];
         if (step.Class != SagaStepClass.Wait) return turn.Continue(saga, due);
-        return turn.Sleep(saga with { Chain = null }, until: turn.Now.Utc + step.Timeout);
+        return turn.Sleep(saga with { Chain = null }, until: saga.CallSince + step.Timeout);
     }
 
     /// <summary>Stores the result of a step, and moves the cursor to the next one.</summary>
@@ -61,6 +62,7 @@ internal static class SagaProgress
 
             // A request in doubt is repeated also after its signal.
             if (SagaRequests.OfOpen(saga) is RequestState.InDoubt) break;
+            if (SagaLostTime.MayHaveSentRound(saga, turn.Plan)) break;
             if (!SagaSignals.EndsAttempts(saga, turn.Plan.Steps[saga.Cursor])) break;
             saga = Skip(turn, saga);
         }

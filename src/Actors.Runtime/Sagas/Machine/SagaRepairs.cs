@@ -1,4 +1,6 @@
+using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 
 namespace Actors.Sagas;
 
@@ -8,7 +10,7 @@ internal static class SagaRepairs
     /// <summary>Continues a saga that is stuck or paused, or ends the delay before its next attempt.</summary>
     public static SagaDecision Continue(SagaTurn turn, SagaState saga, ActOnSaga request, DueChange lease)
     {
-        if (request.Input is not null && NeedsItsInput(saga, turn.Plan))
+        if (request is { Input: not null, NotExecuted: null } && NeedsItsInput(saga, turn.Plan))
         {
             var rule = $"The step '{saga.Step}' may have been executed with the current input. Retry it without another one.";
             return SagaDecisions.Refuse(turn.Image, SagaDecisions.Conflict(saga, rule));
@@ -17,7 +19,7 @@ internal static class SagaRepairs
         var delayEnd = request.Verb == SagaVerb.Resume ? SagaRetries.EndOfInterruptedDelay(saga, turn.Plan) : null;
         if (delayEnd > turn.Now.Utc) return turn.Sleep(saga with { Status = SagaStatus.Running }, until: delayEnd.Value);
 
-        var next = saga with
+        var next = SagaRequests.StartClock(saga, turn.Plan, turn.Now.Utc) with
         {
             Renewals = SagaNonces.NeedsRenewal(saga, turn.Plan) ? saga.Renewals + 1 : saga.Renewals,
             Input = request.Input is { } input ? new JsonText(input) : saga.Input,
@@ -28,8 +30,13 @@ internal static class SagaRepairs
             RetryAt = null,
         };
         if (request.Input is not null && next.CheckSize() is { } full) return SagaDecisions.Refuse(turn.Image, full);
-        if (saga.LastError?.Code == SagaErrorCodes.DoubtExpired) return ConfirmNotExecuted(turn, next, lease);
-        return GoOn(turn, next, lease);
+
+        var code = saga.LastError?.Code;
+        var waitsAgain = code == SagaErrorCodes.NoSignal && SagaPath.StepOf(turn.Plan, saga.Step!).Class == SagaStepClass.Wait;
+        if (waitsAgain) next = next with { CallSince = turn.Now.Utc };
+        if (code == SagaErrorCodes.Restored && request.Verb == SagaVerb.Retry) next = Review(next, turn.Now);
+        var isConfirmed = request.NotExecuted is not null || LegacyRetries.ConfirmsNotExecuted(saga, turn.Now.Utc);
+        return isConfirmed ? ConfirmNotExecuted(turn, next, lease) : GoOn(turn, next, lease);
     }
 
     /// <summary>Takes the current step, item or undo for done. If an attempt is still in progress, its outcome is ignored.</summary>
@@ -40,6 +47,8 @@ internal static class SagaRepairs
         if (CheckResult(saga, step, result) is { } refusal) return SagaDecisions.Refuse(turn.Image, refusal);
 
         var reply = new CallOutcome.Done(result ?? DefaultResult(saga, step, attempt));
+        if (saga.LastError?.Code == SagaErrorCodes.Restored) saga = Review(saga, turn.Now);
+        saga = SagaRequests.StartClock(saga, turn.Plan, turn.Now.Utc);
         var active = turn.Image with { State = saga with { Status = saga.Direction.ActiveStatus(), Attempts = 0, RetryAt = null } };
         var done = attempt.Item is null
             ? SagaStepMachine.Done(active, turn.Plan, attempt, reply, turn.Now)
@@ -59,13 +68,26 @@ internal static class SagaRepairs
         return saga.Cursor <= plan.Pivot || plan.Steps[saga.Cursor].ExpectsRefusals;
     }
 
-    /// <summary>The operator confirms that the request in doubt was not executed. This replaces its expired receipt.</summary>
+    /// <summary>An operator lets a restored saga go forward. A deadline that has passed would only stop it again.</summary>
+    private static SagaState Review(SagaState saga, Moment now)
+    {
+        if (saga.Recovery is not { } recovery) return saga;
+        return saga with { Recovery = recovery with { IsReviewed = true }, DeadlineAt = saga.IsLate(now) ? null : saga.DeadlineAt };
+    }
+
+    /// <summary>The operator confirms that the request in doubt was not executed.</summary>
     private static SagaDecision ConfirmNotExecuted(SagaTurn turn, SagaState saga, DueChange lease)
     {
         var plan = turn.Plan;
         saga = saga with { ItemsInDoubt = null };
         var undoesDoubt = SagaRequests.OfStep(saga, SagaPath.StepOf(plan, saga.Step!)) is RequestState.InDoubt;
-        if (!undoesDoubt) return GoOn(turn, saga with { InDoubt = false, CallSince = turn.Now.Utc }, lease);
+        if (!undoesDoubt)
+        {
+            // The lost time of a restore has then not got further either. But that says nothing about the undos of earlier steps.
+            var recovery = SagaLostTime.WhyReview(saga, plan) is null ? null : saga.Recovery;
+            var unsent = SagaRequests.EndDoubt(saga) with { Recovery = recovery };
+            return GoOn(turn, SagaRequests.StartClock(unsent, plan, turn.Now.Utc), lease);
+        }
 
         // The step needs no undo, so the list is made again. The other members of its group stay in doubt.
         var others = SagaPath.OpenSteps(saga, plan).Where(step => saga.Undo.IndexOf(plan.Steps[step].Name) > saga.Undone);

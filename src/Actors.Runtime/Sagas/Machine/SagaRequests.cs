@@ -63,10 +63,31 @@ internal static class SagaRequests
     /// <summary>
     /// The saga loses its driver. The outcome of what that has in flight will be missing, so the open requests are in doubt.
     /// </summary>
-    public static SagaState Interrupt(SagaState saga) => saga with { InDoubt = saga.InDoubt || saga.Phase().HasDriver(), Driver = null };
+    public static SagaState Interrupt(SagaState saga) => (saga.Phase().HasDriver() ? PutInDoubt(saga) : saga) with { Driver = null };
 
     /// <summary>The open requests were sent, and the row will not have their outcomes.</summary>
-    public static SagaState PutInDoubt(SagaState saga) => saga with { InDoubt = true };
+    public static SagaState PutInDoubt(SagaState saga) => saga with { InDoubt = true, StepsWithoutDoubt = null };
+
+    /// <summary>None of the open requests has had an effect, or will have one.</summary>
+    public static SagaState EndDoubt(SagaState saga) => saga with { InDoubt = false, ItemsInDoubt = null, StepsWithoutDoubt = null };
+
+    /// <summary>Stores which of the open steps a round has left in doubt.</summary>
+    public static SagaState NoteDoubts(SagaState saga, SagaPlan plan, IReadOnlyList<FailedAttempt> round)
+    {
+        var inDoubt = StepsInDoubtAfter(saga, plan, round);
+        var others = round.Select(failed => failed.Attempt.Step).Except(inDoubt).ToImmutableSortedSet();
+        var isMixed = !inDoubt.IsEmpty && !others.IsEmpty;
+        return saga with { InDoubt = !inDoubt.IsEmpty, StepsWithoutDoubt = isMixed ? others : null };
+    }
+
+    /// <summary>The saga is about to send its open requests. If no target has seen them, no receipt or key is older than now.</summary>
+    public static SagaState StartClock(SagaState saga, SagaPlan plan, DateTimeOffset now)
+    {
+        var step = SagaPath.StepOf(plan, saga.Step!);
+        if (step.Class == SagaStepClass.Wait) return saga;
+        var hasDoubt = IsAnyInDoubt(saga) || OfStep(saga, step) is RequestState.InDoubt;
+        return hasDoubt ? saga : saga with { CallSince = now };
+    }
 
     /// <summary>
     /// The steps whose open requests are in doubt after a round. That includes a member of the group whose reply was ignored because the
@@ -84,22 +105,19 @@ internal static class SagaRequests
         return [.. called.Except(withoutEffect)];
     }
 
-    /// <summary>The steps that a missed deadline undoes although they have no result.</summary>
-    public static ImmutableArray<int> StepsInDoubtAtDeadline(SagaState saga, SagaPlan plan)
-        => saga.InDoubt ? [.. SagaPath.OpenSteps(saga, plan)] : [];
+    /// <summary>The open steps that are in doubt as a whole. A compensation undoes them although they have no result.</summary>
+    public static ImmutableArray<int> StepsInDoubt(SagaState saga, SagaPlan plan)
+        => [.. SagaPath.OpenSteps(saga, plan).Where(step => IsStepInDoubt(saga, step))];
 
-    /// <summary>
-    /// The steps that a cancellation undoes although they have no result. It counts every open step as in doubt, except a loop at rest:
-    /// that has nothing in flight, and the row says which of its items are in doubt.
-    /// </summary>
-    public static ImmutableArray<int> StepsInDoubtAtCancellation(SagaState saga, SagaPlan plan)
+    public static bool IsStepInDoubt(SagaState saga, int step) => saga.InDoubt && saga.StepsWithoutDoubt?.Contains(step) is not true;
+
+    /// <summary>Whether the attempt is of a step or an item that is in doubt, and still to be undone.</summary>
+    public static bool AwaitsUndoInDoubt(SagaState saga, SagaPlan plan, SagaAttempt attempt)
     {
-        var isLoop = saga.LoopOf(saga.Step) is not null;
-
-        // No phase says this alone: a saga that awaits a build keeps its stored delay.
-        var isAtRest = saga.RetryAt is not null || saga.Phase().IsHalted();
-        var knowsEachItem = isAtRest && !saga.InDoubt;
-        return isLoop && knowsEachItem ? [] : [.. SagaPath.OpenSteps(saga, plan)];
+        var step = plan.Steps[attempt.Step];
+        if (attempt.Undo || saga.Undo.IndexOf(step.Name) < saga.Undone) return false;
+        if (attempt.Item is { } item) return OfItem(saga, step.Name, item) is RequestState.InDoubt;
+        return step.Parallelism is null && OfStep(saga, step) is RequestState.InDoubt;
     }
 
     /// <summary>No undo follows a refusal of these requests, so their targets are asked to refuse attempts that arrive later too.</summary>

@@ -6,8 +6,8 @@ namespace Actors.Sagas;
 /// <summary>Plans the next attempt: a repeat of the same requests, or a new request after a refusal.</summary>
 internal static class SagaRetries
 {
-    /// <summary>Even if the delays are short, an attempt is stored if it has a new code, or a multiple of this number.</summary>
-    private const int StoredAttempts = 5;
+    /// <summary>Even if the delays are short, an attempt is in the history if it has a new code, or a multiple of this number.</summary>
+    private const int NotedAttempts = 5;
 
     /// <summary>Sends the failed requests of a round again, after the longest of their delays.</summary>
     public static SagaDecision Repeat(SagaTurn turn, SagaState saga, List<FailedAttempt> round, double jitter)
@@ -15,25 +15,30 @@ internal static class SagaRetries
         var plan = turn.Plan;
         var shown = round.Find(failed => !failed.Failure.Kind.IsPending()) ?? round[0];
         var step = plan.Steps[shown.Attempt.Step];
+        var noted = SagaRequests.NoteDoubts(saga, plan, round);
         var counted = shown.Attempt with
         {
             Number = shown.Failure.Kind.IsPending() ? shown.Attempt.Number - 1 : shown.Attempt.Number,
-            InDoubt = !SagaRequests.StepsInDoubtAfter(saga, plan, round).IsEmpty,
+            InDoubt = noted.InDoubt,
         };
+
         var delay = round.Max(failed => SagaDelays.BeforeRepeat(plan, failed, waited: turn.Now.Utc - saga.CallSince, jitter));
         var isStored = SagaDelays.IsStored(delay, step);
         var wait = new SagaAction.Delay(delay, Then: counted with { Number = counted.Number + 1 });
 
         var inProgressSince = NoteInProgress(turn, saga.InProgressSince, round);
-        var hasNews = IsWorthStoring(saga, shown) || inProgressSince != saga.InProgressSince;
-        if (!isStored && !hasNews) return SagaDecisions.Keep(turn.Image, wait);
+        var isNoteworthy = isStored || IsNoteworthy(saga, shown) || inProgressSince != saga.InProgressSince;
+
+        // A driver that stops relies on the row for its doubts.
+        var hasOtherDoubts = noted.InDoubt != saga.InDoubt || !SameSteps(noted.StepsWithoutDoubt, saga.StepsWithoutDoubt);
+        if (!isNoteworthy && !hasOtherDoubts && counted.Number == saga.Attempts) return SagaDecisions.Keep(turn.Image, wait);
 
         var outcome = SagaRequests.LeavesDoubt(plan, shown) ? "in-doubt" : "failed";
-        var next = saga.AddFailure(turn.Now, step, shown with { Attempt = counted }, outcome) with
+        if (isNoteworthy) noted = noted.AddFailure(turn.Now, step, shown with { Attempt = counted }, outcome);
+        var next = noted with
         {
             Step = step.Name,
             Attempts = counted.Number,
-            InDoubt = counted.InDoubt,
             InProgressSince = inProgressSince,
             LastError = shown.ErrorIn(plan),
             RetryAt = null,
@@ -55,7 +60,9 @@ internal static class SagaRetries
             TakeOvers = 0,
             LastError = refused.ErrorIn(turn.Plan),
         };
-        if (SagaDelays.IsStored(delay, step)) return turn.Sleep(next, until: turn.Now.Utc + delay);
+
+        // Only a take-over asks whether the lost time of a restore has sent the new request.
+        if (SagaDelays.IsStored(delay, step) || saga.Recovery is not null) return turn.Sleep(next, until: turn.Now.Utc + delay);
 
         var first = refused.Attempt with { Number = 1, InDoubt = false };
         return SagaDecisions.Write(turn.Image, next, new SagaAction.Delay(delay, first), DueChange.Keep);
@@ -64,23 +71,24 @@ internal static class SagaRetries
     /// <summary>When the delay after a refusal ends that a pause has interrupted; null if the saga was in no such delay.</summary>
     public static DateTimeOffset? EndOfInterruptedDelay(SagaState saga, SagaPlan plan)
     {
-        if (saga is not { Direction: SagaDirection.Forward, Attempts: 0, LastError: { } error }) return null;
-        if (SagaRequests.OfOpen(saga) is RequestState.InDoubt) return null;
+        if (!saga.IsAfterRefusal()) return null;
 
         var step = plan.Steps[saga.Cursor];
         var refusals = saga.RefusalsOf(step.Name).Count;
-        if (refusals == 0 || !step.Retry.RetriedCodes.Contains(error.Code)) return null;
+        if (!step.Retry.RetriedCodes.Contains(saga.LastError!.Code)) return null;
         if (SagaSignals.EndsAttempts(saga, step)) return null;
 
         // No attempt of the next request has been made, so the call's time is still that of the refusal.
         return saga.CallSince + SagaDelays.After(step.Retry, refusals, atLeast: TimeSpan.Zero, jitter: 0);
     }
 
-    private static bool IsWorthStoring(SagaState saga, FailedAttempt failed)
+    private static bool SameSteps(ImmutableSortedSet<int>? one, ImmutableSortedSet<int>? other) => (one ?? []).SetEquals(other ?? []);
+
+    private static bool IsNoteworthy(SagaState saga, FailedAttempt failed)
     {
         if (saga.LastError?.Code != failed.Failure.Code) return true;
         if (failed.Failure.Kind.IsPending()) return false;
-        return failed.Attempt.Number == 1 || failed.Attempt.Number % StoredAttempts == 0;
+        return failed.Attempt.Number == 1 || failed.Attempt.Number % NotedAttempts == 0;
     }
 
     /// <summary>Adds the steps that are in progress for the first time. Returns the same instance if there are none.</summary>

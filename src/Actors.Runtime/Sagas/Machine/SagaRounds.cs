@@ -18,16 +18,25 @@ internal static class SagaRounds
 
     /// <summary>The action after a wait in memory: the attempt that was planned, unless the saga has moved on.</summary>
     public static SagaAction Resume(SagaState? saga, SagaPlan plan, SagaAttempt planned)
+        => IsAwaited(saga, plan, planned) ? new SagaAction.Call(planned) : Next(saga, plan);
+
+    /// <summary>Whether the saga is active, and has the request of the attempt in its current round.</summary>
+    public static bool IsAwaited(SagaState? saga, SagaPlan plan, SagaAttempt attempt)
+        => saga.Phase().IsActive() && IsOpen(saga!, plan, attempt);
+
+    /// <summary>Whether an attempt that has waited for its turn is still to be sent.</summary>
+    public static bool IsWanted(SagaState? saga, SagaPlan plan, SagaAttempt attempt)
     {
-        var isStillDue = saga.Phase().IsActive() && IsOpen(saga!, plan, planned);
-        return isStillDue ? new SagaAction.Call(planned) : Next(saga, plan);
+        if (!IsAwaited(saga, plan, attempt)) return false;
+        if (attempt.Undo || attempt.InDoubt) return true;
+        return !SagaSignals.EndsAttempts(saga!, plan.Steps[attempt.Step]);
     }
 
     /// <summary>The next attempt of a step, or of its undo if the saga compensates.</summary>
     public static SagaAttempt NextAttempt(SagaState saga, int step)
     {
         var isUndo = saga.Direction == SagaDirection.Backward;
-        var isInDoubt = SagaRequests.OfOpen(saga) is RequestState.InDoubt;
+        var isInDoubt = SagaRequests.IsStepInDoubt(saga, step);
         return new SagaAttempt(step, isUndo, saga.Attempts + 1, isInDoubt) { Item = SagaLoops.CurrentItem(saga) };
     }
 
@@ -36,7 +45,8 @@ internal static class SagaRounds
     {
         { Item: not null } => AttemptsOfBatch(saga, first),
         { Undo: true } => [first],
-        _ => SagaPath.OpenSteps(saga, plan).Select(step => first with { Step = step }),
+        _ when plan.Steps[first.Step].Group is null => [first],
+        _ => SagaPath.OpenSteps(saga, plan).Select(step => first with { Step = step, InDoubt = SagaRequests.IsStepInDoubt(saga, step) }),
     };
 
     /// <summary>One attempt for each item of the current batch. Each has its own doubt.</summary>

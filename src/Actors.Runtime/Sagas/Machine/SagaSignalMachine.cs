@@ -13,7 +13,8 @@ internal static class SagaSignalMachine
         SagaOptions options,
         string process,
         Moment now,
-        string? by = null)
+        string? by = null,
+        string? remark = null)
     {
         if (image.State is not { } saga) return SagaDecisions.Refuse(image, SagaDecisions.NotFound());
         if (plan is null) return SagaDecisions.Refuse(image, RefuseWithoutPlan(saga));
@@ -23,7 +24,7 @@ internal static class SagaSignalMachine
         if (WhyUnwanted(saga, plan, request.Name) is { } why) return SagaDecisions.Refuse(image, SagaDecisions.Conflict(saga, why));
         if (saga.CheckSize(request.Payload) is { } full) return SagaDecisions.Refuse(image, full);
 
-        var signalled = SagaSignals.Add(saga, request, now, by);
+        var signalled = SagaSignals.Add(saga, request, now, by, remark);
         var decision = Wakes(saga, plan, request.Name)
             ? Wake(turn, signalled, options, process)
             : SagaDecisions.Write(image, signalled, SagaAction.None.Instance, DueChange.Keep);

@@ -44,6 +44,9 @@ internal sealed record SagaState
     /// <summary>Tells the saga from all others with the same id; see <see cref="SagaNonces"/>. Callers must never see it.</summary>
     public required long Start { get; init; }
 
+    /// <summary>The random number of the call that has started the saga, if that is not <see cref="Start"/>.</summary>
+    public long? CallerNonce { get; init; }
+
     /// <summary>How often the remaining calls got new request ids. The saga's direction does not change after that.</summary>
     [JsonIgnore]
     public int Renewals { get; init; }
@@ -87,15 +90,14 @@ internal sealed record SagaState
     public ImmutableDictionary<string, SagaLoop>? Loops { get; init; }
 
     /// <summary>
-    /// The steps to undo, in order. It is decided when the saga begins to compensate. Only an operator who ends an expired doubt
-    /// changes it.
+    /// The steps to undo, in order. It is decided when the saga begins to compensate. Only the end of a doubt changes it.
     /// </summary>
     public ImmutableArray<string> Undo { get; init; } = [];
 
     /// <summary>How many steps of <see cref="Undo"/> were undone.</summary>
     public int Undone { get; init; }
 
-    /// <summary>The number of attempts of the current call. Not every attempt is stored.</summary>
+    /// <summary>The number of attempts of the current call.</summary>
     public int Attempts { get; init; }
 
     /// <summary>
@@ -106,9 +108,21 @@ internal sealed record SagaState
     /// <summary>The items of the current batch that are in doubt because of their own attempts; null if there are none.</summary>
     public ImmutableSortedSet<int>? ItemsInDoubt { get; init; }
 
+    /// <summary>The members of the current group that <see cref="InDoubt"/> does not apply to; null if there are none.</summary>
+    public ImmutableSortedSet<int>? StepsWithoutDoubt { get; init; }
+
+    /// <summary>The fingerprint of each request that may be sent, or is in doubt, by its name; null if there are none.</summary>
+    public ImmutableSortedDictionary<string, string>? Fingerprints { get; init; }
+
+    /// <summary>For each own idempotency key, the request that it belongs to. Both are hashes. Null if there are none.</summary>
+    public ImmutableSortedDictionary<string, string>? KeyOwners { get; init; }
+
+    /// <summary>The restore that the saga has been through; null if it knows its past.</summary>
+    public SagaRecovery? Recovery { get; init; }
+
     /// <summary>
     /// Since when the current call may have been executed, or the step that it undoes if that is in doubt. The target must have kept its
-    /// receipt since then.
+    /// receipt since then. At a step that waits: when the wait began.
     /// </summary>
     public required DateTimeOffset CallSince { get; init; }
 
@@ -181,6 +195,10 @@ internal sealed record SagaState
     internal long NonceOf(bool undo) => undo || Direction == SagaDirection.Forward ? Start - Renewals : Start;
 
     internal bool IsFinal() => this.Phase() == SagaPhase.Ended;
+
+    /// <summary>Whether the step was refused at <see cref="CallSince"/>, and its next request has had no attempt.</summary>
+    internal bool IsAfterRefusal()
+        => this is { Direction: SagaDirection.Forward, Attempts: 0, InDoubt: false, LastError: not null } && RefusalsOf(Step).Count > 0;
 
     /// <summary>Whether the saga has a deadline that has passed.</summary>
     internal bool IsLate(Moment now) => DeadlineAt <= now.Utc;

@@ -25,7 +25,7 @@ internal static class SagaStepMachine
         RecordImage<SagaState> image, SagaPlan plan, IReadOnlyList<FailedAttempt> failures, double jitter, Moment now)
     {
         var turn = new SagaTurn(image, plan, now);
-        var round = failures.Where(failed => MoveOf(failed) != SagaMove.Ignore).ToList();
+        var round = failures.Where(failed => MoveOf(failed) is not (SagaMove.Ignore or SagaMove.EndDoubt)).ToList();
         if (round.Count == 0) return turn.Ignore();
 
         var saga = image.State!;
@@ -35,13 +35,14 @@ internal static class SagaStepMachine
             ?? round[0];
         return MoveOf(decisive) switch
         {
-            SagaMove.AwaitBuild => SagaDecisions.Keep(image, new SagaAction.AwaitBuild(decisive.Failure)),
+            SagaMove.AwaitBuild => AwaitBuild(turn, round, decisive),
             SagaMove.Repeat => SagaRetries.Repeat(turn, saga, round, jitter),
             SagaMove.SendNewRequest => SendNewRequest(turn, saga, decisive, jitter),
             SagaMove.SkipForSignal => Skip(turn, NoteEndOfRequest(turn, saga, decisive)),
             SagaMove.SkipRefused => SkipRefused(turn, saga, decisive),
             SagaMove.Compensate => Compensate(turn, saga, round, decisive),
             SagaMove.GetStuck => turn.Stuck(GiveUp(turn, saga, round, decisive), decisive.ErrorIn(plan)),
+            SagaMove.GetStuckRestored => turn.Stuck(GiveUp(turn, saga, round, decisive), ExplainRestored(saga, decisive.ErrorIn(plan))),
             _ => throw new UnreachableException("A failure cannot advance a saga."),
         };
 
@@ -73,6 +74,16 @@ internal static class SagaStepMachine
         return turn.Continue(SagaRequests.PutInDoubt(next), DueChange.Keep);
     }
 
+    private static SagaDecision AwaitBuild(SagaTurn turn, List<FailedAttempt> round, FailedAttempt decisive)
+    {
+        var leavesDoubt = round.Exists(failed => SagaRequests.LeavesDoubt(turn.Plan, failed));
+        return SagaDecisions.Keep(turn.Image, new SagaAction.AwaitBuild(decisive.Failure, leavesDoubt));
+    }
+
+    /// <summary>A retry cannot get past an expired doubt, and that error says what can.</summary>
+    private static SagaError ExplainRestored(SagaState saga, SagaError error)
+        => error.Code == SagaErrorCodes.DoubtExpired ? error : SagaLostTime.ExplainTurnBack(saga, error.Code);
+
     private static SagaDecision SendNewRequest(SagaTurn turn, SagaState saga, FailedAttempt refused, double jitter)
     {
         var counted = CountRefusal(turn, NoteEndOfRequest(turn, saga, refused), refused);
@@ -99,7 +110,7 @@ internal static class SagaStepMachine
     /// <summary>Stores how the last round of a step has ended, and whether it leaves a doubt.</summary>
     private static SagaState GiveUp(SagaTurn turn, SagaState saga, List<FailedAttempt> round, FailedAttempt decisive)
     {
-        var isInDoubt = !SagaRequests.StepsInDoubtAfter(saga, turn.Plan, round).IsEmpty;
+        saga = SagaRequests.NoteDoubts(saga, turn.Plan, round);
 
         // An operator's retry must be a new request too.
         saga = CountRefusal(turn, saga, decisive);
@@ -112,7 +123,7 @@ internal static class SagaStepMachine
             saga = saga.AddFailure(turn.Now, turn.Plan.Steps[failed.Attempt.Step], failed, outcome);
         }
 
-        return saga with { Attempts = decisive.Attempt.Number, InDoubt = isInDoubt };
+        return saga with { Attempts = decisive.Attempt.Number };
     }
 
     /// <summary>Raises the number in the step's request id, if the failure is a refusal that the step retries.</summary>
@@ -126,6 +137,7 @@ internal static class SagaStepMachine
     /// <summary>For a step that expects refusals, the history numbers the requests and not their attempts.</summary>
     private static SagaState NoteEndOfRequest(SagaTurn turn, SagaState saga, FailedAttempt failed)
     {
+        if (failed.Failure.Kind == FailureKind.HeldBack) return saga;
         var step = turn.Plan.Steps[failed.Attempt.Step];
         var request = failed.Attempt with { Number = saga.RefusalsOf(step.Name).Count + 1 };
         var outcome = failed.Failure.Kind == FailureKind.Refused ? "refused" : "failed";

@@ -15,32 +15,52 @@ internal static class SagaTable
         var step = plan.Steps[attempt.Step];
         var stage = attempt.StageIn(plan);
         var isInDoubt = SagaRequests.After(plan, attempt, outcome) is RequestState.InDoubt;
-        return (saga.Phase(), outcome) switch
+        return outcome switch
         {
-            (_, Failed { Kind: NeedsBuild or NeedsBuildMidway }) => SagaMove.AwaitBuild, // 1
+            _ when !isInDoubt && IsCountedAsInDoubt() => SagaMove.EndDoubt, // 1
 
             // Whatever has taken the saga from this request has counted it as in doubt.
-            (AwaitingBuild or Paused or Stuck or Ended or Absent, _) => SagaMove.Ignore, // 2
-            _ when !SagaRounds.IsOpen(saga!, plan, attempt) => SagaMove.Ignore, // 3
-            (_, Done) => SagaMove.Advance, // 4
+            _ when !SagaRounds.IsAwaited(saga, plan, attempt) => SagaMove.Ignore, // 2
+            Failed { Kind: NeedsBuild or NeedsBuildMidway } => SagaMove.AwaitBuild, // 3
+            Done => SagaMove.Advance, // 4
 
             // Only a step that expects refusals can match these.
             _ when !isInDoubt && IsEndedBySignal() => SagaMove.SkipForSignal, // 5
-            (_, Failed { Kind: Refused } refusal) when HasRequestsLeft(refusal) => SagaMove.SendNewRequest, // 6
-            (_, Failed { Kind: Refused } refusal) when ContinuesOn(refusal) => SagaMove.SkipRefused, // 7
+            Failed { Kind: Refused } refusal when HasRequestsLeft(refusal) => SagaMove.SendNewRequest, // 6
+            Failed { Kind: Refused } refusal when ContinuesOn(refusal) => SagaMove.SkipRefused, // 7
 
-            (_, Failed { Kind: InProgress or HeldBack }) => SagaMove.Repeat, // 8
-            (_, Failed { Kind: Transient or Unanswered }) when HasAttemptsLeft() => SagaMove.Repeat, // 9
+            Failed { Kind: InProgress or HeldBack } => SagaMove.Repeat, // 8
+            Failed { Kind: Transient or Unanswered } when HasAttemptsLeft() => SagaMove.Repeat, // 9
 
-            // A step that would have been tried for days does not end its saga because its target was down for an hour.
-            (_, Failed { Kind: Transient or Unanswered }) when step.Retry.SpansDays => SagaMove.GetStuck, // 10
-            (_, Failed { Kind: NeedsOperator }) => SagaMove.GetStuck, // 11
+            // A step that would have been tried for days does not end its saga unless its target has refused it.
+            Failed failure when step.Retry.SpansDays && IsMishap(failure) => SagaMove.GetStuck, // 10
+            Failed { Kind: NeedsOperator } => SagaMove.GetStuck, // 11
 
             // The request has failed for good.
-            _ when stage == SagaStage.BeforePivot => SagaMove.Compensate, // 12
-            _ when stage == SagaStage.Pivot && !isInDoubt => SagaMove.Compensate, // 13
-            _ => SagaMove.GetStuck, // 14
+            _ when stage is SagaStage.AfterPivot or SagaStage.Undo => SagaMove.GetStuck, // 12
+            _ when stage == SagaStage.Pivot && isInDoubt => SagaMove.GetStuck, // 13
+            Failed failure when MayHaveGoneFurther(failure) => SagaMove.GetStuckRestored, // 14
+            _ => SagaMove.Compensate, // 15
         };
+
+        bool IsCountedAsInDoubt() => saga.Phase() switch
+        {
+            Paused => outcome is Failed && SagaRounds.IsOpen(saga!, plan, attempt),
+            var phase => phase.IsActive() && SagaRequests.AwaitsUndoInDoubt(saga!, plan, attempt),
+        };
+
+        bool IsMishap(Failed failure) => failure switch
+        {
+            { Kind: Refused } => failure.IsUndeclared && !step.Retry.RetriedCodes.Contains(failure.Code),
+            _ => failure.Kind is Transient or Unanswered or Invalid,
+        };
+
+        // If the lost time had got past the step, its service would have repeated that success.
+        bool MayHaveGoneFurther(Failed failure)
+        {
+            var isEvidence = failure is { Kind: Refused, IsUndeclared: false } && SagaRecovery.CallsOutside(step) && !step.ExpectsRefusals;
+            return !isEvidence && SagaLostTime.MayHaveGoneFurther(saga!, plan);
+        }
 
         bool IsEndedBySignal() => !attempt.Undo && SagaSignals.EndsAttempts(saga!, step);
 
@@ -66,6 +86,9 @@ internal enum SagaMove
     /// <summary>Nothing changes.</summary>
     Ignore = 0,
 
+    /// <summary>Store what has become of a request that the row has as in doubt.</summary>
+    EndDoubt,
+
     /// <summary>Leave the saga to a silo with another build.</summary>
     AwaitBuild,
 
@@ -89,4 +112,7 @@ internal enum SagaMove
 
     /// <summary>Wait for an operator.</summary>
     GetStuck,
+
+    /// <summary>Wait for an operator, because a compensation would miss what the saga has done in the time that a restore has lost.</summary>
+    GetStuckRestored,
 }

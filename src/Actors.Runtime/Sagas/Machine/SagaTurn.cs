@@ -9,9 +9,13 @@ internal readonly record struct SagaTurn(RecordImage<SagaState> Image, SagaPlan 
     /// <summary>Changes nothing. The driver continues where the row is.</summary>
     public SagaDecision Ignore() => SagaDecisions.Keep(Image, SagaRounds.Next(Image.State, Plan));
 
-    /// <summary>Writes the saga, and lets the driver send its next round.</summary>
+    /// <summary>Writes the saga, and lets the driver send its next round, unless a restore forbids that.</summary>
     public SagaDecision Continue(SagaState saga, DueChange due, string? eventType = null)
-        => SagaDecisions.Write(Image, saga, SagaRounds.Next(saga, Plan), due, eventType);
+    {
+        saga = SagaLostTime.AddDoubt(saga, Plan);
+        if (SagaLostTime.WhyNotSend(saga, Plan) is { } restored) return Stuck(saga, restored);
+        return SagaDecisions.Write(Image, saga, SagaRounds.Next(saga, Plan), due, eventType);
+    }
 
     /// <summary>Stores when the saga continues. Until then it has no driver, and so nothing in flight.</summary>
     public SagaDecision Sleep(SagaState saga, DateTimeOffset until)
@@ -33,6 +37,7 @@ internal readonly record struct SagaTurn(RecordImage<SagaState> Image, SagaPlan 
         Attempts = 0,
         InDoubt = false,
         ItemsInDoubt = null,
+        StepsWithoutDoubt = null,
         CallSince = Now.Utc,
         InProgressSince = null,
         TakeOvers = 0,

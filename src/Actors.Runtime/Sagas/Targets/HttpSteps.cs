@@ -28,7 +28,10 @@ internal sealed class HttpSteps : StepTarget
         if (sender.Limits is not { } limits) return await sender.SendAsync(command, sent, call.Step.Timeout, stopping);
 
         using var slot = await limits.TakeSlotAsync(command.Attempt.Destination, command.Http!.ConcurrencyMax, sender.Interrupted);
-        if (slot is not null) return await sender.SendAsync(command, sent, call.Step.Timeout + TimeoutMargin, stopping);
+        if (slot is not null && sender.IsWanted(call))
+        {
+            return await sender.SendAsync(command, sent, call.Step.Timeout + TimeoutMargin, stopping);
+        }
 
         var detail = $"Too many requests of this step to {HostOf(command)} are in progress. "
             + "If the service can take more, raise the step's limit or Actors:Sagas:ConcurrencyMax.";
@@ -47,7 +50,7 @@ internal sealed class HttpSteps : StepTarget
         return HostOf(command) == HostOf(undo) ? DoubtRemedy.Undo : DoubtRemedy.AskOtherHost;
     }
 
-    private static string HostOf(SagaCommand command) => new Uri(command.Key).Authority;
+    internal static string HostOf(SagaCommand command) => new Uri(command.Key).Authority;
 
     /// <summary>Adds the headers that say what the request belongs to.</summary>
     private static ImmutableDictionary<string, string> HeadersOf(StepRequest request)
@@ -78,7 +81,7 @@ internal sealed class HttpSteps : StepTarget
     private static HttpAttempt AttemptOf(StepCall call, SagaCommand command, TimeSpan timeout)
     {
         var (state, attempt, step) = (call.State, call.Attempt, call.Step);
-        var use = call.Blueprint is JsonBlueprint json ? json.UseOf(step.Name) : ResultUse.Stored;
+        var use = call is { IsForward: true, Blueprint: JsonBlueprint json } ? json.UseOf(step.Name) : ResultUse.Stored;
         var latest = state.History.LastOrDefault(entry => entry.Op is "do" or "undo" or "retry");
         return new HttpAttempt
         {
@@ -86,11 +89,14 @@ internal sealed class HttpSteps : StepTarget
             Destination = $"{state.Definition}/{step.Name}/{(attempt.Undo ? "undo" : "do")}/{HostOf(command)}",
             Timeout = timeout,
             InDoubt = attempt.InDoubt && step.Class != SagaStepClass.Query,
+            HasStableKey = state.CallerNonce is not null || IdempotencyKeys.OwnKeyOf(call, command) is not null,
+            CanBeUndone = !attempt.Undo && step.Undo is not null,
+            ListedCodes = attempt.Undo ? step.UndoRetry.RetriedCodes : [.. step.Retry.RetriedCodes, .. step.ContinueOn ?? []],
             IsRetry = attempt.Number > 1,
             IsForced = attempt.Number == 1 && latest?.Op == "retry",
             InProgressFor = call.Now - (state.InProgressSince?.GetValueOrDefault(step.Name, call.Now) ?? call.Now),
             IsFromJson = call.Blueprint is JsonBlueprint,
-            ResultUse = call.IsForward ? use : ResultUse.Discarded,
+            ResultUse = attempt.Undo ? ResultUse.Discarded : use,
             Values = state.Values(),
         };
     }

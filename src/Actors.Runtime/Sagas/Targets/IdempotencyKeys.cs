@@ -14,12 +14,16 @@ internal static class IdempotencyKeys
 
     internal static string Of(StepCall call, SagaCommand command)
     {
-        var own = OwnKeys(command);
-        if (own is [var key] && UsesOwn(call)) return key;
+        if (OwnKeyOf(call, command) is { } own) return own;
 
         // Earlier releases sent both, and the key of a running saga must not change.
-        return string.Join(", ", [.. own, Generate(call)]);
+        return string.Join(", ", [.. OwnKeys(command), Generate(call)]);
     }
+
+    /// <summary>The key that the definition has chosen for the request; null if it is sent with a generated one.</summary>
+    internal static string? OwnKeyOf(StepCall call, SagaCommand command) => UsesOwn(call) ? OwnKeyOf(command) : null;
+
+    internal static string? OwnKeyOf(SagaCommand command) => OwnKeys(command) is [var key] ? key : null;
 
     /// <summary>For an undo: the key of its step.</summary>
     internal static string OfUndone(StepCall undo)

@@ -8,6 +8,7 @@ namespace Actors.Sagas.Targets;
 internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyReceipts = default)
 {
     private static readonly CallOutcome.Done WithoutResult = new(CallOutcome.Done.NoResult);
+    private static readonly CallOutcome.Done NothingToUndo = WithoutResult with { Unchanged = true };
 
     /// <summary>Throws only if <paramref name="stopping"/> is cancelled.</summary>
     internal async Task<CallOutcome> AttemptAsync(StepCall call, CancellationToken stopping)
@@ -17,9 +18,30 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         var undoesDoubt = call.UndoneRequest is RequestState.InDoubt;
         var needsReceipt = call.Attempt.InDoubt || undoesDoubt;
         if (needsReceipt && call.ReceiptMayHaveExpired) return StepFailures.Expired(call.Step, call.Attempt, undoesDoubt);
-        if (StepCommands.Make(call, out var command) is { } failure) return failure;
-        if (undoesDoubt) return await UndoDoubtAsync(call, command, stopping);
-        return await SendAsync(new StepRequest(call, command, NeedsReceipt: AsksWhatWasChanged(call, command)), stopping);
+        if (undoesDoubt && CheckStepInDoubt(call) is { } unsafeUndo) return unsafeUndo;
+
+        var outcome = await MakeAndSendAsync(call, undoesDoubt, stopping);
+        var needsResult = undoesDoubt && outcome is CallOutcome.Failed failed && failed.MissingResult == call.Step.Name;
+        return needsResult ? await DecideStepAsync(call, stopping) : outcome;
+    }
+
+    /// <summary>Returns why a request that may have been executed must not be sent again, or null.</summary>
+    private static CallOutcome.Failed? CheckRepeat(StepCall call, SagaCommand command, bool undoesDoubt)
+    {
+        var attempt = call.Attempt with { Undo = !call.IsForward };
+        if (call.HasOutlivedKey(command)) return StepFailures.Expired(call.Step, attempt, undoesDoubt, command.Http!.KeyLifetime);
+        return Fingerprints.HasChanged(call, command) ? StepFailures.Changed(call.Step, attempt, undoesDoubt) : null;
+    }
+
+    /// <summary>Each remedy names the step's request, or repeats it.</summary>
+    private static CallOutcome.Failed? CheckStepInDoubt(StepCall undo)
+    {
+        var step = undo.Undone();
+        if (StepCommands.Make(step, out var command) is not { } failure) return CheckRepeat(step, command, undoesDoubt: true);
+
+        // It could be made when it was sent, and only it has its own key.
+        var needsCommand = step.Kind == SagaCommand.HttpKind && Fingerprints.Find(step) is not null;
+        return needsCommand ? failure : null;
     }
 
     /// <summary>The time is over. While the saga was paused, or waited for another build, the signal may have arrived.</summary>
@@ -37,6 +59,15 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         return legacyReceipts.DecidesUndo(call.State, call.Step, call.Now) && EntitySteps.SharesTarget(call, command);
     }
 
+    private async Task<CallOutcome> MakeAndSendAsync(StepCall call, bool undoesDoubt, CancellationToken stopping)
+    {
+        if (StepCommands.Make(call, out var command) is { } failure) return failure;
+        if (call.Attempt.InDoubt && CheckRepeat(call, command, undoesDoubt: false) is { } unsafeRepeat) return unsafeRepeat;
+        if (SharedKeys.Check(call, command) is { } shared) return shared;
+        if (undoesDoubt) return await UndoDoubtAsync(call, command, stopping);
+        return await SendAsync(new StepRequest(call, command, NeedsReceipt: AsksWhatWasChanged(call, command)), stopping);
+    }
+
     /// <summary>
     /// Undoes a step in doubt. If the undo's target cannot know what the step has changed, a repeat of it finds that out.
     /// </summary>
@@ -45,7 +76,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         {
             DoubtRemedy.Undo => SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping),
             DoubtRemedy.AskOtherHost => AskOtherHostAsync(call, undo, stopping),
-            DoubtRemedy.Repeat => RepeatAndUndoChangeAsync(call, undo, stopping),
+            DoubtRemedy.Repeat => DecideStepAsync(call, stopping),
             DoubtRemedy.RepeatAndUndo => RepeatAndUndoAsync(call, undo, stopping),
             _ => throw new UnreachableException("The target has no remedy for a doubt."),
         };
@@ -53,39 +84,40 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
     private async Task<CallOutcome> AskOtherHostAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
     {
         var asked = await SendAsync(new StepRequest(call, HttpSteps.ToOtherHost(undo), NeedsReceipt: true), stopping);
-        return asked is CallOutcome.Failed { Code: HttpSteps.NoReceipt } ? await RepeatAndUndoChangeAsync(call, undo, stopping) : asked;
+        return asked is CallOutcome.Failed { Code: HttpSteps.NoReceipt } ? await DecideStepAsync(call, stopping) : asked;
     }
 
-    private async Task<CallOutcome> RepeatAndUndoChangeAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
+    /// <summary>Repeats the step instead of its undo. Its result is stored, and the next round undoes it like any step that was done.</summary>
+    private async Task<CallOutcome> DecideStepAsync(StepCall call, CancellationToken stopping)
     {
         var repeat = await RepeatStepAsync(call.Undone(), stopping);
         return repeat switch
         {
-            CallOutcome.Done { Unchanged: false } => await SendAsync(new StepRequest(call, undo, NeedsReceipt: false), stopping),
-            CallOutcome.Done or CallOutcome.Failed { Kind: FailureKind.Refused } => WithoutResult with { Unchanged = true },
+            CallOutcome.Done { Unchanged: false } done => done with { IsOfStep = true },
+            CallOutcome.Done or CallOutcome.Failed { Kind: FailureKind.Refused } => NothingToUndo with { IsGuess = repeat.IsGuess },
             _ => repeat,
         };
     }
 
     private async Task<CallOutcome> RepeatAndUndoAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
     {
-        var repeat = await RepeatStepAsync(call.Undone(), stopping);
-        return repeat switch
-        {
-            CallOutcome.Done => await SendAsync(new StepRequest(call, undo, NeedsReceipt: false), stopping),
-            CallOutcome.Failed { Kind: FailureKind.Refused } => await SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping),
-            _ => repeat,
-        };
+        var decided = await DecideStepAsync(call, stopping);
+        if (decided is not CallOutcome.Done { IsOfStep: false }) return decided;
+
+        var undone = await SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping);
+        return undone with { IsGuess = undone.IsGuess || decided.IsGuess };
     }
 
     private async Task<CallOutcome> RepeatStepAsync(StepCall step, CancellationToken stopping)
     {
         if (StepCommands.Make(step, out var command) is { } failure) return failure;
+        if (SharedKeys.Check(step, command) is { } shared) return shared;
         return await SendAsync(new StepRequest(step, command, NeedsReceipt: false), stopping);
     }
 
     private async Task<CallOutcome> SendAsync(StepRequest request, CancellationToken stopping)
     {
+        if (!sender.IsWanted(request.Call)) return StepFailures.Withdrawn();
         try
         {
             var reply = await StepTarget.Of(request.Command.Kind).SendAsync(request, sender, stopping);

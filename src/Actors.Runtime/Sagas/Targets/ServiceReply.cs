@@ -1,20 +1,23 @@
 using System.Globalization;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Actors.Commands;
 using Actors.Outbound;
 using Actors.Sagas.Definitions;
+using Actors.Upgrades;
 
 namespace Actors.Sagas.Targets;
 
 /// <summary>Decides what a service's response says about a step. docs/sagas-over-http.md has the rules.</summary>
-internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOptions options)
+internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOptions options)
 {
     /// <summary>The fact of a refusal in doubt that another attempt cannot resolve.</summary>
     internal const string FinalFact = "final";
 
     /// <summary>The fact of a refusal after which the saga may neither continue nor compensate.</summary>
     internal const string NeedsOperatorFact = "needsOperator";
+
+    /// <summary>The fact of a refusal that rests on the response's wording.</summary>
+    internal const string GuessFact = "guess";
 
     private const int DetailLengthMax = 200;
 
@@ -36,6 +39,20 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
     private bool IsDone => _request.DoneStatuses.Contains(reply.Status)
         || (reply.IsSuccess && reply.Status != 202 && !_request.RefusedStatuses.Contains(reply.Status));
 
+    private bool IsRefusedByService => HasFlag("Actors-Refused") || HasRefusedCode();
+
+    /// <summary>Whether the service complains about a key that it can have seen before.</summary>
+    private bool IsAboutKey
+    {
+        get
+        {
+            if (reply.Status is not (400 or 409 or 422) || IsDone || IsRefusedByService) return false;
+            return (_attempt.InDoubt || _attempt.HasStableKey) && ReplyWording.NamesKey(reply.Text, _json);
+        }
+    }
+
+    private bool IsReplayOfOtherSaga => _attempt is { InDoubt: false, HasStableKey: true, CanBeUndone: true } && HasFlag("Idempotent-Replayed");
+
     internal static CommandReply.Refused Refuse(Refusal refusal, TimeSpan? retryAfter) => new(retryAfter is { } delay
         ? refusal.With("retryAfterSeconds", delay.TotalSeconds.ToString(CultureInfo.InvariantCulture))
         : refusal);
@@ -45,8 +62,10 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
         if (reply.IsUnsent) return Refuse(new Refusal(ActorsErrorCode.Unavailable, reply.Text));
         if (reply.IsSuccess && IsDone && _attempt.ResultUse == ResultUse.Discarded) return Done("null");
         if (reply.Fault is OutboundFault.TimedOut or OutboundFault.Disconnected) return ReadInterrupted();
-        if (reply.Status == 409 && _attempt.InDoubt && ReadConflict() is { } undecided) return undecided;
-        if (IsDone) return ReadResult();
+        if (reply.Status != 409 && IsAboutKey) return ReadReusedKey();
+        var mayConflictWithItself = reply.Status is 409 or 422 && (_attempt.InDoubt || IsAboutKey);
+        if (mayConflictWithItself && ReadConflict() is { } conflict) return conflict;
+        if (IsDone) return IsReplayOfOtherSaga ? ReadReplay() : ReadResult();
         if (_request.RefusedStatuses.Contains(reply.Status)) return Refused(ActorsErrorCode.CommandRefused);
 
         return reply.Status switch
@@ -71,54 +90,57 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
         return Refuse(Doubt("http-303", Detail).With(FinalFact, "true"));
     }
 
-    /// <summary>A 409 after an attempt in doubt can mean that this attempt is still in progress. Returns null if it does not.</summary>
+    /// <summary>A conflict after an attempt in doubt can be one with that attempt. Returns null if the status decides.</summary>
     private CommandReply.Refused? ReadConflict()
     {
-        var headers = reply.Headers!;
-        if (headers.TryGetValues("Actors-Refused", out var values) && values.Contains("true")) return null;
-        if (HasRefusedCode() || _request.RefusedStatuses.Contains(409)) return null;
+        if (IsRefusedByService || _request.RefusedStatuses.Contains(reply.Status)) return null;
         if (options.FinalConflictHosts.Contains(new Uri(sent.Key).IdnHost, StringComparer.OrdinalIgnoreCase)) return null;
-        if (headers.NonValidated.Contains("Retry-After") || InProgressWords().IsMatch(Wording()))
+        if (reply.Headers!.NonValidated.Contains("Retry-After") || ReplyWording.SaysInProgress(reply.Text, Code() is null ? null : _json))
         {
             return InProgress(_request.InProgressMax ?? ConflictInProgressMax, NeedsOperatorFact);
         }
 
-        var namesReason = _request.RefusedCodes.Count == 0 && Code() is { } code && !VagueCode().IsMatch(code);
-        if (namesReason || IsDone) return null;
+        if (IsDone || !_attempt.InDoubt) return null;
+        if (LegacyConflicts.GuessesRefusal(_request, reply.Status, Code(), options))
+        {
+            return Refuse(RefusalOf(ActorsErrorCode.CommandRefused).With(GuessFact, "true"));
+        }
 
         var remedy = "An earlier attempt may have been executed, so the call is retried until no attempts are left. "
-            + $"If this 409 means that none was or will be, declare {DeclareConflict()} add the host to Actors:Sagas:FinalConflictHosts.";
-        var reason = Code() is { } own && VagueCode().IsMatch(own) ? own : "http-409";
+            + $"If this {reply.Status} means that none was or will be, declare {DeclareConflict()} "
+            + "add the host to Actors:Sagas:FinalConflictHosts.";
+        var reason = Code() is { } own && LegacyConflicts.IsVague(own) ? own : $"http-{reply.Status}";
         return Refuse(Doubt(reason, $"{Explain(ConflictLengthMax)} {remedy}"));
+    }
+
+    /// <summary>The service has the key from another request, which it may have executed.</summary>
+    private CommandReply.Refused ReadReusedKey()
+    {
+        const string Remedy = "It seems to have this key from a request with another body. "
+            + "If it has executed that one, use 'mark-done'. If not, use 'retry' with notExecuted.";
+        return Refuse(Doubt(SagaErrorCodes.RequestChanged, $"{Explain()} {Remedy}").With(NeedsOperatorFact, "true"));
+    }
+
+    /// <summary>An earlier saga has done the step. If it has undone it too, the response does not say so.</summary>
+    private CommandReply.Refused ReadReplay()
+    {
+        const string Detail = "The service has answered this key before, for a saga that a restore has lost or for another one. "
+            + "That saga may have undone the step. If it has not, use 'retry'. Otherwise use 'compensate'.";
+        return Refuse(Doubt(SagaErrorCodes.Restored, Detail).With(NeedsOperatorFact, "true"));
     }
 
     /// <summary>The narrowest declaration that makes this response final. A running saga keeps its definition in JSON.</summary>
     private string DeclareConflict()
     {
-        var code = Member("code");
+        var code = SpelledCode();
         var isDeclarable = code is { Length: > 0 and <= DeclaredCodeLengthMax }
             && code.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '.')
             && _secrets.Scrub(code, _json) == code;
-        var (name, value) = isDeclarable ? ("Codes", $"\"{code}\"") : ("Statuses", "409");
+        var (name, value) = isDeclarable ? ("Codes", $"\"{code}\"") : ("Statuses", $"{reply.Status}");
         return _attempt.IsFromJson
             ? $"\"refused{name}\": [{value}] in a new version. For sagas that have started,"
             : $"Refused{name} = [{value}] in the step's HttpCommand, or";
     }
-
-    /// <summary>The texts of the body, one a line. Services put their message into any member, at any depth.</summary>
-    private string Wording() => Code() is null ? reply.Text : string.Join('\n', TextsOf(_json!.Value));
-
-    private static IEnumerable<string> TextsOf(JsonElement json) => json.ValueKind switch
-    {
-        JsonValueKind.Object => json.EnumerateObject().SelectMany(TextsOf),
-        JsonValueKind.Array => json.EnumerateArray().SelectMany(TextsOf),
-        JsonValueKind.String => [json.GetString()!],
-        _ => [],
-    };
-
-    // A flag speaks by its name. The names of other members can quote the request, such as "idempotencyKey".
-    private static IEnumerable<string> TextsOf(JsonProperty member)
-        => member.Value.ValueKind == JsonValueKind.True ? [member.Name] : TextsOf(member.Value);
 
     private CommandReply.Refused InProgress(TimeSpan? limit, string factWhenOver)
     {
@@ -157,8 +179,9 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
 
     private CommandReply.Refused Refuse(Refusal refusal) => Refuse(refusal, reply.RetryAfter);
 
-    private CommandReply.Refused Refused(ActorsErrorCode kind)
-        => Refuse(new Refusal(kind, Explain()) { Reason = Code() ?? $"http-{reply.Status}" });
+    private CommandReply.Refused Refused(ActorsErrorCode kind) => Refuse(RefusalOf(kind));
+
+    private Refusal RefusalOf(ActorsErrorCode kind) => new(kind, Explain()) { Reason = Code() ?? $"http-{reply.Status}" };
 
     private string Explain(int lengthMax = DetailLengthMax)
     {
@@ -167,13 +190,24 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
         return $"The service returned {reply.Status}. {OutboundReply.Shorten(text, lengthMax)}".TrimEnd();
     }
 
-    private bool HasRefusedCode() => Member("code") is { } code && _request.RefusedCodes.Contains(code);
+    private bool HasRefusedCode() => SpelledCode() is { } code && _request.RefusedCodes.Contains(code);
 
+    private bool HasFlag(string header) => reply.Headers!.TryGetValues(header, out var values) && values.Contains("true");
+
+    /// <summary>The code that the saga gets. Without a path, a step that lists "http-402" must not get an unlisted spelling instead.</summary>
     private string? Code()
     {
-        if (Member("code") is not { } code || Names.ValidateType("code", code) is not null) return null;
-
+        if (SpelledCode() is not { } code || !RefusalCodes.IsOfService(code)) return null;
+        var isDeclared = _request.RefusalCodePath is not null || _attempt.ListedCodes.Contains(code);
+        if (!isDeclared && Names.ValidateType("code", code) is not null) return null;
         return _secrets.Scrub(code, _json) == code ? code : null;
+    }
+
+    private string? SpelledCode()
+    {
+        if (_request.RefusalCodePath is not { } path) return Member("code");
+        var value = path.Split('.').Aggregate(_json ?? default, Placeholder.Find);
+        return value.ValueKind is JsonValueKind.String or JsonValueKind.Number ? value.ToString() : null;
     }
 
     /// <summary>A member of a problem document (RFC 9457).</summary>
@@ -201,14 +235,4 @@ internal sealed partial class ServiceReply(OutboundReply reply, SagaCommand sent
             return null;
         }
     }
-
-    [GeneratedRegex(
-        "idempoten|in.?progress|in.?flight|is.outstanding|under.?way|ongoing|being.processed|(still|already|currently).(process|run|work)"
-        + "|^(pending|processing|running)$",
-        RegexOptions.IgnoreCase | RegexOptions.Multiline)]
-    private static partial Regex InProgressWords();
-
-    [GeneratedRegex(@"\b(abort|again|busy|concurren|conflict|duplicate|error|in-use|later|lock|outstanding|pending|process|request|retry"
-        + @"|running|wait|already|keys?\b|yet|(un)?finish|(in)?complet)|\d")]
-    private static partial Regex VagueCode();
 }

@@ -11,14 +11,25 @@ namespace Actors.Sagas.Targets;
 /// <param name="Now">The current time.</param>
 internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState State, SagaAttempt Attempt, DateTimeOffset Now)
 {
+    internal const string UndoSuffix = "/undo";
+
     /// <summary>
     /// How long a call in doubt is retried. The margin before its receipt expires covers late calls and differing clocks.
     /// </summary>
     internal static readonly TimeSpan DoubtMax = DurableCommand.StepRetention - TimeSpan.FromDays(1);
 
+    /// <summary>The command, if it was already made. A definition that breaks its contract would make another one each time.</summary>
+    internal SagaCommand? Command { get; init; }
+
     internal SagaPlanStep Step => Blueprint.Plan.Steps[Attempt.Step];
 
     internal bool IsForward => State.Direction == SagaDirection.Forward;
+
+    /// <summary>The kind of the request's target.</summary>
+    internal string Kind => (Attempt.Undo ? Step.Undo : Step.Do)!;
+
+    /// <summary>Tells the request from the saga's others, such as "pin[3]" or "pin[3]/undo". It stays after a refusal.</summary>
+    internal string Name => Attempt.Undo ? $"{Attempt.NameOf(Step)}{UndoSuffix}" : Attempt.NameOf(Step);
 
     /// <summary>For an undo: what the saga knows about the request that it undoes. Otherwise null.</summary>
     internal RequestState? UndoneRequest => Attempt switch
@@ -44,6 +55,10 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
         }
     }
 
+    /// <summary>Whether the service may have forgotten the request's key. A tenth of its lifetime is the margin for late calls.</summary>
+    internal bool HasOutlivedKey(SagaCommand command)
+        => Step.Class != SagaStepClass.Query && Now - State.CallSince > command.Http?.KeyLifetime * 0.9;
+
     /// <summary>The same for all attempts of the request.</summary>
     internal string RequestId
     {
@@ -59,6 +74,10 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
     }
 
     /// <summary>For an undo: the step's own call, as the saga made it on its way forward.</summary>
-    internal StepCall Undone()
-        => this with { State = State with { Cause = null }, Attempt = Attempt with { Undo = false, InDoubt = true } };
+    internal StepCall Undone() => this with
+    {
+        State = State with { Cause = null },
+        Attempt = Attempt with { Undo = false, InDoubt = true },
+        Command = null,
+    };
 }

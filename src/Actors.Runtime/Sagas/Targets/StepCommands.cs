@@ -9,7 +9,9 @@ internal static class StepCommands
     /// <summary>Makes the command, or returns why it failed.</summary>
     internal static CallOutcome.Failed? Make(StepCall call, out SagaCommand command)
     {
-        command = default;
+        command = call.Command ?? default;
+        if (call.Command is not null) return null;
+
         var inDoubt = call.Attempt.InDoubt;
         try
         {

@@ -17,6 +17,7 @@ internal static class StepContexts
         {
             Refusals = saga.RefusalsOf(saga.Step).Count,
             Refused = refused.ToImmutableDictionary(step => step.Key, step => step.Value.Code!),
+            Incomplete = [.. (saga.Loops ?? []).Where(loop => loop.Value.DropsResults && loop.Key != saga.Step).Select(loop => loop.Key)],
         };
         return item is { } index ? WithItem(context, saga, index, undo) : context;
     }

@@ -15,6 +15,8 @@ internal static class StepFailures
 
         // A method reads results while it runs, and may have had an effect before.
         SagaDataException => NeedsBuild(FailureKind.NeedsBuildMidway, SagaErrorCodes.Unreadable, exception.Message),
+        MissingResultException missing
+            => Create(FailureKind.Unanswered, SagaErrorCodes.CallFailed, missing.Message) with { MissingResult = missing.Step },
         TimeoutException => Create(
             FailureKind.Unanswered,
             SagaErrorCodes.Timeout,
@@ -27,6 +29,8 @@ internal static class StepFailures
     {
         SagaDataException => NeedsBuild(FailureKind.NeedsBuild, SagaErrorCodes.Unreadable, exception.Message),
         LoopListException list => CannotBeMade(list.Code, list.Message, inDoubt),
+        MissingResultException missing
+            => CannotBeMade(SagaErrorCodes.DefinitionFailed, missing.Message, inDoubt) with { MissingResult = missing.Step },
         _ when blueprint is JsonBlueprint => CannotBeMade(SagaErrorCodes.DefinitionFailed, exception.Message, inDoubt),
         _ => CannotBeMade(SagaErrorCodes.DefinitionFailed, $"{exception.GetType().Name}: {exception.Message}", inDoubt),
     };
@@ -38,19 +42,42 @@ internal static class StepFailures
     internal static CallOutcome.Failed NoSignal(SagaPlanStep step)
         => Create(FailureKind.Refused, SagaErrorCodes.NoSignal, $"The signal '{step.Name}' did not arrive within {step.Timeout}.");
 
-    internal static CallOutcome.Failed Expired(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt)
+    /// <param name="step">The step.</param>
+    /// <param name="attempt">The attempt that is not made.</param>
+    /// <param name="undoesDoubt">Whether it is an undo whose step is in doubt.</param>
+    /// <param name="keyLifetime">The lifetime that has passed; null if it is that of receipts.</param>
+    internal static CallOutcome.Failed Expired(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt, TimeSpan? keyLifetime = null)
     {
         var call = NameRequestsInDoubt(step, attempt, undoesDoubt);
-        var detail = $"It was unknown for more than {StepCall.DoubtMax.TotalDays} days whether {call} was executed, "
-            + "and its target no longer has the receipt. Make sure that it was not executed, or undo it manually. Then retry the saga.";
-        return Create(FailureKind.Undecidable, SagaErrorCodes.DoubtExpired, detail);
+        var reason = keyLifetime is { } lifetime
+            ? $"It is unknown whether {call} was executed, and its service remembers a key only for {lifetime}."
+            : $"It was unknown for more than {StepCall.DoubtMax.TotalDays} days whether {call} was executed, "
+                + "and its target no longer has the receipt.";
+        return Create(FailureKind.Undecidable, SagaErrorCodes.DoubtExpired, $"{reason} {AskOperator(step, undoesDoubt)}");
     }
+
+    internal static CallOutcome.Failed Changed(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt)
+    {
+        var detail = $"It is unknown whether {NameRequestsInDoubt(step, attempt, undoesDoubt)} was executed, and the request would now have "
+            + $"another address, key or body. Go back to the earlier build, setting or input, and retry. Or: {AskOperator(step, undoesDoubt)}";
+        return Create(FailureKind.NeedsOperator, SagaErrorCodes.RequestChanged, detail);
+    }
+
+    /// <summary>The request had not left yet when the saga was cancelled or paused, or got its signal.</summary>
+    internal static CallOutcome.Failed Withdrawn()
+        => Create(FailureKind.HeldBack, SagaErrorCodes.HeldBack, "The request was not sent, because the saga has changed.");
 
     internal static CallOutcome.Failed NeedsBuild(FailureKind kind, string code, string detail)
         => Create(kind, code, $"{detail} The saga continues when a build that can execute it is deployed.");
 
     internal static CallOutcome.Failed Create(FailureKind kind, string code, string detail)
         => new(kind, code, detail.Length <= DetailLengthMax ? detail : detail[..DetailLengthMax]);
+
+    private static string AskOperator(SagaPlanStep step, bool undoesDoubt)
+    {
+        var ifExecuted = undoesDoubt ? "undo it manually and use 'mark-done'" : "use 'mark-done'";
+        return $"Look it up at its target. If it was executed, {ifExecuted}. If not, use 'retry' with notExecuted '{step.Name}'.";
+    }
 
     private static string NameRequestsInDoubt(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt)
     {

@@ -24,7 +24,12 @@ internal static class StepOutcomes
         if (kind == FailureKind.NeedsOperator) return StepFailures.Create(kind, code, detail);
 
         if (kind.MayHaveRun() && IsExpected(code, call)) detail = $"{NoRefusal} {detail}";
-        return StepFailures.Create(kind, code, detail) with { RetryAfter = RetryAfter(refused.Refusal) };
+        return StepFailures.Create(kind, code, detail) with
+        {
+            RetryAfter = RetryAfter(refused.Refusal),
+            IsUndeclared = WasTurnedAway(refused.Refusal),
+            IsGuess = refused.Refusal.Facts.ContainsKey(ServiceReply.GuessFact),
+        };
     }
 
     private static FailureKind KindOf(CommandOutcome.Refused outcome, string code, StepCall call) => outcome switch
@@ -48,13 +53,13 @@ internal static class StepOutcomes
     private static FailureKind KindOfRejection(Refusal refusal, string code, StepCall call)
     {
         var isRetried = call.RetriedCodes.Contains(code);
-
-        // Such a request did not get as far as the target's receipts, so its refusal says nothing about earlier attempts.
-        var wasTurnedAway = refusal.Code
-            is ActorsErrorCode.NotAllowed or ActorsErrorCode.AddressNotAllowed or ActorsErrorCode.InvalidCommand;
-        if (wasTurnedAway && HasDoubt(call)) return isRetried ? FailureKind.Unanswered : FailureKind.Undecidable;
+        if (WasTurnedAway(refusal) && HasDoubt(call)) return isRetried ? FailureKind.Unanswered : FailureKind.Undecidable;
         return isRetried ? FailureKind.Transient : FailureKind.Refused;
     }
+
+    /// <summary>Such a request did not get as far as the target's receipts, so its refusal says nothing about earlier attempts.</summary>
+    private static bool WasTurnedAway(Refusal refusal)
+        => refusal.Code is ActorsErrorCode.NotAllowed or ActorsErrorCode.AddressNotAllowed or ActorsErrorCode.InvalidCommand;
 
     /// <summary>No compiler has checked a command in JSON. If it is invalid, the cause is its content, and no build would help.</summary>
     private static bool IsMistakeInJson(Refusal refusal, StepCall call)
@@ -78,6 +83,7 @@ internal static class StepOutcomes
         var isImitated = code switch
         {
             SagaErrorCodes.UnderWay or SagaErrorCodes.DoubtExpired => refusal.Code != ActorsErrorCode.OutcomeUnknown,
+            SagaErrorCodes.Restored or SagaErrorCodes.RequestChanged => refusal.Code != ActorsErrorCode.OutcomeUnknown,
             SagaErrorCodes.HeldBack => refusal.Code != ActorsErrorCode.Unavailable,
             _ => false,
         };

@@ -15,10 +15,17 @@ internal sealed class StepSender(ISagaHost host, TimeProvider time, SagaLimits? 
     /// <summary>Ends the waits of requests for a slot, because the saga has changed. Requests that were sent continue.</summary>
     internal CancellationToken Interrupted { get; set; }
 
+    /// <summary>Whether the saga, as it is now, still wants the request. It is asked in the turn that sends.</summary>
+    internal Func<StepCall, bool> IsWanted { get; init; } = static _ => true;
+
+    /// <summary>Whether a request has left whose outcome is not stored.</summary>
+    internal bool HasSent { get; set; }
+
     /// <exception cref="TimeoutException">There is no reply in time.</exception>
     internal async Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
     {
         using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        HasSent = true;
         var answer = host.SendAsync(command, call, abandoned.Token);
         try
         {

@@ -89,7 +89,7 @@ public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>
     }
 
     [Fact]
-    public async Task A_cancellation_undoes_the_batch_in_progress_as_in_doubt_and_starts_no_other()
+    public async Task A_cancellation_undoes_the_batch_in_progress_and_starts_no_other()
     {
         var (handle, release) = await StartUntilSecondBatchAsync();
 
@@ -97,7 +97,7 @@ public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>
         release.SetResult("late");
 
         await ReachesAsync(handle, SagaStatus.Compensated);
-        Assert.Equal(["free a", "free b", "free c", "free d in doubt", "free e in doubt", "free f in doubt"], _hall.Called("free"));
+        Assert.Equal(["free a", "free b", "free c", "free d", "free e", "free f"], _hall.Called("free"));
         Assert.DoesNotContain("pin g", _hall.Calls);
     }
 

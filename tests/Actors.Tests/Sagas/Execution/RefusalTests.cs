@@ -91,7 +91,7 @@ public sealed class RefusalTests(ServiceSagaHost host) : IClassFixture<ServiceSa
         Assert.Equal(404, (await saga.SendAsync(HttpMethod.Get, $"sagas/{saga.Name}/1")).Status);
         Assert.All(await Task.WhenAll(SendAsync("{'by':'Ada'}"), SendAsync("{'by':'Ada'}")), reply => Assert.Equal(202, reply.Status));
         Assert.Equal("saga-action-conflict", (string?)(await SendAsync("{'by':'Bob'}")).Body!["code"]);
-        Assert.Equal("saga-input-differs", (string?)(await SendAsync("{'by':'Ada'}", card: "other")).Body!["code"]);
+        Assert.Equal(202, (await SendAsync("{'by':'Ada'}", card: "other")).Status);
 
         var ended = await saga.RunAsync();
         Assert.Equal((SagaStatus.Completed, """{"paid":{"by":"Ada"}}""", "web"), (ended.Status, ended.Result, Assert.Single(ended.Tags)));

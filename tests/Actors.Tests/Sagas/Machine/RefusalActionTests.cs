@@ -85,13 +85,13 @@ public sealed class RefusalActionTests
     }
 
     [Fact]
-    public void A_cancellation_between_two_refusals_undoes_the_next_request_because_a_restore_can_have_lost_it()
+    public void A_cancellation_between_two_refusals_has_nothing_to_undo()
     {
         Start(Charge);
         Fail(No);
         Act(SagaVerb.Cancel);
 
-        Assert.Equal((SagaStatus.Compensating, "charge"), (State.Status, Assert.Single(State.Undo)));
+        Assert.Equal(SagaStatus.Compensated, State.Status);
     }
 
     [Fact]

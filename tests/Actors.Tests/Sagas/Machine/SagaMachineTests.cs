@@ -106,7 +106,7 @@ public sealed class SagaMachineTests
         Assert.Equal((1, "timeout", DueChange.Keep), (_image.State!.Attempts, _image.State.LastError?.Code, first.Due));
         var pause = Assert.IsType<SagaAction.Delay>(first.Reply.Action);
         Assert.Equal((TimeSpan.FromMilliseconds(0.5), 2, true), (pause.For, pause.Then.Number, pause.Then.InDoubt));
-        Assert.False(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(pause.Then, Doubt)], 0, _now).Writes);
+        Assert.Equal(_image.State.History, SagaStepMachine.Failed(_image, TripSaga.Plan, [new(pause.Then, Doubt)], 0, _now).Next!.History);
         Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(1, Undo: false, 3, InDoubt: true), Doubt)], 0, _now));
         Assert.Equal((SagaStatus.Compensating, SagaDirection.Backward), (_image.State!.Status, _image.State.Direction));
         Assert.Equal(["hotel", "note"], _image.State.Undo);

@@ -63,6 +63,7 @@ public sealed class SagaShapeTests
         Done("car");
         Assert.Equal(("flight", called), (State.Step, State.CallSince));
         Fail(("flight", Doubt with { Code = SagaErrorCodes.DoubtExpired, Kind = FailureKind.Undecidable }));
+        Pass(days: 89);
         Act(SagaVerb.Retry);
         Assert.Equal(("hotel", called), (Assert.Single(State.Undo), State.CallSince));
     }

@@ -16,24 +16,24 @@ public sealed partial class SagaTableTests
     [Fact]
     public void The_readme_draws_the_rows_of_the_code()
     {
-        Assert.Equal(Enumerable.Range(1, 14), Drawn.Keys);
+        Assert.Equal(Enumerable.Range(1, 15), Drawn.Keys);
         Assert.Equal(ReadRows("Machine/SagaTable.cs", RowOfCode()), Drawn);
     }
 
     [Theory]
-    [InlineData("NeedsBuild", 1, 1)]
-    [InlineData("NeedsBuildMidway", 1, 1)]
+    [InlineData("NeedsBuild", 1, 3)]
+    [InlineData("NeedsBuildMidway", 1, 3)]
     [InlineData("Done", 1, 4)]
     [InlineData("InProgress", LastAttempt, 8)]
     [InlineData("HeldBack", LastAttempt, 8)]
     [InlineData("Transient", 1, 9)]
     [InlineData("Unanswered", 1, 9)]
     [InlineData("NeedsOperator", 1, 11)]
-    [InlineData("Transient", LastAttempt, 12)]
-    [InlineData("Unanswered", LastAttempt, 12)]
-    [InlineData("Refused", 1, 12)]
-    [InlineData("Invalid", 1, 12)]
-    [InlineData("Undecidable", 1, 12)]
+    [InlineData("Transient", LastAttempt, 15)]
+    [InlineData("Unanswered", LastAttempt, 15)]
+    [InlineData("Refused", 1, 15)]
+    [InlineData("Invalid", 1, 15)]
+    [InlineData("Undecidable", 1, 15)]
     public void A_step_a_member_of_a_group_and_an_item_have_the_same_move(string outcome, int number, int row)
     {
         var attempt = new SagaAttempt(Hold, Undo: false, number, InDoubt: false);
@@ -54,17 +54,32 @@ public sealed partial class SagaTableTests
     public void A_saga_that_is_not_active_ignores_a_result(SagaStatus status)
         => Assert.Equal(Drawn[2], Decide(Calling(Hold) with { Status = status }, Plan, Hold, "Done"));
 
-    [Fact]
-    public void A_cancelled_saga_ignores_the_result_of_its_step()
-        => Assert.Equal(Drawn[3], Decide(Calling(Hold).Undoing(), Plan, Hold, "Done"));
+    [Theory]
+    [InlineData("Done", 1)]
+    [InlineData("HeldBack", 1)]
+    [InlineData("NeedsBuild", 1)]
+    [InlineData("Unanswered", 2)]
+    [InlineData("NeedsBuildMidway", 2)]
+    public void A_cancelled_saga_takes_only_an_outcome_that_ends_its_doubt(string outcome, int row)
+        => Assert.Equal(Drawn[row], Decide(Calling(Hold).Undoing(), Plan, Hold, outcome));
 
     [Theory]
-    [InlineData(Pay, "Refused", false, 13)]
-    [InlineData(Pay, "Refused", true, 13)]
-    [InlineData(Pay, "Transient", false, 13)]
-    [InlineData(Pay, "Transient", true, 14)]
-    [InlineData(Pay, "Unanswered", false, 14)]
-    [InlineData(Mail, "Refused", false, 14)]
+    [InlineData("Transient", 14)]
+    [InlineData("Refused", 15)]
+    public void A_restored_saga_compensates_only_if_its_service_shows_that_it_has_not_gone_further(string outcome, int row)
+    {
+        var saga = Calling(Hold) with { Recovery = new SagaRecovery(Epoch: 1, Hold, Since: default, Refusals: 0) };
+        var attempt = new SagaAttempt(Hold, Undo: false, LastAttempt, InDoubt: true);
+        Assert.Equal(Drawn[row], SagaTable.Decide(saga, Plan, attempt, Outcome(outcome)));
+    }
+
+    [Theory]
+    [InlineData(Pay, "Refused", false, 15)]
+    [InlineData(Pay, "Refused", true, 15)]
+    [InlineData(Pay, "Transient", false, 15)]
+    [InlineData(Pay, "Transient", true, 13)]
+    [InlineData(Pay, "Unanswered", false, 13)]
+    [InlineData(Mail, "Refused", false, 12)]
     public void From_the_pivot_on_only_a_pivot_without_doubt_compensates(int step, string outcome, bool wasInDoubt, int row)
     {
         var attempt = new SagaAttempt(step, Undo: false, LastAttempt, wasInDoubt);
@@ -75,7 +90,7 @@ public sealed partial class SagaTableTests
     public void A_refused_undo_is_stuck()
     {
         var attempt = new SagaAttempt(Hold, Undo: true, 1, InDoubt: false);
-        Assert.Equal(Drawn[14], SagaTable.Decide(Calling(Pay).Undoing(), Plan, attempt, Outcome("Refused")));
+        Assert.Equal(Drawn[12], SagaTable.Decide(Calling(Pay).Undoing(), Plan, attempt, Outcome("Refused")));
     }
 
     [Theory]

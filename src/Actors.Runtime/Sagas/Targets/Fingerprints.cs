@@ -1,0 +1,90 @@
+using System.Buffers.Text;
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Actors.Sagas.Targets;
+
+/// <summary>
+/// Keeps a hash of each request in the saga's row, from before it is sent until its outcome is known. So a repeat is the same request, or it
+/// is not sent. The README has the safety argument.
+/// </summary>
+internal static class Fingerprints
+{
+    private static readonly ImmutableSortedDictionary<string, string> None =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+
+    /// <summary>Makes the command of a call once, so that the one that is sent is the one whose fingerprint is stored.</summary>
+    internal static StepCall WithCommand(StepCall call)
+        => NeedsOne(call) && StepCommands.Make(call, out var command) is null ? call with { Command = command } : call;
+
+    /// <summary>Whether the row must get the call's fingerprint before the call is sent. That of a request in doubt stays.</summary>
+    internal static bool IsOutdated(StepCall call)
+    {
+        if (call.Command is not { } command) return false;
+        return Find(call) is not { } stored || (!call.Attempt.InDoubt && stored != Of(call, command));
+    }
+
+    /// <summary>Whether the command differs from the one that may have been sent. Rows of earlier releases do not tell.</summary>
+    internal static bool HasChanged(StepCall call, SagaCommand command) => Find(call) is { } stored && stored != Of(call, command);
+
+    internal static string? Find(StepCall call) => call.State.Fingerprints?.GetValueOrDefault(call.Name);
+
+    /// <summary>Adds the fingerprint of a call that has its command, and claims its key.</summary>
+    internal static SagaState Add(SagaState saga, StepCall call)
+    {
+        if (call.Command is not { } command) return saga;
+        var added = (saga.Fingerprints ?? None).SetItem(call.Name, Of(call, command));
+        return SharedKeys.Claim(saga, call, command) with { Fingerprints = added };
+    }
+
+    /// <summary>Brings the fingerprints up to date in the write that opens or ends a round. That saves a write before the round.</summary>
+    internal static SagaState Update(string id, SagaBlueprint blueprint, SagaState? before, SagaState after)
+    {
+        if (after.IsFinal() || MayBeInFlight(before, after)) return after;
+
+        var calls = OpenCallsOf(id, blueprint, after).ToList();
+        var inDoubt = calls.Where(call => call.Attempt.InDoubt).Select(call => call.Name).ToHashSet();
+        var kept = (after.Fingerprints ?? None).Where(one => inDoubt.Contains(one.Key) || IsOfUndoneStep(after, one.Key)).ToList();
+        var saga = after with { Fingerprints = kept.Count == 0 ? null : None.AddRange(kept) };
+        if (!saga.Phase().HasDriver()) return saga;
+
+        var missing = calls.Where(call => saga.Fingerprints?.ContainsKey(call.Name) is not true).ToList();
+        return missing.Select(WithCommand).Aggregate(saga, Add);
+    }
+
+    /// <summary>Returns the first bytes of a hash as text.</summary>
+    internal static string Hash(string text, int bytes)
+        => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, bytes));
+
+    /// <summary>An entity answers a repeat as it did the first request, whatever its body. Other headers can hold tokens that change.</summary>
+    private static string Of(StepCall call, SagaCommand command)
+    {
+        if (command.Http is not { } http) return Hash(command.Key, bytes: 9);
+        return Hash($"{command.Name}\n{command.Key}\n{IdempotencyKeys.Of(call, command)}\n{http.IsForm}\n{command.Body}", bytes: 9);
+    }
+
+    private static bool NeedsOne(StepCall call)
+    {
+        if (call.Step.Class is SagaStepClass.Wait or SagaStepClass.Query) return false;
+        if (call.Step.Parallelism is not null && call.Attempt.Item is null) return false;
+        return StepTarget.Of(call.Kind) is HttpSteps or EntitySteps;
+    }
+
+    /// <summary>Whether the write leaves the driver in its round, such as one that stores a signal for a later step.</summary>
+    private static bool MayBeInFlight(SagaState? before, SagaState after)
+    {
+        if (!before.Phase().HasDriver() || !after.Phase().HasDriver()) return false;
+        return before!.Version == after.Version && before.Refusals == after.Refusals;
+    }
+
+    private static bool IsOfUndoneStep(SagaState saga, string name)
+        => saga.Direction == SagaDirection.Backward && !name.EndsWith(StepCall.UndoSuffix, StringComparison.Ordinal);
+
+    private static IEnumerable<StepCall> OpenCallsOf(string id, SagaBlueprint blueprint, SagaState saga)
+    {
+        var plan = blueprint.Plan;
+        var first = SagaRounds.NextAttempt(saga, SagaPath.IndexOf(plan, saga.Step!));
+        return SagaRounds.AttemptsOf(saga, plan, first).Select(attempt => new StepCall(id, blueprint, saga, attempt, saga.UpdatedAt));
+    }
+}

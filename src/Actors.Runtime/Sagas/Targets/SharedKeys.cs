@@ -1,0 +1,82 @@
+using System.Collections.Immutable;
+
+namespace Actors.Sagas.Targets;
+
+/// <summary>Finds own keys that would serve two requests to one host. Its service would answer the second as it did the first.</summary>
+internal static class SharedKeys
+{
+    private const string Advice = $"have the same '{Definitions.IdempotencyHeader.Name}' for one host. Give each request its own.";
+
+    /// <summary>Stores that the call's key belongs to it, unless an earlier request has it.</summary>
+    internal static SagaState Claim(SagaState saga, StepCall call, SagaCommand command)
+    {
+        if (KeyOf(call, command) is not { } key) return saga;
+        var owners = saga.KeyOwners ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+        return owners.ContainsKey(key) ? saga : saga with { KeyOwners = owners.Add(key, OwnerOf(call)) };
+    }
+
+    /// <summary>Returns the failure of a call whose key belongs to another request, or null.</summary>
+    internal static CallOutcome.Failed? Check(StepCall call, SagaCommand command)
+    {
+        if (KeyOf(call, command) is not { } key) return null;
+        if (call.State.KeyOwners?.GetValueOrDefault(key) is not { } owner || owner == OwnerOf(call)) return null;
+        var detail = $"'{call.Name}' and another request of the saga {Advice}";
+        return StepFailures.CannotBeMade(SagaErrorCodes.InvalidKey, detail, call.Attempt.InDoubt);
+    }
+
+    /// <summary>Checks the keys of all items, before the list of a loop is stored.</summary>
+    internal static CallOutcome.Failed? CheckItems(StepCall call, ImmutableArray<LoopItem> items)
+    {
+        if (call.Kind != SagaCommand.HttpKind) return null;
+        var saga = call.State.WithLoop(call.Step.Name, SagaLoop.Of(items, batchSize: 1));
+        foreach (var item in items)
+        {
+            var one = call with { State = saga, Attempt = call.Attempt with { Item = item.Index, InDoubt = false } };
+
+            // Each item is checked again before it is sent, so a loop with generated keys need not make all its commands twice.
+            if (StepCommands.Make(one, out var command) is not null || KeyOf(one, command) is null) return null;
+            if (Check(one, command) is { } failure) return failure;
+            saga = Claim(saga, one, command);
+        }
+
+        return null;
+    }
+
+    /// <summary>Refuses an input that gives two steps one key. Keys that depend on results or branches are checked later.</summary>
+    internal static Refusal? CheckStart(string id, SagaBlueprint blueprint, string input)
+    {
+        var steps = blueprint.Plan.Steps.Index()
+            .Where(step => step.Item is { Do: SagaCommand.HttpKind, When: null, Parallelism: null, Class: not SagaStepClass.Query })
+            .ToList();
+        if (steps.Count < 2) return null;
+
+        var context = new SagaContext(id, input, ImmutableDictionary<string, string>.Empty, Error: null) { IsForecast = true };
+        var shared = steps
+            .GroupBy(step => ForecastKey(blueprint, step.Index, context), step => step.Item.Name)
+            .FirstOrDefault(names => names.Key is not null && names.Count() > 1);
+        if (shared?.ToList() is not [var first, var second, ..]) return null;
+        return new Refusal(ActorsErrorCode.InvalidRequest, $"The steps '{first}' and '{second}' {Advice}") { Reason = SagaErrorCodes.InvalidKey };
+    }
+
+    private static string? ForecastKey(SagaBlueprint blueprint, int step, SagaContext context)
+    {
+        try
+        {
+            var command = blueprint.Command(step, undo: false, context);
+            return KeyOf(IdempotencyKeys.OwnKeyOf(command), command);
+        }
+        catch (Exception)
+        {
+            // The request needs what is not known yet. Its key is checked before it is sent.
+            return null;
+        }
+    }
+
+    private static string? KeyOf(StepCall call, SagaCommand command) => KeyOf(IdempotencyKeys.OwnKeyOf(call, command), command);
+
+    /// <summary>Services ignore the key of a GET.</summary>
+    private static string? KeyOf(string? own, SagaCommand command)
+        => own is null || command.Name == "GET" ? null : Fingerprints.Hash($"{HttpSteps.HostOf(command)}\n{own}", bytes: 6);
+
+    private static string OwnerOf(StepCall call) => Fingerprints.Hash(call.Name, bytes: 3);
+}

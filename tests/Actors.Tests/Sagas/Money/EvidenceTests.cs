@@ -1,0 +1,164 @@
+using Actors.Sagas;
+using static Actors.Tests.Sagas.Till;
+
+namespace Actors.Tests.Sagas;
+
+/// <summary>A doubt ends only by evidence.</summary>
+public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClassFixture<MoneyHost>, IClassFixture<GuessingHost>
+{
+    private const string KeyReused = "{'error':{'type':'idempotency_error','message':'The key was used with other parameters.'}}";
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("{'error':{'code':'card_declined'}}", ",'refusalCodePath':'error.code'", "card_declined")]
+    [InlineData("{'errors':[{'code':2001}]}", ",'refusalCodePath':'errors.0.code'", "2001")]
+    [InlineData("{'code':'card_declined'}", "", "card_declined")]
+    [InlineData("{'code':'card_declined'}", "", "http-402")]
+    [InlineData("{'error':'no'}", ",'refusalCodePath':'error.code'", "http-402")]
+    public async Task A_code_is_read_where_the_service_puts_it_and_in_its_spelling(string body, string more, string code)
+    {
+        await using var till = await OpenAsync(host, Pay(more, $"{Quick},'continueOn':['{code}']"));
+        till.Answer((402, body));
+
+        Assert.Equal((SagaStatus.Completed, null), await EndAsync(await till.StartAsync()));
+    }
+
+    [Theory]
+    [InlineData(409, "{'code':'invoice-paid'}", "", SagaStatus.Stuck)]
+    [InlineData(422, "{'code':'no-rooms'}", "", SagaStatus.Stuck)]
+    [InlineData(422, "{'code':'no-rooms'}", ",'refusedCodes':['no-rooms']", SagaStatus.Compensated)]
+    [InlineData(422, "", ",'refusedStatuses':[422]", SagaStatus.Compensated)]
+    [InlineData(402, "{'e':{'c':'no_funds'}}", ",'refusalCodePath':'e.c','refusedCodes':['no_funds']", SagaStatus.Compensated)]
+    [InlineData(400, KeyReused, ",'refusedStatuses':[400]", SagaStatus.Stuck)]
+    public async Task After_doubt_only_a_declared_refusal_compensates(int status, string body, string more, SagaStatus expected)
+    {
+        await using var till = await OpenAsync(host, Pay(more));
+        till.Answer((504, ""), (status, body));
+
+        Assert.Equal(expected, (await EndAsync(await till.StartAsync())).Status);
+    }
+
+    [Theory]
+    [InlineData(400)]
+    [InlineData(422)]
+    public async Task An_own_key_that_the_service_already_has_is_no_refusal(int status)
+    {
+        await using var till = await OpenAsync(guessing, Pay(",'headers':{'Idempotency-Key':'pay-{{id}}'}"));
+        till.Answer((status, KeyReused));
+
+        var saga = await ServiceSaga.RestAsync(await till.StartAsync());
+
+        Assert.Equal((SagaStatus.Stuck, true), (saga.Status, saga.IsInDoubt));
+    }
+
+    [Fact]
+    public async Task A_first_attempt_that_gets_the_response_of_another_saga_is_not_taken_for_done()
+    {
+        const string Keyed = "'do':{'url':'SERVICE/pay','headers':{'Idempotency-Key':'pay-{{id}}'}}";
+        await using var till = await OpenAsync(host, $"{{'name':'pay',{Keyed},'undo':{{'url':'SERVICE/refund'}}}}");
+        till.Service.Answer = (_, http) => ServiceSaga.ReplyAsync(http, 200, "{}", "Idempotent-Replayed: true");
+        var saga = await till.StartAsync();
+
+        Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.Restored), await EndAsync(saga));
+        await ActAsync(saga, SagaVerb.Retry);
+        Assert.Equal((SagaStatus.Completed, null), await EndAsync(saga));
+    }
+
+    [Theory]
+    [InlineData(409, "{'code':'no-rooms'}", "", true)]
+    [InlineData(422, "", "", true)]
+    [InlineData(409, "{'code':'no-rooms'}", ",'refusedCodes':['no-rooms']", false)]
+    public async Task A_guess_that_decides_shows_in_the_tags_and_the_history(int status, string body, string more, bool isGuess)
+    {
+        await using var till = await OpenAsync(guessing, Pay(more));
+        till.Answer((504, ""), (status, body));
+        var handle = await till.StartAsync();
+
+        var saga = await ServiceSaga.RestAsync(handle);
+
+        Assert.Equal(SagaStatus.Compensated, saga.Status);
+        Assert.Equal(isGuess, saga.Tags.Contains(SagaRules.GuessedTag));
+        Assert.Equal(isGuess, (await handle.HistoryAsync(Cancel)).Any(entry => entry.Outcome == "guessed"));
+    }
+
+    [Fact]
+    public async Task A_request_is_not_repeated_after_its_key_is_forgotten_until_an_operator_names_the_step()
+    {
+        await using var till = await OpenAsync(host, Pay(",'keyLifetimeSeconds':86400", Once));
+        till.Answer((504, ""));
+        var saga = await till.StartAsync();
+        await EndAsync(saga);
+        await host.Node.AdvanceAsync(TimeSpan.FromHours(23));
+
+        for (var retries = 0; retries < 2; retries++)
+        {
+            await ActAsync(saga, SagaVerb.Retry);
+            Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.DoubtExpired), await EndAsync(saga));
+        }
+
+        await Assert.ThrowsAsync<ActorsException>(() => ActAsync(saga, SagaVerb.Retry, notExecuted: "other"));
+        Assert.Single(till.Paths);
+
+        await ActAsync(saga, SagaVerb.Retry, notExecuted: "pay");
+        Assert.Equal((SagaStatus.Completed, null), await EndAsync(saga));
+    }
+
+    [Fact]
+    public async Task A_step_in_doubt_is_not_undone_after_its_key_is_forgotten()
+    {
+        const string Slow = "'retry':{'attempts':2,'delaySeconds':3600,'delayMaxSeconds':3600}";
+        await using var till = await OpenAsync(
+            host, $"{{'name':'pay','do':{{'url':'SERVICE/pay','keyLifetimeSeconds':600}},'undo':{{'url':'SERVICE/refund'}},{Slow}}}");
+        till.Answer((504, ""));
+        var saga = await till.StartAsync();
+        await AsleepAsync(saga);
+
+        await host.Node.AdvanceAsync(TimeSpan.FromHours(2));
+
+        Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.DoubtExpired), await EndAsync(saga));
+        Assert.Equal(["/pay"], till.Paths);
+    }
+
+    [Fact]
+    public async Task The_days_before_a_request_is_first_sent_do_not_count_against_its_key()
+    {
+        await using var till = await OpenAsync(host, Pay(",'keyLifetimeSeconds':86400,'refusedStatuses':[402]", Daily));
+        till.Answer((402, Declined), (504, ""));
+        var saga = await till.StartAsync();
+        await AsleepAsync(saga);
+
+        await host.Node.AdvanceAsync(TimeSpan.FromHours(25));
+
+        Assert.Equal((SagaStatus.Completed, null), await EndAsync(saga));
+    }
+
+    [Theory]
+    [InlineData(401, SagaStatus.Stuck)]
+    [InlineData(404, SagaStatus.Stuck)]
+    [InlineData(402, SagaStatus.Compensated)]
+    public async Task An_undeclared_status_does_not_end_retries_of_days(int status, SagaStatus expected)
+    {
+        await using var till = await OpenAsync(host, Pay(",'refusedStatuses':[402]", Daily));
+        till.Answer((status, ""));
+
+        Assert.Equal((expected, $"http-{status}"), await EndAsync(await till.StartAsync()));
+    }
+
+    [Fact]
+    public async Task Mark_done_applies_only_to_the_step_that_it_names()
+    {
+        await using var till = await OpenAsync(host, Pay("", Once));
+        till.Answer((504, ""));
+        var saga = await till.StartAsync();
+        await EndAsync(saga);
+        var done = new ActOnSaga { Verb = SagaVerb.MarkDone, RequestId = "1", Step = "pay" };
+
+        await Assert.ThrowsAsync<ActorsException>(() => saga.ActAsync(done with { Step = "ship" }, Cancel));
+        await Assert.ThrowsAsync<ActorsException>(() => saga.ActAsync(done with { Item = 0 }, Cancel));
+        Assert.Equal(SagaStatus.Completed, (await saga.ActAsync(done, Cancel)).Status);
+    }
+
+    private static string Pay(string more, string retry = Quick)
+        => $"{{'name':'pay','class':'pivot','do':{{'url':'SERVICE/pay'{more}}},{retry}}}";
+}

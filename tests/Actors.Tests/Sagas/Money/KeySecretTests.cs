@@ -1,0 +1,45 @@
+using Actors.Testing;
+using Actors.Tests.Outbound;
+
+namespace Actors.Tests.Sagas;
+
+/// <summary>A saga that a restore has lost is started again on a store that does not have it.</summary>
+public sealed class KeySecretTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_lost_saga_gets_its_keys_again_if_its_id_cannot_be_reused_while_they_are_remembered()
+    {
+        await using var service = await Receiver.StartAsync();
+        for (var history = 0; history < 2; history++)
+        {
+            await using var host = await ActorsTestHost.StartAsync(silo: silo =>
+            {
+                silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
+                silo.Configuration["Actors:Sagas:KeySecret"] = new string('s', 32);
+            });
+            foreach (var days in new[] { 30, 100 }) await RunAsync(host, $"{service.Address}{days}", days);
+        }
+
+        Assert.Equal((4, 2), (CountKeys("/30"), CountKeys("/100")));
+
+        int CountKeys(string path)
+            => service.Requests.Where(request => request.Path == path).DistinctBy(request => request.Headers["Idempotency-Key"]).Count();
+    }
+
+    private static async Task RunAsync(ActorsTestHost host, string url, int days)
+    {
+        var sagas = host.Client.Sagas;
+        var document = $$$"""{"input":{},"retentionDays":{{{days}}},"steps":[{"name":"pay","class":"pivot","do":{"url":"{{{url}}}"}}]}""";
+        await sagas.DefineAsync($"kept-{days}", 1, document, Cancel);
+        foreach (var id in new[] { "1", "2" })
+        {
+            var start = await sagas.StartAsync($"kept-{days}", id, "{}", null, Cancel);
+            await ServiceSaga.RestAsync(start.Handle);
+
+            Assert.True(start.Created);
+            Assert.False((await sagas.StartAsync($"kept-{days}", id, "{}", null, Cancel)).Created);
+        }
+    }
+}
