@@ -29,7 +29,7 @@ public sealed class SagaOptions
     /// </summary>
     public int ConcurrencyMax { get; set; } = 64;
 
-    /// <summary>Hosts whose 409 or 422 always is a refusal, and never means that an earlier attempt is in progress. Default: none.</summary>
+    /// <summary>Hosts whose 409 or 422 always is a refusal, also after an attempt in doubt. Default: none.</summary>
     public IReadOnlyList<string> FinalConflictHosts { get; set; } = [];
 
     /// <summary>

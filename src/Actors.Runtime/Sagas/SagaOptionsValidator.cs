@@ -26,7 +26,8 @@ internal sealed class SagaOptionsValidator(SagaRegistry registry, SettingsWarnin
     private string[] CheckKeySecret(string? secret)
     {
         if (string.IsNullOrEmpty(secret)) return [];
-        foreach (var (_, plan) in registry.Plans.Where(one => DerivedNonces.CallsServices(one.Plan) && DerivedNonces.IsDeletedTooSoon(one.Plan)))
+        var plans = registry.Plans.Select(one => one.Plan).Where(DerivedNonces.CallsServices);
+        foreach (var plan in plans.Where(DerivedNonces.IsDeletedTooSoon))
         {
             warnings.Log(
                 $"Actors:Sagas:KeySecret does not apply to the saga '{plan.Definition}', whose ids can be used again while services "
@@ -34,7 +35,8 @@ internal sealed class SagaOptionsValidator(SagaRegistry registry, SettingsWarnin
         }
 
         if (secret.Length >= DerivedNonces.SecretLengthMin) return [];
-        return [$"Actors:Sagas:KeySecret (Actors__Sagas__KeySecret) is too short. Use at least {DerivedNonces.SecretLengthMin} characters."];
+        var rule = $"Use at least {DerivedNonces.SecretLengthMin} characters.";
+        return [$"Actors:Sagas:KeySecret (Actors__Sagas__KeySecret) is too short. {rule}"];
     }
 
     /// <summary>This is no error, because earlier releases read the two names as two secrets.</summary>

@@ -82,14 +82,14 @@ internal sealed partial class RoundRunner(
     private async ValueTask<List<StepCall>> PrepareAsync(StepCall first)
     {
         var attempts = SagaRounds.AttemptsOf(first.State, first.Blueprint.Plan, first.Attempt);
-        var calls = attempts.Select(attempt => Fingerprints.WithCommand(first with { Attempt = attempt })).ToList();
-        var outdated = calls.FindAll(Fingerprints.IsOutdated);
+        var calls = attempts.Select(attempt => RequestFingerprints.WithCommand(first with { Attempt = attempt })).ToList();
+        var outdated = calls.FindAll(RequestFingerprints.IsOutdated);
         if (outdated.Count == 0) return calls;
 
         await cell.ExecuteAsync((image, _) => image.State is { } current && !current.IsFinal()
-            ? Decide.Write(outdated.Aggregate(current, Fingerprints.Add), true, due: DueChange.Keep)
+            ? Decide.Write(outdated.Aggregate(current, RequestFingerprints.Add), true, due: DueChange.Keep)
             : Decide.Keep<SagaState, bool>(false));
-        var saga = outdated.Aggregate(first.State, Fingerprints.Add);
+        var saga = outdated.Aggregate(first.State, RequestFingerprints.Add);
         return calls.ConvertAll(call => call with { State = saga });
     }
 

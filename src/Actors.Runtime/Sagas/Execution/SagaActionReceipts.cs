@@ -20,7 +20,7 @@ internal static class SagaActionReceipts
         // The expected version is not compared: it differs when an action on many sagas is repeated.
         var identity = new RequestIdentity<MachineReply>(
             id.ToString("N"),
-            RequestIdentity.HashOf(WireNames.Of(action.Verb), action.Input ?? action.Result, omitsNulls: true),
+            RequestIdentity.HashOf(NameOf(action), action.Input ?? action.Result, omitsNulls: true),
             DurableCommand.StepRetention,
             Write: _ => "{}",
             Read: _ => replayed);
@@ -35,6 +35,14 @@ internal static class SagaActionReceipts
         {
             return RefuseReuse(cell, action);
         }
+    }
+
+    /// <summary>An action that names no call has the name that earlier releases have hashed.</summary>
+    private static string NameOf(ActOnSaga action)
+    {
+        var verb = WireNames.Of(action.Verb);
+        var call = $"{action.Step ?? action.NotExecuted}{(action.Item is null ? "" : $"[{action.Item}]")}";
+        return call.Length == 0 ? verb : $"{verb}/{call}";
     }
 
     private static MachineReply RefuseReuse(RecordCell<SagaState> cell, ActOnSaga action)

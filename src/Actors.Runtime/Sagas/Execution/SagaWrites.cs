@@ -15,7 +15,7 @@ internal sealed class SagaWrites(string id, SagaRegistry registry)
         var decision = decide(SagaRecovery.Notice(image, registry.PlanOf(image.State)), now);
         if (decision is not { Writes: true, Next: { } next } || registry.BlueprintOf(next) is not { } blueprint) return decision;
 
-        next = Fingerprints.Update(id, blueprint, image.State, next);
+        next = RequestFingerprints.Update(id, blueprint, image.State, next);
         return decision with { Next = next, Reply = decision.Reply with { Image = decision.Reply.Image with { State = next } } };
     }
 }

@@ -16,6 +16,9 @@ internal static class SagaNonces
         if (saga is not { Start: >= Min, Status: SagaStatus.Stuck, LastError.Code: { } code }) return false;
         if (SagaRequests.IsAnyInDoubt(saga)) return false;
 
+        // The lost time of a restore can have sent the later requests under their current ids.
+        if (code == SagaErrorCodes.Restored) return false;
+
         // A service that was not reached has stored nothing, and one that redirects may have executed the request.
         if (code == WireNames.Of(ActorsErrorCode.Unavailable) || IsRedirect(code)) return false;
         if (saga.Direction == SagaDirection.Backward) return SagaPath.StepOf(plan, saga.Step!).Undo == SagaCommand.HttpKind;

@@ -10,6 +10,9 @@ namespace Actors.Sagas;
 /// <param name="Refusals">The number of that step's refusals whose delays were over by then.</param>
 internal sealed record SagaRecovery(long Epoch, int Cursor, DateTimeOffset Since, int Refusals)
 {
+    /// <summary>The epoch can come from the clock of another server.</summary>
+    private static readonly TimeSpan ClockErrorMax = TimeSpan.FromMinutes(1);
+
     /// <summary>Whether an operator has let the saga go on.</summary>
     public bool IsReviewed { get; init; }
 
@@ -49,7 +52,8 @@ internal sealed record SagaRecovery(long Epoch, int Cursor, DateTimeOffset Since
             .Select(refusal => SagaDelays.After(plan.Steps[step].Retry, refusal, atLeast: TimeSpan.Zero, jitter: 1));
 
         var earliest = delays.Concat(pauses).Aggregate(Since, (time, delay) => time + delay);
-        return earliest <= EndOfLostTime() ? earliest : null;
+        var lostUntil = Since > EndOfLostTime() ? Since : EndOfLostTime();
+        return earliest <= lostUntil + ClockErrorMax ? earliest : null;
     }
 
     private static SagaRecovery Of(SagaState saga, long epoch)

@@ -113,6 +113,6 @@ internal enum SagaMove
     /// <summary>Wait for an operator.</summary>
     GetStuck,
 
-    /// <summary>Wait for an operator, because a compensation would miss what the saga has done in the time that a restore has lost.</summary>
+    /// <summary>Wait for an operator, because a compensation would miss what the saga has done in the lost time of a restore.</summary>
     GetStuckRestored,
 }

@@ -9,7 +9,7 @@ internal static class DerivedNonces
 {
     internal const int SecretLengthMin = 32;
 
-    /// <summary>Receipts last up to 100 days. A saga that was deleted sooner would answer the requests of the next one with its id.</summary>
+    /// <summary>Receipts last up to 100 days. Those of a saga that was deleted sooner would answer the next one with its id.</summary>
     internal const int RetentionDaysMin = 100;
 
     /// <summary>Returns null if the saga gets a random number.</summary>

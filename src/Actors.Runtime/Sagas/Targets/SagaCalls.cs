@@ -30,7 +30,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
     {
         var attempt = call.Attempt with { Undo = !call.IsForward };
         if (call.HasOutlivedKey(command)) return StepFailures.Expired(call.Step, attempt, undoesDoubt, command.Http!.KeyLifetime);
-        return Fingerprints.HasChanged(call, command) ? StepFailures.Changed(call.Step, attempt, undoesDoubt) : null;
+        return RequestFingerprints.HasChanged(call, command) ? StepFailures.Changed(call.Step, attempt, undoesDoubt) : null;
     }
 
     /// <summary>Each remedy names the step's request, or repeats it.</summary>
@@ -40,7 +40,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         if (StepCommands.Make(step, out var command) is not { } failure) return CheckRepeat(step, command, undoesDoubt: true);
 
         // It could be made when it was sent, and only it has its own key.
-        var needsCommand = step.Kind == SagaCommand.HttpKind && Fingerprints.Find(step) is not null;
+        var needsCommand = step.Kind == SagaCommand.HttpKind && RequestFingerprints.Find(step) is not null;
         return needsCommand ? failure : null;
     }
 
@@ -87,7 +87,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         return asked is CallOutcome.Failed { Code: HttpSteps.NoReceipt } ? await DecideStepAsync(call, stopping) : asked;
     }
 
-    /// <summary>Repeats the step instead of its undo. Its result is stored, and the next round undoes it like any step that was done.</summary>
+    /// <summary>Repeats the step instead of its undo. Its result is stored, and the next round undoes it like any other.</summary>
     private async Task<CallOutcome> DecideStepAsync(StepCall call, CancellationToken stopping)
     {
         var repeat = await RepeatStepAsync(call.Undone(), stopping);

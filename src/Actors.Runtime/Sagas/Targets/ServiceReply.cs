@@ -51,7 +51,8 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
         }
     }
 
-    private bool IsReplayOfOtherSaga => _attempt is { InDoubt: false, HasStableKey: true, CanBeUndone: true } && HasFlag("Idempotent-Replayed");
+    private bool IsReplayOfOtherSaga
+        => _attempt is { InDoubt: false, HasStableKey: true, CanBeUndone: true } && HasFlag("Idempotent-Replayed");
 
     internal static CommandReply.Refused Refuse(Refusal refusal, TimeSpan? retryAfter) => new(retryAfter is { } delay
         ? refusal.With("retryAfterSeconds", delay.TotalSeconds.ToString(CultureInfo.InvariantCulture))
@@ -194,7 +195,7 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
 
     private bool HasFlag(string header) => reply.Headers!.TryGetValues(header, out var values) && values.Contains("true");
 
-    /// <summary>The code that the saga gets. Without a path, a step that lists "http-402" must not get an unlisted spelling instead.</summary>
+    /// <summary>The code that the saga gets. A step that lists "http-402" must not get a spelling that it has not asked for.</summary>
     private string? Code()
     {
         if (SpelledCode() is not { } code || !RefusalCodes.IsOfService(code)) return null;

@@ -55,7 +55,8 @@ internal static class SharedKeys
             .GroupBy(step => ForecastKey(blueprint, step.Index, context), step => step.Item.Name)
             .FirstOrDefault(names => names.Key is not null && names.Count() > 1);
         if (shared?.ToList() is not [var first, var second, ..]) return null;
-        return new Refusal(ActorsErrorCode.InvalidRequest, $"The steps '{first}' and '{second}' {Advice}") { Reason = SagaErrorCodes.InvalidKey };
+        var detail = $"The steps '{first}' and '{second}' {Advice}";
+        return new Refusal(ActorsErrorCode.InvalidRequest, detail) { Reason = SagaErrorCodes.InvalidKey };
     }
 
     private static string? ForecastKey(SagaBlueprint blueprint, int step, SagaContext context)
@@ -76,7 +77,7 @@ internal static class SharedKeys
 
     /// <summary>Services ignore the key of a GET.</summary>
     private static string? KeyOf(string? own, SagaCommand command)
-        => own is null || command.Name == "GET" ? null : Fingerprints.Hash($"{HttpSteps.HostOf(command)}\n{own}", bytes: 6);
+        => own is null || command.Name == "GET" ? null : RequestFingerprints.Hash($"{HttpSteps.HostOf(command)}\n{own}", bytes: 6);
 
-    private static string OwnerOf(StepCall call) => Fingerprints.Hash(call.Name, bytes: 3);
+    private static string OwnerOf(StepCall call) => RequestFingerprints.Hash(call.Name, bytes: 3);
 }

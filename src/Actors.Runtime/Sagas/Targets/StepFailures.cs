@@ -58,8 +58,9 @@ internal static class StepFailures
 
     internal static CallOutcome.Failed Changed(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt)
     {
-        var detail = $"It is unknown whether {NameRequestsInDoubt(step, attempt, undoesDoubt)} was executed, and the request would now have "
-            + $"another address, key or body. Go back to the earlier build, setting or input, and retry. Or: {AskOperator(step, undoesDoubt)}";
+        var call = NameRequestsInDoubt(step, attempt, undoesDoubt);
+        var detail = $"It is unknown whether {call} was executed, and the request would now have another address, key or body. "
+            + $"A retry repeats it once the earlier build, setting or input is back. {AskOperator(step, undoesDoubt)}";
         return Create(FailureKind.NeedsOperator, SagaErrorCodes.RequestChanged, detail);
     }
 
@@ -76,7 +77,7 @@ internal static class StepFailures
     private static string AskOperator(SagaPlanStep step, bool undoesDoubt)
     {
         var ifExecuted = undoesDoubt ? "undo it manually and use 'mark-done'" : "use 'mark-done'";
-        return $"Look it up at its target. If it was executed, {ifExecuted}. If not, use 'retry' with notExecuted '{step.Name}'.";
+        return $"If you find at its target that it was executed, {ifExecuted}. If not, use 'retry' with notExecuted '{step.Name}'.";
     }
 
     private static string NameRequestsInDoubt(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt)

@@ -97,7 +97,7 @@ public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>
         release.SetResult("late");
 
         await ReachesAsync(handle, SagaStatus.Compensated);
-        Assert.Equal(["free a", "free b", "free c", "free d", "free e", "free f"], _hall.Called("free"));
+        Assert.Equal(["free a", "free b", "free c", "free d", "free e with another result", "free f"], _hall.Called("free"));
         Assert.DoesNotContain("pin g", _hall.Calls);
     }
 

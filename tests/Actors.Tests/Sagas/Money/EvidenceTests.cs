@@ -157,6 +157,8 @@ public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClas
         await Assert.ThrowsAsync<ActorsException>(() => saga.ActAsync(done with { Step = "ship" }, Cancel));
         await Assert.ThrowsAsync<ActorsException>(() => saga.ActAsync(done with { Item = 0 }, Cancel));
         Assert.Equal(SagaStatus.Completed, (await saga.ActAsync(done, Cancel)).Status);
+        var reuse = await Assert.ThrowsAsync<ActorsException>(() => saga.ActAsync(done with { Step = "ship" }, Cancel));
+        Assert.Equal(ActorsErrorCode.RequestIdReused, reuse.Code);
     }
 
     private static string Pay(string more, string retry = Quick)

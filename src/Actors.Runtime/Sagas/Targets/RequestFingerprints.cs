@@ -6,10 +6,10 @@ using System.Text;
 namespace Actors.Sagas.Targets;
 
 /// <summary>
-/// Keeps a hash of each request in the saga's row, from before it is sent until its outcome is known. So a repeat is the same request, or it
-/// is not sent. The README has the safety argument.
+/// Keeps a hash of each request in the saga's row, from before it is sent until its outcome is known. So a repeat is the same request, or
+/// it is not sent. The README has the safety argument.
 /// </summary>
-internal static class Fingerprints
+internal static class RequestFingerprints
 {
     private static readonly ImmutableSortedDictionary<string, string> None =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
@@ -57,7 +57,7 @@ internal static class Fingerprints
     internal static string Hash(string text, int bytes)
         => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, bytes));
 
-    /// <summary>An entity answers a repeat as it did the first request, whatever its body. Other headers can hold tokens that change.</summary>
+    /// <summary>An entity answers a repeat as it did before, whatever its body. Other headers can hold tokens that change.</summary>
     private static string Of(StepCall call, SagaCommand command)
     {
         if (command.Http is not { } http) return Hash(command.Key, bytes: 9);
