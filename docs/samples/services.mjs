@@ -11,40 +11,46 @@ function serve(port, book) {
   // In a real service these are two tables, which one transaction changes.
   const bookings = new Map(), receipts = new Map();
 
-  function execute({ url, headers }, body) {
-    const undone = headers['actors-undoes'];
-    if (!undone) {
-      const booking = JSON.parse(body);
-      const [status, reply] = book(booking);
-      if (status === 200) bookings.set(url, { ...booking, ...reply });
-      return [status, reply];
-    }
+  // Two receipts with which an undo refuses its step: it came before the step, or it has undone it.
+  const barred = [409, { code: 'step-undone' }], undone = [409, { code: 'step-undone' }];
 
-    // If the undo has overtaken its step, the step must be refused when it arrives.
-    if (headers['actors-in-doubt'] && !receipts.has(undone)) receipts.set(undone, [409, { code: 'undone' }]);
-    else if (receipts.get(undone)?.[0] !== 409) bookings.delete(url);
+  function execute({ url }, body) {
+    const booking = JSON.parse(body);
+    const [status, reply] = book(booking);
+    if (status === 200) bookings.set(url, { ...booking, ...reply });
+    return [status, reply];
+  }
+
+  function undo({ url, headers }, step) {
+    const receipt = receipts.get(step) ?? barred;
+
+    // Without a doubt, the saga knows that the step was done, if only by an operator.
+    const isNeeded = headers['actors-in-doubt'] ? receipt[0] === 200 : receipt !== undone;
+    if (isNeeded) bookings.delete(url);
+    receipts.set(step, isNeeded ? undone : receipt);
     return [200, {}];
   }
 
   async function handle(request) {
     if (request.method === 'GET') return [200, [...bookings.values()]];
     const body = await text(request);
+    const { 'idempotency-key': key, 'actors-undoes': step, 'actors-other-host': isOtherHost } = request.headers;
+
+    // A repeated request gets its receipt.
+    if (receipts.has(key)) return receipts.get(key);
 
     // Only the host of a step knows whether it was executed. This response is not kept: the undo can come again.
-    const { 'actors-other-host': isOtherHost, 'actors-undoes': undone } = request.headers;
-    if (isOtherHost && !receipts.has(undone)) return [424, { code: 'no-receipt' }];
+    if (isOtherHost && (receipts.get(step) ?? barred) === barred) return [424, { code: 'no-receipt' }];
 
-    // A repeated request gets the first response.
-    const key = request.headers['idempotency-key'];
-    if (!receipts.has(key)) receipts.set(key, execute(request, body));
+    receipts.set(key, step ? undo(request, step) : execute(request, body));
     return receipts.get(key);
   }
 
   createServer(async (request, response) => {
     const [status, reply] = await handle(request).catch(error => [500, { detail: error.message }]);
 
-    // This service never returns 409 because a request is still in progress.
-    if (status === 409) response.setHeader('Actors-Refused', 'true');
+    // This service never returns 409 or 422 because a request is still in progress.
+    if (status === 409 || status === 422) response.setHeader('Actors-Refused', 'true');
     response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(reply));
   }).listen(port, '127.0.0.1', () => console.log(`Listening on http://127.0.0.1:${port}`));
 }

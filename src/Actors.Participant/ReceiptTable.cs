@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 
 namespace Actors.Participant;
@@ -13,6 +14,15 @@ namespace Actors.Participant;
 internal sealed class ReceiptTable(DbConnection connection, DbTransaction? transaction, CancellationToken cancellationToken)
 {
     private const string Json = "application/json; charset=utf-8";
+
+    /// <summary>This text marks the receipt of a step as undone. It is a stored format, so it must not change.</summary>
+    private const string UndoneText =
+        """{"status":409,"code":"step-undone","detail":"A saga has undone the step with this key. Use another key for a new request."}""";
+
+    private static readonly RecordedResponse Undone = new(
+        StatusCodes.Status409Conflict,
+        new() { [HeaderNames.ContentType] = ["application/problem+json"] },
+        Encoding.UTF8.GetBytes(UndoneText));
 
     /// <summary>Sagas can undo a step whose outcome they do not know for 89 days.</summary>
     private static readonly TimeSpan Retention = TimeSpan.FromDays(100);
@@ -35,12 +45,28 @@ internal sealed class ReceiptTable(DbConnection connection, DbTransaction? trans
         ("at", Oldest),
         ("id", id));
 
-    /// <summary>Adds a receipt without a response. Returns false if there is one.</summary>
-    internal async Task<bool> TryAddAsync(string id)
+    /// <summary>
+    /// Locks a receipt until the transaction ends, and waits for a request that has locked it. Returns true if there was none, and one
+    /// without a response was added.
+    /// </summary>
+    internal async Task<bool> LockOrAddAsync(string id)
     {
         const string Insert = "INSERT INTO actors_receipts (id, created_at) VALUES (@id, @at) ON CONFLICT DO NOTHING";
-        return await ExecuteAsync(Insert, ("id", id), ("at", Now)).ConfigureAwait(false) > 0;
+
+        // SQLite has no SELECT FOR UPDATE.
+        const string Lock = "UPDATE actors_receipts SET created_at = created_at WHERE id = @id";
+
+        // An expired receipt can be deleted between the two statements.
+        while (await ExecuteAsync(Insert, ("id", id), ("at", Now)).ConfigureAwait(false) == 0)
+        {
+            if (await ExecuteAsync(Lock, ("id", id)).ConfigureAwait(false) > 0) return false;
+        }
+
+        return true;
     }
+
+    /// <summary>Replaces the response of a step with a refusal, which instances with an earlier package repeat too.</summary>
+    internal Task MarkUndoneAsync(string stepId) => StoreAsync(stepId, Undone);
 
     internal async Task StoreAsync(string id, RecordedResponse response)
     {
@@ -56,17 +82,22 @@ internal sealed class ReceiptTable(DbConnection connection, DbTransaction? trans
         await WriteAsync(DetailsId(id), response.StatusCode, details).ConfigureAwait(false);
     }
 
-    /// <summary>Returns the stored response; null if the receipt has none, because an undo has added it.</summary>
-    internal async Task<RecordedResponse?> FindAsync(string id)
+    /// <summary>Returns the response to a repeat. A receipt has none if an undo has added it.</summary>
+    internal async Task<RecordedResponse> ReadResponseAsync(string id)
     {
-        if (await ReadAsync(id).ConfigureAwait(false) is not { } receipt) return null;
+        if (await ReadAsync(id).ConfigureAwait(false) is not { } receipt) return Undone;
         var second = await ReadAsync(DetailsId(id)).ConfigureAwait(false);
         var details = second is null ? DefaultDetails(receipt.Text) : JsonSerializer.Deserialize<Details>(second.Text)!;
         return new RecordedResponse(receipt.Status, details.Headers, details.Bytes ?? Encoding.UTF8.GetBytes(receipt.Text));
     }
 
-    /// <summary>Returns the status of the stored response; null if the receipt has none, because an undo has added it.</summary>
-    internal async Task<int?> FindStatusAsync(string id) => (await ReadAsync(id).ConfigureAwait(false))?.Status;
+    internal async Task<StepOutcome> ReadOutcomeAsync(string stepId) => await ReadAsync(stepId).ConfigureAwait(false) switch
+    {
+        null => StepOutcome.Barred,
+        { Status: >= 200 and <= 299 } => StepOutcome.Executed,
+        { Text: UndoneText } => StepOutcome.Undone,
+        _ => StepOutcome.Refused,
+    };
 
     // No header contains a line break, so this is not the key of another request.
     private static string DetailsId(string id) => $"{id}\n";

@@ -8,14 +8,19 @@ internal sealed record RecordedResponse(int StatusCode, Dictionary<string, strin
 {
     int? IStatusCodeHttpResult.StatusCode => StatusCode;
 
+    /// <summary>A 202 says that the request is still in progress.</summary>
+    internal bool IsSuccess => StatusCode is >= 200 and <= 299 and not StatusCodes.Status202Accepted;
+
+    internal bool IsRefusal => StatusCode is StatusCodes.Status409Conflict or StatusCodes.Status422UnprocessableEntity;
+
     public async Task ExecuteAsync(HttpContext httpContext)
     {
         var response = httpContext.Response;
         response.StatusCode = StatusCode;
         foreach (var (name, values) in Headers) response.Headers[name] = values;
 
-        // From other services, a 409 can also mean that an earlier attempt is still in progress.
-        if (StatusCode == StatusCodes.Status409Conflict) response.Headers["Actors-Refused"] = "true";
+        // From other services, a 409 or 422 can also mean that an earlier attempt is in progress, or was executed.
+        if (IsRefusal) response.Headers["Actors-Refused"] = "true";
         if (Body.Length > 0) await response.Body.WriteAsync(Body, httpContext.RequestAborted).ConfigureAwait(false);
     }
 

@@ -51,10 +51,12 @@ public static partial class SagaStep
     /// Makes the changes in the transaction and returns the response, such as <c>Results.Ok(value)</c>. The transaction is committed if the status is 200 to
     /// 299, except 202. Otherwise it is rolled back, and the step counts as refused (4xx), or is tried again (202, 5xx). Refuse with 409 or 422:
     /// for a pivot, such a response is kept, so that a late attempt is not executed after the saga has compensated.
-    /// For the undo of a step in doubt, it is called only if the step has succeeded.
+    /// For an undo, it is not called if the step is already undone, or if the step is in doubt and has not succeeded.
     /// The result is executed into memory before the commit, and sent after it.
     /// </param>
-    /// <returns>The response. 400 if the request has no Idempotency-Key, and 409 if the step was undone before it arrived.</returns>
+    /// <returns>
+    /// The response. 400 if the request has no Idempotency-Key, and 409 with the code <c>step-undone</c> if its step was undone.
+    /// </returns>
     public static async Task<IResult> HandleAsync(HttpContext http, DbConnection connection, Func<DbTransaction, Task<IResult>> work)
     {
         ArgumentNullException.ThrowIfNull(http);
@@ -69,52 +71,60 @@ public static partial class SagaStep
         var receipts = new ReceiptTable(connection, transaction, cancellationToken);
 
         // If the same request is in progress elsewhere, this waits until that transaction has ended.
-        if (!await receipts.TryAddAsync(id).ConfigureAwait(false)) return await RepeatAsync(http, receipts, id).ConfigureAwait(false);
+        var isNew = await receipts.LockOrAddAsync(id).ConfigureAwait(false);
+        if (!isNew) return await receipts.ReadResponseAsync(id).ConfigureAwait(false);
 
-        var step = await DecideStepInDoubtAsync(headers, receipts).ConfigureAwait(false);
-        if (step == StepOutcome.Barred && headers["Actors-Other-Host"] == "true")
-        {
-            const string Detail = "This database has no receipt of the step, but its host may use another one.";
-            return Results.Problem(Detail, statusCode: StatusCodes.Status424FailedDependency, extensions: [new("code", "no-receipt")]);
-        }
+        var stepId = headers["Actors-Undoes"].ToString();
+        var executing = stepId.Length == 0 ? DoAsync(http, transaction, work) : UndoAsync(http, transaction, work, receipts, stepId);
+        var (response, isKept) = await executing.ConfigureAwait(false);
+        if (!isKept) return response;
 
-        var isPivot = headers["Actors-Pivot"] == "true";
-        if (isPivot) await transaction.SaveAsync(BeforeWork, cancellationToken).ConfigureAwait(false);
-        var isUnneeded = step is StepOutcome.Barred or StepOutcome.Refused;
-        var result = isUnneeded ? Results.Ok() : await work(transaction).ConfigureAwait(false);
-        var response = await RecordedResponse.RecordAsync(http, result).ConfigureAwait(false);
-        var status = response.StatusCode;
-        if (isPivot && status is 409 or 422) await transaction.RollbackAsync(BeforeWork, cancellationToken).ConfigureAwait(false);
-        else if (status is < 200 or > 299 or 202) return response;
         await receipts.StoreAsync(id, response).ConfigureAwait(false);
         await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
         return response;
     }
 
-    /// <summary>Returns what became of the step that the request undoes; null unless it is the undo of a step in doubt.</summary>
-    private static async Task<StepOutcome?> DecideStepInDoubtAsync(IHeaderDictionary headers, ReceiptTable receipts)
+    private static async Task<Execution> DoAsync(HttpContext http, DbTransaction transaction, Func<DbTransaction, Task<IResult>> work)
     {
-        // Without a doubt, the saga's record counts: the receipt may have expired, or an operator may have done the step by hand.
-        if (headers["Actors-In-Doubt"] != "true") return null;
-        var stepId = headers["Actors-Undoes"].ToString();
-        if (stepId.Length == 0) return null;
+        var isPivot = http.Request.Headers["Actors-Pivot"] == "true";
+        if (isPivot) await transaction.SaveAsync(BeforeWork, http.RequestAborted).ConfigureAwait(false);
+        var execution = await RespondAsync(http, await work(transaction).ConfigureAwait(false)).ConfigureAwait(false);
+        if (!isPivot || !execution.Response.IsRefusal) return execution;
 
-        // This waits for a step in progress. If it adds the receipt, that refuses the step when it arrives later.
-        if (await receipts.TryAddAsync(stepId).ConfigureAwait(false)) return StepOutcome.Barred;
-
-        return await receipts.FindStatusAsync(stepId).ConfigureAwait(false) switch
-        {
-            null => StepOutcome.Barred,
-            >= 200 and <= 299 => StepOutcome.Executed,
-            _ => StepOutcome.Refused,
-        };
+        await transaction.RollbackAsync(BeforeWork, http.RequestAborted).ConfigureAwait(false);
+        return execution with { IsKept = true };
     }
 
-    private static async Task<IResult> RepeatAsync(HttpContext http, ReceiptTable receipts, string id)
+    private static async Task<Execution> UndoAsync(
+        HttpContext http, DbTransaction transaction, Func<DbTransaction, Task<IResult>> work, ReceiptTable receipts, string stepId)
     {
-        if (await receipts.FindAsync(id).ConfigureAwait(false) is { } first) return first;
-        var undone = Results.Problem("The saga has undone this step before it arrived.", statusCode: StatusCodes.Status409Conflict);
-        return await RecordedResponse.RecordAsync(http, undone).ConfigureAwait(false);
+        // This waits for the step, and for another undo of it. If it adds the receipt, that refuses the step when it arrives later.
+        await receipts.LockOrAddAsync(stepId).ConfigureAwait(false);
+        var step = await receipts.ReadOutcomeAsync(stepId).ConfigureAwait(false);
+
+        var headers = http.Request.Headers;
+        var isInDoubt = headers["Actors-In-Doubt"] == "true";
+        if (isInDoubt && step == StepOutcome.Barred && headers["Actors-Other-Host"] == "true")
+        {
+            const string Detail = "This database has no receipt of the step, but its host may use another one.";
+            var unknown = Results.Problem(
+                Detail, statusCode: StatusCodes.Status424FailedDependency, extensions: [new("code", "no-receipt")]);
+            return await RespondAsync(http, unknown).ConfigureAwait(false);
+        }
+
+        // Without a doubt, the saga's record counts: the receipt may have expired, or an operator may have done the step by hand.
+        var isNeeded = isInDoubt ? step == StepOutcome.Executed : step != StepOutcome.Undone;
+        if (!isNeeded) return await RespondAsync(http, Results.Ok()).ConfigureAwait(false);
+
+        var execution = await RespondAsync(http, await work(transaction).ConfigureAwait(false)).ConfigureAwait(false);
+        if (execution.IsKept) await receipts.MarkUndoneAsync(stepId).ConfigureAwait(false);
+        return execution;
+    }
+
+    private static async Task<Execution> RespondAsync(HttpContext http, IResult result)
+    {
+        var response = await RecordedResponse.RecordAsync(http, result).ConfigureAwait(false);
+        return new Execution(response, IsKept: response.IsSuccess);
     }
 
     /// <summary>The keys of sagas are random hexadecimal digits, so one request in 16 cleans a random part of the table.</summary>
@@ -137,16 +147,6 @@ public static partial class SagaStep
     [LoggerMessage(Level = LogLevel.Warning, Message = "Expired rows of actors_receipts were not deleted. The request continues.")]
     private static partial void LogSweepFailed(ILogger logger, Exception exception);
 
-    /// <summary>What the receipt of a step says. No later attempt of the step can change it.</summary>
-    private enum StepOutcome
-    {
-        /// <summary>An undo, this one or an earlier one, came first. The step may still have run in another host's database.</summary>
-        Barred,
-
-        /// <summary>Its refusal is stored, and its changes were rolled back.</summary>
-        Refused,
-
-        /// <summary>Its changes are committed.</summary>
-        Executed,
-    }
+    /// <summary>A response, and whether its transaction is committed with it as the receipt.</summary>
+    private sealed record Execution(RecordedResponse Response, bool IsKept);
 }

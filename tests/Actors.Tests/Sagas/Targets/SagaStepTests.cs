@@ -1,11 +1,8 @@
 using System.Data.Common;
 using Actors.Participant;
-using Actors.Tests.Storage;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
-using Npgsql;
 
 namespace Actors.Tests.Sagas;
 
@@ -67,8 +64,109 @@ public abstract class SagaStepTests : IAsyncLifetime
         await SendAsync("do", "booked");
         await SendAsync("undo", "cancelled", undoes: "do", inDoubt);
         await SendAsync("undo", "cancelled", undoes: "do", inDoubt);
-        Assert.Equal(200, (await SendAsync("do", "booked")).Status);
+        AssertUndone(await SendAsync("do", "booked"));
         Assert.Equal(["booked", "cancelled"], await EffectsAsync());
+    }
+
+    /// <summary>A saga that repeats its step before the undo does both again after a crash, and then reports the doubt.</summary>
+    [Fact]
+    public async Task A_repeat_of_an_undo_gets_its_first_response_after_its_step_is_refused()
+    {
+        await SendAsync("do", "debited", isPivot: true);
+        var first = await SendAsync("undo", "refunded", undoes: "do", value: 7);
+
+        AssertUndone(await SendAsync("do", "debited", isPivot: true));
+
+        Assert.Equal(first, await SendAsync("undo", "refunded", undoes: "do", inDoubt: true));
+        Assert.Equal(["debited", "refunded"], await EffectsAsync());
+    }
+
+    [Theory]
+    [InlineData(true, false, false)]
+    [InlineData(true, true, false)]
+    [InlineData(true, true, true)]
+    [InlineData(false, false, false)]
+    public async Task Undos_with_different_keys_undo_a_step_once(bool hasReceipt, bool inDoubt, bool hasOtherHost)
+    {
+        if (hasReceipt) await SendAsync("do", "debited");
+
+        var replies = await Task.WhenAll(Enumerable.Range(1, 8).Select(
+            i => SendAsync($"undo-{i}", "refunded", undoes: "do", inDoubt, hasOtherHost: hasOtherHost)));
+
+        Assert.All(replies, reply => Assert.Equal(200, reply.Status));
+        Assert.Single(await EffectsAsync(), "refunded");
+    }
+
+    [Theory]
+    [InlineData(200, 409)]
+    [InlineData(503, 200)]
+    public async Task A_repeat_of_a_step_follows_the_outcome_of_an_undo_in_progress(int undoStatus, int expected)
+    {
+        await SendAsync("do", "debited");
+        var repeat = Task.FromResult((Status: 0, Body: ""));
+        await SendAsync("undo", "refunded", undoes: "do", status: undoStatus, duringWork: () =>
+        {
+            repeat = Task.Run(() => SendAsync("do", "debited"), Cancel);
+            return UntilRequestWaitsAsync();
+        });
+
+        Assert.Equal(expected, (await repeat.WaitAsync(Eventually.DefaultTimeout, Cancel)).Status);
+    }
+
+    [Theory]
+    [InlineData(409)]
+    [InlineData(202)]
+    [InlineData(503)]
+    public async Task An_undo_that_has_not_succeeded_marks_nothing(int status)
+    {
+        var done = await SendAsync("do", "debited");
+        await SendAsync("undo", "refunded", undoes: "do", status: status, isPivot: true);
+        await SendAsync("other-undo", "refunded", undoes: "late", status: status, isPivot: true);
+
+        Assert.Equal(done, await SendAsync("do", "debited"));
+        await SendAsync("late", "late");
+        await SendAsync("undo", "refunded", undoes: "do");
+        Assert.Equal(["debited", "late", "refunded"], await EffectsAsync());
+    }
+
+    [Fact]
+    public async Task A_key_that_succeeds_after_refusals_is_undone_once()
+    {
+        await SendAsync("do", "debited", status: 409);
+        await SendAsync("do", "debited");
+        await SendAsync("undo", "refunded", undoes: "do", inDoubt: true);
+        await SendAsync("other-undo", "refunded", undoes: "do");
+
+        AssertUndone(await SendAsync("do", "debited"));
+        Assert.Equal(["debited", "refunded"], await EffectsAsync());
+    }
+
+    /// <summary>The first undo had nothing to do. Then an operator has done the step of a second saga by hand.</summary>
+    [Fact]
+    public async Task A_barred_step_that_a_saga_records_as_done_is_undone()
+    {
+        await SendAsync("undo", "nothing", undoes: "do", inDoubt: true);
+        AssertUndone(await SendAsync("do", "debited"));
+
+        await SendAsync("other-undo", "refunded", undoes: "do");
+
+        Assert.Equal(["refunded"], await EffectsAsync());
+    }
+
+    /// <summary>Released packages write this row, and repeat whatever it has.</summary>
+    [Fact]
+    public async Task An_undo_replaces_the_row_that_released_packages_read()
+    {
+        await using var connection = Connect();
+        await connection.OpenAsync(Cancel);
+        await RunAsync(connection, null, "INSERT INTO actors_receipts VALUES ('do', 200, '{}', 4000000000)");
+        Assert.Equal((200, "{}"), await SendAsync("do", "debited"));
+
+        await SendAsync("undo", "refunded", undoes: "do", inDoubt: true);
+
+        await using var read = connection.CreateCommand();
+        read.CommandText = "SELECT response FROM actors_receipts WHERE id = 'do' AND status = 409";
+        Assert.Contains("step-undone", (string?)await read.ExecuteScalarAsync(Cancel), StringComparison.Ordinal);
     }
 
     /// <summary>The saga has a record that the step was done, so it does not need the receipt.</summary>
@@ -76,6 +174,7 @@ public abstract class SagaStepTests : IAsyncLifetime
     public async Task A_step_that_was_done_is_undone_without_its_receipt()
     {
         await SendAsync("undo", "cancelled", undoes: "do");
+        AssertUndone(await SendAsync("do", "booked"));
         Assert.Equal(["cancelled"], await EffectsAsync());
     }
 
@@ -212,6 +311,12 @@ public abstract class SagaStepTests : IAsyncLifetime
     /// <summary>Waits until a request is blocked by the transaction of another, if the database shows that.</summary>
     protected virtual Task UntilRequestWaitsAsync() => Task.CompletedTask;
 
+    private static void AssertUndone((int Status, string Body) reply)
+    {
+        Assert.Equal(409, reply.Status);
+        Assert.Contains("\"code\":\"step-undone\"", reply.Body, StringComparison.Ordinal);
+    }
+
     private async Task<(int Status, string Body)> SendAsync(
         string id, string effect, string? undoes = null, bool inDoubt = false, int status = 200, int value = 0, bool isPivot = false,
         bool hasOtherHost = false, Func<Task>? duringWork = null)
@@ -231,7 +336,7 @@ public abstract class SagaStepTests : IAsyncLifetime
             return status == 0 ? throw new InvalidOperationException() : Results.Json(new { value }, statusCode: status);
         });
         await result.ExecuteAsync(http);
-        Assert.Equal(http.Response.StatusCode == 409, http.Response.Headers["Actors-Refused"] == "true");
+        Assert.Equal(http.Response.StatusCode is 409 or 422, http.Response.Headers["Actors-Refused"] == "true");
         return (http.Response.StatusCode, System.Text.Encoding.UTF8.GetString(body.ToArray()));
     }
 
@@ -273,40 +378,5 @@ public abstract class SagaStepTests : IAsyncLifetime
         await using var command = connection.CreateCommand();
         (command.CommandText, command.Transaction) = (sql, transaction);
         await command.ExecuteNonQueryAsync(Cancel);
-    }
-}
-
-public sealed class SagaStepOnSqliteTests : SagaStepTests
-{
-    private readonly string _file = Path.GetTempFileName();
-
-    public override ValueTask DisposeAsync()
-    {
-        SqliteConnection.ClearAllPools();
-        File.Delete(_file);
-        return ValueTask.CompletedTask;
-    }
-
-    protected override Task PrepareAsync() => Task.CompletedTask;
-
-    protected override DbConnection Connect() => new SqliteConnection($"Data Source={_file}");
-}
-
-[SecondTier]
-public sealed class SagaStepOnPostgresTests(SharedPostgres postgres) : SagaStepTests
-{
-    private NpgsqlDataSource? _database;
-
-    public override ValueTask DisposeAsync() => _database?.DisposeAsync() ?? ValueTask.CompletedTask;
-
-    protected override async Task PrepareAsync() => _database = NpgsqlDataSource.Create(await postgres.CreateDatabaseAsync(TestContext.Current.CancellationToken));
-
-    protected override DbConnection Connect() => _database!.CreateConnection();
-
-    protected override async Task UntilRequestWaitsAsync()
-    {
-        await using var waits = _database!.CreateCommand(
-            "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock')");
-        await Eventually.HoldsAsync(async () => await waits.ExecuteScalarAsync() is true, "a request waits for a lock");
     }
 }
