@@ -45,7 +45,7 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
         var by = $"{sender.Kind}/{sender.Key}";
         new CalledBy(by) { Hops = send.Chain.Hops, Width = send.Chain.Width, Path = send.Chain.Path }.Enter();
         var startsSaga = DefinitionOf(send) is not null;
-        var refused = await (startsSaga ? StartAsync(send, cancellationToken) : ExecuteAsync(by, send, cancellationToken));
+        var refused = await (startsSaga ? StartAsync(by, send, cancellationToken) : ExecuteAsync(by, send, cancellationToken));
         return refused switch
         {
             null => null,
@@ -63,12 +63,14 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
     private static string? DefinitionOf(StoredSend send)
         => send.Kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal) ? send.Kind[SagaKeys.KindPrefix.Length..] : null;
 
-    /// <summary>Returns null if the saga was started.</summary>
-    private async Task<CommandOutcome.Refused?> StartAsync(StoredSend send, CancellationToken cancellationToken)
+    /// <summary>Returns null if this send has started the saga, now or earlier.</summary>
+    private async Task<CommandOutcome.Refused?> StartAsync(string sender, StoredSend send, CancellationToken cancellationToken)
     {
         var saga = grains.GetRecordGrain<ISagaGrain>(send.Kind, send.Key);
-        var reply = await saga.StartAsync(new StartSaga { Input = send.Body }, cancellationToken);
-        return reply is SagaReply.Refused refused ? CommandOutcome.Of(refused.Refusal) : null;
+        var reply = await saga.StartAsync(new StartSaga { Input = send.Body, Tags = [SendStarts.TagOf(sender, send)] }, cancellationToken);
+        if (reply is SagaReply.Refused refused) return CommandOutcome.Of(refused.Refusal);
+
+        return SendStarts.HasStarted(sender, send, ((SagaReply.Done)reply).Saga) ? null : CommandOutcome.Of(SendStarts.IdTaken);
     }
 
     /// <summary>Returns null if the command was applied.</summary>

@@ -1,9 +1,12 @@
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Feed;
+using Actors.Security;
+using Actors.Storage;
 using Actors.Testing;
 using Actors.Tests.Requests;
 using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Sends;
 
@@ -58,7 +61,6 @@ public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Nod
     {
         Host.LoseReply("errand");
         await ExecuteAsync("boss", new Hire("errand", "client", "1"));
-        await ExecuteAsync("boss", new Hire("errand", "client", "1"));
         await ExecuteAsync("boss", new Hire("errand", "client", "2"));
         await Host.AdvanceAsync(TimeSpan.FromMinutes(1));
         await SettleAsync();
@@ -67,6 +69,47 @@ public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Nod
         var failed = Assert.Single(await TimersAsync("boss"));
         Assert.Equal(("start", "saga/courier/errand", "saga-input-differs"), (failed.Command, failed.Target, failed.Failure?.Code));
         Assert.Equal("entity/post/boss", (await EventsAsync("errand"))[0].By);
+    }
+
+    [Theory]
+    [InlineData("same")]
+    [InlineData("other")]
+    [InlineData("caller")]
+    public async Task A_start_with_a_taken_id_fails_visibly_also_with_the_same_input(string first)
+    {
+        var (saga, sender) = ($"taken-{first}", $"renewing-{first}");
+        var hire = new Hire(saga, saga, "1");
+        if (first == "caller") await Host.Client.Sagas.StartAsync<Courier>(saga, new Errand(saga, "1"), cancellationToken: Cancel);
+        else await ExecuteAsync(first == "same" ? sender : "rival", hire);
+        await SettleAsync();
+
+        await ExecuteAsync(sender, hire);
+        await SettleAsync();
+
+        Assert.Equal("saga-id-taken", Assert.Single(await TimersAsync(sender)).Failure?.Code);
+        Assert.Equal(["1"], await NotesAsync(saga));
+    }
+
+    [Fact]
+    public async Task A_repeat_of_a_start_finds_its_own_saga()
+    {
+        var later = DateTimeOffset.MaxValue;
+        Assert.Null(await StartAsync("repeated", triedSince: later));
+        Assert.Null(await StartAsync("repeated", triedSince: later));
+    }
+
+    [Theory]
+    [InlineData(-600, null)]
+    [InlineData(5, null)]
+    [InlineData(600, "saga-id-taken")]
+    public async Task A_saga_of_an_earlier_release_belongs_to_a_send_that_was_pending_at_its_start(int triedAfterSeconds, string? code)
+    {
+        var id = $"untagged{triedAfterSeconds}";
+        new CalledBy("entity/post/sender").Enter();
+        var saga = await Host.Client.Sagas.StartAsync<Courier>(id, new Errand(id, "1"), cancellationToken: Cancel);
+        var startedAt = (await saga.DescribeAsync(Cancel)).StartedAt;
+
+        Assert.Equal(code, (await StartAsync(id, startedAt.AddSeconds(triedAfterSeconds)))?.Reason);
     }
 
     [Theory]
@@ -232,6 +275,23 @@ public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Nod
         => Assert.Contains("Implement IHandle<Stray>", Assert.Single(UnhandledCommands.Explain([typeof(Deaf)])), StringComparison.Ordinal);
 
     private Task ExecuteAsync(string id, ICommand<Post> command) => Entities.Get<Post>(id).ExecuteAsync(command, cancellationToken: Cancel);
+
+    /// <summary>Makes one attempt of a send.</summary>
+    private Task<Refusal?> StartAsync(string saga, DateTimeOffset triedSince)
+    {
+        var send = new StoredSend
+        {
+            Name = "send-1-1",
+            Kind = "saga/courier",
+            Key = saga,
+            Command = "start",
+            Body = ActorsJson.Write(new Errand(saga, "1")),
+            Chain = default,
+            DueAt = triedSince,
+            TriedSince = triedSince,
+        };
+        return Host.Services.GetRequiredService<ISendTargets>().SendAsync(RecordKey.Create("entity/post", "sender"), send, Cancel);
+    }
 
     private Task ActAsync(string id, string name, TimerVerb verb)
         => Entities.ActOnTimerAsync("post", id, new ActOnTimer(name, verb), Cancel);
