@@ -36,7 +36,7 @@ public sealed record Destination
 
     /// <summary>
     /// With <see cref="Saga"/>: the event does not start the saga, but is the signal with this name, and its data the payload. If the saga does not
-    /// exist, the attempt fails. If it no longer waits for the signal, the event is handled.
+    /// exist, the attempt fails. If it refuses the signal, the event is not retried, and the subscription gets a warning.
     /// </summary>
     [Id(6)]
     public string? Signal { get; init; }

@@ -145,6 +145,9 @@ public enum SubscriptionVerb
     /// <summary>Retry one failed event, or all.</summary>
     Retry = 4,
 
-    /// <summary>Give up one failed event, and continue with those that wait behind it.</summary>
+    /// <summary>
+    /// Give up one failed event, and continue with those that wait behind it. For the last event that a saga has refused: remove the
+    /// warning about such events.
+    /// </summary>
     Skip = 5,
 }

@@ -48,7 +48,7 @@ public sealed record SubscriptionDescription
 
     /// <summary>
     /// Why it may get fewer events than expected: a part of its selection can match nothing, or it was moved to a time whose events are
-    /// deleted. Null if there is no such reason. Lists do not check the selection.
+    /// deleted. Also says if sagas have refused its events. Null if there is no such reason. Lists do not check the selection.
     /// </summary>
     [Id(10)]
     public string? Warning { get; init; }

@@ -30,7 +30,9 @@ internal static class EventCatalog
         new(GrainTypes.Schedule, ["schedule-run-failed", "schedule-run-skipped", "schedule-runs-missed", .. Audited("schedule-")]),
         new(GrainTypes.Session, ["session-ended", "session-expired"]),
         new(GrainTypes.Stream, Types: [], Part: "namespace"),
-        new(GrainTypes.Subscription, ["subscription-stopped", "event-dead-lettered", .. Audited("subscription-"), .. Audited("event-")]),
+        new(
+            GrainTypes.Subscription,
+            ["subscription-stopped", "event-dead-lettered", "event-refused", .. Audited("subscription-"), .. Audited("event-")]),
     ];
 
     /// <summary>Returns why no event can ever match a selection, or null if one can.</summary>

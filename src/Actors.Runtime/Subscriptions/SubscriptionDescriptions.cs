@@ -14,6 +14,10 @@ internal static class SubscriptionDescriptions
         Version = state.Revision,
         To = state.To,
         Configuration = state.Configuration,
-        Warning = state.GapUntil is { } until ? SubscriptionStarts.ExplainGap(until) : null,
+        Warning = JoinWarnings(state.GapUntil is { } until ? SubscriptionStarts.ExplainGap(until) : null, state.Refused?.Explain()),
     };
+
+    /// <summary>Neither warning may hide the other.</summary>
+    internal static string? JoinWarnings(string? first, string? second)
+        => first is null || second is null ? first ?? second : $"{first} {second}";
 }

@@ -6,6 +6,7 @@ namespace Actors.Subscriptions;
 internal static class SubscriptionEvents
 {
     internal const string DeadLettered = "event-dead-lettered";
+    internal const string Refused = "event-refused";
 
     internal static RecordEvent Created { get; } = new("subscription-created", new SubscriptionEventData(null));
 

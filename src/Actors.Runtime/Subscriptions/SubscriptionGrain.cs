@@ -11,7 +11,8 @@ namespace Actors.Subscriptions;
 /// <summary>Runs <see cref="SubscriptionMachine"/>. It reads and handles no events itself.</summary>
 [Reentrant, GrainType(GrainTypes.Subscription)]
 internal sealed class SubscriptionGrain(DestinationCheck destinations, SelectionCheck selections, SubscriptionStarts starts)
-    : RecordGrain<SubscriptionState>(SubscriptionState.Type), ISubscriptionGrain, IRereadingGrain, IPassingGrain, IVersionedGrain
+    : RecordGrain<SubscriptionState>(SubscriptionState.Type),
+    ISubscriptionGrain, IRereadingGrain, IPassingGrain, IVersionedGrain, IRefusalGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
 
@@ -36,7 +37,7 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
         if (reply is not SubscriptionReply.Done done) return reply;
         return done with
         {
-            Subscription = done.Subscription with { Warning = warning ?? done.Subscription.Warning },
+            Subscription = done.Subscription with { Warning = SubscriptionDescriptions.JoinWarnings(warning, done.Subscription.Warning) },
             SigningKey = command.To?.Webhook is null ? null : destinations.KeyOf(done.Subscription),
         };
     }
@@ -76,10 +77,11 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
         if (current is not { } state) return null;
         var unread = await new SubscriptionLagReader(GrainFactory).CountAsync(state, cancellationToken);
         var described = Describe(state);
+        var warning = await selections.FindWarningAsync(state.Configuration, cancellationToken);
         return described with
         {
             Lag = new SubscriptionMeasure(Key.Key, state, unread, now).Lag,
-            Warning = await selections.FindWarningAsync(state.Configuration, cancellationToken) ?? described.Warning,
+            Warning = SubscriptionDescriptions.JoinWarnings(warning, described.Warning),
             EventsKeptSince = await KeptEvents.SinceAsync(ServiceProvider.GetRequiredService<StoreEvents>(), now, cancellationToken),
         };
     }
@@ -92,6 +94,9 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
 
     public Task<bool> PassAsync(long revision, ImmutableArray<CursorMove> moves, CancellationToken cancellationToken)
         => Cell.ExecuteAsync((image, _) => UnselectedEvents.Pass(image, revision, moves));
+
+    public Task<bool> RecordRefusalAsync(RefusedEvent refused, CancellationToken cancellationToken)
+        => Cell.ExecuteAsync((image, now) => RefusedEvents.Record(image, refused, now));
 
     public override Task WakeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

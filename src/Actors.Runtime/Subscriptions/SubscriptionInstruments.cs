@@ -27,6 +27,11 @@ public static class SubscriptionInstruments
         "{event}",
         "Events that could not be handled. Dead letters wait for an operator.");
 
+    private static readonly Counter<long> Refusals = Meter.CreateCounter<long>(
+        "actors.subscription.refused", "{event}", "Events that their sagas have refused, and that are not retried.");
+
+    internal static void Refused(string subscription) => Refusals.Add(1, Tag("subscription", subscription));
+
     internal static void Measured(IReadOnlyList<SubscriptionMeasure> subscriptions) => Latest = subscriptions;
 
     private static KeyValuePair<string, object?> Tag(string name, string value) => new(name, value);

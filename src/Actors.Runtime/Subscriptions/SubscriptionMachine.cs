@@ -117,6 +117,7 @@ internal static class SubscriptionMachine
             SubscriptionVerb.Resume when state.Status == SubscriptionStatus.Stopped => null,
             SubscriptionVerb.Resume => state with { Status = SubscriptionStatus.Active, Reason = null },
             SubscriptionVerb.Seek => Seek(state, to, image.VersionAfter()) with { GapUntil = gapUntil },
+            SubscriptionVerb.Skip when state.Refused is { } refused && refused.LastId == command.EventId => state with { Refused = null },
             _ => Release(state, command, now),
         };
         if (next is null) return Refuse(Impossible(command));

@@ -39,6 +39,9 @@ internal sealed record SubscriptionState
     /// <summary>The time of the oldest event at the start or the last seek, if that has asked for deleted ones.</summary>
     public DateTimeOffset? GapUntil { get; init; }
 
+    /// <inheritdoc cref="RefusedEvents" path="/summary"/>
+    public RefusedEvents? Refused { get; init; }
+
     public required ImmutableArray<LaneState> Lanes { get; init; }
 
     internal SubscriptionConfiguration Configuration => new() { Events = Events, Filters = Filters, To = To, KeySalt = KeySalt };

@@ -40,6 +40,9 @@ internal sealed record ClusterFeature(Version Since)
     /// <summary>Receipts have the marks by which a purge finds them.</summary>
     internal static ClusterFeature Purges { get; } = new(new Version(0, 3));
 
+    /// <summary>A subscription records the events that sagas have refused.</summary>
+    internal static ClusterFeature RefusedEvents { get; } = new(new Version(0, 5));
+
     /// <summary>A silo tells the others which store it uses.</summary>
     internal static ClusterFeature StoreIds { get; } = new(new Version(0, 3));
 

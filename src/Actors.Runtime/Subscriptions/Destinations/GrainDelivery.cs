@@ -2,11 +2,21 @@ using System.Text.Json;
 using Actors.Calls;
 using Actors.Entities;
 using Actors.Feed;
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Upgrades;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Subscriptions;
 
 /// <summary>Delivers an event inside the cluster: as a command, to a saga, or to the consumers that pull it.</summary>
-internal sealed class GrainDelivery(string subscription, SubscriptionConfiguration configuration, ActorsClient actors, GrainCalls calls)
+internal sealed partial class GrainDelivery(
+    string subscription,
+    SubscriptionConfiguration configuration,
+    ActorsClient actors,
+    GrainCalls calls,
+    ClusterRelease release,
+    ILogger<GrainDelivery> logger)
 {
     /// <summary>The longest chain of events that subscriptions may cause from one change.</summary>
     private const int HopsMax = 16;
@@ -53,25 +63,33 @@ internal sealed class GrainDelivery(string subscription, SubscriptionConfigurati
     private async Task<DeliveryOutcome> StartAsync(FeedEvent received, CancellationToken cancellationToken)
     {
         var ownTag = $"{EventTagPrefix}{received.Id}";
-        var startedBy = (await StartOrFindAsync(received, ownTag, cancellationToken).ConfigureAwait(false)).FirstOrDefault(IsEventTag);
-        if (startedBy is null || startedBy == ownTag) return new DeliveryOutcome.Handled();
+        var saga = await StartOrFindAsync(received, ownTag, cancellationToken).ConfigureAwait(false);
+        if (saga.Tags.Contains(ownTag)) return new DeliveryOutcome.Handled();
+        if (saga.Tags.Any(IsEventTag))
+        {
+            return new DeliveryOutcome.Failed(
+                "Another event of this key has started the saga, and a key has one saga. "
+                + "Skip this event, and select one that happens once.");
+        }
 
-        return new DeliveryOutcome.Failed(
-            "Another event of this key has started the saga, and a key has one saga. Skip this event, and select one that happens once.");
+        // 0.2.0 starts sagas without the tag.
+        if (saga.StartedBy == $"{GrainTypes.Subscription}/{subscription}") return new DeliveryOutcome.Handled();
+
+        const string Taken = "A caller, a handler or a schedule has already started the saga, with the same input.";
+        return await ReportRefusalAsync(received, Taken, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Returns the tags of the saga.</summary>
-    private async Task<IEnumerable<string>> StartOrFindAsync(FeedEvent received, string tag, CancellationToken cancellationToken)
+    private async Task<SagaDescription> StartOrFindAsync(FeedEvent received, string tag, CancellationToken cancellationToken)
     {
         try
         {
             var start = actors.Sagas.StartAsync(_to.Saga!, received.Key, received.Data, [tag], cancellationToken);
-            return (await start.ConfigureAwait(false)).Saga.Tags;
+            return (await start.ConfigureAwait(false)).Saga;
         }
         catch (ActorsException exception) when (exception.Code == ActorsErrorCode.Purged)
         {
             var purged = await actors.Sagas.Get(_to.Saga!, received.Key).DescribeAsync(cancellationToken).ConfigureAwait(false);
-            if (purged.Tags.Any(IsEventTag)) return purged.Tags;
+            if (purged.Tags.Any(IsEventTag)) return purged;
             throw;
         }
     }
@@ -85,12 +103,30 @@ internal sealed class GrainDelivery(string subscription, SubscriptionConfigurati
         {
             var saga = actors.Sagas.Get(_to.Saga!, received.Key);
             await saga.SignalAsync(signal, JsonElement.Parse(received.Data), cancellationToken).ConfigureAwait(false);
+            return new DeliveryOutcome.Handled();
         }
         catch (ActorsException exception) when (exception.Refusal.Facts.ContainsKey("sagaStatus"))
         {
             // The saga has its signal from an earlier event, or will never wait for it. No retry can change that.
+            return await ReportRefusalAsync(received, exception.Refusal.Detail, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// The event is handled once its refusal is stored. As dead letters, such events would stop a lane whose keys often have a second one.
+    /// </summary>
+    private async Task<DeliveryOutcome> ReportRefusalAsync(FeedEvent received, string error, CancellationToken cancellationToken)
+    {
+        if (!release.IsKnownToLack(ClusterFeature.RefusedEvents))
+        {
+            var grain = calls.Grain<IRefusalGrain>(GrainTypes.Subscription, subscription);
+            var refused = new RefusedEvent(received.Id, received.Kind, received.Key, received.Type, error);
+            await calls.InvokeAsync(attempt => grain.RecordRefusalAsync(refused, attempt), repeatable: true, cancellationToken)
+                .ConfigureAwait(false);
         }
 
+        SubscriptionInstruments.Refused(subscription);
+        LogRefused(subscription, received.Type, received.Kind, received.Key, received.Id, error);
         return new DeliveryOutcome.Handled();
     }
 
@@ -111,4 +147,10 @@ internal sealed class GrainDelivery(string subscription, SubscriptionConfigurati
             _ => new DeliveryOutcome.Failed(reply.Error ?? ""),
         };
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Subscription '{Subscription}': the saga has refused the event '{Type}' of {Kind} '{Key}' ({Id}). {Error} "
+            + "The event is not retried.")]
+    private partial void LogRefused(string subscription, string type, string kind, string key, Guid id, string error);
 }

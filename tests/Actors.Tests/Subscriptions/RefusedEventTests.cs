@@ -1,0 +1,97 @@
+using System.Diagnostics.Metrics;
+using System.Net.Http.Json;
+using System.Text.Json;
+using Actors.Feed;
+using Actors.Subscriptions;
+
+namespace Actors.Tests.Subscriptions;
+
+/// <summary>An event that its saga cannot use holds back nothing, but leaves a trace.</summary>
+public sealed class RefusedEventTests(DeliveryNode node) : IClassFixture<DeliveryNode>
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private ActorsClient Client => node.Host.Client;
+
+    [Fact]
+    public async Task Each_signal_with_another_payload_is_reported_and_holds_back_nothing()
+    {
+        await SubscribeAsync("twice");
+        var counted = 0L;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Name == "actors.subscription.refused") listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>((_, value, tags, _) =>
+        {
+            if (tags is [{ Value: "twice" }]) Interlocked.Add(ref counted, value);
+        });
+        listener.Start();
+
+        await WriteAsync("twice", 1, 1, 2, 3);
+
+        var subscription = await DeliveredAsync("twice");
+        Assert.Contains("refused: 2.", subscription.Warning, StringComparison.Ordinal);
+        Assert.Empty(subscription.Failed);
+        var refusals = await RefusalsAsync("twice");
+        Assert.Equal((2, 2L), (refusals.Count, Interlocked.Read(ref counted)));
+        Assert.All(refusals, refusal => Assert.Equal("twice", refusal.GetProperty("key").GetString()));
+        Assert.All(refusals, refusal => Assert.Contains("another payload", $"{refusal.GetProperty("error")}", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_signal_after_the_end_is_reported_until_an_operator_skips_the_last_one()
+    {
+        await SubscribeAsync("ended");
+        using var cancelled = await node.Host.Http.PostAsJsonAsync("/v1/sagas/payment/ended/actions/cancel", new { }, Cancel);
+        cancelled.EnsureSuccessStatusCode();
+        await WriteAsync("ended", 1, 2);
+        Assert.NotNull((await DeliveredAsync("ended")).Warning);
+        var refusals = await RefusalsAsync("ended");
+
+        await Assert.ThrowsAnyAsync<ActorsException>(() => SkipAsync("ended", refusals[0]));
+        await SkipAsync("ended", refusals[1]);
+
+        Assert.Null((await node.DescribeAsync("ended")).Warning);
+    }
+
+    [Fact]
+    public async Task A_start_whose_saga_a_caller_has_started_is_reported()
+    {
+        await node.SubscribeAsync("taken", new { saga = new { definition = "archive-note" } });
+        await Client.Sagas.StartAsync<ArchiveNote>("taken", new Noted(1), cancellationToken: Cancel);
+
+        await node.WriteAsync("taken", "taken-by-none");
+
+        Assert.Contains("refused: 1.", (await DeliveredAsync("taken")).Warning, StringComparison.Ordinal);
+        Assert.Equal("taken", Assert.Single(await RefusalsAsync("taken")).GetProperty("key").GetString());
+    }
+
+    /// <summary>Starts a saga that waits for the note with its id, and subscribes it.</summary>
+    private async Task SubscribeAsync(string name)
+    {
+        var steps = new[] { new { name = "paid", signal = new { number = "integer" }, timeoutSeconds = 86_400 } };
+        using var defined = await node.Host.Http.PutAsJsonAsync(
+            "/v1/saga-definitions/payment/versions/1", new { input = new { }, steps }, Cancel);
+        defined.EnsureSuccessStatusCode();
+        await Client.Sagas.StartAsync("payment", name, "{}", cancellationToken: Cancel);
+        await node.SubscribeAsync(name, new { saga = new { definition = "payment", signal = "paid" } });
+    }
+
+    private async Task WriteAsync(string key, params int[] numbers)
+    {
+        foreach (var number in numbers) await Client.Entities.Get<Note>(key).ExecuteAsync(new Write(number), cancellationToken: Cancel);
+    }
+
+    private Task<SubscriptionDescription> DeliveredAsync(string name) => node.UntilAsync(name, current => current.Lag!.Events == 0);
+
+    private Task<SubscriptionDescription> SkipAsync(string name, JsonElement refusal) => Client.Subscriptions.ActAsync(
+        name, new ActOnSubscription { Verb = SubscriptionVerb.Skip, EventId = refusal.GetProperty("id").GetGuid() }, Cancel);
+
+    private async Task<List<JsonElement>> RefusalsAsync(string name)
+    {
+        var page = await Client.Events.ReadAsync(new ReadFeed { After = "", Prefix = name, Limit = 1000 }, Cancel);
+        return [.. page.Events.Where(read => read.Type == "event-refused").Select(read => JsonElement.Parse(read.Data))];
+    }
+}
