@@ -30,6 +30,16 @@ internal sealed class DeclaredMembers(DefinitionPart declaration)
     /// <summary>The type of a member; null if it is not declared.</summary>
     internal string? TypeOf(string name) => _types.GetValueOrDefault(name)?.TrimEnd('?');
 
+    /// <summary>The type of a declared member in JSON. <see cref="JsonValueKind.True"/> stands for a boolean.</summary>
+    internal JsonValueKind KindOf(string name) => TypeOf(name) switch
+    {
+        "number" or "integer" => JsonValueKind.Number,
+        "boolean" => JsonValueKind.True,
+        "object" => JsonValueKind.Object,
+        "array" => JsonValueKind.Array,
+        _ => JsonValueKind.String,
+    };
+
     /// <summary>Returns a value in the form in which it is stored: with all members in their order, and with its secrets marked.</summary>
     /// <exception cref="JsonException">The value does not match.</exception>
     internal string Normalize(string json)

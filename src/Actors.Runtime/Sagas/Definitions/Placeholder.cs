@@ -39,7 +39,19 @@ internal sealed class Placeholder
                 + "and in a loop item.MEMBER or index.",
         };
         if (wrong is not null) throw Fault(wrong);
+        DeclaredType = _path switch
+        {
+            ["id"] or ["refused", _] => JsonValueKind.String,
+            ["refusals"] or ["index"] => JsonValueKind.Number,
+            ["input"] => JsonValueKind.Object,
+            ["input", var name] => scope.Input.KindOf(name),
+            ["results", var step, var name] when scope.Results[step] is { } members => members.KindOf(name),
+            _ => JsonValueKind.Undefined,
+        };
     }
+
+    /// <summary>The type of the value unless it is null; undefined if the definition does not show it.</summary>
+    internal JsonValueKind DeclaredType { get; }
 
     /// <summary>Whether the value is known when a saga starts.</summary>
     internal bool IsKnownAtStart => _path[0] is "id" or "input";

@@ -31,6 +31,10 @@ internal sealed partial class Templates(PlaceholderScope scope)
             : _ => text;
     }
 
+    /// <summary>Whether a part is exactly one placeholder, whose value keeps its type.</summary>
+    internal static bool IsWhole(DefinitionPart part)
+        => part.Value.ValueKind == JsonValueKind.String && Braces().Split(part.Text) is ["", not Escape, ""];
+
     /// <summary>Reads a string that must be exactly one placeholder.</summary>
     internal Placeholder Whole(DefinitionPart part, PlaceholderUse use)
         => part.Value.ValueKind == JsonValueKind.String && Braces().Split(part.Text) is ["", not Escape and var path, ""]

@@ -60,7 +60,7 @@ public sealed class DefinitionFuzzTests
         var input = $$$"""{"text":"a","n":1,"more":{"a":{{{new string('[', 60)}}}{{{new string(']', 60)}}} }}""";
         var context = new SagaContext("s", input, ImmutableDictionary<string, string>.Empty, null);
         var error = Assert.Throws<DefinitionException>(() => blueprint.Command(2, undo: false, context));
-        Assert.Contains("compares numbers", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Use two numbers", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -94,7 +94,7 @@ public sealed class JsonDefinitionTests
 
     [Theory]
     [InlineData("'{{input.n}}','equals':2.0", true)]
-    [InlineData("'{{input.n}}','equals':'2'", false)]
+    [InlineData("'{{input.n}}','equals':3", false)]
     [InlineData("'{{input.n}}','greaterThan':2", false)]
     [InlineData("'{{input.n}}','greaterThan':1.9", true)]
     [InlineData("'{{input.n}}','lessThan':2.1", true)]
