@@ -4,6 +4,7 @@ namespace Actors.Sagas.Targets;
 
 /// <summary>
 /// Writes a JSON object as a form. Nested members are named "a[b]", the values of an array repeat its name, and null is left out.
+/// Names are not interpreted, so a member of the form itself can have any field name, such as "a[b][]".
 /// </summary>
 internal static class FormBody
 {
