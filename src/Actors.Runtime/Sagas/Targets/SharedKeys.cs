@@ -10,16 +10,20 @@ internal static class SharedKeys
     /// <summary>Stores that the call's key belongs to it, unless an earlier request has it.</summary>
     internal static SagaState Claim(SagaState saga, StepCall call, SagaCommand command)
     {
-        if (KeyOf(call, command) is not { } key) return saga;
-        var owners = saga.KeyOwners ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
-        return owners.ContainsKey(key) ? saga : saga with { KeyOwners = owners.Add(key, OwnerOf(call)) };
+        foreach (var (key, owner) in ClaimsOf(call, command))
+        {
+            var owners = saga.KeyOwners ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+            if (!owners.ContainsKey(key)) saga = saga with { KeyOwners = owners.Add(key, owner) };
+        }
+
+        return saga;
     }
 
     /// <summary>Returns the failure of a call whose key belongs to another request, or null.</summary>
     internal static CallOutcome.Failed? Check(StepCall call, SagaCommand command)
     {
-        if (KeyOf(call, command) is not { } key) return null;
-        if (call.State.KeyOwners?.GetValueOrDefault(key) is not { } owner || owner == OwnerOf(call)) return null;
+        if (call.State.KeyOwners is not { } owners) return null;
+        if (ClaimsOf(call, command).All(claim => owners.GetValueOrDefault(claim.Key, claim.Owner) == claim.Owner)) return null;
         var detail = $"'{call.Name}' and another request of the saga {Advice}";
         return StepFailures.CannotBeMade(SagaErrorCodes.InvalidKey, detail, call.Attempt.InDoubt);
     }
@@ -57,6 +61,18 @@ internal static class SharedKeys
         if (shared?.ToList() is not [var first, var second, ..]) return null;
         var detail = $"The steps '{first}' and '{second}' {Advice}";
         return new Refusal(ActorsErrorCode.InvalidRequest, detail) { Reason = SagaErrorCodes.InvalidKey };
+    }
+
+    /// <summary>An undo also names the key of its step, and its host undoes each such key only once.</summary>
+    private static IEnumerable<(string Key, string Owner)> ClaimsOf(StepCall call, SagaCommand command)
+    {
+        if (command.Http is null) yield break;
+        if (KeyOf(call, command) is { } key) yield return (key, OwnerOf(call));
+        if (!call.Attempt.Undo || call.Step.Do != SagaCommand.HttpKind) yield break;
+
+        var step = call.Undone();
+        if (StepCommands.Make(step, out var sent) is not null) yield break;
+        if (KeyOf(IdempotencyKeys.OwnKeyOf(step, sent), command) is { } undone) yield return (undone, OwnerOf(step));
     }
 
     private static string? ForecastKey(SagaBlueprint blueprint, int step, SagaContext context)

@@ -109,6 +109,18 @@ public sealed class SameRequestTests(MoneyHost host) : IClassFixture<MoneyHost>
         Assert.Equal(["/a", "/refund"], till.Paths);
     }
 
+    [Fact]
+    public async Task Two_undos_do_not_name_one_key_to_one_host()
+    {
+        await using var other = await OpenAsync(host);
+        var elsewhere = Keyed("b", "{{id}}").Replace("SERVICE/b", $"{other.Service.Address}b", StringComparison.Ordinal);
+        await using var till = await OpenAsync(host, $"{Keyed("a", "{{id}}")},{elsewhere},{Ship}");
+        till.Answer((200, "{}"), (409, ""));
+
+        Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.InvalidKey), await EndAsync(await till.StartAsync()));
+        Assert.Equal(["/a", "/ship"], till.Paths);
+    }
+
     [Theory]
     [InlineData("signal", SagaStatus.Completed)]
     [InlineData("cancel", SagaStatus.Compensated)]
