@@ -23,7 +23,8 @@ internal static class DoctorCommand
             var mayAskAgain = true;
             try
             {
-                await ExamineAsync(api, Add, cancellationToken).ConfigureAwait(false);
+                var overview = await ExamineAsync(api, Add, cancellationToken).ConfigureAwait(false);
+                if (SagaHealth.FindGuesses(overview) is { } guesses) AddRow("warning", guesses.Text, guesses.Advice);
                 foreach (var finding in await ScheduleHealth.ExamineAsync(api, cancellationToken).ConfigureAwait(false))
                 {
                     Add(finding.IsGood, finding.Text, finding.Advice);
@@ -40,15 +41,19 @@ internal static class DoctorCommand
             if (mayAskAgain) await ExamineStoreAsync(api, Add, cancellationToken).ConfigureAwait(false);
 
             new Printer(global.Json(parsed)).WriteRows(findings, Columns);
-            return findings.All(finding => finding["result"]!.ToString() == "ok") ? ExitCodes.Done : ExitCodes.Failed;
+            return findings.Exists(finding => $"{finding["result"]}" == "problem") ? ExitCodes.Failed : ExitCodes.Done;
 
-            void Add(bool good, string finding, string? advice = null)
-                => findings.Add(new JsonObject { ["result"] = good ? "ok" : "problem", ["finding"] = finding, ["advice"] = advice });
+            void Add(bool good, string finding, string? advice = null) => AddRow(good ? "ok" : "problem", finding, advice);
+
+            void AddRow(string result, string finding, string? advice)
+                => findings.Add(new JsonObject { ["result"] = result, ["finding"] = finding, ["advice"] = advice });
         });
         return doctor;
     }
 
-    private static async Task ExamineAsync(ApiClient api, Action<bool, string, string?> add, CancellationToken cancellationToken)
+    /// <summary>Returns the overview that it has examined.</summary>
+    private static async Task<JsonNode> ExamineAsync(
+        ApiClient api, Action<bool, string, string?> add, CancellationToken cancellationToken)
     {
         var answer = await api.SendAsync(new ApiRequest(HttpMethod.Get, "/overview"), cancellationToken).ConfigureAwait(false);
         var overview = answer.With("at");
@@ -72,14 +77,7 @@ internal static class DoctorCommand
             add(status == "active", $"Silos that are {status}: {count}.", status == "active" ? null : "See 'actors cluster list', and the logs of these silos.");
         }
 
-        foreach (var saga in overview["sagaProblems"]!.AsArray().OfType<JsonNode>().Where(saga => saga["status"]!.ToString() == "stuck"))
-        {
-            add(
-                false,
-                $"{saga["count"]} sagas '{saga["definition"]}' are stuck at '{saga["step"]}': {saga["error"]?["detail"] ?? saga["error"]?["code"]}",
-                $"Fix the cause, then: {RetryOf(saga)}");
-        }
-
+        foreach (var finding in SagaHealth.FindProblems(overview)) add(finding.IsGood, finding.Text, finding.Advice);
         foreach (var role in overview["vacantRoles"]!.AsArray()) add(false, $"Nobody leads the role '{role!["role"]}'.", "Start a candidate for it.");
         foreach (var group in overview["vacantGroups"]!.AsArray())
         {
@@ -108,14 +106,8 @@ internal static class DoctorCommand
                 $"The last run of the schedule '{schedule!["name"]}' was not done: '{schedule["code"]}'.",
                 $"See why: {Shell.Command("actors schedule runs", $"{schedule["name"]}")}");
         }
-    }
 
-    private static string RetryOf(JsonNode problem)
-    {
-        var (definition, step, code) = ($"{problem["definition"]}", $"{problem["step"]}", $"{problem["error"]?["code"]}");
-        return problem["count"]!.GetValue<long>() == 1
-            ? Shell.Command("actors saga retry", definition, $"{problem["id"]}")
-            : $"actors saga retry-all --definition {Shell.Word(definition)} --step {Shell.Word(step)} --code {Shell.Word(code)}";
+        return overview;
     }
 
     private static async Task ExamineStoreAsync(ApiClient api, Action<bool, string, string?> add, CancellationToken cancellationToken)

@@ -17,6 +17,9 @@ public sealed record ClusterOverview
     [Id(12)]
     private readonly ImmutableArray<ScheduleProblem> _scheduleProblems;
 
+    [Id(13)]
+    private readonly ImmutableArray<StrandedSagas> _strandedSagas;
+
     /// <summary>When this was determined, by the clock of a silo. All callers within a second get the same overview, and callers of a large cluster for longer.</summary>
     [Id(0)]
     public required DateTimeOffset At { get; init; }
@@ -81,6 +84,20 @@ public sealed record ClusterOverview
         get => _scheduleProblems.IsDefault ? [] : _scheduleProblems;
         init => _scheduleProblems = value;
     }
+
+    /// <summary>The sagas whose steps no silo has, by definition and version. At most 100 groups.</summary>
+    public ImmutableArray<StrandedSagas> StrandedSagas
+    {
+        get => _strandedSagas.IsDefault ? [] : _strandedSagas;
+        init => _strandedSagas = value;
+    }
+
+    /// <summary>
+    /// The number of sagas that took a response for a refusal because of its wording, up to 10,000. They have the tag
+    /// <c>actors:refusal-guessed</c>.
+    /// </summary>
+    [Id(14)]
+    public long SagasWithGuessedRefusal { get; init; }
 }
 
 /// <summary>The number of locks.</summary>

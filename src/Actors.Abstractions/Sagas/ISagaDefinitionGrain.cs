@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Actors.Sagas;
 
 /// <summary>A grain that owns the versions of one saga definition in JSON.</summary>
@@ -33,7 +35,18 @@ public abstract record SagaDefinitionReply
     /// <param name="Document">The definition as JSON text.</param>
     /// <param name="Created">Whether this request added it.</param>
     [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaDefinitionReply.Done")]
-    public sealed record Done([property: Id(0)] SagaPlan Plan, [property: Id(1)] string Document, [property: Id(2)] bool Created = false) : SagaDefinitionReply;
+    public sealed record Done([property: Id(0)] SagaPlan Plan, [property: Id(1)] string Document, [property: Id(2)] bool Created = false)
+        : SagaDefinitionReply
+    {
+        /// <summary>What is risky about a version that was added or repeated, and what to do.</summary>
+        [Id(3)]
+        public ImmutableArray<string> Warnings
+        {
+            // A silo of an earlier release sends none.
+            get => field.IsDefault ? [] : field;
+            init;
+        }
+    }
 
     /// <summary>The request was refused. Nothing was changed.</summary>
     [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaDefinitionReply.Refused")]

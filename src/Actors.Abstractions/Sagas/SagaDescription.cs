@@ -106,6 +106,10 @@ public sealed record SagaDescription
     [Id(31)]
     public bool IsInDoubt { get; init; }
 
+    /// <summary>Whether the saga waits to send a new request after a refusal. A retry then uses one of the step's attempts.</summary>
+    [Id(34)]
+    public bool WaitsAfterRefusal { get; init; }
+
     /// <summary>
     /// Who started the saga: a caller's name, or one such as "subscription/billing" or "schedule/monthly". Null if the caller has no name.
     /// </summary>

@@ -27,6 +27,9 @@ public static class SagaRules
     /// <summary>The tag of a saga that has taken a response for a refusal because of its wording.</summary>
     internal const string GuessedTag = "actors:refusal-guessed";
 
+    /// <summary>The overview stops counting the sagas with that tag at this number.</summary>
+    internal const int GuessesCountedMax = 10_000;
+
     internal const int AttemptsMax = 10_000;
     internal const int DefaultParallelism = 10;
     internal const int ParallelismMax = 100;

@@ -65,7 +65,11 @@ internal static class Catalog
             "saga", "Sagas: steps that all complete, or are undone.", [new("DEFINITION", "definition", "/saga-definitions"), new("ID", "id", "/sagas?definition={DEFINITION}")],
             "definition id status step error=error.code doubt=inDoubt started=startedAt updated=updatedAt",
             new("definitions", "Lists the definitions and their steps.", "GET /saga-definitions") { Items = "items", Columns = "definition version steps=steps.name" },
-            new("define", "Adds a version of a definition in JSON.", "PUT /saga-definitions/{DEFINITION}/versions/{VERSION}") { Json = "" },
+            new("define", "Adds a version of a definition in JSON.", "PUT /saga-definitions/{DEFINITION}/versions/{VERSION}")
+            {
+                Json = "",
+                Warnings = "warnings",
+            },
             new(
                 "delete-definition",
                 "Deletes a version of a definition in JSON, if all its sagas have ended.",
@@ -86,7 +90,13 @@ internal static class Catalog
             },
             new("start", "Starts a saga. Can be repeated with the same input.", "PUT /sagas/{DEFINITION}/{ID}") { Json = "input" },
             new("signal", "Sends a signal to the step that waits for it.", "POST /sagas/{DEFINITION}/{ID}/signals/{SIGNAL}") { Json = "payload" },
-            new("retry", "Tries the step again now where the saga is stuck, or waits for its next attempt.", "POST /sagas/{DEFINITION}/{ID}/actions/retry", Why, Version),
+            new(
+                "retry",
+                "Tries the step again now where the saga is stuck, or waits for its next attempt.",
+                "POST /sagas/{DEFINITION}/{ID}/actions/retry",
+                new(Text, "not-executed", "The step where it is stuck. Confirms that its calls in doubt were not executed.", "notExecuted"),
+                Why,
+                Version),
             new("pause", "Does and undoes nothing more until the saga is resumed.", "POST /sagas/{DEFINITION}/{ID}/actions/pause", Why, Version),
             new("resume", "Continues after a pause.", "POST /sagas/{DEFINITION}/{ID}/actions/resume", Why, Version),
             new(
@@ -94,6 +104,8 @@ internal static class Catalog
                 "Continues as if the step, or the undo, where the saga is stuck or paused was done.",
                 "POST /sagas/{DEFINITION}/{ID}/actions/mark-done",
                 new(Place.Json, "result", "The step's reply as JSON, or its file, if later steps need it."),
+                new(Text, "step", "Only if the saga is at this step."),
+                new(Number, "item", "Only if the saga is at this item of a loop, from 0."),
                 Why,
                 Version),
             new("cancel", "Undoes the steps that are done, and ends the saga.", "POST /sagas/{DEFINITION}/{ID}/actions/cancel", Why, Version),

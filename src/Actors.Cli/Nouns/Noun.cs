@@ -43,6 +43,9 @@ internal sealed record Verb(string Name, string Description, string Request, par
     /// <summary>Returns a message if a successful answer describes a failure. The command then prints both, and fails.</summary>
     internal Func<JsonNode, string?>? FindFailure { get; init; }
 
+    /// <summary>The member of the answer that has warnings. They are also written to standard error.</summary>
+    internal string? Warnings { get; init; }
+
     /// <summary>Changes an answer for people. JSON is printed as it was received.</summary>
     internal Func<JsonNode, JsonNode>? View { get; init; }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Actors.Cli.Api;
 using Actors.Cli.Output;
+using Actors.Sagas;
 
 namespace Actors.Cli.Nouns;
 
@@ -13,16 +14,23 @@ internal sealed class RetryAllCommand
 {
     private const string Columns = "definition id step error doubt=inDoubt outcome detail";
     private const string Retried = "retried";
+    private const string Skipped = "skipped";
     private const int PageSize = 100;
     private const int Parallelism = 16;
 
     private readonly GlobalOptions _global;
     private readonly List<(Part Part, Option<string?> Option)> _filters = [.. Catalog.SagaFilters.Select(WithOption)];
     private readonly Option<bool> _retrying = new("--retrying") { Description = "Sagas that wait for an attempt, instead of stuck ones." };
+    private readonly Option<bool> _afterRefusal = new("--after-refusal")
+    {
+        Description = "Like --retrying, but also sagas that wait after a refusal. That uses one of their attempts.",
+    };
+
     private readonly Option<bool> _all = new("--all") { Description = "Allows the command without a filter." };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Lists the sagas, and retries none." };
     private readonly Option<string?> _reason = new("--reason") { Description = "Why, for the history." };
 
+    private readonly SortedDictionary<BulkSkip, int> _skipped = [];
     private int _matches;
     private int _retried;
 
@@ -32,7 +40,15 @@ internal sealed class RetryAllCommand
     {
         var itself = new RetryAllCommand(global);
         var command = new Command("retry-all", "Retries all stuck sagas that match, and prints the outcome of each.");
-        Option[] options = [.. itself._filters.Select(pair => pair.Option), itself._retrying, itself._all, itself._dryRun, itself._reason];
+        Option[] options =
+        [
+            .. itself._filters.Select(pair => pair.Option),
+            itself._retrying,
+            itself._afterRefusal,
+            itself._all,
+            itself._dryRun,
+            itself._reason,
+        ];
         Array.ForEach(options, command.Options.Add);
         command.SetAction(itself.RunAsync);
         return command;
@@ -47,7 +63,9 @@ internal sealed class RetryAllCommand
         var isDry = parsed.GetValue(_dryRun);
         if (_global.Curl(parsed) && !isDry)
         {
-            throw new PrintedException(Filter(parsed, new ApiRequest(HttpMethod.Post, "/sagas/actions/retry", BodyOf(parsed)))
+            var body = BodyOf(parsed);
+            if (parsed.GetValue(_afterRefusal)) body["afterRefusal"] = true;
+            throw new PrintedException(Filter(parsed, new ApiRequest(HttpMethod.Post, "/sagas/actions/retry", body))
                 .ToCurl(api.Url, CallerToken.FromEnvironment()));
         }
 
@@ -61,6 +79,7 @@ internal sealed class RetryAllCommand
             throw;
         }
 
+        foreach (var (skip, count) in _skipped) Messages.Write($"Skipped as {WireNames.Of(skip)}: {count}. {AdviceFor(skip)}");
         Messages.Write(isDry ? $"Sagas that match: {_matches}. None was retried." : $"Sagas that match: {_matches}. Retried: {_retried}.");
         return isDry || _retried == _matches ? ExitCodes.Done : ExitCodes.Conflict;
     }
@@ -79,8 +98,23 @@ internal sealed class RetryAllCommand
             request = request.With(part.Member ?? part.Option, value);
         }
 
-        return parsed.GetValue(_retrying) ? request.With("retrying", "true") : request.With("status", "stuck");
+        var isRetrying = parsed.GetValue(_retrying) || parsed.GetValue(_afterRefusal);
+        return isRetrying ? request.With("retrying", "true") : request.With("status", "stuck");
     }
+
+    private BulkRules RulesOf(ParseResult parsed)
+    {
+        var code = parsed.GetValue(_filters.Single(pair => pair.Part.Option == "code").Option);
+        return new BulkRules(SagaVerb.Retry, code == SagaErrorCodes.Restored, parsed.GetValue(_afterRefusal));
+    }
+
+    private static string AdviceFor(BulkSkip skip) => skip switch
+    {
+        BulkSkip.DoubtExpired => "Look up each call at its target. Then use 'actors saga mark-done', or 'retry' with --not-executed STEP.",
+        BulkSkip.Restored => "Check at their targets what was done and undone. To let them go on, add --code restored.",
+        BulkSkip.AfterRefusal => "A retry would use one of the attempts that they have left. To do that, add --after-refusal.",
+        _ => throw new ArgumentOutOfRangeException(nameof(skip), skip, message: null),
+    };
 
     /// <summary>The list is in the order of ids, so a saga that is stuck again at once is not found a second time.</summary>
     private async Task VisitAsync(ParseResult parsed, ApiClient api, ApiRequest list, CancellationToken cancellationToken)
@@ -97,6 +131,11 @@ internal sealed class RetryAllCommand
                 var retries = batch.Select(saga => RetryAsync(parsed, api, saga, cancellationToken));
                 var outcomes = await Task.WhenAll(retries).ConfigureAwait(false);
                 _retried += outcomes.Count(outcome => $"{outcome.Row["outcome"]}" == Retried);
+                foreach (var skip in outcomes.Select(outcome => outcome.Skip).OfType<BulkSkip>())
+                {
+                    _skipped[skip] = _skipped.GetValueOrDefault(skip) + 1;
+                }
+
                 printer.WriteRows([.. outcomes.Select(outcome => outcome.Row)], Columns);
                 if (outcomes.Select(outcome => outcome.Fatal).OfType<ApiException>().FirstOrDefault() is { } fatal) throw fatal;
             }
@@ -108,10 +147,19 @@ internal sealed class RetryAllCommand
 
     private async Task<Outcome> RetryAsync(ParseResult parsed, ApiClient api, JsonNode saga, CancellationToken cancellationToken)
     {
+        var rules = RulesOf(parsed);
+        var stuckCode = $"{saga["status"]}" == "stuck" ? $"{saga["error"]?["code"]}" : null;
+        if (rules.Check(stuckCode, saga["inDoubt"] is not null, saga["waitsAfterRefusal"] is not null) is { } skip)
+        {
+            return new Outcome(RowOf(saga, Skipped, WireNames.Of(skip)), Skip: skip);
+        }
+
         if (parsed.GetValue(_dryRun)) return new Outcome(RowOf(saga, "matches"));
 
+        var body = BodyOf(parsed);
+        if (rules.NamesRestored) body["afterRestore"] = true;
         var path = ApiRequest.PathOf("sagas", $"{saga["definition"]}", $"{saga["id"]}", "actions", "retry");
-        var request = new ApiRequest(HttpMethod.Post, path, BodyOf(parsed))
+        var request = new ApiRequest(HttpMethod.Post, path, body)
             .WithHeader("If-Match", $"\"{saga["version"]}\"")
             .WithHeader("Idempotency-Key", Guid.NewGuid().ToString("N"));
         try
@@ -143,5 +191,5 @@ internal sealed class RetryAllCommand
         ["detail"] = detail,
     };
 
-    private sealed record Outcome(JsonObject Row, ApiException? Fatal = null);
+    private sealed record Outcome(JsonObject Row, ApiException? Fatal = null, BulkSkip? Skip = null);
 }

@@ -73,6 +73,8 @@ internal sealed partial class VerbCommand
         else if (printer.Json) printer.Write(answer);
         else if (_verb.Items is null) printer.Write(_verb.View?.Invoke(answer) ?? answer);
         else printer.WriteRows([.. Members.Of(answer, _verb.Items).OfType<JsonArray>().SelectMany(items => items).OfType<JsonNode>()], _verb.Columns ?? _noun.Columns);
+        var warnings = _verb.Warnings is { } member ? answer?[member] as JsonArray : null;
+        foreach (var warning in warnings ?? []) Messages.Write($"Warning: {warning}");
         if (answer is null || _verb.FindFailure?.Invoke(answer) is not { } failure) return ExitCodes.Done;
 
         Messages.Write(failure);

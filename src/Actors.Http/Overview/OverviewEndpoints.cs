@@ -32,8 +32,13 @@ internal static class OverviewEndpoints
             [.. overview.SubscriptionProblems.Select(problem => Of(problem, Caller.Of(http)))],
             [.. overview.TimerProblems.Select(timer => new TimerProblemBody(timer.Type, timer.Id, timer.Timer, timer.Code, timer.Since))],
             [.. overview.ScheduleProblems.Select(schedule => new ScheduleProblemBody(schedule.Name, schedule.Code, schedule.Since))],
-            overview.EndedSagasCountedAt));
+            overview.EndedSagasCountedAt,
+            [.. overview.StrandedSagas.Select(Of)],
+            overview.SagasWithGuessedRefusal));
     }
+
+    private static StrandedSagasBody Of(StrandedSagas sagas)
+        => new(sagas.Definition, sagas.Version, sagas.Code, sagas.Remedy, sagas.Count, sagas.HasMore, sagas.Id);
 
     /// <summary>The text of an error can quote contents, which the right to see the cluster does not include.</summary>
     private static bool CanRead(Caller caller, string area, string name) => caller.Can(new Need(area, Verb.Read, name, IsPrefix: false));
@@ -78,6 +83,10 @@ internal static class OverviewEndpoints
     /// <param name="EndedSagasCountedAt">
     /// When the sagas that have ended were counted, if that was before 'at'. With 10,000 sagas or more, this is done at most once a minute.
     /// </param>
+    /// <param name="StrandedSagas">The first 100 groups of unfinished sagas whose steps no silo has.</param>
+    /// <param name="SagasWithGuessedRefusal">
+    /// How many sagas took a response for a refusal because of its wording, up to 10,000. They have the tag 'actors:refusal-guessed'.
+    /// </param>
     internal sealed record OverviewBody(
         DateTimeOffset At,
         IReadOnlyDictionary<string, int> Silos,
@@ -91,7 +100,20 @@ internal static class OverviewEndpoints
         IReadOnlyList<SubscriptionProblemBody> SubscriptionProblems,
         IReadOnlyList<TimerProblemBody> TimerProblems,
         IReadOnlyList<ScheduleProblemBody> ScheduleProblems,
-        DateTimeOffset? EndedSagasCountedAt);
+        DateTimeOffset? EndedSagasCountedAt,
+        IReadOnlyList<StrandedSagasBody> StrandedSagas,
+        long SagasWithGuessedRefusal);
+
+    /// <summary>Sagas that have not ended, and whose steps no silo has. They cannot continue, and take no signals.</summary>
+    /// <param name="Definition">The definition.</param>
+    /// <param name="Version">The version of the definition that they were started with.</param>
+    /// <param name="Code">'definition-missing' or 'definition-changed'.</param>
+    /// <param name="Remedy">What to do.</param>
+    /// <param name="Count">How many there are.</param>
+    /// <param name="HasMore">Whether there can be more, because the count has not finished.</param>
+    /// <param name="Id">One of them.</param>
+    internal sealed record StrandedSagasBody(
+        string Definition, int Version, string Code, string Remedy, long Count, bool HasMore, string Id);
 
     /// <summary>An entity with a timer that has failed.</summary>
     /// <param name="Type">The entity's type.</param>

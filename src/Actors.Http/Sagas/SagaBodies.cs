@@ -28,7 +28,8 @@ internal static class SagaBodies
         saga.IsInDoubt ? true : null,
         saga.Calls.IsEmpty ? null : [.. saga.Calls.Select(Of)],
         saga.Tags.IsDefaultOrEmpty ? null : saga.Tags,
-        saga.StartedBy);
+        saga.StartedBy,
+        saga.WaitsAfterRefusal ? true : null);
 
     private static SagaCallBody Of(SagaCall call) => new(
         call.Step,
@@ -100,17 +101,40 @@ internal static class SagaBodies
     /// <param name="Reason">Why. Kept in the history.</param>
     /// <param name="Input">With 'retry': the input with which the saga continues.</param>
     /// <param name="Result">With 'mark-done': the result of the step, which later steps can read.</param>
-    internal sealed record SagaActionBody(string? Reason = null, JsonElement? Input = null, JsonElement? Result = null);
+    /// <param name="Step">With 'mark-done': the step that the saga must be at.</param>
+    /// <param name="Item">With 'mark-done': the item of a loop that the saga must be at, from 0.</param>
+    /// <param name="NotExecuted">With 'retry': the step where it is stuck. Confirms that its calls in doubt were not executed.</param>
+    /// <param name="AfterRestore">With 'retry' and 'If-Match': confirms that a saga that is stuck with 'restored' may go on.</param>
+    internal sealed record SagaActionBody(
+        string? Reason = null,
+        JsonElement? Input = null,
+        JsonElement? Result = null,
+        string? Step = null,
+        int? Item = null,
+        string? NotExecuted = null,
+        bool? AfterRestore = null);
 
     /// <summary>An operator's action on several sagas.</summary>
     /// <param name="Reason">Why. Kept in their histories.</param>
-    internal sealed record SagasActionBody(string? Reason = null);
+    /// <param name="AfterRefusal">With 'retry': also retries sagas that wait after a refusal. That uses one of their attempts.</param>
+    internal sealed record SagasActionBody(string? Reason = null, bool? AfterRefusal = null);
 
     /// <summary>The result of an action on several sagas.</summary>
     /// <param name="Changed">The number of sagas that have accepted the action.</param>
-    /// <param name="NotChanged">The number of sagas that have refused it: it does not fit their status, they have changed in the meantime, or no silo has their definition.</param>
+    /// <param name="NotChanged">
+    /// The number of sagas that were skipped, or have refused it: it does not fit their status, they have changed in the meantime, or no
+    /// silo has their definition.
+    /// </param>
     /// <param name="NextCursor">The cursor of the next page. Left out if there is none.</param>
-    internal sealed record ChangedSagasBody(int Changed, int NotChanged, string? NextCursor);
+    /// <param name="Skipped">The sagas that need a decision of their own. Left out if there are none.</param>
+    internal sealed record ChangedSagasBody(int Changed, int NotChanged, string? NextCursor, IReadOnlyList<SkippedSagaBody>? Skipped);
+
+    /// <summary>A saga that an action on several sagas has left alone.</summary>
+    /// <param name="Definition">Its definition.</param>
+    /// <param name="Id">Its id.</param>
+    /// <param name="Reason">'doubt-expired', 'restored', 'in-doubt' or 'after-refusal'.</param>
+    /// <param name="Detail">What to do.</param>
+    internal sealed record SkippedSagaBody(string Definition, string Id, string Reason, string Detail);
 
     /// <summary>A saga.</summary>
     /// <param name="Definition">The definition that it follows.</param>
@@ -135,6 +159,7 @@ internal static class SagaBodies
     /// <param name="Calls">The calls that have no result yet. Only when the saga is described.</param>
     /// <param name="Tags">The tags that it was started with. Needs the right to read it.</param>
     /// <param name="StartedBy">The caller, subscription or schedule that started it. Needs the right to read it.</param>
+    /// <param name="WaitsAfterRefusal">True if it waits to send a new request after a refusal. A retry then uses an attempt.</param>
     internal sealed record SagaBody(
         string Definition,
         string Id,
@@ -157,7 +182,8 @@ internal static class SagaBodies
         bool? InDoubt = null,
         IReadOnlyList<SagaCallBody>? Calls = null,
         IReadOnlyList<string>? Tags = null,
-        string? StartedBy = null);
+        string? StartedBy = null,
+        bool? WaitsAfterRefusal = null);
 
     /// <summary>A call that has no result yet, with '***' instead of secrets. What follows 'kind' needs the right to read it.</summary>
     /// <param name="Step">The step.</param>
@@ -205,9 +231,11 @@ internal static class SagaBodies
     /// <param name="Steps">The steps, in order.</param>
     /// <param name="InputSchema">The JSON schema of the input. Only in the list of definitions.</param>
     /// <param name="SignalSchemas">The JSON schemas of the signals' payloads, by name. Only in the list of definitions.</param>
+    /// <param name="Warnings">What is risky about the definition, and what to do. Only when it is added.</param>
     internal sealed record SagaPlanBody(
         string Definition, int Version, string Hash, double? DeadlineSeconds, IReadOnlyList<SagaStepBody> Steps,
-        JsonElement? InputSchema = null, IReadOnlyDictionary<string, JsonElement>? SignalSchemas = null);
+        JsonElement? InputSchema = null, IReadOnlyDictionary<string, JsonElement>? SignalSchemas = null,
+        IReadOnlyList<string>? Warnings = null);
 
     /// <summary>The number of sagas.</summary>
     /// <param name="Count">All together.</param>

@@ -44,7 +44,9 @@ internal static class SagaDefinitionEndpoints
         ActorsClient actors, string definition, string version, AnyBody body, CancellationToken cancellationToken)
     {
         var done = await actors.Sagas.DefineAsync(definition, Read(version), body.Json, cancellationToken).ConfigureAwait(false);
-        return new Versioned<SagaPlanBody>(Of(done.Plan), done.Plan.Version, status: done.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+        var plan = Of(done.Plan) with { Warnings = done.Warnings.IsEmpty ? null : done.Warnings };
+        var status = done.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK;
+        return new Versioned<SagaPlanBody>(plan, done.Plan.Version, status: status);
     }
 
     private static async Task<Ok<JsonElement>> GetAsync(ActorsClient actors, string definition, string version, CancellationToken cancellationToken)

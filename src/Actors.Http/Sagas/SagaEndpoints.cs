@@ -38,7 +38,9 @@ internal static class SagaEndpoints
             .WithSummary("Lists sagas by definition, id prefix, status, current step, error code, tag, and start time. Their inputs and results are only included with 'view=full'.").ProducesProblems(InvalidCursor);
         sagas.MapGet("/count", CountAsync).WithName("CountSagas").WithSummary("Counts sagas by status, with the same filters as the list.");
         sagas.MapPost("/actions/{verb}", ActOnManyAsync).WithName("ActOnSagas")
-            .WithSummary("Executes an operator's action on the sagas of one page, with the same filters as the list. Repeat it with the cursor until there is none. Without a status, 'retry' finds stuck sagas, and 'resume' paused ones.")
+            .WithSummary("Executes an operator's action on the sagas of one page, with the same filters as the list."
+                + " Repeat it with the cursor until there is none. Without a status, 'retry' finds stuck sagas, and 'resume' paused ones."
+                + " It never ends a doubt: sagas that need a decision of their own are listed in 'skipped'.")
             .ProducesProblems(InvalidCursor, RequestIdReused);
         v1.MapSagaDefinitions();
     }
@@ -101,18 +103,25 @@ internal static class SagaEndpoints
 
         var handle = actors.Sagas.Get(definition, id);
         if (Read(verb) == SagaVerb.MarkDone) RequireRightToSkip(http, await handle.DescribeAsync(cancellationToken).ConfigureAwait(false));
-        var saga = await handle.ActAsync(
-            new ActOnSaga
-            {
-                Verb = Read(verb),
-                Reason = body.Value?.Reason,
-                Input = body.Value?.Input?.GetRawText(),
-                Result = body.Value?.Result?.GetRawText(),
-                RequestId = key.Value ?? Guid.NewGuid().ToString("N"),
-                IfVersion = match.Tags is null ? null : await match.Tags.ForWriteAsync(ReadAsync).ConfigureAwait(false),
-            },
-            cancellationToken).ConfigureAwait(false);
-        return Answer(saga, StatusCodes.Status202Accepted);
+        var action = new ActOnSaga
+        {
+            Verb = Read(verb),
+            Reason = body.Value?.Reason,
+            Input = body.Value?.Input?.GetRawText(),
+            Result = body.Value?.Result?.GetRawText(),
+            Step = body.Value?.Step,
+            Item = body.Value?.Item,
+            NotExecuted = body.Value?.NotExecuted,
+            RequestId = key.Value ?? Guid.NewGuid().ToString("N"),
+            IfVersion = match.Tags is null ? null : await match.Tags.ForWriteAsync(ReadAsync).ConfigureAwait(false),
+        };
+        if (action is { Verb: SagaVerb.Retry, IfVersion: not null })
+        {
+            var current = await handle.DescribeAsync(cancellationToken).ConfigureAwait(false);
+            SagaSkips.CheckConditionalRetry(current, action, body.Value?.AfterRestore is true);
+        }
+
+        return Answer(await handle.ActAsync(action, cancellationToken).ConfigureAwait(false), StatusCodes.Status202Accepted);
 
         async Task<long?> ReadAsync() => (await handle.DescribeAsync(cancellationToken).ConfigureAwait(false)).Version;
     }
@@ -151,8 +160,13 @@ internal static class SagaEndpoints
 
         var requestId = key.Value ?? Guid.NewGuid().ToString("N");
         var changed = 0;
-        await Parallel.ForEachAsync(found.Items, new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = cancellationToken }, ActAsync).ConfigureAwait(false);
-        return TypedResults.Ok(new ChangedSagasBody(changed, found.Items.Length - changed, found.NextCursor));
+        var rules = new BulkRules(known, request.Code == SagaErrorCodes.Restored, body.Value?.AfterRefusal is true);
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(found.Items.Where(saga => rules.Check(saga) is null), parallel, ActAsync).ConfigureAwait(false);
+
+        var skipped = found.Items.Select(saga => SagaSkips.Describe(saga, rules)).OfType<SkippedSagaBody>().ToList();
+        var reply = new ChangedSagasBody(changed, found.Items.Length - changed, found.NextCursor, skipped.Count == 0 ? null : skipped);
+        return TypedResults.Ok(reply);
 
         async ValueTask ActAsync(SagaDescription saga, CancellationToken attempt)
         {

@@ -5,6 +5,7 @@ using Actors.Leaders.Partitions;
 using Actors.Locks;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Actors.Subscriptions;
 
@@ -18,6 +19,7 @@ internal sealed class OverviewReader(
     IClusterMembershipService membership,
     SubscriptionMonitor subscriptions,
     SelectionCheck selections,
+    SagaRegistry registry,
     TimeProvider time)
 {
     private const int ItemsMax = 100;
@@ -34,6 +36,7 @@ internal sealed class OverviewReader(
             .Select(Group).ToListAsync().AsTask();
         var measures = subscriptions.ReadAsync(CancellationToken.None);
         var roles = store.AskAsync(one => one.CountByStatusAsync(new RecordQuery { Kind = GrainTypes.Role }, CancellationToken.None));
+        var stranded = FindStrandedAsync();
         var (sagas, endedCountedAt) = await _sagas.CountAsync();
 
         // One after the other, so that only one page of states is in memory.
@@ -55,6 +58,8 @@ internal sealed class OverviewReader(
             SubscriptionProblems = [.. (await FindProblemsAsync(await measures)).Take(ItemsMax)],
             TimerProblems = await TimedProblems.FindTimersAsync(store),
             ScheduleProblems = await TimedProblems.FindSchedulesAsync(store),
+            StrandedSagas = await stranded,
+            SagasWithGuessedRefusal = await _sagas.CountGuessesAsync(),
         };
     }
 
@@ -91,6 +96,13 @@ internal sealed class OverviewReader(
         }
 
         return problems;
+    }
+
+    private async Task<ImmutableArray<StrandedSagas>> FindStrandedAsync()
+    {
+        var found = await grains.GetGrain<ISagaInventoryGrain>("0").ReadAsync(CancellationToken.None);
+        var stranded = found.Stranded.Select(sagas => found.Describe(sagas, registry));
+        return [.. stranded.OrderBy(sagas => sagas.Definition, StringComparer.Ordinal).ThenBy(sagas => sagas.Version).Take(ItemsMax)];
     }
 
     private async Task<LockCounts> CountLocksAsync()

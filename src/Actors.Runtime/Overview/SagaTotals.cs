@@ -33,6 +33,13 @@ internal sealed class SagaTotals(StoreListings store, TimeProvider time)
         return ([.. unfinished, .. ended.Counts], ended.At);
     }
 
+    /// <summary>Counts the sagas that have guessed a refusal. Their tag is in an index, so the others cost nothing.</summary>
+    internal async Task<long> CountGuessesAsync()
+    {
+        var query = SagaSearch.Everything with { Tag = SagaFacets.TagOfUser(SagaRules.GuessedTag), CountMax = SagaRules.GuessesCountedMax };
+        return Math.Min(await store.AskAsync(one => one.CountAsync(query, CancellationToken.None)), SagaRules.GuessesCountedMax);
+    }
+
     private async Task<Ended> LatestEndedAsync()
     {
         if (_ended is null || time.GetUtcNow() >= _ended.NextAt) _counting ??= CountEndedAsync();

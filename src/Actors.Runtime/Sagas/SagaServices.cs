@@ -17,6 +17,9 @@ internal static class SagaServices
         services.TryAddSingleton<SagaParticipants>();
         services.TryAddSingleton<SagaTransport>();
         services.AddHostedService<SagaStatusMonitor>();
+        services.TryAddSingleton<SagaBuilds>();
+        services.AddGrainService<SagaBuildService>();
+        services.AddHostedService<StrandedSagaMonitor>();
         return services;
     }
 

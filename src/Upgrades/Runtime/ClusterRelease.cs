@@ -43,6 +43,9 @@ internal sealed record ClusterFeature(Version Since)
     /// <summary>A subscription records the events that sagas have refused.</summary>
     internal static ClusterFeature RefusedEvents { get; } = new(new Version(0, 5));
 
+    /// <summary>A silo tells the others which saga classes it has.</summary>
+    internal static ClusterFeature SagaBuilds { get; } = new(new Version(0, 5));
+
     /// <summary>A silo tells the others which store it uses.</summary>
     internal static ClusterFeature StoreIds { get; } = new(new Version(0, 3));
 

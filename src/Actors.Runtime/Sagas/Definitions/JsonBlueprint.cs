@@ -11,6 +11,8 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
 {
     internal string Document => document;
 
+    internal ImmutableArray<JsonStep> Steps => steps;
+
     internal SagaDefinitionDescription Describe() => new(Plan, input.Schema)
     {
         Signals = [.. Plan.Signals.Select(

@@ -80,6 +80,8 @@ internal sealed class HttpCall : JsonCall
 
     internal IReadOnlyList<string> SecretResults => _options.SecretResults;
 
+    internal bool DeclaresRefusals => _options.RefusedCodes.Count > 0 || _options.RefusedStatuses.Contains(409);
+
     /// <summary>Whether a code such as "http-503" names a status that is no refusal of this request.</summary>
     internal bool LeavesDoubt(string code)
     {

@@ -83,7 +83,9 @@ internal sealed partial class SagaCatalog(
 }
 
 /// <summary>Identifies a version of a definition and its content.</summary>
-internal readonly record struct SagaVersion(string Definition, int Number, string Hash)
+[GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaVersion")]
+internal readonly record struct SagaVersion(
+    [property: Id(0)] string Definition, [property: Id(1)] int Number, [property: Id(2)] string Hash)
 {
     internal static SagaVersion Of(SagaState saga) => new(saga.Definition, saga.DefinitionVersion, saga.PlanHash);
 }

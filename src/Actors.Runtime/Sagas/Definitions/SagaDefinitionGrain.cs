@@ -1,15 +1,23 @@
 using Actors.Commands;
+using Actors.Hosting;
 using Actors.Outbound;
 using Actors.Records;
 using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
 
 namespace Actors.Sagas.Definitions;
 
 /// <summary>Owns the versions of one definition in JSON.</summary>
 [Reentrant, GrainType(GrainTypes.SagaDefinition)]
-internal sealed class SagaDefinitionGrain(SagaRegistry registry, SagaCatalog catalog, ICommandTargets targets, OutboundCaller caller)
+internal sealed class SagaDefinitionGrain(
+    SagaRegistry registry,
+    SagaCatalog catalog,
+    ICommandTargets targets,
+    OutboundCaller caller,
+    IOptions<SagaOptions> options,
+    SettingsWarnings warnings)
     : RecordGrain<SagaDefinitionState>(SagaDefinitionState.Type), ISagaDefinitionGrain
 {
     public async Task<SagaDefinitionReply> DefineAsync(int version, string document, CancellationToken cancellationToken)
@@ -29,7 +37,7 @@ internal sealed class SagaDefinitionGrain(SagaRegistry registry, SagaCatalog cat
 
             // Another activation may have deleted the version that this one has in memory.
             if (reply is not SagaDefinitionReply.Done { Created: true }) await Cell.ConfirmAsync();
-            return reply;
+            return reply is SagaDefinitionReply.Done done ? Announce(done, blueprint) : reply;
         }
         catch (DefinitionException exception)
         {
@@ -64,6 +72,15 @@ internal sealed class SagaDefinitionGrain(SagaRegistry registry, SagaCatalog cat
     public override Task WakeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private static SagaDefinitionReply.Refused Refuse(ActorsErrorCode code, string detail) => new(new Refusal(code, detail));
+
+    /// <summary>A repeat is announced too: its first reply may have been lost, or have come from an earlier release.</summary>
+    private SagaDefinitionReply.Done Announce(SagaDefinitionReply.Done reply, JsonBlueprint blueprint)
+    {
+        if (!options.Value.GuessRefusals || GuessWarnings.OfDocument(blueprint) is not { } warning) return reply;
+
+        warnings.Log(warning);
+        return reply with { Warnings = [warning] };
+    }
 
     /// <summary>The document is durable before a version names it. One that no version names is harmless.</summary>
     private async Task StoreAsync(JsonBlueprint blueprint, CancellationToken cancellationToken)

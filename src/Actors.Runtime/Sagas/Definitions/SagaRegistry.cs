@@ -27,6 +27,7 @@ internal sealed class SagaRegistry
             .OrderBy(entry => entry.Blueprint.Plan.Definition, StringComparer.Ordinal).ThenByDescending(entry => entry.Blueprint.Plan.Version)
             .Select(entry => Describe(entry.Class, entry.Blueprint))]);
         Names = [.. _definitions.Keys.Select(key => key.Name).Distinct().Order(StringComparer.Ordinal)];
+        Classes = [.. Plans.Select(entry => new SagaVersion(entry.Plan.Definition, entry.Plan.Version, entry.Plan.Hash))];
         RecordType = SagaState.Type with { FindBreach = change => SagaInvariants.FindViolation(change, PlanOf(change.Before.State)) };
     }
 
@@ -40,6 +41,9 @@ internal sealed class SagaRegistry
     internal ImmutableArray<string> Warnings { get; }
 
     internal ImmutableArray<string> Names { get; }
+
+    /// <summary>The versions of the classes, also of superseded ones.</summary>
+    internal ImmutableArray<SagaVersion> Classes { get; }
 
     /// <summary>The definitions in JSON that <see cref="SagaCatalog"/> has read.</summary>
     internal ConcurrentDictionary<SagaVersion, JsonBlueprint> Documents { get; } = [];
@@ -80,9 +84,12 @@ internal sealed class SagaRegistry
     internal SagaPlan? PlanOf(SagaState? saga) => saga is null ? null : BlueprintOf(saga)?.Plan;
 
     /// <summary>Says why a saga has no blueprint in this build.</summary>
-    internal CallOutcome.Failed ExplainMissing(SagaState saga)
+    internal CallOutcome.Failed ExplainMissing(SagaState saga) => ExplainMissing(SagaVersion.Of(saga));
+
+    /// <inheritdoc cref="ExplainMissing(SagaState)"/>
+    internal CallOutcome.Failed ExplainMissing(SagaVersion needed)
     {
-        var (name, version) = (saga.Definition, saga.DefinitionVersion);
+        var (name, version, _) = needed;
         if (Find(name, version) is null)
         {
             var missing = $"This build does not have version {version} of '{name}'. "

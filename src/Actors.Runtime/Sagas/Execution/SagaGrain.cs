@@ -247,7 +247,7 @@ internal sealed class SagaGrain(
 
     private SagaDescription Describe(SagaState saga) => registry.PlanOf(saga) is { } plan
         ? SagaDescriptions.Of(Key.Key, saga, plan) with { Undo = SagaCompensation.StepsToUndo(saga, plan) }
-        : SagaDescriptions.Of(Key.Key, saga);
+        : SagaDescriptions.WithoutPlan(Key.Key, saga, registry.ExplainMissing(saga));
 
     private ImmutableArray<SagaCall> CallsOf(SagaState saga)
         => registry.BlueprintOf(saga) is { } blueprint ? OpenCalls.Describe(Key.Key, saga, blueprint, _options) : [];

@@ -32,8 +32,24 @@ internal static class SagaDescriptions
         DeadlineAt = state.DeadlineAt,
         Items = PlanDescriptions.OfLoop(state, state.Step, withStatuses: false),
         IsInDoubt = OpenCalls.IsAnyInDoubt(state, plan),
+        WaitsAfterRefusal = WaitsAfterRefusal(state),
         StartedBy = state.History is [{ Op: "start" } start, ..] ? start.By : null,
     };
+
+    /// <summary>
+    /// Describes a saga whose steps this build lacks. The row of a sleeping saga does not say so, and must not: its wait goes on as it
+    /// was when the steps are back.
+    /// </summary>
+    internal static SagaDescription WithoutPlan(string id, SagaState state, CallOutcome.Failed missing)
+    {
+        var saga = Of(id, state);
+        if (saga.IsFinal) return saga;
+
+        var error = new SagaError(state.Step, missing.Code, missing.Detail);
+        if (state.Phase().ContinuesByItself()) return saga with { Status = SagaStatus.Waiting, Error = error, Cause = state.Cause };
+        if (saga.Error is not { } own || own.Code == missing.Code) return saga with { Error = error };
+        return saga with { Error = own with { Detail = $"{own.Detail} {missing.Detail}" } };
+    }
 
     internal static IEnumerable<SagaDescription> Sort(IEnumerable<SagaDescription> sagas, SagaOrder order) => order switch
     {
@@ -48,6 +64,10 @@ internal static class SagaDescriptions
 
     /// <summary>The record counts the attempts of the current request, and each refusal has ended one.</summary>
     private static int RefusalsAtStep(SagaState state) => state.Direction == SagaDirection.Forward ? state.RefusalsOf(state.Step).Count : 0;
+
+    /// <summary>The request that follows a refusal has had no attempt yet.</summary>
+    private static bool WaitsAfterRefusal(SagaState state)
+        => state.Phase() == SagaPhase.Delayed && state.Attempts == 0 && RefusalsAtStep(state) > 0;
 
     private static bool ShowsCause(SagaState state) => state.Status is SagaStatus.Compensating or SagaStatus.Compensated;
 

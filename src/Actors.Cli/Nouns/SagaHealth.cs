@@ -1,0 +1,64 @@
+using System.Text.Json.Nodes;
+using Actors.Cli.Output;
+using Actors.Sagas;
+using static Actors.Cli.Store.StoreHealth;
+
+namespace Actors.Cli.Nouns;
+
+/// <summary>What <c>doctor</c> says about the sagas of an overview.</summary>
+internal static class SagaHealth
+{
+    internal static IEnumerable<Finding> FindProblems(JsonNode overview)
+    {
+        var stuck = overview["sagaProblems"]!.AsArray().OfType<JsonNode>().Where(sagas => $"{sagas["status"]}" == "stuck");
+
+        // A server of an earlier release names none.
+        var stranded = overview["strandedSagas"]?.AsArray().OfType<JsonNode>() ?? [];
+        return stuck.Select(ExplainStuck).Concat(stranded.Select(ExplainStranded));
+    }
+
+    /// <summary>A saga keeps its tag until it is deleted, so this is only a warning. Returns null if there is none.</summary>
+    internal static Finding? FindGuesses(JsonNode overview)
+    {
+        var count = overview["sagasWithGuessedRefusal"]?.GetValue<long>() ?? 0;
+        if (count == 0) return null;
+
+        var number = count >= SagaRules.GuessesCountedMax ? $"at least {count}" : $"{count}";
+        return new Finding(
+            IsGood: true,
+            $"Sagas that took a response for a refusal because of its wording: {number}. Their calls may have been executed.",
+            $"Declare refusals, set Actors:Sagas:GuessRefusals to false, and check these: actors saga list --tag {SagaRules.GuessedTag}");
+    }
+
+    private static Finding ExplainStuck(JsonNode sagas) => new(
+        IsGood: false,
+        $"{sagas["count"]} sagas '{sagas["definition"]}' are stuck at '{sagas["step"]}': "
+            + $"{sagas["error"]?["detail"] ?? sagas["error"]?["code"]}",
+        AdviceFor(sagas));
+
+    private static string AdviceFor(JsonNode sagas)
+    {
+        var (definition, step, code) = ($"{sagas["definition"]}", $"{sagas["step"]}", $"{sagas["error"]?["code"]}");
+        var filter = $"--definition {Shell.Word(definition)} --step {Shell.Word(step)} --code {Shell.Word(code)}";
+        var isOne = sagas["count"]!.GetValue<long>() == 1;
+        var show = isOne ? Shell.Command("actors saga get", definition, $"{sagas["id"]}") : $"actors saga list {filter}";
+        var retry = isOne ? Shell.Command("actors saga retry", definition, $"{sagas["id"]}") : $"actors saga retry-all {filter}";
+        return code switch
+        {
+            SagaErrorCodes.DoubtExpired
+                => $"Look up each call at its target, then use mark-done, or retry with --not-executed {Shell.Word(step)}. See: {show}",
+            SagaErrorCodes.Restored => $"Check at the targets what was done and undone, then use retry or compensate. See: {show}",
+            SagaErrorCodes.RequestChanged => $"Restore the earlier address, key and body of the request, then: {retry}",
+            _ => $"Fix the cause, then: {retry}",
+        };
+    }
+
+    private static Finding ExplainStranded(JsonNode sagas)
+    {
+        var count = sagas["hasMore"]!.GetValue<bool>() ? $"at least {sagas["count"]}" : $"{sagas["count"]}";
+        return new Finding(
+            IsGood: false,
+            $"Unfinished sagas whose steps no silo has, of version {sagas["version"]} of '{sagas["definition"]}': {count}.",
+            $"{sagas["remedy"]} See one: {Shell.Command("actors saga get", $"{sagas["definition"]}", $"{sagas["id"]}")}");
+    }
+}

@@ -1,0 +1,64 @@
+using Actors.Sagas;
+using Actors.Tests.Sagas;
+using Actors.Tests.Security;
+
+namespace Actors.Tests.Cli;
+
+/// <summary>The <c>actors</c> command leaves decisions about money to the operator, and says which are open.</summary>
+[SecondTier]
+public sealed class UndecidedSagaCommandTests(UndecidedSagas sagas) : IClassFixture<UndecidedSagas>
+{
+    [Fact]
+    public async Task Retry_all_skips_what_needs_a_decision()
+    {
+        var version = await sagas.VersionAsync("expired");
+
+        var output = await RunAsync("""
+            actors saga retry-all --all; echo "all: $?"
+            actors saga retry-all --code doubt-expired; echo "expired: $?"
+            actors saga retry-all --all --retrying; echo "retrying: $?"
+            actors saga retry-all --code restored; echo "restored: $?"
+            actors saga retry-all --all --after-refusal; echo "refused: $?"
+            """);
+
+        Assert.Matches("(?s)expired +1 [^\n]* skipped.*restored +1 [^\n]* skipped.*unsure +1 [^\n]* retried.*\nall: 4", output);
+        Assert.Matches("(?s)all: 4.*--not-executed.*\nexpired: 4.*--after-refusal.*\nretrying: 4.*\nrestored: 0.*\nrefused: 0", output);
+        Assert.Equal(version, await sagas.VersionAsync("expired"));
+        await sagas.HasAsync("restored", "restored");
+    }
+
+    [Fact]
+    public async Task Actions_name_their_step()
+    {
+        var output = await RunAsync("""
+            actors saga mark-done bill 1 --step pay --item 2 --curl
+            actors saga retry bill 1 --not-executed pay --curl
+            """);
+
+        Assert.Contains("""{"step":"pay","item":2}""", output, StringComparison.Ordinal);
+        Assert.Contains("""{"notExecuted":"pay"}""", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Define_and_doctor_show_guesses_and_doctor_advises_no_blind_retry()
+    {
+        await sagas.Node.OkAsync("PUT sagas/invoice/guessed", $"{{'input':{{'to':'a'}},'tags':['{SagaRules.GuessedTag}']}}");
+
+        var output = await RunAsync($$$"""
+            echo '{"input":{},"steps":[{"name":"pay","class":"pivot","do":{"url":"{{{sagas.Host.Service}}}/pay"}}]}' > pay.json
+            actors saga define guessing 1 pay.json >/dev/null; echo "define: $?"
+            actors doctor -o json
+            """);
+
+        Assert.Matches("actors: .*GuessRefusals.*\ndefine: 0", output);
+        Assert.Matches($"\"warning\".*: 1\\..*actors saga list --tag '?{SagaRules.GuessedTag}", output);
+        Assert.Matches("'expired' are stuck.*--not-executed pay", output);
+        Assert.DoesNotContain("then: actors saga retry restored", output, StringComparison.Ordinal);
+    }
+
+    private async Task<string> RunAsync(string commands)
+    {
+        using var script = new Script();
+        return await script.RunAsync(sagas.Node.Host.Http.BaseAddress!, $"export ACTORS_TOKEN={GuardedNode.Owner}\n{commands}");
+    }
+}

@@ -1,0 +1,77 @@
+using Actors.Sagas;
+using Actors.Tests.Support;
+
+namespace Actors.Tests.Sagas;
+
+/// <summary>That a saga may guess, or has guessed, what a 409 means is visible.</summary>
+public sealed class GuessWarningTests
+{
+    private const string Setting = "Actors:Sagas:GuessRefusals";
+
+    private const string Declared = "{'name':'pay','class':'pivot','do':{'url':'SERVICE/pay','refusedCodes':['declined']}}";
+
+    private const string Mixed = $$$"""
+        {'input':{},'steps':[
+          {'name':'look','class':'query','do':{'url':'SERVICE/look','method':'GET'}},
+          {'name':'hold','do':{'url':'SERVICE/hold','refusedStatuses':[409]},'undo':{'url':'SERVICE/free'}},
+          {{{Declared}}},
+          {'name':'mail','class':'retriable','do':{'url':'SERVICE/mail','refusedStatuses':[402]}}]}
+        """;
+
+    private readonly WarningLog _log = new();
+
+    [Fact]
+    public async Task A_definition_in_json_names_the_requests_that_declare_no_refusals()
+    {
+        await using var node = await StartAsync(guesses: true);
+
+        var created = await node.OkAsync("PUT saga-definitions/mixed/versions/1", Mixed);
+        var repeated = await node.OkAsync("PUT saga-definitions/mixed/versions/1", Mixed);
+        var declared = await node.OkAsync("PUT saga-definitions/declared/versions/1", $"{{'input':{{}},'steps':[{Declared}]}}");
+
+        var warning = $"{Assert.Single(created["warnings"]!.AsArray())}";
+        Assert.Matches($"'mixed'.*: the undo of 'hold', 'mail'\\. .*refusedCodes.*{Setting}", warning);
+        Assert.Equal(warning, $"{repeated["warnings"]![0]}");
+        Assert.Equal([warning], _log.With("'mixed'"));
+        Assert.Null(declared["warnings"]);
+    }
+
+    [Fact]
+    public async Task Classes_with_requests_get_one_warning_in_the_log_only()
+    {
+        await using var node = await StartAsync(guesses: true);
+
+        Assert.Matches(@": 'bill'\. .*RefusedCodes", Assert.Single(_log.With(Setting)));
+        Assert.Empty(node.Host.SagaWarnings);
+    }
+
+    [Fact]
+    public async Task Nothing_is_announced_if_the_guess_is_off()
+    {
+        await using var node = await StartAsync(guesses: false);
+
+        Assert.Null((await node.OkAsync("PUT saga-definitions/mixed/versions/1", Mixed))["warnings"]);
+        Assert.Empty(_log.With(Setting));
+    }
+
+    [Fact]
+    public async Task The_overview_counts_the_sagas_that_have_guessed()
+    {
+        await using var node = await StartAsync(guesses: false);
+        await node.StartAsync("tagged", Declared);
+        await node.OkAsync("PUT sagas/tagged/2", $"{{'input':{{'to':'a'}},'tags':['{SagaRules.GuessedTag}']}}");
+
+        await Eventually.HoldsAsync(async () => (int?)(await node.OkAsync("GET overview"))["sagasWithGuessedRefusal"] == 1);
+    }
+
+    private async Task<GuardedSagaNode> StartAsync(bool guesses)
+    {
+        var node = new GuardedSagaNode();
+        await node.InitializeAsync(actors => actors.AddSaga<DoubtNode.Bill>().AddSaga<SagaRepairTests.Deliver>(), silo =>
+        {
+            if (!guesses) silo.Configuration[Setting] = "false";
+            _log.AddTo(silo);
+        });
+        return node;
+    }
+}
