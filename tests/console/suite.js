@@ -20,3 +20,4 @@ await import('./numbers.js');
 await import('./problems.js');
 await import('./sign-in.js');
 await import('./doubt.js');
+await import('./undecided.js');

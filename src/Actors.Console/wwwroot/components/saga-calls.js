@@ -26,6 +26,7 @@ import { Status } from './status.js';
  * @property {string} direction
  * @property {string} [step]
  * @property {{ current?: number }} [items]
+ * @property {{ code: string }} [error]
  * @property {boolean} [inDoubt]
  * @property {Call[]} [calls]
  */
@@ -41,9 +42,29 @@ export function SagaCalls({ saga }) {
   if (!saga.calls && !saga.inDoubt) return null;
   return html`<section class=${saga.inDoubt ? 'calls in-doubt' : 'calls'}>
     <h2>${saga.inDoubt ? 'In doubt' : 'Open calls'}</h2>
-    ${saga.inDoubt && html`<p>A call may or may not have been executed. ${adviceFor(saga)}</p>`}
+    ${saga.inDoubt && html`<p>A call may or may not have been executed. ${!adviceOnError(saga) && adviceFor(saga)}</p>`}
     <${CallList} saga=${saga} />
   </section>`;
+}
+
+const adviceByCode = new Map([
+  ['doubt-expired', 'The target has forgotten the call, so a repeat could execute it twice. Look it up there. '
+    + 'If it was executed, mark the step as done. If not, retry, and confirm that it was not executed.'],
+  ['request-changed', 'The request has changed since it was first sent, so it is not repeated. '
+    + 'Restore its address, key and body, and retry. Or look it up at the service: if it was executed, mark the step as done. '
+    + 'If not, retry, and confirm that it was not executed.'],
+  ['restored', 'The store was restored, and the saga may have done or undone steps in the time that was lost. Check its targets. '
+    + 'A retry lets it go on, without its deadline. Compensating undoes its steps.'],
+]);
+
+/**
+ * What to do about a saga that is stuck with an error that a plain retry does not settle.
+ * @param {Saga} saga
+ */
+export function adviceOnError({ status, direction, error }) {
+  const advice = status === 'stuck' && error ? adviceByCode.get(error.code) : undefined;
+  if (!advice || direction === 'forward') return advice;
+  return `${advice} The saga compensates, so marking skips the undo: do that only if nothing is left to undo.`;
 }
 
 /** @param {Saga} saga */

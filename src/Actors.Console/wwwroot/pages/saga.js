@@ -4,7 +4,7 @@ import { Loading } from '../components/feedback.js';
 import { Json } from '../components/json.js';
 import { DetailsHeader, DetailsTable, NoDetails } from '../components/layout.js';
 import { RecentEvents } from '../components/recent-events.js';
-import { CallList, SagaCalls } from '../components/saga-calls.js';
+import { CallList, SagaCalls, adviceOnError } from '../components/saga-calls.js';
 import { SagaSteps } from '../components/saga-steps.js';
 import { Status, sagaStatus } from '../components/status.js';
 import { execute, useData } from '../lib/data.js';
@@ -49,6 +49,7 @@ export function Saga({ definition, id }) {
     <${Origin} saga=${saga} />
     ${saga.purged && html`<p class="soft">This saga was purged. Its input, results and steps are gone.</p>`}
     ${saga.error && html`<p class=${`error is-${status}`}><b>${saga.error.code}</b> ${saga.error.detail}</p>`}
+    ${adviceOnError(saga) && html`<p class="advice">${adviceOnError(saga)}</p>`}
     <${SagaCalls} saga=${saga} />
     ${planned.problem?.status === 404 && !saga.purged && html`<p class="soft">This version of the server does not have the saga's definition, so later steps are not shown.</p>`}
     ${refusal ? html`<p class="soft">You may not read the steps and data of this saga. ${refusal}</p>` : !saga.purged && html`
@@ -89,11 +90,22 @@ const History = ({ items }) => html`<details class="block"><summary><h2>History<
   <//>
 </details>`;
 
+const retryText = 'The saga repeats this step and then continues. The step is not carried out twice. '
+  + 'If the cause still exists, the step fails again.';
+
+/** Ends a doubt, so it is never ticked in advance. */
+const NotExecuted = ({ saga, isRequired }) => html`<${CallList} saga=${saga} />
+  <label class="check"><input type="checkbox" name="notExecuted" value=${saga.step} required=${isRequired} />
+    ${saga.calls?.filter(call => call.inDoubt).length > 1 ? 'None of these calls was executed' : 'This call was not executed'}</label>`;
+
 function Actions({ path, saga, plan }) {
   const indexOf = find => plan?.steps.findIndex(find) ?? -1;
   const pivot = indexOf(step => step.class === 'pivot');
   const isPastPivot = pivot >= 0 && indexOf(step => step.name === saga.step) >= pivot;
   const isStuckAtPivot = saga.status === 'stuck' && plan?.steps[pivot]?.name === saga.step;
+  const stuckCode = saga.status === 'stuck' ? saga.error?.code : undefined;
+  const isRestored = stuckCode === 'restored';
+  const isExpired = stuckCode === 'doubt-expired';
   const isDelayed = saga.nextAttemptAt && saga.status !== 'waiting' && !waitsAt(saga, plan);
   const canContinue = ['stuck', 'paused'].includes(saga.status);
   const signalName = saga.direction === 'forward' ? signalAt(saga, plan) : undefined;
@@ -101,17 +113,23 @@ function Actions({ path, saga, plan }) {
   const confirm = (action, options) => () => confirmAction({
     reason: 'required',
     ...options,
-    run: async ({ reason, input, result }) => {
+    run: async ({ reason, input, result, notExecuted }) => {
       const edited = input && input !== text(saga.input) ? parse(input) : undefined;
       const given = result ? parse(result) : undefined;
       if (edited === invalid || given === invalid) return { problem: { title: 'This is not valid JSON.' } };
-      return execute('POST', `${path}/actions/${action}`, { reason: reason || undefined, input: edited, result: given }, { 'If-Match': `"${saga.version}"` });
+      const values = { reason: reason || undefined, input: edited, result: given, notExecuted, ...options.body };
+      return execute('POST', `${path}/actions/${action}`, values, { 'If-Match': `"${saga.version}"` });
     },
   });
   const retry = confirm('retry', {
     title: `Retry ${saga.step}`,
-    text: html`<p>The saga repeats this step and then continues. The step is not carried out twice. If the cause still exists, the step fails again.</p>`,
-    fields: saga.input !== undefined && html`<label>Input <textarea name="input" rows="6" spellcheck="false">${text(saga.input)}</textarea></label>`,
+    text: html`<p>${adviceOnError(saga) ?? retryText}</p>
+      ${saga.waitsAfterRefusal && html`<p>The step was refused, so this uses one of the attempts that it has left.</p>`}`,
+    fields: html`
+      ${saga.input !== undefined && html`<label>Input${' '}
+        <textarea name="input" rows="6" spellcheck="false">${text(saga.input)}</textarea></label>`}
+      ${stuckCode && (saga.inDoubt || isExpired) && html`<${NotExecuted} saga=${saga} isRequired=${isExpired} />`}`,
+    body: { afterRestore: isRestored || undefined },
     reason: 'optional',
     button: 'Retry',
     done: 'The saga is retried.',
@@ -127,6 +145,7 @@ function Actions({ path, saga, plan }) {
     title: saga.items ? `Mark item ${saga.items.current} of ${saga.step} as done` : `Mark ${saga.step} as done`,
     text: html`<p>The saga continues as if this ${part} was ${saga.direction === 'backward' ? 'undone' : 'carried out'}. Do this if you have done it yourself${saga.direction === 'backward' ? ', or if it is not needed' : ''}.</p>`,
     fields: saga.direction === 'forward' && html`<label>Result as JSON, if later steps need it <textarea name="result" rows="3" spellcheck="false"></textarea></label>`,
+    body: { step: saga.step, item: saga.items?.current },
     button: 'Mark as done',
     done: 'The saga continues.',
   });
@@ -147,7 +166,10 @@ function Actions({ path, saga, plan }) {
   });
   const compensate = confirm('compensate', {
     title: `Compensate ${saga.id}`,
-    text: html`<p>The steps before <b>${saga.step}</b> are undone. That step itself cannot be undone, so first make sure that it was not carried out.</p>
+    text: html`${isStuckAtPivot
+      ? html`<p>The steps before <b>${saga.step}</b> are undone. That step itself cannot be undone,
+        so first make sure that it was not carried out.</p>`
+      : html`<p>The saga undoes its steps. First make sure that it did not pass its point of no return in the time that was lost.</p>`}
       <${CallList} saga=${saga} />`,
     button: 'Compensate',
     isDangerous: true,
@@ -170,10 +192,10 @@ function Actions({ path, saga, plan }) {
       needs=${signalNeeds} class=${saga.status === 'running' ? 'primary' : undefined} onClick=${signal}>Signal…<//>`}
     ${saga.status === 'stuck' && html`<${ActionButton} needs=${needs} class="primary" onClick=${retry}>Retry…<//>`}
     ${isDelayed && html`<${ActionButton} needs=${needs} onClick=${retry}>Retry now…<//>`}
-    ${isStuckAtPivot && html`<${ActionButton} needs=${needs} onClick=${compensate}>Compensate…<//>`}
+    ${(isStuckAtPivot || isRestored) && html`<${ActionButton} needs=${needs} onClick=${compensate}>Compensate…<//>`}
     ${saga.status === 'paused' && html`<${ActionButton} needs=${needs} class="primary" onClick=${resume}>Resume…<//>`}
     ${canContinue ? html`<${ActionButton} needs=${markNeeds} onClick=${markDone}>Mark as done…<//>` : html`<${ActionButton} needs=${needs} onClick=${pause}>Pause…<//>`}
-    <${ActionButton} needs=${needs} disabled=${isPastPivot || saga.direction === 'backward'}
+    <${ActionButton} needs=${needs} disabled=${isPastPivot || isRestored || saga.direction === 'backward'}
       title=${isPastPivot ? 'The saga has reached the point of no return.' : undefined} onClick=${cancel}>Cancel…<//>
     <${ActionButton} needs=${needs} class="danger" onClick=${terminate}>Terminate…<//>`;
 }

@@ -76,22 +76,37 @@ const NoSagas = ({ status, isFiltered }) => isFiltered
   ? html`<${Empty} title="No match">Remove a filter to see more.<//>`
   : html`<${Empty} title="No sagas">${status === 'all' ? 'No saga has been started yet.' : `No saga is ${status}.`}<//>`;
 
+/**
+ * @param {number} count How many sagas were not retried.
+ * @param {{ reason: string }[]} skipped
+ */
+function explain(count, skipped) {
+  const codes = [...new Set(skipped.map(saga => saga.reason))].join(' or ');
+  return [
+    skipped.length > 0 && `Skipped with the error ${codes}: ${skipped.length}. Open each of them to decide.`,
+    count > skipped.length && `Changed in the meantime, or without their definition: ${count - skipped.length}.`,
+  ].filter(Boolean).join(' ');
+}
+
 /** Retries all stuck sagas that match the filter, also those that the list does not show. */
 const retryAll = (count, filter) => confirmAction({
   title: `Retry ${count} sagas`,
-  text: html`<p>Each saga repeats the step at which it is stuck. If the cause still exists, it gets stuck again.</p>`,
+  text: html`<p>Each saga repeats the step at which it is stuck. If the cause still exists, it gets stuck again.</p>
+    <p>Sagas with the error doubt-expired are skipped. So are those with restored, unless you filter by that code.</p>`,
   reason: 'optional',
   button: 'Retry all',
   run: async ({ reason }) => {
     let cursor, refused = 0;
+    const skipped = [];
     do {
       const { data, problem } = await execute('POST', `/v1/sagas/actions/retry${query({ ...filter, cursor })}`, reason ? { reason } : {});
       if (problem) return { problem };
       cursor = data.nextCursor;
       refused += data.notChanged;
+      skipped.push(...data.skipped ?? []);
     } while (cursor);
 
-    return refused === 0 ? {} : { problem: { title: `${refused} sagas were not retried.`, detail: 'They have changed in the meantime.' } };
+    return refused === 0 ? {} : { problem: { title: `${refused} sagas were not retried.`, detail: explain(refused, skipped) } };
   },
   done: 'All sagas are retried.',
 });

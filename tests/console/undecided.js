@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { call, open, output, respond, sees } from './browser.js';
+import { check } from './pages.js';
+
+const at = '2026-01-01T00:00:00Z';
+const charge = { step: 'charge', item: 2, undo: false, inDoubt: true, kind: 'http', method: 'POST', url: 'https://pay.example/charges' };
+
+/** Opens a saga that is stuck in a loop before its pivot, with a call in doubt. */
+const openStuck = (t, code) => open(t, '/sagas/undecided/1', {
+  before: async page => {
+    await respond(page, 'sagas/undecided/1', 200, {
+      definition: 'undecided', id: '1', status: 'stuck', step: 'charge', direction: 'forward', version: 7, startedAt: at, updatedAt: at,
+      error: { code, detail: 'It is stuck.' }, items: { total: 3, done: 2, undone: 0, current: 2 }, inDoubt: true, calls: [charge],
+    });
+    await respond(page, 'sagas/undecided/1/history', 200, { items: [] });
+    await respond(page, 'sagas/undecided/1/actions/*', 202, {});
+  },
+});
+
+/** Confirms an action, and returns the body of its request. */
+async function act(page, name, fill = async () => {}) {
+  await page.getByRole('button', { name: `${name}…` }).click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('Reason').fill('Checked.');
+  await fill(dialog);
+  const request = page.waitForRequest(/\/actions\//);
+  await dialog.getByRole('button', { name, exact: true }).click();
+  const body = (await request).postDataJSON();
+  await dialog.waitFor({ state: 'detached' });
+  return body;
+}
+
+test('A retry ends a doubt only if that is ticked, and marking names the step and the item', async t => {
+  const page = await openStuck(t, 'request-changed');
+  await sees(page, '.advice', 'Restore its address, key and body');
+
+  assert.deepEqual(await act(page, 'Retry'), { reason: 'Checked.' });
+  const confirmed = await act(page, 'Retry', async dialog => {
+    await dialog.getByLabel('This call was not executed').check();
+    await check(page);
+    await page.screenshot({ path: `${output}/not-executed.png` });
+  });
+  assert.deepEqual(confirmed, { reason: 'Checked.', notExecuted: 'charge' });
+  assert.deepEqual(await act(page, 'Mark as done'), { reason: 'Checked.', step: 'charge', item: 2 });
+});
+
+test('A restored saga can go on or compensate', async t => {
+  const page = await openStuck(t, 'restored');
+  await sees(page, '.advice', 'in the time that was lost');
+
+  assert.deepEqual(await act(page, 'Retry'), { reason: 'Checked.', afterRestore: true });
+  assert.deepEqual(await act(page, 'Compensate'), { reason: 'Checked.' });
+});
+
+test('The overview shows sagas without their steps, and those that have guessed', async t => {
+  const { body: overview } = await call('GET', '/v1/overview');
+  const strandedSagas = [{ definition: 'approval', version: 1, remedy: 'Deploy it.', count: 100, hasMore: true, id: 'a-1' }];
+  const before = page => respond(page, 'overview', 200, { ...overview, strandedSagas, sagasWithGuessedRefusal: 3 });
+
+  const page = await open(t, '/', { before });
+
+  await sees(page, '[aria-label="Needs attention"] li', /100\+.*No silo has the steps of approval version 1.*Deploy it/s);
+  await sees(page, 'a[href*="refusal-guessed"]', /3.*because of its wording/s);
+  await check(page);
+});
