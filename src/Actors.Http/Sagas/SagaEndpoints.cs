@@ -170,6 +170,9 @@ internal static class SagaEndpoints
 
         async ValueTask ActAsync(SagaDescription saga, CancellationToken attempt)
         {
+            // Otherwise a restored saga could compensate before it has said that it needs a review.
+            if (known == SagaVerb.Compensate && saga.Status != SagaStatus.Stuck) return;
+
             var command = new ActOnSaga { Verb = known, Reason = body.Value?.Reason, RequestId = requestId, IfVersion = saga.Version };
             try
             {

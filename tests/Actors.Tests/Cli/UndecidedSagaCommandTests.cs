@@ -24,7 +24,7 @@ public sealed class UndecidedSagaCommandTests(UndecidedSagas sagas) : IClassFixt
         Assert.Matches("(?s)expired +1 [^\n]* skipped.*restored +1 [^\n]* skipped.*unsure +1 [^\n]* retried.*\nall: 4", output);
         Assert.Matches("(?s)all: 4.*--not-executed.*\nexpired: 4.*--after-refusal.*\nretrying: 4.*\nrestored: 0.*\nrefused: 0", output);
         Assert.Equal(version, await sagas.VersionAsync("expired"));
-        await sagas.HasAsync("restored", "restored");
+        await sagas.MarkRestoredAsync();
     }
 
     [Fact]

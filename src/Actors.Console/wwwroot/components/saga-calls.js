@@ -54,7 +54,7 @@ const adviceByCode = new Map([
     + 'Restore its address, key and body, and retry. Or look it up at the service: if it was executed, mark the step as done. '
     + 'If not, retry, and confirm that it was not executed.'],
   ['restored', 'The store was restored, and the saga may have done or undone steps in the time that was lost. Check its targets. '
-    + 'A retry lets it go on, without its deadline. Compensating undoes its steps.'],
+    + 'A retry lets it go on, also after its deadline. Until it has begun to undo its steps, it can also be compensated.'],
 ]);
 
 /**

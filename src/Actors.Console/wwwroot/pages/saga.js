@@ -106,6 +106,7 @@ function Actions({ path, saga, plan }) {
   const stuckCode = saga.status === 'stuck' ? saga.error?.code : undefined;
   const isRestored = stuckCode === 'restored';
   const isExpired = stuckCode === 'doubt-expired';
+  const canCompensate = isStuckAtPivot || (isRestored && saga.direction === 'forward' && !isPastPivot);
   const isDelayed = saga.nextAttemptAt && saga.status !== 'waiting' && !waitsAt(saga, plan);
   const canContinue = ['stuck', 'paused'].includes(saga.status);
   const signalName = saga.direction === 'forward' ? signalAt(saga, plan) : undefined;
@@ -192,7 +193,7 @@ function Actions({ path, saga, plan }) {
       needs=${signalNeeds} class=${saga.status === 'running' ? 'primary' : undefined} onClick=${signal}>Signal…<//>`}
     ${saga.status === 'stuck' && html`<${ActionButton} needs=${needs} class="primary" onClick=${retry}>Retry…<//>`}
     ${isDelayed && html`<${ActionButton} needs=${needs} onClick=${retry}>Retry now…<//>`}
-    ${(isStuckAtPivot || isRestored) && html`<${ActionButton} needs=${needs} onClick=${compensate}>Compensate…<//>`}
+    ${canCompensate && html`<${ActionButton} needs=${needs} onClick=${compensate}>Compensate…<//>`}
     ${saga.status === 'paused' && html`<${ActionButton} needs=${needs} class="primary" onClick=${resume}>Resume…<//>`}
     ${canContinue ? html`<${ActionButton} needs=${markNeeds} onClick=${markDone}>Mark as done…<//>` : html`<${ActionButton} needs=${needs} onClick=${pause}>Pause…<//>`}
     <${ActionButton} needs=${needs} disabled=${isPastPivot || isRestored || saga.direction === 'backward'}

@@ -32,7 +32,7 @@ internal static class SagaDescriptions
         DeadlineAt = state.DeadlineAt,
         Items = PlanDescriptions.OfLoop(state, state.Step, withStatuses: false),
         IsInDoubt = OpenCalls.IsAnyInDoubt(state, plan),
-        WaitsAfterRefusal = WaitsAfterRefusal(state),
+        WaitsAfterRefusal = state.Phase() == SagaPhase.Delayed && state.IsAfterRefusal(),
         StartedBy = state.History is [{ Op: "start" } start, ..] ? start.By : null,
     };
 
@@ -64,10 +64,6 @@ internal static class SagaDescriptions
 
     /// <summary>The record counts the attempts of the current request, and each refusal has ended one.</summary>
     private static int RefusalsAtStep(SagaState state) => state.Direction == SagaDirection.Forward ? state.RefusalsOf(state.Step).Count : 0;
-
-    /// <summary>The request that follows a refusal has had no attempt yet.</summary>
-    private static bool WaitsAfterRefusal(SagaState state)
-        => state.Phase() == SagaPhase.Delayed && state.Attempts == 0 && RefusalsAtStep(state) > 0;
 
     private static bool ShowsCause(SagaState state) => state.Status is SagaStatus.Compensating or SagaStatus.Compensated;
 

@@ -31,7 +31,6 @@ public sealed class BulkActionTests(UndecidedSagas sagas) : IClassFixture<Undeci
 
     [Theory]
     [InlineData("unsure", "", "{}", "http-303")]
-    [InlineData("restored", "&code=restored", "{}", "restored")]
     [InlineData("invoice", "&retrying=true", "{'afterRefusal':true}", "declined")]
     public async Task It_retries_what_was_asked_for(string definition, string filter, string body, string code)
     {
@@ -39,6 +38,13 @@ public sealed class BulkActionTests(UndecidedSagas sagas) : IClassFixture<Undeci
 
         Assert.Equal("""{"changed":1,"notChanged":0}""", reply.ToJsonString());
         await sagas.HasAsync(definition, code);
+    }
+
+    [Fact]
+    public async Task It_retries_restored_sagas_if_the_filter_names_them()
+    {
+        Assert.Equal(1, (int)(await sagas.Node.OkAsync("POST sagas/actions/retry?code=restored"))["changed"]!);
+        await sagas.MarkRestoredAsync();
     }
 
     [Fact]
@@ -60,7 +66,7 @@ public sealed class BulkActionTests(UndecidedSagas sagas) : IClassFixture<Undeci
     public async Task A_retry_with_a_version_can_confirm_a_restore()
     {
         Assert.Equal(202, (await RetryListedAsync("restored", """{"afterRestore":true}""")).Status);
-        await sagas.HasAsync("restored", "restored");
+        await sagas.MarkRestoredAsync();
     }
 
     private async Task<(int Status, JsonNode? Body)> RetryListedAsync(string definition, string body) => await HttpNode.SendAsync(

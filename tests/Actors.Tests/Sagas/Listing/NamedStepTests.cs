@@ -1,26 +1,33 @@
-using System.Collections.Concurrent;
-using Actors.Sagas;
-
 namespace Actors.Tests.Sagas;
 
-/// <summary>An operator names the step that an action is meant for.</summary>
-public sealed class NamedStepTests
+/// <summary>Over HTTP, an operator names the step that an action is meant for.</summary>
+public sealed class NamedStepTests(UndecidedSagas sagas) : IClassFixture<UndecidedSagas>
 {
-    [Fact]
-    public async Task The_names_in_the_body_reach_the_saga()
+    [Theory]
+    [InlineData("mark-done", "{'step':'ship'}")]
+    [InlineData("mark-done", "{'step':'pay','item':2}")]
+    [InlineData("retry", "{'notExecuted':'ship'}")]
+    public async Task An_action_that_names_another_call_is_refused(string verb, string body)
     {
-        var actions = new ConcurrentQueue<ActOnSaga>();
-        await using var node = new GuardedSagaNode();
-        await node.InitializeAsync(_ => { }, silo => silo.AddIncomingGrainCallFilter(call =>
-        {
-            if (call.MethodName == nameof(ISagaGrain.ActAsync)) actions.Enqueue((ActOnSaga)call.Request.GetArgument(0)!);
-            return call.Invoke();
-        }));
-        await node.StartAsync("named", "{'name':'approve','signal':{},'timeoutSeconds':3600}");
+        var (status, problem) = await sagas.Node.SendAsync($"POST sagas/restored/1/actions/{verb}", body);
 
-        await node.SendAsync("POST sagas/named/1/actions/mark-done", "{'step':'ship','item':2}");
-        await node.SendAsync("POST sagas/named/1/actions/retry", "{'notExecuted':'pay'}");
+        Assert.Equal((409, "saga-action-conflict"), (status, $"{problem!["code"]}"));
+    }
 
-        Assert.Equal(["ship 2 ", "  pay"], actions.Select(action => $"{action.Step} {action.Item} {action.NotExecuted}"));
+    [Fact]
+    public async Task The_named_step_is_marked_as_done()
+    {
+        var saga = await sagas.Node.OkAsync("POST sagas/unsure/1/actions/mark-done", "{'step':'pay'}");
+
+        Assert.Equal("completed", $"{saga["status"]}");
+    }
+
+    [Fact]
+    public async Task A_retry_that_names_the_step_ends_its_doubt()
+    {
+        await sagas.Node.OkAsync("POST sagas/expired/1/actions/retry", "{'notExecuted':'pay'}");
+
+        var history = (await sagas.Node.OkAsync("GET sagas/expired/1/history"))["items"]!.AsArray();
+        Assert.Contains(history, entry => $"{entry!["outcome"]}" == "not-executed");
     }
 }

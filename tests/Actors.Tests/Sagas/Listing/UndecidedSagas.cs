@@ -1,3 +1,8 @@
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Storage;
+using Microsoft.Extensions.DependencyInjection;
+
 namespace Actors.Tests.Sagas;
 
 /// <summary>A node with one saga of each kind that an action on many sagas must leave alone, and with one that it may retry.</summary>
@@ -12,14 +17,15 @@ public sealed class UndecidedSagas : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         await Host.InitializeAsync();
-        Host.Answer(("/open", 200, ""), ("/restored", 422, "{'code':'restored'}"), ("/declined", 422, "{'code':'declined'}"));
+        Host.Answer(("/open", 200, ""), ("/closed", 422, "{'code':'closed'}"), ("/declined", 422, "{'code':'declined'}"));
         await StartAsync("expired", Pivot("pay"), "http-303");
         await Node.Host.AdvanceAsync(TimeSpan.FromDays(90));
         await Node.OkAsync("POST sagas/expired/1/actions/retry");
         await HasAsync("expired", "doubt-expired");
 
         await StartAsync("unsure", Pivot("pay"), "http-303");
-        await StartAsync("restored", $"{First},{Retriable("restored", "'attempts':1")}", "restored");
+        await StartAsync("restored", $"{First},{Retriable("closed", "'attempts':1")}", "closed");
+        await MarkRestoredAsync();
         const string Days = "'attempts':4,'delaySeconds':86400,'delayMaxSeconds':86400,'retriedCodes':['declined']";
         await StartAsync("invoice", $"{First},{Retriable("declined", Days)}", "declined");
     }
@@ -33,6 +39,19 @@ public sealed class UndecidedSagas : IAsyncLifetime
         var isAtRest = $"{saga["status"]}" == "stuck" || saga["nextAttemptAt"] is not null;
         return isAtRest && $"{saga["error"]?["code"]}" == code;
     });
+
+    /// <summary>Waits until the saga "restored" is stuck, and gives it the error of a restore. A real one would change all sagas.</summary>
+    internal async Task MarkRestoredAsync()
+    {
+        await HasAsync("restored", "closed");
+        var (key, services) = (RecordKey.Create(SagaKeys.Kind("restored"), "1"), Node.Host.Services);
+        var time = services.GetRequiredService<TimeProvider>();
+        var cell = new RecordCell<SagaState>(key, services.GetRequiredService<StoreRecords>(), SagaState.Type, time, deactivate: _ => { });
+        await cell.LoadAsync(CancellationToken.None);
+        var error = new SagaError("pay", SagaErrorCodes.Restored, "The store was restored.");
+        await cell.ExecuteAsync((image, _) => Decide.Write(image.State! with { LastError = error }, true));
+        await HasAsync("restored", SagaErrorCodes.Restored);
+    }
 
     private static string Pivot(string path)
         => $"{{'name':'pay','class':'pivot','do':{{'url':'SERVICE/{path}'}},'retry':{{'attempts':1}}}}";
