@@ -21,6 +21,7 @@ internal static class OrleansLogLevels
         ("Actors.Cluster.DatabaseProbe", LogLevel.Warning),
         ("Actors.Cluster.StoreIdService", LogLevel.Warning),
         ("Actors.Locks.LockQueueService", LogLevel.Warning),
+        ("Actors.Sagas.SagaBuildService", LogLevel.Warning),
 
         // Twice a second while a client waits for its silos. SiloRetryFilter logs it once, with the name of the cluster.
         ("Orleans.Messaging.GatewayManager", LogLevel.Error),
