@@ -61,6 +61,9 @@ internal static class SagaRetries
             LastError = refused.ErrorIn(turn.Plan),
         };
 
+        // An action that was meant for the request before must not end a delay of days.
+        if (step.Retry.SpansDays) next = turn.NewVersion(next);
+
         // Only a take-over asks whether the lost time of a restore has sent the new request.
         if (SagaDelays.IsStored(delay, step) || saga.Recovery is not null) return turn.Sleep(next, until: turn.Now.Utc + delay);
 
