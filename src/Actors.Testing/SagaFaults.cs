@@ -19,6 +19,9 @@ public enum SagaFaults
     /// <summary>A call, or a copy of it, arrives when the saga has ended. If the saga was compensated, that is after the undo.</summary>
     LateCalls = 8,
 
-    /// <summary>All of them.</summary>
+    /// <summary>All of the above.</summary>
     All = Kills | RepeatedCalls | LostReplies | LateCalls,
+
+    /// <summary>The saga is cancelled during a call, or while it waits. <see cref="All"/> does not include this.</summary>
+    Cancellations = 16,
 }

@@ -38,7 +38,7 @@ public sealed class SagaLab : IAsyncDisposable
     /// Prepares the entities, calls <see cref="SagaLabRun.ExecuteAsync{TDefinition}"/> once, and checks the effects. Each run starts without
     /// entities. Your own services keep their state.
     /// </param>
-    /// <param name="faults">The kinds of faults. Default: all.</param>
+    /// <param name="faults">The kinds of faults. Default: all but cancellations.</param>
     /// <returns>The runs. The first one had no fault.</returns>
     /// <exception cref="SagaLabException">A check of the lab or of the test has failed. No more runs follow.</exception>
     public async Task<IReadOnlyList<SagaLabRun>> VerifyAsync(Func<SagaLabRun, Task> test, SagaFaults faults = SagaFaults.All)
@@ -49,7 +49,7 @@ public sealed class SagaLab : IAsyncDisposable
         {
             var first = new Trial(_node, Fault.None, first: null);
             List<SagaLabRun> runs = [await RunAsync(test, first).ConfigureAwait(false)];
-            foreach (var fault in Fault.List(faults, first.Writes, first.Ledger.Calls))
+            foreach (var fault in Fault.List(faults, first.Writes, first.Ledger.Calls, first.Waits))
             {
                 runs.Add(await RunAsync(test, new Trial(_node, fault, first)).ConfigureAwait(false));
             }

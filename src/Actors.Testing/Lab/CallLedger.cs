@@ -12,6 +12,7 @@ internal sealed class CallLedger
     private readonly HashSet<string> _undone = [];
     private readonly HashSet<string> _refused = [];
     private readonly List<(string Line, int Times)> _log = [];
+    private HashSet<string>? _sentBeforeCancellation;
 
     /// <summary>The names of the calls, in the order of their first attempts.</summary>
     internal IEnumerable<string> Calls => _sent.Keys;
@@ -31,8 +32,20 @@ internal sealed class CallLedger
         else _log.Add((line, 1));
     }
 
+    /// <summary>The saga has accepted a cancellation. The calls in flight have left it, but have not arrived yet.</summary>
+    internal void Cancelled(IEnumerable<string> inFlight)
+    {
+        Note("the saga is cancelled");
+        _sentBeforeCancellation = [.. _sent.Keys, .. inFlight];
+    }
+
     internal void Sent(HeldCall call)
     {
+        if (call.IsToService && !call.IsUndo && _sentBeforeCancellation?.Contains(call.Name) == false)
+        {
+            throw new InvalidOperationException($"The saga has first sent {call.Name} after its cancellation.");
+        }
+
         HasRetries |= !_sent.TryAdd(call.Name, call);
         if (_sent[call.Name].Key != call.Key)
         {

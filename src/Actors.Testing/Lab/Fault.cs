@@ -2,15 +2,15 @@ namespace Actors.Testing.Lab;
 
 /// <summary>What goes wrong in one run.</summary>
 /// <param name="Kind">What happens.</param>
-/// <param name="Point">The write or call, by a name that is the same in all runs.</param>
+/// <param name="Point">The write, call or wait, by a name that is the same in all runs.</param>
 internal sealed record Fault(FaultKind Kind, string Point)
 {
     internal static Fault None { get; } = new(FaultKind.None, "");
 
-    /// <summary>Whether a step can use up its attempts, so that a correct saga compensates or is stuck.</summary>
-    internal bool CausesTimeouts => Kind is FaultKind.LateReply or FaultKind.NoReply or FaultKind.LateCall;
+    /// <summary>Whether a correct saga can end otherwise than without the fault: it is cancelled, or a step uses up its attempts.</summary>
+    internal bool ChangesEnd => Kind is FaultKind.LateReply or FaultKind.NoReply or FaultKind.LateCall or FaultKind.Cancel;
 
-    internal static IEnumerable<Fault> List(SagaFaults faults, IEnumerable<string> writes, IEnumerable<string> calls)
+    internal static IEnumerable<Fault> List(SagaFaults faults, IEnumerable<string> writes, IEnumerable<string> calls, IEnumerable<string> waits)
     {
         return
         [
@@ -18,6 +18,7 @@ internal sealed record Fault(FaultKind Kind, string Point)
             .. At(SagaFaults.RepeatedCalls, calls, FaultKind.Twice),
             .. At(SagaFaults.LostReplies, calls, FaultKind.LateReply, FaultKind.NoReply),
             .. At(SagaFaults.LateCalls, calls, FaultKind.LateCall, FaultKind.LateCopy),
+            .. At(SagaFaults.Cancellations, calls.Concat(waits), FaultKind.Cancel),
         ];
 
         IEnumerable<Fault> At(SagaFaults flag, IEnumerable<string> points, params FaultKind[] kinds)
@@ -33,6 +34,7 @@ internal sealed record Fault(FaultKind Kind, string Point)
         FaultKind.NoReply => $"the reply to {Point} never comes",
         FaultKind.LateCall => $"{Point} arrives after the saga has ended",
         FaultKind.LateCopy => $"a copy of {Point} arrives after the saga has ended",
+        FaultKind.Cancel => $"the saga is cancelled during {Point}",
         _ => "no fault is injected",
     };
 }
@@ -47,4 +49,5 @@ internal enum FaultKind
     NoReply = 5,
     LateCall = 6,
     LateCopy = 7,
+    Cancel = 8,
 }

@@ -22,6 +22,8 @@ internal sealed class HeldCall(SagaCommand command, CommandCall call, Func<Cance
 
     internal bool IsToEntity => command.Kind is not (SagaCommand.HttpKind or SagaCommand.MethodKind);
 
+    internal bool IsToService => command.Kind == SagaCommand.HttpKind;
+
     /// <summary>The same for all attempts, in all runs.</summary>
     internal string Name => $"the {(IsUndo ? "undo" : "call")} of '{Step}'";
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Actors.Commands;
+using Actors.Sagas;
 using Actors.Storage;
 
 namespace Actors.Testing.Lab;
@@ -9,6 +10,7 @@ internal sealed partial class Trial
 {
     private readonly ConcurrentQueue<HeldCall> _calls = new();
     private readonly ConcurrentQueue<string> _writes = new();
+    private readonly List<string> _waits = [];
     private volatile HeldCall? _arriving;
     private volatile bool _isDead;
     private bool _hasStruck;
@@ -22,6 +24,9 @@ internal sealed partial class Trial
 
     /// <summary>The names of the writes, in order.</summary>
     internal IEnumerable<string> Writes => _writes.Distinct();
+
+    /// <summary>The names of the waits for a signal or a time, in order.</summary>
+    internal IEnumerable<string> Waits => _waits.Distinct();
 
     /// <summary>Takes a call from the saga.</summary>
     internal Task<CommandReply> HoldAsync(HeldCall call)
@@ -74,6 +79,31 @@ internal sealed partial class Trial
         return _isDead;
     }
 
+    /// <summary>Notes that the saga waits. Returns whether the fault is a cancellation during this wait.</summary>
+    private bool CancelsWait(SagaDescription saga)
+    {
+        if (saga.Status != SagaStatus.Running) return false;
+
+        var point = $"the wait at '{saga.Step}' after {_since.Call}";
+        _waits.Add(point);
+        return Strikes(FaultKind.Cancel, point);
+    }
+
+    private async Task CancelAsync(CancellationToken cancellationToken)
+    {
+        string[] inFlight = [.. _calls.Select(call => call.Name)];
+        var cancel = new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = $"{Key.Key}-cancel" };
+        var reply = await Grain.ActAsync(cancel, cancellationToken).ConfigureAwait(false);
+        if (reply is SagaReply.Refused { Refusal.Code: ActorsErrorCode.SagaNotCancellable })
+        {
+            Ledger.Note("a cancellation is refused, because the saga has reached its pivot");
+            return;
+        }
+
+        Accept(reply);
+        Ledger.Cancelled(inFlight);
+    }
+
     private async Task RestartAsync()
     {
         Ledger.Note("the silo is killed, and starts again");
@@ -87,6 +117,7 @@ internal sealed partial class Trial
         if (Kills(FaultKind.KillBefore, call.Name)) return;
         Ledger.Sent(call);
         if (_since.Call != call.Name) _since = (call.Name, 0);
+        if (Strikes(FaultKind.Cancel, call.Name)) await CancelAsync(cancellationToken).ConfigureAwait(false);
         if (Strikes(FaultKind.LateCall, call.Name) || Strikes(FaultKind.LateCopy, call.Name))
         {
             (_late, _lateSince) = (call, node.Clock.GetUtcNow());

@@ -100,6 +100,10 @@ internal sealed partial class Trial(LabNode node, Fault fault, Trial? first)
         {
             throw new InvalidOperationException(Describe(saga));
         }
+        else if (CancelsWait(saga))
+        {
+            await CancelAsync(cancellationToken).ConfigureAwait(false);
+        }
         else if (saga.Status == SagaStatus.Running && signals.Find(signal => IsAwaited(signal, saga)) is { } signal)
         {
             Ledger.Note($"the signal '{signal.Name}' is sent");
@@ -111,9 +115,9 @@ internal sealed partial class Trial(LabNode node, Fault fault, Trial? first)
             node.Clock.MoveTo(next);
             Timers.FireOne();
         }
-        else if (_late is { } late && _dueAt - _lateSince > StepCall.DoubtMax)
+        else if (_late is { } late && _dueAt - _lateSince >= (late.Command.Http?.KeyLifetime ?? StepCall.DoubtMax))
         {
-            // No network holds a call for longer than its receipt lasts.
+            // No network holds a call for longer than its key or its receipt lasts.
             _late = null;
             await ArriveAsync(late, cancellationToken).ConfigureAwait(false);
         }
@@ -154,7 +158,7 @@ internal sealed partial class Trial(LabNode node, Fault fault, Trial? first)
             throw new InvalidOperationException($"The saga did not reach {fault.Point}, as it did in the first run. Reset your services in each run, or use run.Id as their key.");
         }
 
-        if (first?.Ledger.End is { } expected && saga.Status != expected && !fault.CausesTimeouts)
+        if (first?.Ledger.End is { } expected && saga.Status != expected && !fault.ChangesEnd)
         {
             throw new InvalidOperationException($"{Describe(saga)} Without the fault it was {WireNames.Of(expected)}.");
         }
