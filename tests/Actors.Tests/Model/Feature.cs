@@ -8,14 +8,7 @@ internal abstract class Feature
     internal static Type[] All { get; } =
         [.. typeof(Feature).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Feature))).OrderBy(type => type.Name)];
 
-    /// <summary>Each kind of step, as often as its weight says.</summary>
-    internal static MethodInfo[] Steps { get; } =
-    [
-        .. from type in All
-           from method in type.GetMethods(BindingFlags.Instance | BindingFlags.NonPublic).OrderBy(method => method.Name)
-           from _ in Enumerable.Range(0, method.GetCustomAttribute<StepAttribute>()?.Weight ?? 0)
-           select method,
-    ];
+    internal static MethodInfo[] Steps { get; } = [.. All.SelectMany(StepAttribute.StepsOf)];
 
     internal World World { get; set; } = null!;
 
@@ -36,15 +29,21 @@ internal abstract class Feature
     internal virtual Task CheckAsync() => Task.CompletedTask;
 }
 
-/// <summary>Marks a method of a <see cref="Feature"/> that takes a <see cref="ModelAccount"/> and a random number.</summary>
+/// <summary>Marks a method that takes its subject, such as a <see cref="ModelAccount"/>, and a random number.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class StepAttribute(int weight = 1) : Attribute
 {
     public int Weight => weight;
+
+    /// <summary>Each kind of step, as often as its weight says.</summary>
+    internal static IEnumerable<MethodInfo> StepsOf(Type type)
+        => from method in type.GetMethods(BindingFlags.Instance | BindingFlags.NonPublic).OrderBy(method => method.Name)
+           from _ in Enumerable.Range(0, method.GetCustomAttribute<StepAttribute>()?.Weight ?? 0)
+           select method;
 }
 
 /// <summary>One step of a history. It is valid after any other steps, so a history can be shrunk by leaving some out.</summary>
-internal sealed record Step(MethodInfo Method, int Account, int Choice)
+internal sealed record Step(MethodInfo Method, int Subject, int Choice)
 {
-    public override string ToString() => $"{Method.DeclaringType!.Name}.{Method.Name}({Account}, {Choice})";
+    public override string ToString() => $"{Method.DeclaringType!.Name}.{Method.Name}({Subject}, {Choice})";
 }

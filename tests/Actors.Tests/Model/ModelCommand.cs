@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Diagnostics;
+using Actors.Tests.Model.Payments;
 using Actors.Tests.Storage;
 using Actors.Tests.Support;
 
@@ -17,16 +18,19 @@ internal static class ModelCommand
         var seed = new Option<int?>("--seed") { Description = "The seed of the first history. [default: random]" };
         var postgres = new Option<bool>("--postgres") { Description = "Uses a PostgreSQL server of its own instead of memory." };
         var repeat = new Option<bool>("--repeat") { Description = "Runs the first history again and again, to meet a race in it." };
-        var command = new RootCommand("Runs random histories over all features.") { minutes, seed, repeat, postgres };
+        var world = new Option<string?>("--world") { Description = "Runs only the histories of one world. [default: both]" };
+        world.AcceptOnlyFromAmong(ProductModel.WorldName, PaymentModel.WorldName);
+        var command = new RootCommand("Runs random histories over all features.") { minutes, seed, repeat, postgres, world };
         command.SetAction((parsed, _) => SearchAsync(
             TimeSpan.FromMinutes(parsed.GetValue(minutes)),
             parsed.GetValue(seed) ?? Random.Shared.Next(1_000_000_000),
             parsed.GetValue(repeat),
-            parsed.GetValue(postgres)));
+            parsed.GetValue(postgres),
+            parsed.GetValue(world)));
         return command.Parse(arguments).InvokeAsync();
     }
 
-    private static async Task<int> SearchAsync(TimeSpan duration, int firstSeed, bool repeats, bool usesPostgres)
+    private static async Task<int> SearchAsync(TimeSpan duration, int firstSeed, bool repeats, bool usesPostgres, string? world)
     {
         if (usesPostgres && ServerBinaries.FindPostgres() is null)
         {
@@ -37,18 +41,20 @@ internal static class ModelCommand
         HeapBallast.Add();
         SuiteHosts.Configure();
         await using var server = usesPostgres ? new SharedPostgres() : null;
-        var model = new ProductModel(server);
-        var broken = new ConcurrentDictionary<string, (int Seed, Violation Violation)>();
+        HistoryModel[] all = [new ProductModel(server), new PaymentModel()];
+        var models = Array.FindAll(all, model => world is null || model.Name == world);
+        var broken = new ConcurrentDictionary<string, (HistoryModel Model, int Seed, Violation Violation)>();
         var running = Stopwatch.StartNew();
         var seeds = Enumerable.InfiniteSequence(firstSeed, repeats ? 0 : 1).TakeWhile((_, index) => index == 0 || running.Elapsed < duration);
         var count = 0;
         Console.WriteLine($"The first seed is {firstSeed}.");
-        if (duration == TimeSpan.Zero) Console.WriteLine(string.Join('\n', ProductModel.HistoryOf(firstSeed).AsEnumerable()));
-        await Parallel.ForEachAsync(seeds, async (seed, _) =>
+        if (duration == TimeSpan.Zero) Console.WriteLine(string.Join('\n', models.SelectMany(model => model.HistoryOf(firstSeed))));
+        await Parallel.ForEachAsync(seeds.SelectMany(seed => models.Select(model => (model, seed))), async (run, _) =>
         {
-            foreach (var violation in await model.RunAsync(ProductModel.HistoryOf(seed)))
+            var (model, seed) = run;
+            foreach (var violation in await model.RunAsync(model.HistoryOf(seed)))
             {
-                if (broken.TryAdd(violation.Claim, (seed, violation))) Console.WriteLine($"Seed {seed}: {violation}");
+                if (broken.TryAdd(violation.Claim, (model, seed, violation))) Console.WriteLine($"Seed {seed} of {model.Name}: {violation}");
             }
 
             Interlocked.Increment(ref count);
@@ -56,7 +62,7 @@ internal static class ModelCommand
 
         Console.WriteLine($"{count} histories have broken {broken.Count} promises in {running.Elapsed.TotalMinutes:0.0} minutes.");
         await Parallel.ForEachAsync(
-            broken.Values, async (found, _) => Console.WriteLine($"\n{await model.ExplainAsync(found.Seed, found.Violation)}"));
+            broken.Values, async (found, _) => Console.WriteLine($"\n{await found.Model.ExplainAsync(found.Seed, found.Violation)}"));
         return broken.IsEmpty ? 0 : 1;
     }
 }

@@ -1,3 +1,4 @@
+using Actors.Tests.Model.Payments;
 using Actors.Tests.Storage;
 using Actors.Tests.Support;
 
@@ -10,12 +11,20 @@ public sealed class ProductModelTests(SharedPostgres postgres)
     [InlineData(1, 1, false)]
     [SecondTierData(2, 6, false)]
     [SecondTierData(8, 2, true)]
-    public async Task All_features_keep_their_promises_together(int firstSeed, int count, bool usesPostgres)
+    public Task All_features_keep_their_promises_together(int firstSeed, int count, bool usesPostgres)
+        => RunAsync(new ProductModel(usesPostgres ? postgres : null), firstSeed, count);
+
+    [Theory]
+    [InlineData(1, 1)]
+    [SecondTierData(2, 6)]
+    public Task Sagas_agree_with_the_books_of_a_payment_provider(int firstSeed, int count)
+        => RunAsync(new PaymentModel(), firstSeed, count);
+
+    private static async Task RunAsync(HistoryModel model, int firstSeed, int count)
     {
-        var model = new ProductModel(usesPostgres ? postgres : null);
         foreach (var seed in Enumerable.Range(firstSeed, Effort.Times(count)))
         {
-            var violations = await model.RunAsync(ProductModel.HistoryOf(seed));
+            var violations = await model.RunAsync(model.HistoryOf(seed));
             if (violations is [var first, ..]) Assert.Fail(await model.ExplainAsync(seed, first));
         }
     }
