@@ -31,7 +31,7 @@ public sealed class ApiCoverageTests
         ["schedules"] = ["ScheduleClient", "ScheduleTarget"],
         ["events"] = ["EventFeed"],
         ["subscriptions"] = ["ISubscriber", "IBatchSubscriber", "EventContext", "SubscriberOptions", "SubscriptionClient"],
-        ["testing"] = ["ActorsTestHost", "ActorsTestClusterExtensions", "SagaLab", "SagaLabRun"],
+        ["testing"] = ["ActorsTestHost", "ActorsTestClusterExtensions", "SagaLab", "SagaLabRun", "TestPaymentProvider"],
     };
 
     // These belong to a topic that has a page of its own.

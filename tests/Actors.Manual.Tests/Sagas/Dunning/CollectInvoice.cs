@@ -17,15 +17,15 @@ public sealed class CollectInvoice(IOptions<Provider> provider) : SagaDefinition
         Delay = TimeSpan.FromDays(1),
         DelayFactor = 3,
         DelayMax = TimeSpan.FromDays(7),
-        RetriedCodes = ["card-declined"],
+        RetriedCodes = ["card_declined"],
     };
 
     protected override void Build(SagaBuilder<Invoice> saga) => saga
         .Pivot(Charge, step => step
-            .Do(x => Request(x).WithHeader("Idempotency-Key", $"invoice-{x.Id}-{x.Refusals}") with { RefusedStatuses = [402] })
+            .Do(x => Request(x).WithHeader("Idempotency-Key", $"invoice-{Uri.EscapeDataString(x.Id)}-{x.Refusals}"))
             .Retry(After1And3And7Days)
             .Until(Paid)
-            .ContinueOn("card-declined"))
+            .ContinueOn("card_declined"))
         .When("unpaid", x => x.RefusalOf(Charge) is not null, unpaid => unpaid
             .Retriable("suspend", step => step.Do<Customer>(x => x.Input.Customer, x => new Suspend(x.Id)))
             .WaitForOptional(Paid, TimeSpan.FromDays(365))
@@ -33,7 +33,12 @@ public sealed class CollectInvoice(IOptions<Provider> provider) : SagaDefinition
                 .Retriable("reinstate", step => step.Do<Customer>(x => x.Input.Customer, x => new Reinstate(x.Id)))));
 
     private HttpCommand Request(SagaContext<Invoice> x)
-        => HttpCommand.Post($"{provider.Value.Url}/charges", new { Invoice = x.Id, x.Input.Customer, x.Input.Cents });
+        => HttpCommand.Post($"{provider.Value.Url}/charges", new { Reference = x.Id, x.Input.Customer, Amount = x.Input.Cents }) with
+        {
+            RefusedStatuses = [402],
+            RefusalCodePath = "error.code",
+            KeyLifetime = TimeSpan.FromHours(24),
+        };
 }
 
 public sealed record Invoice(string Customer, long Cents) : ISagaInput<CollectInvoice>;
