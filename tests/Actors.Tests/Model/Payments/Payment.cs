@@ -31,7 +31,7 @@ internal sealed record Payment(string Kind, string Definition, string Id, Terms 
 }
 
 /// <param name="Cause">"signal" or "cancellation".</param>
-/// <param name="Moment">When it was answered, on the scale of <see cref="CallTap.Now"/>.</param>
+/// <param name="Moment">From when it holds, on the scale of <see cref="CallTap.Now"/>.</param>
 internal sealed record Stop(string Cause, long Moment);
 
 /// <summary>The input of all payments. Only payouts have items and a fee.</summary>

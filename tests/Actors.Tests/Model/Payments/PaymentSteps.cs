@@ -35,8 +35,7 @@ internal sealed class PaymentSteps(PaymentWorld world)
     internal async Task Pay(int subject, int choice)
     {
         if (await PickAsync(subject, payment => payment.Kind == Payment.Invoice) is not { } invoice) return;
-        var isAccepted = await TryAsync(world.HandleOf(invoice).SignalAsync("paid", new Receipt("transfer")));
-        if (isAccepted) invoice.Stop ??= new Stop("signal", world.Tap.Now());
+        await StopAsync(invoice, "signal", saga => saga.SignalAsync("paid", new Receipt("transfer")));
     }
 
     [Step(3)]
@@ -50,7 +49,7 @@ internal sealed class PaymentSteps(PaymentWorld world)
     internal async Task Cancel(int subject, int choice)
     {
         if (await PickAsync(subject, payment => payment.Kind != Payment.Invoice) is not { } payment) return;
-        if (await TryAsync(world.HandleOf(payment).CancelAsync())) payment.Stop ??= new Stop("cancellation", world.Tap.Now());
+        await StopAsync(payment, "cancellation", saga => saga.CancelAsync());
     }
 
     /// <summary>A retry without a look at the provider is no repair, so it must be safe. After a restore, it is the operator's word.</summary>
@@ -198,6 +197,14 @@ internal sealed class PaymentSteps(PaymentWorld world)
             world.Payments.Add(payment);
             await world.RestAsync();
         }
+    }
+
+    /// <summary>A saga that is awake may send until the answer. One that sleeps can only send because of this request.</summary>
+    private async Task StopAsync(Payment payment, string cause, Func<SagaHandle, Task> request)
+    {
+        var isAwake = (await world.AwakeAsync()).Contains(payment.Id);
+        var asked = world.Tap.Now();
+        if (await TryAsync(request(world.HandleOf(payment)))) payment.Stop ??= new Stop(cause, isAwake ? world.Tap.Now() : asked);
     }
 
     private void Inject(string reference, int choice)
