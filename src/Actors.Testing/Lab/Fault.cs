@@ -10,7 +10,8 @@ internal sealed record Fault(FaultKind Kind, string Point)
     /// <summary>Whether a correct saga can end otherwise than without the fault: it is cancelled, or a step uses up its attempts.</summary>
     internal bool ChangesEnd => Kind is FaultKind.LateReply or FaultKind.NoReply or FaultKind.LateCall or FaultKind.Cancel;
 
-    internal static IEnumerable<Fault> List(SagaFaults faults, IEnumerable<string> writes, IEnumerable<string> calls, IEnumerable<string> waits)
+    internal static IEnumerable<Fault> List(
+        SagaFaults faults, IEnumerable<string> writes, IEnumerable<string> calls, IEnumerable<string> waits)
     {
         return
         [

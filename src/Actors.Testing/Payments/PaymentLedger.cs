@@ -58,7 +58,10 @@ internal sealed class PaymentLedger
     private PaymentResponse ExecuteRefund(PaymentRequest request)
     {
         var (id, reference) = (request.Member("charge"), request.Member("reference"));
-        if (id is null && reference is null) return PaymentResponse.Error(400, "parameter_missing", "A refund needs a 'charge' or a 'reference'.");
+        if (id is null && reference is null)
+        {
+            return PaymentResponse.Error(400, "parameter_missing", "A refund needs a 'charge' or a 'reference'.");
+        }
 
         var named = _charges.Values.Where(charge => id is null ? charge.Reference == reference : charge.Id == id).ToList();
         if (named.Count == 0) return PaymentResponse.Error(404, "resource_missing", $"There is no charge '{id ?? reference}'.");

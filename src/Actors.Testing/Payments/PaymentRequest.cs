@@ -41,7 +41,8 @@ internal sealed record PaymentRequest(
         try
         {
             var json = JsonElement.Parse(body);
-            return json.ValueKind == JsonValueKind.Object ? [.. json.EnumerateObject().Select(member => (member.Name, $"{member.Value}"))] : [];
+            if (json.ValueKind != JsonValueKind.Object) return [];
+            return [.. json.EnumerateObject().Select(member => (member.Name, $"{member.Value}"))];
         }
         catch (JsonException)
         {

@@ -54,7 +54,8 @@ internal static class ModelCommand
             var (model, seed) = run;
             foreach (var violation in await model.RunAsync(model.HistoryOf(seed)))
             {
-                if (broken.TryAdd(violation.Claim, (model, seed, violation))) Console.WriteLine($"Seed {seed} of {model.Name}: {violation}");
+                var isNew = broken.TryAdd(violation.Claim, (model, seed, violation));
+                if (isNew) Console.WriteLine($"Seed {seed} of {model.Name}: {violation}");
             }
 
             Interlocked.Increment(ref count);

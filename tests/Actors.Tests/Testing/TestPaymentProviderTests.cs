@@ -77,7 +77,10 @@ public sealed class TestPaymentProviderTests : IAsyncLifetime
     [InlineData("""{"reference":"order"}""")]
     [InlineData("""{"reference":"order","amount":-1}""")]
     public async Task An_invalid_charge_gets_400_and_does_not_use_its_key(string body)
-        => Assert.Equal(["400 parameter_missing", "200 ch_1"], [await PostAsync("charges", "a", new StringContent(body)), await ChargeAsync("a")]);
+    {
+        Assert.Equal("400 parameter_missing", await PostAsync("charges", "a", new StringContent(body)));
+        Assert.Equal("200 ch_1", await ChargeAsync("a"));
+    }
 
     [Theory]
     [InlineData(PaymentFault.LostRequest, "lost", 0, 0)]

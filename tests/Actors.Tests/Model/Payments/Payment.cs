@@ -14,7 +14,7 @@ internal sealed record Payment(string Kind, string Definition, string Id, Terms 
     /// <summary>The accepted signal or cancellation after which no new charge may be sent.</summary>
     internal Stop? Stop { get; set; }
 
-    /// <summary>The moments at which its node was lost while it was awake. Its record cannot tell whether it had sent its request.</summary>
+    /// <summary>When its node was lost while it was awake. Its record cannot tell whether it had sent its request.</summary>
     internal List<long> Losses { get; } = [];
 
     internal bool WasRestarted { get; set; }

@@ -12,7 +12,8 @@ internal static class PaymentDocuments
     private const string KeyOfAttempt = "{{id}}-{{refusals}}";
     private const string Common = """ "retentionDays": 400, "input": {"amount": "integer", "items": "array", "feeKey": "string"} """;
     private const string ForMinutes = """{"attempts": 3, "delaySeconds": 1800, "delayMaxSeconds": 1800}""";
-    private const string ForDays = $$"""{"attempts": 3, "delaySeconds": 86400, "delayMaxSeconds": 172800, "retriedCodes": ["{{Declined}}"]}""";
+    private const string ForDays =
+        $$"""{"attempts": 3, "delaySeconds": 86400, "delayMaxSeconds": 172800, "retriedCodes": ["{{Declined}}"]}""";
 
     private static readonly string TimeoutMember = $""" "timeoutSeconds": {(int)PaymentBuild.Timeout.TotalSeconds} """;
 

@@ -5,7 +5,7 @@ using Actors.Testing.Payments;
 
 namespace Actors.Tests.Model.Payments;
 
-/// <summary>Compares the sagas with the provider's books, and with the requests that it got. No operator has repaired any of them.</summary>
+/// <summary>Compares the sagas with the provider's books, and with the requests that it got. None of them was repaired.</summary>
 internal sealed class PaymentJudge(PaymentWorld world)
 {
     internal List<Violation> Violations { get; } = [];
@@ -122,7 +122,8 @@ internal sealed class PaymentJudge(PaymentWorld world)
 
     private async Task<string> DescribeAsync(Payment payment, SagaDescription saga)
     {
-        var requests = RequestsOf(payment).Select(sent => $"{CallTap.MomentOf(sent)}: {sent.Request.Route} {sent.Request.Key} {sent.Fault}");
+        var requests = RequestsOf(payment)
+            .Select(sent => $"{CallTap.MomentOf(sent)}: {sent.Request.Route} {sent.Request.Key} {sent.Fault}");
         var history = (await world.HandleOf(payment).HistoryAsync())
             .Select(entry => $"{entry.At - saga.StartedAt:d\\.hh\\:mm} {entry.Op} {entry.Step} {entry.Item} {entry.Outcome} {entry.Code}");
         string[] lines =

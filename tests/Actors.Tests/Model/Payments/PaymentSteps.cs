@@ -52,7 +52,7 @@ internal sealed class PaymentSteps(PaymentWorld world)
         await StopAsync(payment, "cancellation", saga => saga.CancelAsync());
     }
 
-    /// <summary>A retry without a look at the provider is no repair, so it must be safe. After a restore, it is the operator's word.</summary>
+    /// <summary>A blind retry is no repair, so it must be safe. After a restore, it is the operator's word.</summary>
     [Step]
     internal async Task RetryAll(int subject, int choice)
     {
@@ -187,7 +187,8 @@ internal sealed class PaymentSteps(PaymentWorld world)
             Inject(payment.Id, variant);
             try
             {
-                await world.Client.Sagas.StartAsync(definition, payment.Id, JsonSerializer.Serialize(payment.Terms, JsonSerializerOptions.Web));
+                var input = JsonSerializer.Serialize(payment.Terms, JsonSerializerOptions.Web);
+                await world.Client.Sagas.StartAsync(definition, payment.Id, input);
             }
             catch (ActorsException exception) when (payment.SharesKey && exception.Code == ActorsErrorCode.InvalidRequest)
             {
