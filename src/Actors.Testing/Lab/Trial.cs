@@ -96,6 +96,12 @@ internal sealed partial class Trial(LabNode node, Fault fault, Trial? first)
             Ledger.Note("the saga is stuck, the target is back, and an operator retries");
             Accept(await Grain.ActAsync(new ActOnSaga { Verb = SagaVerb.Retry, RequestId = Key.Key }, cancellationToken).ConfigureAwait(false));
         }
+        else if (saga is { Status: SagaStatus.Stuck, Error.Code: SagaErrorCodes.RequestChanged })
+        {
+            // The saga's own message is about deployments, and the lab has none.
+            throw new InvalidOperationException(
+                $"The attempts of '{saga.Step}' differ. Make the command and its key only from the saga's id, input and results.");
+        }
         else if (saga.Status is not (SagaStatus.Running or SagaStatus.Compensating))
         {
             throw new InvalidOperationException(Describe(saga));

@@ -48,7 +48,7 @@ public sealed class SagaLabMistakeTests
 
     [Fact]
     public Task A_command_that_differs_between_attempts_is_found()
-        => FailsAsync<InventsAnId>("the silo is killed after the call of 'charge'", "The attempts of the call of 'charge' differ");
+        => FailsAsync<InventsAnId>("the silo is killed before the call of 'charge'", "The attempts of 'charge' differ");
 
     [Fact]
     public Task A_method_that_forgets_a_refusal_after_which_the_saga_went_on_is_found()
@@ -61,13 +61,19 @@ public sealed class SagaLabMistakeTests
         await using var lab = await StartAsync<InventsAKey>();
         await FailsAsync(
             lab.VerifyAsync(run => run.ExecuteAsync<InventsAKey>(new Target(service.Address.ToString()))),
-            "the silo is killed after the call of 'book'",
-            "different idempotency keys");
+            "the silo is killed before the call of 'book'",
+            "The attempts of 'book' differ");
     }
 
     [Fact]
-    public Task An_undo_that_needs_the_result_of_its_step_is_found()
-        => FailsAsync<RefundsTheResult>("the reply to the call of 'charge' never comes", "The saga is stuck at 'charge' (definition-failed)");
+    public async Task An_undo_that_needs_the_result_of_its_step_is_no_mistake()
+    {
+        await using var lab = await StartAsync<RefundsTheResult>();
+
+        var runs = await lab.VerifyAsync(run => run.ExecuteAsync<RefundsTheResult>(Apple), SagaFaults.LostReplies);
+
+        Assert.Contains(runs, run => run.Saga.Status == SagaStatus.Compensated);
+    }
 
     [Fact]
     public async Task A_service_that_executes_a_call_after_its_undo_is_found_and_passes_with_receipts()
