@@ -62,13 +62,15 @@ internal sealed class SqliteThread : IAsyncDisposable
     {
         _work.CompleteAdding();
         await _ended.Task.ConfigureAwait(false);
+
+        // Not on the thread: it can end while CompleteAdding still uses the collection.
+        _work.Dispose();
     }
 
     private void Run()
     {
         foreach (var work in _work.GetConsumingEnumerable()) work(_session);
         _session.Dispose();
-        _work.Dispose();
         _ended.SetResult();
     }
 }
