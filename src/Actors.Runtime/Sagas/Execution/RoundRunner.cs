@@ -27,6 +27,9 @@ internal sealed partial class RoundRunner(
     /// <summary>Whether a request has left whose outcome the row does not have.</summary>
     internal bool HasUnstoredCalls => sender.HasSent;
 
+    /// <summary>The requests of the current round that have never left.</summary>
+    internal List<SagaAttempt> Unsent => [.. sender.Queued.Where(attempt => !attempt.InDoubt)];
+
     /// <summary>The saga has changed: requests that still wait for a slot are not sent.</summary>
     internal void Interrupt() => _queueing?.Cancel();
 
@@ -43,6 +46,7 @@ internal sealed partial class RoundRunner(
         {
             var reply = await StoreAsync(blueprint.Plan, finished, batch);
             sender.HasSent = false;
+            sender.Queued.Clear();
             return reply;
         }
         finally

@@ -94,9 +94,7 @@ internal sealed partial class SagaDriver(
         await _run;
         try
         {
-            // An activation that has only read the saga does not know what another one has sent.
-            var mayHaveCalled = !_hasDriven || _rounds.HasUnstoredCalls;
-            await cell.ExecuteAsync((image, _) => SagaMachine.HandOver(image, mayHaveCalled));
+            await cell.ExecuteAsync((image, _) => HandOver(image));
         }
         catch (RecordFaultException exception)
         {
@@ -112,6 +110,14 @@ internal sealed partial class SagaDriver(
         {
             IsWanted = call => SagaRounds.IsWanted(cell.Image.State, call.Blueprint.Plan, call.Attempt with { Undo = !call.IsForward }),
         };
+
+    private SagaDecision HandOver(RecordImage<SagaState> image)
+    {
+        // An activation that has only read the saga does not know what another one has sent.
+        if (!_hasDriven || registry.PlanOf(image.State) is not { } plan) return SagaMachine.HandOver(image);
+        if (!_rounds.HasUnstoredCalls) return SagaMachine.HandOver(image, mayHaveCalled: false);
+        return SagaMachine.HandOver(image, plan, _rounds.Unsent);
+    }
 
     private async Task ExpireAsync(SagaState saga)
     {

@@ -28,12 +28,12 @@ internal static class SagaDoubtMachine
             => SagaTable.Decide(image.State, plan, attempt, outcome) == SagaMove.EndDoubt;
     }
 
-    /// <summary>The pause has put the whole round in doubt. That ends only if none of its requests has had an effect.</summary>
+    /// <summary>The pause has put the whole round in doubt. A service that redirects may have executed the request.</summary>
     private static SagaDecision EndWhilePaused(SagaTurn turn, SagaState saga, List<FailedAttempt> notDone)
     {
-        var round = SagaRounds.AttemptsOf(saga, turn.Plan, notDone[0].Attempt);
-        if (round.Count() > notDone.Count) return turn.Ignore();
-        return SagaDecisions.Write(turn.Image, SagaRequests.EndDoubt(saga), SagaAction.None.Instance, DueChange.Keep);
+        var withoutEffect = notDone.Where(failed => !SagaNonces.IsRedirect(failed.Failure.Code)).Select(failed => failed.Attempt);
+        var next = SagaRounds.DoubtAllBut(saga, turn.Plan, [.. withoutEffect]);
+        return SagaDecisions.Write(turn.Image, next, SagaAction.None.Instance, DueChange.Keep);
     }
 
     private static SagaState AddResult(SagaTurn turn, SagaState saga, DoneAttempt done)

@@ -129,6 +129,14 @@ internal static class SagaMachine
         return SagaDecisions.Write(image, handedOver, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
     }
 
+    /// <summary>This activation stops in the middle of a round, some of whose requests had not left.</summary>
+    public static SagaDecision HandOver(RecordImage<SagaState> image, SagaPlan plan, IReadOnlyList<SagaAttempt> unsent)
+    {
+        if (!image.State.Phase().HasDriver()) return HandOver(image);
+        var saga = SagaRounds.DoubtAllBut(image.State!, plan, unsent);
+        return HandOver(image with { State = saga }, mayHaveCalled: false);
+    }
+
     /// <summary>This build cannot execute the saga, so it waits for another build.</summary>
     public static SagaDecision AwaitBuild(
         RecordImage<SagaState> image, string code, string detail, SagaOptions options, bool mayHaveCalled = true)

@@ -57,6 +57,22 @@ internal static class SagaRounds
             InDoubt = SagaRequests.OfOpen(saga, item) is RequestState.InDoubt,
         });
 
+    /// <summary>Puts the requests of the current round in doubt, except those that are known to have had no effect.</summary>
+    public static SagaState DoubtAllBut(SagaState saga, SagaPlan plan, IReadOnlyList<SagaAttempt> withoutEffect)
+    {
+        var spared = withoutEffect.Where(attempt => IsOpen(saga, plan, attempt)).ToList();
+        if (spared is not [var first, ..]) return SagaRequests.PutInDoubt(saga);
+
+        var others = AttemptsOf(saga, plan, first)
+            .Where(attempt => !spared.Exists(one => one.Step == attempt.Step && one.Item == attempt.Item))
+            .ToList();
+        var certain = SagaRequests.EndDoubt(saga);
+        if (others.Count == 0) return certain;
+        return first.Item is null
+            ? certain with { InDoubt = true, StepsWithoutDoubt = [.. spared.Select(attempt => attempt.Step)] }
+            : certain with { ItemsInDoubt = [.. others.Select(attempt => attempt.Item!.Value)] };
+    }
+
     /// <summary>Whether the request of the attempt is in the current round of a saga that has not ended.</summary>
     public static bool IsOpen(SagaState saga, SagaPlan plan, SagaAttempt attempt)
         => IsAtStep(saga, plan, attempt) && IsAtItem(saga, attempt.Item);

@@ -27,9 +27,11 @@ internal sealed class HttpSteps : StepTarget
         var command = request.Command with { Headers = HeadersOf(request), Attempt = AttemptOf(call, request.Command, timeout) };
         if (sender.Limits is not { } limits) return await sender.SendAsync(command, sent, call.Step.Timeout, stopping);
 
+        sender.Queued.Add(call.Attempt);
         using var slot = await limits.TakeSlotAsync(command.Attempt.Destination, command.Http!.ConcurrencyMax, sender.Interrupted);
         if (slot is not null && sender.IsWanted(call))
         {
+            sender.Queued.Remove(call.Attempt);
             return await sender.SendAsync(command, sent, call.Step.Timeout + TimeoutMargin, stopping);
         }
 

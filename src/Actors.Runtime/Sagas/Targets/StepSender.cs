@@ -21,6 +21,9 @@ internal sealed class StepSender(ISagaHost host, TimeProvider time, SagaLimits? 
     /// <summary>Whether a request has left whose outcome is not stored.</summary>
     internal bool HasSent { get; set; }
 
+    /// <summary>The attempts of the current round that have asked for a slot, and have not left.</summary>
+    internal HashSet<SagaAttempt> Queued { get; } = [];
+
     /// <exception cref="TimeoutException">There is no reply in time.</exception>
     internal async Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
     {

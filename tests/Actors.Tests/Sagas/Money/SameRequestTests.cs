@@ -144,19 +144,36 @@ public sealed class SameRequestTests(MoneyHost host) : IClassFixture<MoneyHost>
         Assert.Equal(["/pay/1"], till.Paths);
     }
 
-    [Fact]
-    public async Task A_cancelled_loop_undoes_only_the_items_that_it_has_sent()
+    [Theory]
+    [InlineData("", "/pay/1 /refund")]
+    [InlineData("pause", "/pay/1 /pay/1 /refund")]
+    [InlineData("restart", "/pay/1 /pay/1 /refund")]
+    public async Task A_cancelled_loop_undoes_only_the_items_that_it_has_sent(string before, string expected)
     {
         await using var till = await OpenAsync(host, $"{{'name':'pay','forEach':'{{{{input.list}}}}',{OneAtATime},{Refund}}}");
         var gate = till.Hold();
         var saga = await till.StartAsync(input: "{'list':[1,2,3]}");
         await Eventually.HoldsAsync(() => till.Paths.Length == 1);
 
+        if (before == "pause")
+        {
+            await ActAsync(saga, SagaVerb.Pause);
+            gate.SetResult();
+            await ServiceSaga.UntilAsync(saga, found => found.Calls.Count(call => call.IsInDoubt) == 1);
+        }
+
+        if (before == "restart")
+        {
+            // A sweep can continue the saga before the cancellation. Its first item then waits at the gate again.
+            await host.Node.RestartAsync();
+            Assert.Single((await saga.DescribeAsync(Cancel)).Calls, call => call.IsInDoubt);
+        }
+
         await ActAsync(saga, SagaVerb.Cancel);
-        gate.SetResult();
+        gate.TrySetResult();
 
         Assert.Equal(SagaStatus.Compensated, (await EndAsync(saga)).Status);
-        Assert.Equal(["/pay/1", "/refund"], till.Paths);
+        Assert.Equal(expected.Split(' '), till.Paths);
     }
 
     [Theory]
