@@ -2,11 +2,18 @@
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 
+/** @import { IncomingMessage } from 'node:http' */
+/** @typedef {[status: number, body: object]} Reply */
+
 const [airline, hotel] = process.argv.slice(2);
 let flights = 0;
 serve(airline, () => [200, { number: `F-${++flights}` }]);
 serve(hotel, ({ nights }) => nights > 14 ? [409, { code: 'no-rooms', detail: `No room is free for ${nights} nights.` }] : [200, { room: 7 }]);
 
+/**
+ * @param {string} port
+ * @param {(booking: { nights: number }) => Reply} book
+ */
 function serve(port, book) {
   // In a real service these are two tables, which one transaction changes.
   const bookings = new Map(), receipts = new Map();
@@ -14,6 +21,10 @@ function serve(port, book) {
   // Two receipts with which an undo refuses its step: it came before the step, or it has undone it.
   const barred = [409, { code: 'step-undone' }], undone = [409, { code: 'step-undone' }];
 
+  /**
+   * @param {IncomingMessage} request
+   * @param {string} body
+   */
   function execute({ url }, body) {
     const booking = JSON.parse(body);
     const [status, reply] = book(booking);
@@ -21,6 +32,10 @@ function serve(port, book) {
     return [status, reply];
   }
 
+  /**
+   * @param {IncomingMessage} request
+   * @param {string | string[]} step
+   */
   function undo({ url, headers }, step) {
     const receipt = receipts.get(step) ?? barred;
 
@@ -31,6 +46,7 @@ function serve(port, book) {
     return [200, {}];
   }
 
+  /** @param {IncomingMessage} request */
   async function handle(request) {
     if (request.method === 'GET') return [200, [...bookings.values()]];
     const body = await text(request);
@@ -52,5 +68,5 @@ function serve(port, book) {
     // This service never returns 409 or 422 because a request is still in progress.
     if (status === 409 || status === 422) response.setHeader('Actors-Refused', 'true');
     response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(reply));
-  }).listen(port, '127.0.0.1', () => console.log(`Listening on http://127.0.0.1:${port}`));
+  }).listen(Number(port), '127.0.0.1', () => console.log(`Listening on http://127.0.0.1:${port}`));
 }
