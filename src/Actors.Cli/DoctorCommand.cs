@@ -25,6 +25,7 @@ internal static class DoctorCommand
             {
                 var overview = await ExamineAsync(api, Add, cancellationToken).ConfigureAwait(false);
                 if (SagaHealth.FindGuesses(overview) is { } guesses) AddRow("warning", guesses.Text, guesses.Advice);
+                foreach (var refusal in SagaHealth.FindRefusedEvents(overview)) AddRow("warning", refusal.Text, refusal.Advice);
                 foreach (var finding in await ScheduleHealth.ExamineAsync(api, cancellationToken).ConfigureAwait(false))
                 {
                     Add(finding.IsGood, finding.Text, finding.Advice);

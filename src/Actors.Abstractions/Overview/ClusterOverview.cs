@@ -11,6 +11,9 @@ public sealed record ClusterOverview
     [Id(9)]
     private readonly ImmutableArray<SubscriptionProblem> _subscriptionProblems;
 
+    [Id(15)]
+    private readonly ImmutableArray<string> _subscriptionsWithRefusedEvents;
+
     [Id(11)]
     private readonly ImmutableArray<TimerProblem> _timerProblems;
 
@@ -98,6 +101,13 @@ public sealed record ClusterOverview
     /// </summary>
     [Id(14)]
     public long SagasWithGuessedRefusal { get; init; }
+
+    /// <summary>The names of the first 100 subscriptions with events that sagas have refused, and that no operator has skipped.</summary>
+    public ImmutableArray<string> SubscriptionsWithRefusedEvents
+    {
+        get => _subscriptionsWithRefusedEvents.IsDefault ? [] : _subscriptionsWithRefusedEvents;
+        init => _subscriptionsWithRefusedEvents = value;
+    }
 }
 
 /// <summary>The number of locks.</summary>

@@ -30,6 +30,12 @@ internal static class SagaHealth
             $"Declare refusals, set Actors:Sagas:GuessRefusals to false, and check these: actors saga list --tag {SagaRules.GuessedTag}");
     }
 
+    internal static IEnumerable<Finding> FindRefusedEvents(JsonNode overview)
+        => (overview["subscriptionsWithRefusedEvents"]?.AsArray() ?? []).Select(name => new Finding(
+            IsGood: true,
+            $"Sagas have refused events of the subscription '{name}'. One can be a second payment.",
+            $"See which: {Shell.Command("actors subscription get", $"{name}")}"));
+
     private static Finding ExplainStuck(JsonNode sagas) => new(
         IsGood: false,
         $"{sagas["count"]} sagas '{sagas["definition"]}' are stuck at '{sagas["step"]}': "

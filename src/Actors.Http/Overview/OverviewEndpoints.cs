@@ -34,7 +34,8 @@ internal static class OverviewEndpoints
             [.. overview.ScheduleProblems.Select(schedule => new ScheduleProblemBody(schedule.Name, schedule.Code, schedule.Since))],
             overview.EndedSagasCountedAt,
             [.. overview.StrandedSagas.Select(Of)],
-            overview.SagasWithGuessedRefusal));
+            overview.SagasWithGuessedRefusal,
+            overview.SubscriptionsWithRefusedEvents));
     }
 
     private static StrandedSagasBody Of(StrandedSagas sagas)
@@ -87,6 +88,7 @@ internal static class OverviewEndpoints
     /// <param name="SagasWithGuessedRefusal">
     /// How many sagas took a response for a refusal because of its wording, up to 10,000. They have the tag 'actors:refusal-guessed'.
     /// </param>
+    /// <param name="SubscriptionsWithRefusedEvents">The first 100 subscriptions with events that sagas have refused.</param>
     internal sealed record OverviewBody(
         DateTimeOffset At,
         IReadOnlyDictionary<string, int> Silos,
@@ -102,7 +104,8 @@ internal static class OverviewEndpoints
         IReadOnlyList<ScheduleProblemBody> ScheduleProblems,
         DateTimeOffset? EndedSagasCountedAt,
         IReadOnlyList<StrandedSagasBody> StrandedSagas,
-        long SagasWithGuessedRefusal);
+        long SagasWithGuessedRefusal,
+        IReadOnlyList<string> SubscriptionsWithRefusedEvents);
 
     /// <summary>Sagas that have not ended, and whose steps no silo has. They cannot continue, and take no signals.</summary>
     /// <param name="Definition">The definition.</param>

@@ -60,6 +60,8 @@ internal sealed class OverviewReader(
             ScheduleProblems = await TimedProblems.FindSchedulesAsync(store),
             StrandedSagas = await stranded,
             SagasWithGuessedRefusal = await _sagas.CountGuessesAsync(),
+            SubscriptionsWithRefusedEvents =
+                [.. (await measures).Where(measure => measure.State.Refused is not null).Select(measure => measure.Name).Take(ItemsMax)],
         };
     }
 

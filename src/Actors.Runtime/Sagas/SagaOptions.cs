@@ -39,8 +39,8 @@ public sealed class SagaOptions
     public bool GuessRefusals { get; set; } = true;
 
     /// <summary>
-    /// Makes generated idempotency keys from this secret and the saga's id, so that a saga which a restore has lost gets them again. It
-    /// applies to new sagas that are kept for 100 days or more. At least 32 characters. Default: none, and the keys are random.
+    /// Makes generated idempotency keys from this secret and the saga's id and input, so that a saga which a restore has lost gets them
+    /// again. It applies to new sagas that are kept for 100 days or more. At least 32 characters. Default: none, for random keys.
     /// </summary>
     public string? KeySecret { get; set; }
 }

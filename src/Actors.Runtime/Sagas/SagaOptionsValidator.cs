@@ -1,7 +1,6 @@
 using Actors.Hosting;
 using Actors.Outbound;
 using Actors.Sagas.Definitions;
-using Actors.Sagas.Targets;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Sagas;
@@ -27,12 +26,9 @@ internal sealed class SagaOptionsValidator(SagaRegistry registry, SettingsWarnin
     private string[] CheckKeySecret(string? secret)
     {
         if (string.IsNullOrEmpty(secret)) return [];
-        var plans = registry.Plans.Select(one => one.Plan).Where(DerivedNonces.CallsServices);
-        foreach (var plan in plans.Where(DerivedNonces.IsDeletedTooSoon))
+        foreach (var warning in registry.Plans.Select(one => DerivedNonces.FindWarning(one.Plan, secret)).OfType<string>())
         {
-            warnings.Log(
-                $"Actors:Sagas:KeySecret does not apply to the saga '{plan.Definition}', whose ids can be used again while services "
-                + $"remember their keys. Set its RetentionDays to {DerivedNonces.RetentionDaysMin} or more.");
+            warnings.Log(warning);
         }
 
         if (secret.Length >= DerivedNonces.SecretLengthMin) return [];

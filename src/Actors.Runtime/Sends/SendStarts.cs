@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Actors.Entities;
 using Actors.Records;
 using Actors.Sagas;
@@ -16,12 +17,16 @@ internal static class SendStarts
         ActorsErrorCode.PreconditionFailed,
         "Another start has created a saga with this id, so this send has started nothing. Cancel it, and give each saga its own id.")
     {
-        Reason = "saga-id-taken",
+        Reason = StoredSend.IdTaken,
     };
 
     /// <summary>The same in all attempts. Anyone can compute it, so it must not become part of the saga's request ids.</summary>
     internal static string TagOf(string sender, StoredSend send)
         => $"{TagPrefix}{RequestIdentity.HashOf($"{sender}/{send.Name}", body: null):N}";
+
+    /// <summary>A signal that comes before the start creates the saga in its place.</summary>
+    internal static bool WasStartedBySignal(ImmutableArray<SagaHistoryEntry>? history)
+        => history is [{ Op: "start" } start, { Op: "signal" } signal, ..] && signal.At == start.At;
 
     internal static bool HasStarted(string sender, StoredSend send, SagaDescription saga)
     {

@@ -17,11 +17,17 @@ internal static partial class LegacyConflicts
     internal static bool GuessesRefusal(HttpCommand request, int status, string? code, SagaOptions options)
     {
         if (!options.GuessRefusals) return false;
-        if (request.RefusedCodes.Count > 0 || request.RefusalCodePath is not null) return false;
+        if (IsNeverGuessed(request)) return false;
 
         // Earlier releases of SagaStep refuse with a 422 that has neither a code nor a header.
         if (code is null) return status == 422;
         return Names.ValidateType("code", code) is null && !IsVague(code);
+    }
+
+    internal static bool IsNeverGuessed(HttpCommand request)
+    {
+        if (request.RefusedCodes.Count > 0 || request.RefusalCodePath is not null) return true;
+        return request.RefusedStatuses.Contains(409) && request.RefusedStatuses.Contains(422);
     }
 
     internal static bool IsVague(string code) => VagueCode().IsMatch(code);

@@ -24,9 +24,9 @@ public sealed class IncomingWebhookTests
         using var provider = Applications.ClientOf(app);
 
         Assert.Equal(HttpStatusCode.Unauthorized, await PostAsync(provider, "forged", 1, key: [1, 2, 3]));
-        Assert.Equal(HttpStatusCode.OK, await PostAsync(provider, "early", 10, Secret));
+        Assert.Equal(HttpStatusCode.OK, await PostAsync(provider, "projects/shop/early", 10, Secret));
         await host.SettleAsync();
-        Assert.Equal("no-bill", (await host.Client.Entities.ListTimersAsync("provider-event", "early"))![0].Failure?.Code);
+        Assert.Equal("no-bill", (await host.Client.Entities.ListTimersAsync("provider-event", "projects%2Fshop%2Fearly"))![0].Failure?.Code);
         await host.RestartAsync(crash: true);
         await host.Client.Entities.Get<Bill>("b-1").ExecuteAsync(new Raise(1000));
 
@@ -61,7 +61,8 @@ public sealed class IncomingWebhookTests
             if (!IsSigned(body.ToArray(), request.Headers["X-Signature"].ToString())) return Results.Unauthorized();
 
             var payment = JsonSerializer.Deserialize<PaymentEvent>(body.ToArray(), JsonSerializerOptions.Web)!;
-            await actors.Entities.Get<ProviderEvent>(payment.Id).ExecuteAsync(new Receive(payment.Bill, payment.Cents));
+            var id = payment.Id.Replace("/", "%2F", StringComparison.Ordinal);    // An id of an entity has no slash.
+            await actors.Entities.Get<ProviderEvent>(id).ExecuteAsync(new Receive(payment.Bill, payment.Cents));
             return Results.Ok();
         });
         await app.StartAsync();

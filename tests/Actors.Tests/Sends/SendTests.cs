@@ -91,6 +91,26 @@ public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Nod
     }
 
     [Fact]
+    public async Task A_start_with_a_taken_id_is_not_tried_again_by_itself_when_that_saga_is_deleted()
+    {
+        var hire = new Hire("expiring", "expiring", "1");
+        await ExecuteAsync("again", hire);
+        await SettleAsync();
+        await Host.AdvanceAsync(TimeSpan.FromDays(10));
+        await ExecuteAsync("again", hire);
+        await SettleAsync();
+
+        await Host.AdvanceAsync(TimeSpan.FromDays(21));
+        await Host.AdvanceAsync(TimeSpan.FromDays(1));
+
+        var failed = Assert.Single(await TimersAsync("again"));
+        Assert.Equal("saga-id-taken", failed.Failure?.Code);
+        await ActAsync("again", failed.Name, TimerVerb.Retry);
+        await SettleAsync();
+        Assert.Equal(["1", "1"], await NotesAsync("expiring"));
+    }
+
+    [Fact]
     public async Task A_repeat_of_a_start_finds_its_own_saga()
     {
         var later = DateTimeOffset.MaxValue;

@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Actors.Feed;
 using Actors.Subscriptions;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Subscriptions;
 
@@ -34,6 +35,11 @@ public sealed class RefusedEventTests(DeliveryNode node) : IClassFixture<Deliver
         var subscription = await DeliveredAsync("twice");
         Assert.Contains("refused: 2.", subscription.Warning, StringComparison.Ordinal);
         Assert.Empty(subscription.Failed);
+        await Eventually.HoldsAsync(async () =>
+        {
+            var overview = await node.Host.Http.GetFromJsonAsync<JsonElement>("/v1/overview", Cancel);
+            return overview.GetProperty("subscriptionsWithRefusedEvents").EnumerateArray().Any(name => name.GetString() == "twice");
+        });
         var refusals = await RefusalsAsync("twice");
         Assert.Equal((2, 2L), (refusals.Count, Interlocked.Read(ref counted)));
         Assert.All(refusals, refusal => Assert.Equal("twice", refusal.GetProperty("key").GetString()));

@@ -61,7 +61,9 @@ internal sealed partial class EntitySends(
         var due = await cell.ReadAsync((image, now) => SendMachine.Due(image.State, now).FirstOrDefault(send => send.Target == target));
         if (due is null) return false;
 
-        var refusal = SendMachine.ValidateAge(due, targets.MemoryOf(due), cell.Now.Utc) ?? await SendAsync(due);
+        var refusal = SendMachine.FindLastingFailure(due)
+            ?? SendMachine.ValidateAge(due, targets.MemoryOf(due), cell.Now.Utc)
+            ?? await SendAsync(due);
         var outcome = await RecordAsync(due.Name, refusal);
         if (outcome.Name is null) return false;
 

@@ -11,6 +11,8 @@ internal static class SendMachine
     internal const string TooOld = "send-too-old";
 
     private static readonly string Loop = WireNames.Of(ActorsErrorCode.SendLoop);
+    private static readonly string[] TakenIds =
+        [StoredSend.IdTaken, WireNames.Of(ActorsErrorCode.SagaInputDiffers), WireNames.Of(ActorsErrorCode.Purged)];
 
     /// <summary>A failover is no failure of a send. For this long, each sweep repeats a send that has got no answer.</summary>
     internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -34,6 +36,18 @@ internal static class SendMachine
         return new Refusal(ActorsErrorCode.PreconditionFailed, detail) { Reason = TooOld };
     }
 
+    /// <summary>
+    /// Returns the failure of a start whose saga id was taken, unless an operator has retried it. Another attempt would start a second saga
+    /// once the first one is deleted.
+    /// </summary>
+    internal static Refusal? FindLastingFailure(StoredSend send)
+    {
+        if (send is not { IsRetried: false, Failure: { } failure }) return null;
+        var isStart = send.Kind.StartsWith($"{GrainTypes.Saga}/", StringComparison.Ordinal);
+        if (!isStart || !TakenIds.Contains(failure.Code)) return null;
+        return new Refusal(ActorsErrorCode.PreconditionFailed, failure.Detail) { Reason = failure.Code };
+    }
+
     /// <summary>Records the result of an attempt, unless the send has ended meanwhile.</summary>
     /// <param name="image">The sender's record.</param>
     /// <param name="name">The send's name.</param>
@@ -51,7 +65,7 @@ internal static class SendMachine
 
         var (failure, events) = TimerMachine.FailureOf(send, refusal.Reason ?? WireNames.Of(refusal.Code), refusal.Detail, now.Utc);
         var outcome = new TimerOutcome("failed", delay) { Failure = failure };
-        return Write(state, SendList.Replace(sends, send with { Failure = failure }), outcome, events, now.Utc);
+        return Write(state, SendList.Replace(sends, send with { Failure = failure, IsRetried = false }), outcome, events, now.Utc);
     }
 
     /// <summary>Cancels a send, or makes a failed one due now.</summary>
@@ -74,6 +88,7 @@ internal static class SendMachine
         var retried = send with
         {
             Failure = failure with { RetryAt = now },
+            IsRetried = TakenIds.Contains(failure.Code),
             Chain = failure.Code == Loop ? default(SendChain).Next(sends: 1, send.Kind, send.Command) : send.Chain,
             TriedSince = failure.Code == TooOld ? now : send.TriedSince,
         };

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Actors.Records;
 
 namespace Actors.Entities;
@@ -5,6 +6,9 @@ namespace Actors.Entities;
 /// <summary>A send in the record of its sender: a timer that is due at once, and whose command goes to another record.</summary>
 internal sealed record StoredSend : StoredTimer
 {
+    /// <summary>The code of a start whose saga another start has created.</summary>
+    internal const string IdTaken = "saga-id-taken";
+
     /// <summary>The kind of the target, such as "entity/wallet" or "saga/charge".</summary>
     public required string Kind { get; init; }
 
@@ -14,6 +18,10 @@ internal sealed record StoredSend : StoredTimer
 
     /// <summary>No attempt was made before this time, or an operator has accepted that the target may have forgotten it.</summary>
     public required DateTimeOffset TriedSince { get; init; }
+
+    /// <summary>Whether an operator has asked for another attempt of a start whose saga id was taken.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRetried { get; init; }
 
     internal string Target => $"{Kind}/{Key}";
 

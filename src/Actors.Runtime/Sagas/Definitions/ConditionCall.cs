@@ -101,7 +101,11 @@ internal sealed class ConditionCall : JsonCall
     {
         if (NeedsNumbers) return MayBeNumber(left) && MayBeNumber(right) ? null : Fault("Use two numbers.");
         if (FitsAny(left) || FitsAny(right)) return null;
-        return NameOf(left) == NameOf(right) ? null : Fault("Use two values of one type, or null.");
+        if (NameOf(left) == NameOf(right)) return null;
+
+        var fault = Fault("Use two values of one type, or null.");
+        fault.IsAcrossTypes = true;
+        return fault;
 
         static bool MayBeNumber(JsonValueKind type) => type is JsonValueKind.Number or JsonValueKind.Undefined;
 

@@ -52,4 +52,7 @@ internal sealed record DefinitionPart(JsonElement Value, string Pointer)
 internal sealed class DefinitionException(string pointer, string detail) : JsonException(pointer.Length == 0 ? detail : $"At {pointer}: {detail}")
 {
     internal string Pointer { get; } = pointer;
+
+    /// <summary>Whether a test for equality has met values of different types.</summary>
+    internal bool IsAcrossTypes { get; set; }
 }

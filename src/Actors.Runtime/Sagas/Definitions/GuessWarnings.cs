@@ -16,7 +16,7 @@ internal static class GuessWarnings
 
         var plan = blueprint.Plan;
         return $"Version {plan.Version} of the saga definition '{plan.Definition}' has requests that declare no refusals: {requests}. "
-            + $"{Risk} Declare \"refusedCodes\", or \"refusedStatuses\": [409] if every 409 is final. {TurnOff}";
+            + $"{Risk} Declare \"refusedCodes\", or \"refusedStatuses\": [409, 422] if all those are final. {TurnOff}";
     }
 
     /// <summary>A class makes its requests when it runs, so what they declare is unknown. Returns null if no class has any.</summary>
@@ -27,7 +27,7 @@ internal static class GuessWarnings
         if (definitions.Length == 0) return null;
 
         return $"These sagas send HTTP requests, which may declare no refusals: {definitions}. {Risk} "
-            + $"Give each HttpCommand its RefusedCodes, or RefusedStatuses = [409] if every 409 is final. {TurnOff}";
+            + $"Give each HttpCommand its RefusedCodes, or RefusedStatuses = [409, 422] if all those are final. {TurnOff}";
     }
 
     private static bool HasRequest(SagaPlanStep step)

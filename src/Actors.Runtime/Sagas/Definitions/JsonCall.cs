@@ -3,6 +3,7 @@ using System.Text.Json;
 using Actors.Commands;
 using Actors.Outbound;
 using Actors.Records;
+using Actors.Upgrades;
 
 namespace Actors.Sagas.Definitions;
 
@@ -80,7 +81,7 @@ internal sealed class HttpCall : JsonCall
 
     internal IReadOnlyList<string> SecretResults => _options.SecretResults;
 
-    internal bool DeclaresRefusals => _options.RefusedCodes.Count > 0 || _options.RefusedStatuses.Contains(409);
+    internal bool DeclaresRefusals => LegacyConflicts.IsNeverGuessed(_options);
 
     /// <summary>Whether a code such as "http-503" names a status that is no refusal of this request.</summary>
     internal bool LeavesDoubt(string code)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
 using Microsoft.Extensions.Logging;
@@ -8,7 +9,12 @@ namespace Actors.Sagas.Definitions;
 
 /// <summary>Finds saga definitions: among the classes of this build, and else in the store. Documents never change, so each is read once.</summary>
 internal sealed partial class SagaCatalog(
-    SagaRegistry registry, StoreRecords store, StoreListings listings, IOptions<SagaOptions> options, ILogger<SagaCatalog> logger)
+    SagaRegistry registry,
+    StoreRecords store,
+    StoreListings listings,
+    IOptions<SagaOptions> options,
+    SettingsWarnings warnings,
+    ILogger<SagaCatalog> logger)
 {
     /// <summary>The record with the document that has a hash.</summary>
     internal static RecordKey KeyOf(string hash) => RecordKey.Create("saga-document", hash);
@@ -28,7 +34,9 @@ internal sealed partial class SagaCatalog(
         if ((await store.AskAsync(one => one.ReadAsync(KeyOf(version.Hash), cancellationToken))).Record is not { } record) return null;
         try
         {
-            return registry.Documents.GetOrAdd(version, Read(version.Definition, version.Number, SagaDocument.Type.Read(record).Text));
+            var blueprint = Read(version.Definition, version.Number, SagaDocument.Type.Read(record).Text);
+            Announce(blueprint);
+            return registry.Documents.GetOrAdd(version, blueprint);
         }
         catch (DefinitionException exception)
         {
@@ -39,6 +47,16 @@ internal sealed partial class SagaCatalog(
 
     /// <exception cref="DefinitionException">The document is not valid.</exception>
     internal JsonBlueprint Read(string definition, int version, string document) => DefinitionReader.Read(definition, version, document, options.Value.Secrets);
+
+    /// <summary>Returns the warnings about a definition, and logs those that this silo has not logged yet.</summary>
+    internal ImmutableArray<string> Announce(JsonBlueprint blueprint)
+    {
+        var guess = options.Value.GuessRefusals ? GuessWarnings.OfDocument(blueprint) : null;
+        string?[] found = [guess, DerivedNonces.FindWarning(blueprint.Plan, options.Value.KeySecret)];
+        ImmutableArray<string> all = [.. found.OfType<string>()];
+        foreach (var warning in all) warnings.Log(warning);
+        return all;
+    }
 
     /// <summary>Counts the unfinished sagas of a version. One query has all statuses, so none is missed while it changes.</summary>
     internal async Task<long> CountUnfinishedAsync(string definition, int version, CancellationToken cancellationToken)

@@ -1,10 +1,8 @@
 using Actors.Commands;
-using Actors.Hosting;
 using Actors.Outbound;
 using Actors.Records;
 using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
 
 namespace Actors.Sagas.Definitions;
@@ -15,9 +13,7 @@ internal sealed class SagaDefinitionGrain(
     SagaRegistry registry,
     SagaCatalog catalog,
     ICommandTargets targets,
-    OutboundCaller caller,
-    IOptions<SagaOptions> options,
-    SettingsWarnings warnings)
+    OutboundCaller caller)
     : RecordGrain<SagaDefinitionState>(SagaDefinitionState.Type), ISagaDefinitionGrain
 {
     public async Task<SagaDefinitionReply> DefineAsync(int version, string document, CancellationToken cancellationToken)
@@ -75,12 +71,7 @@ internal sealed class SagaDefinitionGrain(
 
     /// <summary>A repeat is announced too: its first reply may have been lost, or have come from an earlier release.</summary>
     private SagaDefinitionReply.Done Announce(SagaDefinitionReply.Done reply, JsonBlueprint blueprint)
-    {
-        if (!options.Value.GuessRefusals || GuessWarnings.OfDocument(blueprint) is not { } warning) return reply;
-
-        warnings.Log(warning);
-        return reply with { Warnings = [warning] };
-    }
+        => catalog.Announce(blueprint) is { IsEmpty: false } warnings ? reply with { Warnings = warnings } : reply;
 
     /// <summary>The document is durable before a version names it. One that no version names is harmless.</summary>
     private async Task StoreAsync(JsonBlueprint blueprint, CancellationToken cancellationToken)

@@ -21,7 +21,7 @@ internal readonly struct StartReader(
         var nonce = SagaNonces.From(request.Nonce ?? RandomBits());
         var origin = new SagaOrigin(nonce, SagaTrace.Current, CalledBy.Current.Name)
         {
-            DerivedNonce = DerivedNonces.Of(blueprint.Plan, id, options.KeySecret),
+            DerivedNonce = DerivedNonces.Of(blueprint.Plan, id, hash, options.KeySecret),
             OwnKeys = CanHaveOwnKeys(),
             Chain = SagaChain.Of(CalledBy.Current),
         };

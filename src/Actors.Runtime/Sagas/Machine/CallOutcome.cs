@@ -44,7 +44,7 @@ internal abstract record CallOutcome
     }
 }
 
-/// <summary>Why an attempt has no result. The first five kinds had no effect, and the others may have had one.</summary>
+/// <summary>Why an attempt has no result. The first six kinds had no effect, and the others may have had one.</summary>
 internal enum FailureKind
 {
     Unknown = 0,
@@ -63,6 +63,9 @@ internal enum FailureKind
 
     /// <summary>This build, or that of the target, cannot execute the request.</summary>
     NeedsBuild,
+
+    /// <summary>The service has repeated its response to another saga with the same key.</summary>
+    Replayed,
 
     /// <summary>There was no clear reply. A repeat can tell what has happened.</summary>
     Unanswered,
@@ -95,6 +98,7 @@ internal static class FailureKinds
     public static bool IsFinal(this FailureKind kind) => kind
         is FailureKind.Refused
         or FailureKind.Invalid
+        or FailureKind.Replayed
         or FailureKind.Undecidable
         or FailureKind.NeedsOperator;
 

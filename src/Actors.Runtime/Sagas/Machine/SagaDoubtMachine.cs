@@ -19,9 +19,13 @@ internal static class SagaDoubtMachine
         if (done.Count == 0 && notDone.Count == 0) return turn.Ignore();
 
         var saga = image.State!;
-        if (saga.Phase() == SagaPhase.Paused) return EndWhilePaused(turn, saga, notDone);
+        var ofSteps = notDone.FindAll(failed => SagaRequests.AwaitsUndoInDoubt(saga, plan, failed.Attempt));
+        if (done.Count == 0 && ofSteps.Count == 0) return NarrowDoubtOfPause(turn, saga, notDone);
+
         foreach (var one in done) saga = AddResult(turn, saga, one);
-        foreach (var one in notDone) saga = LeaveOut(turn, saga, one);
+        foreach (var one in ofSteps) saga = LeaveOut(turn, saga, one);
+
+        // This keeps the status, so a saga that was paused after its cancellation stays paused while it has something to undo.
         return SagaCompensation.Reorder(turn, saga);
 
         bool EndsDoubt(SagaAttempt attempt, CallOutcome outcome)
@@ -29,7 +33,7 @@ internal static class SagaDoubtMachine
     }
 
     /// <summary>The pause has put the whole round in doubt. A service that redirects may have executed the request.</summary>
-    private static SagaDecision EndWhilePaused(SagaTurn turn, SagaState saga, List<FailedAttempt> notDone)
+    private static SagaDecision NarrowDoubtOfPause(SagaTurn turn, SagaState saga, List<FailedAttempt> notDone)
     {
         var withoutEffect = notDone.Where(failed => !SagaNonces.IsRedirect(failed.Failure.Code)).Select(failed => failed.Attempt);
         var next = SagaRounds.DoubtAllBut(saga, turn.Plan, [.. withoutEffect]);

@@ -38,14 +38,22 @@ internal static class SagaLostTime
     {
         if (saga is not { Recovery.IsReviewed: false, Direction: SagaDirection.Forward, Step: not null }) return null;
 
-        // A repeat gets the step's first response, also if the step was undone since.
-        var mayHaveUndone = saga.Cursor <= plan.Pivot && StepsFrom(0, saga, plan).Any(step => MayHaveUndone(saga, plan, step));
-        if (mayHaveUndone) return Explain(saga, $"The saga may have done or undone steps in the lost time. {Remedies}");
+        // A repeat asks only about the open requests. Later ones can follow from other replies and signals than in the lost time.
+        var isUnsure = MayHaveUndoneAny(saga, plan) || MayHaveGoneFurther(saga, plan);
+        return isUnsure ? Explain(saga, $"The saga may have done or undone steps in the lost time. {Remedies}") : null;
+    }
 
-        // A repeat asks only about the way that the saga takes now.
-        var canBranch = plan.Steps.Skip(saga.Cursor).Any(step => step.Class == SagaStepClass.Condition || step.ExpectsRefusals);
-        var mayHaveBranched = canBranch && MayHaveGoneFurther(saga, plan);
-        return mayHaveBranched ? Explain(saga, $"The saga may have sent other requests in the lost time. {Remedies}") : null;
+    /// <summary>An operator has confirmed that the open requests were not executed.</summary>
+    public static SagaState NotExecuted(SagaState saga, SagaPlan plan)
+    {
+        if (saga.Recovery is not { } recovery) return saga;
+        if (saga.Direction == SagaDirection.Backward) return saga with { Recovery = null };
+
+        // The lost time cannot have passed a step that must be executed. It can have passed any other, and undone earlier ones.
+        var step = plan.Steps[saga.Cursor];
+        var hasStoppedHere = SagaRecovery.CallsOutside(step) && !step.ExpectsRefusals;
+        if (hasStoppedHere && (recovery.IsReviewed || !MayHaveUndoneAny(saga, plan))) return saga with { Recovery = null };
+        return saga with { Recovery = recovery with { NotExecuted = NameOfRound(saga) } };
     }
 
     /// <summary>Returns why the saga may not send its next round, or null.</summary>
@@ -81,9 +89,16 @@ internal static class SagaLostTime
             return mayHaveUndone ? recovery.Since : null;
         }
 
+        if (recovery.NotExecuted == NameOfRound(saga)) return null;
         var callsOutside = SagaPath.OpenSteps(saga, plan).Any(step => SagaRecovery.CallsOutside(plan.Steps[step]));
         return callsOutside ? recovery.FirstChanceOf(plan, saga.Cursor, saga.RefusalsOf(saga.Step).Count) : null;
     }
+
+    private static string NameOfRound(SagaState saga) => $"{saga.Step}~{saga.RefusalsOf(saga.Step).Count}";
+
+    /// <summary>A repeat gets the step's first response, also if the step was undone since.</summary>
+    private static bool MayHaveUndoneAny(SagaState saga, SagaPlan plan)
+        => saga.Cursor <= plan.Pivot && StepsFrom(0, saga, plan).Any(step => MayHaveUndone(saga, plan, step));
 
     /// <summary>A cancellation can have come at any time.</summary>
     private static bool MayHaveUndone(SagaState saga, SagaPlan plan, int step)

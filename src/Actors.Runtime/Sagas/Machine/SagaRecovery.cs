@@ -16,6 +16,9 @@ internal sealed record SagaRecovery(long Epoch, int Cursor, DateTimeOffset Since
     /// <summary>Whether an operator has let the saga go on.</summary>
     public bool IsReviewed { get; init; }
 
+    /// <summary>The request that an operator has confirmed as not executed, or null.</summary>
+    public string? NotExecuted { get; init; }
+
     /// <summary>Adds the recovery to a saga whose last progress is older than the store's epoch.</summary>
     /// <param name="image">The record.</param>
     /// <param name="plan">The saga's plan; null if this build does not have it.</param>
@@ -27,8 +30,9 @@ internal sealed record SagaRecovery(long Epoch, int Cursor, DateTimeOffset Since
         // Entities were restored together with the saga.
         if (plan is not null && !plan.Steps.Any(step => CallsOutside(step) || IsOutside(step.Undo))) return image;
 
-        // A backup can have a saga that an earlier restore has left unsure.
-        var recovery = saga.Recovery is { } earlier ? earlier with { Epoch = image.Epoch, IsReviewed = false } : Of(saga, image.Epoch);
+        // The lost time of an earlier restore still counts.
+        var recovery = Of(saga, image.Epoch);
+        if (saga.Recovery is { } earlier && earlier.Since < recovery.Since) recovery = recovery with { Since = earlier.Since };
         return image with { State = saga with { Recovery = recovery } };
     }
 

@@ -31,12 +31,10 @@ internal static class SagaRepairs
         };
         if (request.Input is not null && next.CheckSize() is { } full) return SagaDecisions.Refuse(turn.Image, full);
 
-        var code = saga.LastError?.Code;
-        var waitsAgain = code == SagaErrorCodes.NoSignal && SagaPath.StepOf(turn.Plan, saga.Step!).Class == SagaStepClass.Wait;
-        if (waitsAgain) next = next with { CallSince = turn.Now.Utc };
-        if (code == SagaErrorCodes.Restored && request.Verb == SagaVerb.Retry) next = Review(next, turn.Now);
-        var isConfirmed = request.NotExecuted is not null || LegacyRetries.ConfirmsNotExecuted(saga, turn.Now.Utc);
-        return isConfirmed ? ConfirmNotExecuted(turn, next, lease) : GoOn(turn, next, lease);
+        if (WaitsAgain(saga, turn)) next = next with { CallSince = turn.Now.Utc };
+        var isConfirmed = request.NotExecuted is not null || LegacyRetries.ConfirmsNotExecuted(saga);
+        if (isConfirmed) return ConfirmNotExecuted(turn, next, lease);
+        return GoOn(turn, saga.LastError?.Code == SagaErrorCodes.Restored ? Review(next, turn.Now) : next, lease);
     }
 
     /// <summary>Takes the current step, item or undo for done. If an attempt is still in progress, its outcome is ignored.</summary>
@@ -47,7 +45,6 @@ internal static class SagaRepairs
         if (CheckResult(saga, step, result) is { } refusal) return SagaDecisions.Refuse(turn.Image, refusal);
 
         var reply = new CallOutcome.Done(result ?? DefaultResult(saga, step, attempt));
-        if (saga.LastError?.Code == SagaErrorCodes.Restored) saga = Review(saga, turn.Now);
         saga = SagaRequests.StartClock(saga, turn.Plan, turn.Now.Utc);
         var active = turn.Image with { State = saga with { Status = saga.Direction.ActiveStatus(), Attempts = 0, RetryAt = null } };
         var done = attempt.Item is null
@@ -65,7 +62,16 @@ internal static class SagaRepairs
     {
         if (!SagaRequests.IsAnyInDoubt(saga)) return false;
         if (saga.Direction == SagaDirection.Backward) return false;
+        if (plan.Steps[saga.Cursor].Class == SagaStepClass.Condition) return false;
         return saga.Cursor <= plan.Pivot || plan.Steps[saga.Cursor].ExpectsRefusals;
+    }
+
+    /// <summary>Whether the saga is stuck without a signal that it needs, and its time for that is over.</summary>
+    private static bool WaitsAgain(SagaState saga, SagaTurn turn)
+    {
+        if (saga.Phase() != SagaPhase.Stuck || saga.Direction == SagaDirection.Backward) return false;
+        if (turn.Plan.Steps[saga.Cursor] is not { Do: SagaCommand.SignalKind, ContinueOn: null } step) return false;
+        return saga.LastError?.Code == SagaErrorCodes.NoSignal || saga.CallSince + step.Timeout <= turn.Now.Utc;
     }
 
     /// <summary>An operator lets a restored saga go forward. A deadline that has passed would only stop it again.</summary>
@@ -83,9 +89,7 @@ internal static class SagaRepairs
         var undoesDoubt = SagaRequests.OfStep(saga, SagaPath.StepOf(plan, saga.Step!)) is RequestState.InDoubt;
         if (!undoesDoubt)
         {
-            // The lost time of a restore has then not got further either. But that says nothing about the undos of earlier steps.
-            var recovery = SagaLostTime.WhyReview(saga, plan) is null ? null : saga.Recovery;
-            var unsent = SagaRequests.EndDoubt(saga) with { Recovery = recovery };
+            var unsent = SagaRequests.EndDoubt(SagaLostTime.NotExecuted(saga, plan));
             return GoOn(turn, SagaRequests.StartClock(unsent, plan, turn.Now.Utc), lease);
         }
 

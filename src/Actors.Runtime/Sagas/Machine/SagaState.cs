@@ -198,7 +198,13 @@ internal sealed record SagaState
 
     /// <summary>Whether the step was refused at <see cref="CallSince"/>, and its next request has had no attempt.</summary>
     internal bool IsAfterRefusal()
-        => this is { Direction: SagaDirection.Forward, Attempts: 0, InDoubt: false, LastError: not null } && RefusalsOf(Step).Count > 0;
+    {
+        if (this is not { Direction: SagaDirection.Forward, Attempts: 0, InDoubt: false, LastError: { } error }) return false;
+
+        // A request that is held back, or needs another build, has an error but no attempt.
+        var last = History.LastOrDefault(entry => entry.Op == "do");
+        return RefusalsOf(Step).Count > 0 && last is { Outcome: "refused" } && last.Code == error.Code;
+    }
 
     /// <summary>Whether the saga has a deadline that has passed.</summary>
     internal bool IsLate(Moment now) => DeadlineAt <= now.Utc;

@@ -30,7 +30,7 @@ internal static class SagaStepMachine
 
         var saga = image.State!;
         var decisive = round.Find(failed => MoveOf(failed) == SagaMove.AwaitBuild)
-            ?? round.Find(failed => failed.Failure.Kind == FailureKind.NeedsOperator)
+            ?? round.Find(failed => failed.Failure.Kind is FailureKind.NeedsOperator or FailureKind.Replayed)
             ?? round.Find(failed => MoveOf(failed) != SagaMove.Repeat)
             ?? round[0];
         return MoveOf(decisive) switch

@@ -34,7 +34,7 @@ internal static class SagaTable
 
             // A step that would have been tried for days does not end its saga unless its target has refused it.
             Failed failure when step.Retry.SpansDays && IsMishap(failure) => SagaMove.GetStuck, // 10
-            Failed { Kind: NeedsOperator } => SagaMove.GetStuck, // 11
+            Failed { Kind: NeedsOperator or Replayed } => SagaMove.GetStuck, // 11
 
             // The request has failed for good.
             _ when stage is SagaStage.AfterPivot or SagaStage.Undo => SagaMove.GetStuck, // 12
@@ -45,8 +45,8 @@ internal static class SagaTable
 
         bool IsCountedAsInDoubt() => saga.Phase() switch
         {
-            Paused => outcome is Failed && SagaRounds.IsOpen(saga!, plan, attempt),
-            var phase => phase.IsActive() && SagaRequests.AwaitsUndoInDoubt(saga!, plan, attempt),
+            Paused when SagaRounds.IsOpen(saga!, plan, attempt) => outcome is Failed,
+            var phase => (phase.IsActive() || phase == Paused) && SagaRequests.AwaitsUndoInDoubt(saga!, plan, attempt),
         };
 
         bool IsMishap(Failed failure) => failure switch

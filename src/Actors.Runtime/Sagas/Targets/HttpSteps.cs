@@ -28,8 +28,13 @@ internal sealed class HttpSteps : StepTarget
         if (sender.Limits is not { } limits) return await sender.SendAsync(command, sent, call.Step.Timeout, stopping);
 
         sender.Queued.Add(call.Attempt);
+        var queued = sender.Time.GetTimestamp();
         using var slot = await limits.TakeSlotAsync(command.Attempt.Destination, command.Http!.ConcurrencyMax, sender.Interrupted);
-        if (slot is not null && sender.IsWanted(call))
+
+        // The next attempt tells the operator that the key has expired.
+        var later = call with { Now = call.Now + sender.Time.GetElapsedTime(queued) };
+        var hasExpired = call.Attempt.InDoubt && later.HasOutlivedKey(command);
+        if (slot is not null && !hasExpired && sender.IsWanted(call))
         {
             sender.Queued.Remove(call.Attempt);
             return await sender.SendAsync(command, sent, call.Step.Timeout + TimeoutMargin, stopping);

@@ -51,7 +51,7 @@ internal static class IdempotencyKeys
         return isReused ? $"The undo has the same '{Header}' as its step. Give it another one." : null;
     }
 
-    private static string? ValidateText(string key)
+    internal static string? ValidateText(string key)
     {
         const string Rule =
             "Use 1 to 255 printable ASCII characters, without a space at either end. Uri.EscapeDataString makes any id fit.";

@@ -17,12 +17,18 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
 
         var undoesDoubt = call.UndoneRequest is RequestState.InDoubt;
         var needsReceipt = call.Attempt.InDoubt || undoesDoubt;
-        if (needsReceipt && call.ReceiptMayHaveExpired) return StepFailures.Expired(call.Step, call.Attempt, undoesDoubt);
+        if (needsReceipt && call.ReceiptMayHaveExpired) return Expired(call, undoesDoubt);
         if (undoesDoubt && CheckStepInDoubt(call) is { } unsafeUndo) return unsafeUndo;
 
         var outcome = await MakeAndSendAsync(call, undoesDoubt, stopping);
         var needsResult = undoesDoubt && outcome is CallOutcome.Failed failed && failed.MissingResult == call.Step.Name;
         return needsResult ? await DecideStepAsync(call, stopping) : outcome;
+    }
+
+    private static CallOutcome.Failed Expired(StepCall call, bool undoesDoubt)
+    {
+        var isMade = StepCommands.Make(undoesDoubt ? call.Undone() : call, out var command) is null;
+        return StepFailures.Expired(call.Step, call.Attempt, undoesDoubt, isMade ? command.Http?.KeyLifetime : null);
     }
 
     /// <summary>Returns why a request that may have been executed must not be sent again, or null.</summary>

@@ -19,6 +19,9 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     /// <summary>The fact of a refusal that rests on the response's wording.</summary>
     internal const string GuessFact = "guess";
 
+    /// <summary>The fact of a response that the service has first given to another saga.</summary>
+    internal const string ReplayFact = "replay";
+
     private const int DetailLengthMax = 200;
 
     // With these, the remedy for a 409 fits into the 500 characters of a saga's error.
@@ -36,8 +39,25 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     private readonly ReplySecrets _secrets = new(sent, sent.Attempt!.Values, options.Secrets.Values);
     private readonly JsonElement? _json = Parse(reply, sent.Attempt!.ResultUse);
 
-    private bool IsDone => _request.DoneStatuses.Contains(reply.Status)
-        || (reply.IsSuccess && reply.Status != 202 && !_request.RefusedStatuses.Contains(reply.Status));
+    private bool IsDone
+    {
+        get
+        {
+            if (reply.IsSuccess && HasRefusalInBody) return false;
+            if (_request.DoneStatuses.Contains(reply.Status)) return true;
+            return reply.IsSuccess && reply.Status != 202 && !_request.RefusedStatuses.Contains(reply.Status);
+        }
+    }
+
+    /// <summary>Some services refuse with 200. Without a path, the member "code" of a success can mean anything.</summary>
+    private bool HasRefusalInBody
+    {
+        get
+        {
+            if (_request.RefusalCodePath is null || SpelledCode() is not { } code) return false;
+            return _request.RefusedCodes.Contains(code) || _attempt.ListedCodes.Contains(code);
+        }
+    }
 
     private bool IsRefusedByService => HasFlag("Actors-Refused") || HasRefusedCode();
 
@@ -51,8 +71,9 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
         }
     }
 
+    /// <summary>The attempt after an operator's retry takes such a response.</summary>
     private bool IsReplayOfOtherSaga
-        => _attempt is { InDoubt: false, HasStableKey: true, CanBeUndone: true } && HasFlag("Idempotent-Replayed");
+        => _attempt is { InDoubt: false, IsForced: false, HasStableKey: true, CanBeUndone: true } && HasFlag("Idempotent-Replayed");
 
     internal static CommandReply.Refused Refuse(Refusal refusal, TimeSpan? retryAfter) => new(retryAfter is { } delay
         ? refusal.With("retryAfterSeconds", delay.TotalSeconds.ToString(CultureInfo.InvariantCulture))
@@ -61,7 +82,8 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     internal CommandReply Read()
     {
         if (reply.IsUnsent) return Refuse(new Refusal(ActorsErrorCode.Unavailable, reply.Text));
-        if (reply.IsSuccess && IsDone && _attempt.ResultUse == ResultUse.Discarded) return Done("null");
+        var needsOnlyStatus = _attempt.ResultUse == ResultUse.Discarded && _request.RefusalCodePath is null;
+        if (reply.IsSuccess && IsDone && needsOnlyStatus) return Done("null");
         if (reply.Fault is OutboundFault.TimedOut or OutboundFault.Disconnected) return ReadInterrupted();
         if (reply.Status != 409 && IsAboutKey) return ReadReusedKey();
         var mayConflictWithItself = reply.Status is 409 or 422 && (_attempt.InDoubt || IsAboutKey);
@@ -126,8 +148,8 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     private CommandReply.Refused ReadReplay()
     {
         const string Detail = "The service has answered this key before, for a saga that a restore has lost or for another one. "
-            + "That saga may have undone the step. If it has not, use 'retry'. Otherwise use 'compensate'.";
-        return Refuse(Doubt(SagaErrorCodes.Restored, Detail).With(NeedsOperatorFact, "true"));
+            + "That saga may have undone the step. If it has not, 'retry' takes the response. 'cancel' undoes only the earlier steps.";
+        return Refuse(Doubt(SagaErrorCodes.Restored, Detail).With(ReplayFact, "true"));
     }
 
     /// <summary>The narrowest declaration that makes this response final. A running saga keeps its definition in JSON.</summary>

@@ -46,21 +46,25 @@ internal static class SharedKeys
         return null;
     }
 
-    /// <summary>Refuses an input that gives two steps one key. Keys that depend on results or branches are checked later.</summary>
+    /// <summary>
+    /// Refuses a start that gives a step an invalid key, or two steps one key. Keys that depend on results or branches are checked later.
+    /// </summary>
     internal static Refusal? CheckStart(string id, SagaBlueprint blueprint, string input)
     {
-        var steps = blueprint.Plan.Steps.Index()
-            .Where(step => step.Item is { Do: SagaCommand.HttpKind, When: null, Parallelism: null, Class: not SagaStepClass.Query })
-            .ToList();
-        if (steps.Count < 2) return null;
-
         var context = new SagaContext(id, input, ImmutableDictionary<string, string>.Empty, Error: null) { IsForecast = true };
-        var shared = steps
-            .GroupBy(step => ForecastKey(blueprint, step.Index, context), step => step.Item.Name)
-            .FirstOrDefault(names => names.Key is not null && names.Count() > 1);
-        if (shared?.ToList() is not [var first, var second, ..]) return null;
-        var detail = $"The steps '{first}' and '{second}' {Advice}";
-        return new Refusal(ActorsErrorCode.InvalidRequest, detail) { Reason = SagaErrorCodes.InvalidKey };
+        Dictionary<string, string> owners = [];
+        foreach (var (index, step) in blueprint.Plan.Steps.Index())
+        {
+            if (step is not { Do: SagaCommand.HttpKind, When: null, Parallelism: null, Class: not SagaStepClass.Query }) continue;
+            if (Forecast(blueprint, index, context) is not { } command || IdempotencyKeys.OwnKeyOf(command) is not { } own) continue;
+            if (IdempotencyKeys.ValidateText(own) is { } wrong) return Refuse($"The step '{step.Name}' would get an invalid key. {wrong}");
+            if (KeyOf(own, command) is not { } key || owners.TryAdd(key, step.Name)) continue;
+            return Refuse($"The steps '{owners[key]}' and '{step.Name}' {Advice}");
+        }
+
+        return null;
+
+        static Refusal Refuse(string detail) => new(ActorsErrorCode.InvalidRequest, detail) { Reason = SagaErrorCodes.InvalidKey };
     }
 
     /// <summary>An undo also names the key of its step, and its host undoes each such key only once.</summary>
@@ -75,12 +79,11 @@ internal static class SharedKeys
         if (KeyOf(IdempotencyKeys.OwnKeyOf(step, sent), command) is { } undone) yield return (undone, OwnerOf(step));
     }
 
-    private static string? ForecastKey(SagaBlueprint blueprint, int step, SagaContext context)
+    private static SagaCommand? Forecast(SagaBlueprint blueprint, int step, SagaContext context)
     {
         try
         {
-            var command = blueprint.Command(step, undo: false, context);
-            return KeyOf(IdempotencyKeys.OwnKeyOf(command), command);
+            return blueprint.Command(step, undo: false, context);
         }
         catch (Exception)
         {

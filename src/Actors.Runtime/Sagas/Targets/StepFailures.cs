@@ -6,6 +6,10 @@ namespace Actors.Sagas.Targets;
 /// <summary>The failures of attempts that have no reply: the call threw an exception, or it was not made.</summary>
 internal static class StepFailures
 {
+    /// <summary>Begins the error of a doubt whose request declares no lifetime. Stored sagas have this text, so it must not change.</summary>
+    internal const string ReceiptExpired = "It was unknown for more than";
+
+    private const string DecideCondition = "For this saga, use 'mark-done' with the result true or false.";
     private const int DetailLengthMax = 500;
 
     internal static CallOutcome.Failed Of(Exception exception, SagaPlanStep step) => exception switch
@@ -28,6 +32,10 @@ internal static class StepFailures
     internal static CallOutcome.Failed OfDefinition(Exception exception, SagaBlueprint blueprint, bool inDoubt) => exception switch
     {
         SagaDataException => NeedsBuild(FailureKind.NeedsBuild, SagaErrorCodes.Unreadable, exception.Message),
+
+        // Earlier releases took such values for unequal. An upgrade must not undo their sagas.
+        DefinitionException { IsAcrossTypes: true }
+            => Create(FailureKind.NeedsOperator, SagaErrorCodes.DefinitionFailed, $"{exception.Message} {DecideCondition}"),
         LoopListException list => CannotBeMade(list.Code, list.Message, inDoubt),
         MissingResultException missing
             => CannotBeMade(SagaErrorCodes.DefinitionFailed, missing.Message, inDoubt) with { MissingResult = missing.Step },
@@ -50,8 +58,8 @@ internal static class StepFailures
     {
         var call = NameRequestsInDoubt(step, attempt, undoesDoubt);
         var reason = keyLifetime is { } lifetime
-            ? $"It is unknown whether {call} was executed, and its service remembers a key only for {lifetime}."
-            : $"It was unknown for more than {StepCall.DoubtMax.TotalDays} days whether {call} was executed, "
+            ? $"It is unknown whether {call} was executed, and that was too long ago for a key with a lifetime of {lifetime}."
+            : $"{ReceiptExpired} {StepCall.DoubtMax.TotalDays} days whether {call} was executed, "
                 + "and its target no longer has the receipt.";
         return Create(FailureKind.Undecidable, SagaErrorCodes.DoubtExpired, $"{reason} {AskOperator(step, undoesDoubt)}");
     }

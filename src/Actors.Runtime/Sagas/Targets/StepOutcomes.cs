@@ -34,6 +34,7 @@ internal static class StepOutcomes
 
     private static FailureKind KindOf(CommandOutcome.Refused outcome, string code, StepCall call) => outcome switch
     {
+        CommandOutcome.InDoubt when outcome.Refusal.Facts.ContainsKey(ServiceReply.ReplayFact) => FailureKind.Replayed,
         CommandOutcome.InDoubt when outcome.Refusal.Facts.ContainsKey(ServiceReply.NeedsOperatorFact) => FailureKind.NeedsOperator,
         CommandOutcome.InDoubt when code == SagaErrorCodes.UnderWay => FailureKind.InProgress,
         CommandOutcome.InDoubt when outcome.Refusal.Facts.ContainsKey(ServiceReply.FinalFact) => FailureKind.Undecidable,

@@ -12,6 +12,8 @@ internal sealed class StepSender(ISagaHost host, TimeProvider time, SagaLimits? 
     /// <summary>What the sagas of this silo share; null for a saga that is simulated.</summary>
     internal SagaLimits? Limits => limits;
 
+    internal TimeProvider Time => time;
+
     /// <summary>Ends the waits of requests for a slot, because the saga has changed. Requests that were sent continue.</summary>
     internal CancellationToken Interrupted { get; set; }
 

@@ -69,6 +69,21 @@ public sealed class DunningTests : IAsyncLifetime
         Assert.Equal((SagaStatus.Compensated, "expired_card"), await OutcomeAsync(expired));
     }
 
+    [Fact]
+    public async Task A_code_that_is_added_to_both_lists_in_json_suspends_too()
+    {
+        await using var host = await StartAsync("JSON");
+        var document = await host.Client.Sagas.ReadDefinitionAsync("collect-invoice", version: 1);
+        var extended = document.Replace("\"card_declined\"]", "\"card_declined\",\"expired_card\"]", StringComparison.Ordinal);
+        await host.Client.Sagas.DefineAsync("collect-invoice", version: 2, extended);
+        _provider.Decline("expired", times: 9, code: "expired_card");
+        await CollectAsync(host, "expired");
+
+        foreach (var days in new[] { 1, 3, 7 }) await PassAsync(host, days);
+
+        Assert.Equal("1", await SuspensionsAsync(host.Client, ["expired"]));
+    }
+
     [Theory]
     [MemberData(nameof(Languages))]
     public async Task A_charge_in_doubt_is_not_repeated_after_the_provider_has_forgotten_its_key(string language)

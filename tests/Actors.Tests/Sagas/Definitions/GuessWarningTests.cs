@@ -4,7 +4,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Sagas;
 
 /// <summary>That a saga may guess, or has guessed, what a 409 means is visible.</summary>
-public sealed class GuessWarningTests
+public sealed class GuessWarningTests : IDisposable
 {
     private const string Setting = "Actors:Sagas:GuessRefusals";
 
@@ -13,12 +13,15 @@ public sealed class GuessWarningTests
     private const string Mixed = $$$"""
         {'input':{},'steps':[
           {'name':'look','class':'query','do':{'url':'SERVICE/look','method':'GET'}},
-          {'name':'hold','do':{'url':'SERVICE/hold','refusedStatuses':[409]},'undo':{'url':'SERVICE/free'}},
+          {'name':'hold','do':{'url':'SERVICE/hold','refusedStatuses':[409,422]},'undo':{'url':'SERVICE/free','refusedStatuses':[409]}},
+          {'name':'coded','do':{'url':'SERVICE/a','refusalCodePath':'a'},'undo':{'url':'SERVICE/b','refusalCodePath':'b'}},
           {{{Declared}}},
           {'name':'mail','class':'retriable','do':{'url':'SERVICE/mail','refusedStatuses':[402]}}]}
         """;
 
     private readonly WarningLog _log = new();
+
+    public void Dispose() => _log.Dispose();
 
     [Fact]
     public async Task A_definition_in_json_names_the_requests_that_declare_no_refusals()
@@ -34,6 +37,28 @@ public sealed class GuessWarningTests
         Assert.Equal(warning, $"{repeated["warnings"]![0]}");
         Assert.Equal([warning], _log.With("'mixed'"));
         Assert.Null(declared["warnings"]);
+    }
+
+    [Fact]
+    public async Task A_stored_definition_is_announced_by_each_silo_that_reads_it()
+    {
+        await using var node = await StartAsync(guesses: true);
+        await node.OkAsync("PUT saga-definitions/mixed/versions/1", Mixed);
+        await node.Host.RestartAsync();
+
+        await node.Host.Client.Sagas.ListDefinitionsAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(2, _log.With("'mixed'").Count());
+    }
+
+    [Fact]
+    public async Task A_definition_that_the_secret_for_keys_does_not_apply_to_is_told()
+    {
+        await using var node = await StartAsync(guesses: false, keySecret: new string('s', 32));
+
+        var created = await node.OkAsync("PUT saga-definitions/mixed/versions/1", Mixed);
+
+        Assert.Contains("KeySecret", $"{Assert.Single(created["warnings"]!.AsArray())}");
     }
 
     [Fact]
@@ -64,12 +89,13 @@ public sealed class GuessWarningTests
         await Eventually.HoldsAsync(async () => (int?)(await node.OkAsync("GET overview"))["sagasWithGuessedRefusal"] == 1);
     }
 
-    private async Task<GuardedSagaNode> StartAsync(bool guesses)
+    private async Task<GuardedSagaNode> StartAsync(bool guesses, string? keySecret = null)
     {
         var node = new GuardedSagaNode();
         await node.InitializeAsync(actors => actors.AddSaga<DoubtNode.Bill>().AddSaga<SagaRepairTests.Deliver>(), silo =>
         {
             if (!guesses) silo.Configuration[Setting] = "false";
+            if (keySecret is not null) silo.Configuration["Actors:Sagas:KeySecret"] = keySecret;
             _log.AddTo(silo);
         });
         return node;

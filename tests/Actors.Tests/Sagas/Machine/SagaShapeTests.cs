@@ -63,8 +63,8 @@ public sealed class SagaShapeTests
         Done("car");
         Assert.Equal(("flight", called), (State.Step, State.CallSince));
         Fail(("flight", Doubt with { Code = SagaErrorCodes.DoubtExpired, Kind = FailureKind.Undecidable }));
-        Pass(days: 89);
-        Act(SagaVerb.Retry);
+        var confirmed = new ActOnSaga { Verb = SagaVerb.Retry, RequestId = "1", NotExecuted = "flight" };
+        Apply(SagaOperatorMachine.Act(_image, _plan, confirmed, Options, "one", _now));
         Assert.Equal(("hotel", called), (Assert.Single(State.Undo), State.CallSince));
     }
 

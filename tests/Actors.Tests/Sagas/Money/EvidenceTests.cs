@@ -1,4 +1,5 @@
 using Actors.Sagas;
+using Actors.Tests.Support;
 using static Actors.Tests.Sagas.Till;
 
 namespace Actors.Tests.Sagas;
@@ -22,6 +23,39 @@ public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClas
         till.Answer((402, body));
 
         Assert.Equal((SagaStatus.Completed, null), await EndAsync(await till.StartAsync()));
+    }
+
+    [Theory]
+    [InlineData("Refused", SagaStatus.Compensated)]
+    [InlineData("Authorised", SagaStatus.Completed)]
+    public async Task A_declared_code_is_a_refusal_also_in_a_200(string code, SagaStatus expected)
+    {
+        await using var till = await OpenAsync(host, Pay(",'refusalCodePath':'resultCode','refusedCodes':['Refused']"));
+        till.Answer((200, $"{{'resultCode':'{code}'}}"));
+
+        Assert.Equal(expected, (await EndAsync(await till.StartAsync())).Status);
+    }
+
+    [Fact]
+    public async Task A_repeat_whose_key_has_expired_while_it_waited_for_its_turn_is_not_sent()
+    {
+        const string Patient = "'timeoutSeconds':3600,'retry':{'attempts':1}";
+        await using var till = await OpenAsync(host, Pay(",'keyLifetimeSeconds':40,'concurrencyMax':1", Patient));
+        till.Answer((504, ""));
+        var late = await till.StartAsync("late");
+        await EndAsync(late);
+        var gate = till.Hold();
+        await till.StartAsync("slow");
+        await Eventually.HoldsAsync(() => till.Paths.Length == 2);
+        var retried = await ActAsync(late, SagaVerb.Retry);
+        await late.DescribeAsync(Cancel);
+
+        var advancing = host.Node.AdvanceAsync(TimeSpan.FromSeconds(45));
+        await Eventually.HoldsAsync(() => host.Now > retried.UpdatedAt.AddSeconds(40));
+        gate.SetResult();
+        await advancing;
+
+        Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.DoubtExpired), await EndAsync(late));
     }
 
     [Theory]
@@ -52,8 +86,10 @@ public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClas
         Assert.Equal((SagaStatus.Stuck, true), (saga.Status, saga.IsInDoubt));
     }
 
-    [Fact]
-    public async Task A_first_attempt_that_gets_the_response_of_another_saga_is_not_taken_for_done()
+    [Theory]
+    [InlineData(SagaVerb.Retry, SagaStatus.Completed)]
+    [InlineData(SagaVerb.Cancel, SagaStatus.Compensated)]
+    public async Task The_response_to_another_saga_is_neither_taken_for_done_nor_undone(SagaVerb verb, SagaStatus expected)
     {
         const string Keyed = "'do':{'url':'SERVICE/pay','headers':{'Idempotency-Key':'pay-{{id}}'}}";
         await using var till = await OpenAsync(host, $"{{'name':'pay',{Keyed},'undo':{{'url':'SERVICE/refund'}}}}");
@@ -61,8 +97,9 @@ public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClas
         var saga = await till.StartAsync();
 
         Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.Restored), await EndAsync(saga));
-        await ActAsync(saga, SagaVerb.Retry);
-        Assert.Equal((SagaStatus.Completed, null), await EndAsync(saga));
+        await ActAsync(saga, verb);
+        Assert.Equal(expected, (await EndAsync(saga)).Status);
+        Assert.DoesNotContain("/refund", till.Paths);
     }
 
     [Theory]
@@ -82,14 +119,16 @@ public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClas
         Assert.Equal(isGuess, (await handle.HistoryAsync(Cancel)).Any(entry => entry.Outcome == "guessed"));
     }
 
-    [Fact]
-    public async Task A_request_is_not_repeated_after_its_key_is_forgotten_until_an_operator_names_the_step()
+    [Theory]
+    [InlineData(23)]
+    [InlineData(90 * 24)]
+    public async Task A_request_is_not_repeated_after_its_key_is_forgotten_until_an_operator_names_the_step(int hours)
     {
         await using var till = await OpenAsync(host, Pay(",'keyLifetimeSeconds':86400", Once));
         till.Answer((504, ""));
         var saga = await till.StartAsync();
         await EndAsync(saga);
-        await host.Node.AdvanceAsync(TimeSpan.FromHours(23));
+        await host.Node.AdvanceAsync(TimeSpan.FromHours(hours));
 
         for (var retries = 0; retries < 2; retries++)
         {

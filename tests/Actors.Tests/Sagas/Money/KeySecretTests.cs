@@ -19,27 +19,31 @@ public sealed class KeySecretTests
                 silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
                 silo.Configuration["Actors:Sagas:KeySecret"] = new string('s', 32);
             });
-            foreach (var days in new[] { 30, 100 }) await RunAsync(host, $"{service.Address}{days}", days);
+            foreach (var days in new[] { 30, 100 }) await RunAsync(host, $"{service.Address}{days}", days, history);
         }
 
-        Assert.Equal((4, 2), (CountKeys("/30"), CountKeys("/100")));
+        Assert.Equal((4, 3), (CountKeys("/30"), CountKeys("/100")));
 
         int CountKeys(string path)
             => service.Requests.Where(request => request.Path == path).DistinctBy(request => request.Headers["Idempotency-Key"]).Count();
     }
 
-    private static async Task RunAsync(ActorsTestHost host, string url, int days)
+    private static async Task RunAsync(ActorsTestHost host, string url, int days, int history)
     {
         var sagas = host.Client.Sagas;
-        var document = $$$"""{"input":{},"retentionDays":{{{days}}},"steps":[{"name":"pay","class":"pivot","do":{"url":"{{{url}}}"}}]}""";
+        var document = $$$"""
+            {"input":{"n":"integer"},"retentionDays":{{{days}}},"steps":[{"name":"pay","class":"pivot","do":{"url":"{{{url}}}"}}]}
+            """;
         await sagas.DefineAsync($"kept-{days}", 1, document, Cancel);
         foreach (var id in new[] { "1", "2" })
         {
-            var start = await sagas.StartAsync($"kept-{days}", id, "{}", null, Cancel);
+            // The second id is given to another order after the restore.
+            var input = $$"""{"n":{{(id == "2" ? history : 0)}}}""";
+            var start = await sagas.StartAsync($"kept-{days}", id, input, null, Cancel);
             await ServiceSaga.RestAsync(start.Handle);
 
             Assert.True(start.Created);
-            Assert.False((await sagas.StartAsync($"kept-{days}", id, "{}", null, Cancel)).Created);
+            Assert.False((await sagas.StartAsync($"kept-{days}", id, input, null, Cancel)).Created);
         }
     }
 }

@@ -14,6 +14,8 @@ public class MoneyHost : IAsyncLifetime
     /// <summary>The setting of each saga of a class, by its id. A change stands for a deployment.</summary>
     internal static ConcurrentDictionary<string, string> Settings { get; } = [];
 
+    internal DateTimeOffset Now => Node.Services.GetRequiredService<TimeProvider>().GetUtcNow();
+
     private protected virtual (string Name, string Value) Option => ("GuessRefusals", "false");
 
     public async ValueTask InitializeAsync() => Node = await ActorsTestHost.StartAsync(
@@ -35,8 +37,7 @@ public class MoneyHost : IAsyncLifetime
     internal async Task RestoreAsync(TimeSpan lost = default)
     {
         var store = Node.Services.GetRequiredService<RecordStore>();
-        var now = Node.Services.GetRequiredService<TimeProvider>().GetUtcNow();
-        await store.RecoverAsync(TimeSpan.Zero, above: Epochs.At(now + lost), TestContext.Current.CancellationToken);
+        await store.RecoverAsync(TimeSpan.Zero, above: Epochs.At(Now + lost), TestContext.Current.CancellationToken);
         await Node.RestartAsync();
         await Node.AdvanceAsync(lost + TimeSpan.FromSeconds(1));
     }

@@ -37,6 +37,21 @@ public sealed class NothingDroppedTests(MoneyHost host) : IClassFixture<MoneyHos
     }
 
     [Fact]
+    public async Task A_comparison_across_types_waits_for_an_operator_and_undoes_nothing()
+    {
+        const string Pay = "{'name':'pay','do':{'url':'SERVICE/pay'},'undo':{'url':'SERVICE/refund'}}";
+        const string Check = "{'name':'ok','when':{'value':'{{results.pay.id}}','equals':false},'then':[" + Approval + "]}";
+        await using var till = await OpenAsync(host, $"{Pay},{Check}");
+        till.Answer();
+        var saga = await till.StartAsync();
+        Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.DefinitionFailed), await EndAsync(saga));
+
+        var decided = await saga.ActAsync(new ActOnSaga { Verb = SagaVerb.MarkDone, RequestId = "1", Result = "false" }, Cancel);
+
+        Assert.Equal(SagaStatus.Completed, decided.Status);
+    }
+
+    [Fact]
     public async Task Every_attempt_is_counted()
     {
         await using var till = await OpenAsync(

@@ -1,4 +1,6 @@
+using Actors.Records;
 using Actors.Sagas;
+using Actors.Storage;
 using static Actors.Tests.Sagas.Till;
 
 namespace Actors.Tests.Sagas;
@@ -88,6 +90,107 @@ public sealed class RestoredSagaTests(MoneyHost host) : IClassFixture<MoneyHost>
         if (mayHaveRun) await ActAsync(saga, SagaVerb.Retry, notExecuted: "pay");
         Assert.Equal((SagaStatus.Completed, null), await EndAsync(saga));
         Assert.Single(till.Paths);
+    }
+
+    [Fact]
+    public async Task It_does_not_ask_a_query_again_and_send_what_follows_from_another_answer()
+    {
+        const string Quote = "{'name':'quote','class':'query','do':{'url':'SERVICE/quote'}}";
+        await using var till = await OpenAsync(host, $"{Approval},{Quote},{Ship}");
+        var saga = await till.StartAsync();
+        await host.RestoreAsync();
+
+        await saga.SignalAsync("approval", new { }, Cancel);
+
+        Assert.Equal(Restored, await EndAsync(saga));
+        Assert.Empty(till.Paths);
+    }
+
+    [Fact]
+    public async Task A_step_that_was_not_executed_says_nothing_about_those_after_its_signal()
+    {
+        const string Payout = "{'name':'payout','class':'retriable','do':{'url':'SERVICE/payout','keyLifetimeSeconds':3600}}";
+        await using var till = await OpenAsync(host, $"{Invoice},{Payout}");
+        till.Answer((402, Declined));
+        var saga = await till.StartAsync();
+        await AsleepAsync(saga);
+        await host.RestoreAsync(TimeSpan.FromHours(25));
+        await saga.SignalAsync("paid", new { }, Cancel);
+
+        await ActAsync(saga, SagaVerb.Retry);
+        await ActAsync(saga, SagaVerb.Retry, notExecuted: "pay");
+
+        var stuck = await ServiceSaga.RestAsync(saga);
+        Assert.Equal(("payout", SagaErrorCodes.DoubtExpired), (stuck.Step, stuck.Error?.Code));
+        Assert.Equal(["/pay"], till.Paths);
+    }
+
+    [Fact]
+    public async Task To_name_its_current_step_does_not_vouch_that_nothing_was_refunded()
+    {
+        await using var till = await OpenAsync(host, $"{Charge},{Approval},{Ship}");
+        var saga = await till.StartAsync();
+        await AsleepAsync(saga);
+        await host.RestoreAsync();
+        await saga.SignalAsync("approval", new { }, Cancel);
+
+        await ActAsync(saga, SagaVerb.MarkDone);
+        Assert.Equal(Restored, await EndAsync(saga));
+        await ActAsync(saga, SagaVerb.Retry, notExecuted: "ship");
+        Assert.Equal(Restored, await EndAsync(saga));
+
+        await ActAsync(saga, SagaVerb.Retry);
+        Assert.Equal((SagaStatus.Completed, null), await EndAsync(saga));
+    }
+
+    [Fact]
+    public async Task A_second_restore_knows_that_an_operator_has_ended_the_delay()
+    {
+        await using var till = await OpenAsync(host, $"{{'name':'trial','delaySeconds':2592000}},{Approval},{Ship}");
+        var saga = await till.StartAsync();
+        await host.RestoreAsync();
+        await ActAsync(saga, SagaVerb.Pause);
+        await ActAsync(saga, SagaVerb.MarkDone);
+
+        await host.RestoreAsync();
+        await saga.SignalAsync("approval", new { }, Cancel);
+
+        Assert.Equal(Restored, await EndAsync(saga));
+    }
+
+    [Fact]
+    public async Task A_retry_waits_again_for_a_signal_that_the_restore_may_have_lost()
+    {
+        await using var till = await OpenAsync(host, $"{{'name':'approval','signal':{{}},'timeoutSeconds':3600}},{Ship}");
+        var saga = await till.StartAsync();
+        await host.RestoreAsync(TimeSpan.FromHours(2));
+        Assert.Equal(Restored, await EndAsync(saga));
+
+        var waiting = await ActAsync(saga, SagaVerb.Retry);
+
+        Assert.True(waiting.NextAttemptAt > waiting.UpdatedAt);
+    }
+
+    [Theory]
+    [InlineData("refused", "declined", false)]
+    [InlineData("failed", SagaErrorCodes.HeldBack, true)]
+    public void A_request_that_was_held_back_is_past_the_delay_after_its_refusal(string outcome, string code, bool mayHaveRun)
+    {
+        var day = TimeSpan.FromDays(1);
+        var plan = SagaRows.Plan.With(SagaRows.Pay, step => step with { Retry = new SagaRetry { Delay = day, DelayMax = day } });
+        var now = Epochs.TimeOf(100);
+        var saga = SagaRows.Calling(SagaRows.Pay).WithRefusals("pay", new StepRefusals(1, Code: null)) with
+        {
+            Version = 1,
+            Driver = null,
+            CallSince = now,
+            LastError = new SagaError("pay", code, ""),
+            History = [new SagaHistoryEntry { At = now, Op = "do", Outcome = outcome, Code = code }],
+        };
+
+        var restored = SagaRecovery.Notice(new RecordImage<SagaState>(saga, Version: 1, Epoch: 100), plan).State!;
+
+        Assert.Equal(mayHaveRun, SagaLostTime.MayHaveSentRound(restored, plan));
     }
 
     [Fact]

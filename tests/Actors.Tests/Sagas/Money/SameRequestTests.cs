@@ -100,6 +100,17 @@ public sealed class SameRequestTests(MoneyHost host) : IClassFixture<MoneyHost>
     }
 
     [Fact]
+    public async Task A_start_that_gives_a_step_a_key_which_no_header_can_carry_is_refused()
+    {
+        var input = new MoneyHost.Sale("http://127.0.0.1", []);
+
+        var refusal = await Assert.ThrowsAsync<ActorsException>(
+            () => host.Node.Client.Sagas.StartAsync<MoneyHost.Purchase>("Müller-1", input, cancellationToken: Cancel));
+
+        Assert.Contains("cannot carry", refusal.Message);
+    }
+
+    [Fact]
     public async Task A_key_from_a_result_that_an_earlier_step_has_used_is_not_sent()
     {
         await using var till = await OpenAsync(host, $"{Keyed("a", "{{id}}")},{Keyed("b", "{{results.a.id}}")}");
@@ -147,22 +158,23 @@ public sealed class SameRequestTests(MoneyHost host) : IClassFixture<MoneyHost>
     [Theory]
     [InlineData("", "/pay/1 /refund")]
     [InlineData("pause", "/pay/1 /pay/1 /refund")]
+    [InlineData("pause after", "/pay/1 /refund")]
     [InlineData("restart", "/pay/1 /pay/1 /refund")]
-    public async Task A_cancelled_loop_undoes_only_the_items_that_it_has_sent(string before, string expected)
+    public async Task A_cancelled_loop_undoes_only_the_items_that_it_has_sent(string also, string expected)
     {
         await using var till = await OpenAsync(host, $"{{'name':'pay','forEach':'{{{{input.list}}}}',{OneAtATime},{Refund}}}");
         var gate = till.Hold();
         var saga = await till.StartAsync(input: "{'list':[1,2,3]}");
         await Eventually.HoldsAsync(() => till.Paths.Length == 1);
 
-        if (before == "pause")
+        if (also == "pause")
         {
             await ActAsync(saga, SagaVerb.Pause);
             gate.SetResult();
             await ServiceSaga.UntilAsync(saga, found => found.Calls.Count(call => call.IsInDoubt) == 1);
         }
 
-        if (before == "restart")
+        if (also == "restart")
         {
             // A sweep can continue the saga before the cancellation. Its first item then waits at the gate again.
             await host.Node.RestartAsync();
@@ -170,7 +182,14 @@ public sealed class SameRequestTests(MoneyHost host) : IClassFixture<MoneyHost>
         }
 
         await ActAsync(saga, SagaVerb.Cancel);
+        if (also == "pause after") await ActAsync(saga, SagaVerb.Pause);
         gate.TrySetResult();
+        if (also == "pause after")
+        {
+            await ServiceSaga.UntilAsync(saga, found => found.Items?.Done == 1);
+            Assert.Equal(["/pay/1"], till.Paths);
+            await ActAsync(saga, SagaVerb.Resume);
+        }
 
         Assert.Equal(SagaStatus.Compensated, (await EndAsync(saga)).Status);
         Assert.Equal(expected.Split(' '), till.Paths);

@@ -1,0 +1,37 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Actors.Sagas.Definitions;
+
+/// <summary>Makes the number in a saga's request ids from its id, its input and <see cref="SagaOptions.KeySecret"/>.</summary>
+internal static class DerivedNonces
+{
+    internal const int SecretLengthMin = 32;
+
+    /// <summary>Receipts last up to 100 days. Those of a saga that was deleted sooner would answer the next one with its id.</summary>
+    private const int RetentionDaysMin = 100;
+
+    /// <summary>Returns null if the saga gets a random number.</summary>
+    internal static long? Of(SagaPlan plan, string id, string inputHash, string? secret)
+    {
+        if (string.IsNullOrEmpty(secret) || !CallsServices(plan) || IsDeletedTooSoon(plan)) return null;
+
+        // A restored counter can give the id to another order.
+        var hash = HMACSHA256.HashData(Encoding.UTF8.GetBytes(secret), Encoding.UTF8.GetBytes($"{plan.Definition}/{id}/{inputHash}"));
+        return SagaNonces.From(BinaryPrimitives.ReadInt64BigEndian(hash));
+    }
+
+    /// <summary>Returns a warning if the secret is set, but does not apply to the plan's requests; otherwise null.</summary>
+    internal static string? FindWarning(SagaPlan plan, string? secret)
+    {
+        if (string.IsNullOrEmpty(secret) || !CallsServices(plan) || !IsDeletedTooSoon(plan)) return null;
+        return $"Actors:Sagas:KeySecret does not apply to version {plan.Version} of the saga '{plan.Definition}', whose ids can be used "
+            + $"again while services remember their keys. Give it a retention of {RetentionDaysMin} days or more.";
+    }
+
+    internal static bool CallsServices(SagaPlan plan)
+        => plan.Steps.Any(step => step.Do == SagaCommand.HttpKind || step.Undo == SagaCommand.HttpKind);
+
+    private static bool IsDeletedTooSoon(SagaPlan plan) => plan.Retention?.TotalDays < RetentionDaysMin;
+}
