@@ -45,5 +45,6 @@ internal sealed record RefusedEvents(long Count, Guid LastId, DateTimeOffset Las
     internal string Explain() => string.Create(
         CultureInfo.InvariantCulture,
         $"Events that sagas have refused: {Count}. The last was {LastId}, at {LastAt:u}. "
-        + $"The subscription's events '{SubscriptionEvents.Refused}' name each one. Check them, then skip the last to remove this warning.");
+        + $"The subscription's events '{SubscriptionEvents.Refused}' name each one. "
+        + "Check them, then skip the last to remove this warning.");
 }

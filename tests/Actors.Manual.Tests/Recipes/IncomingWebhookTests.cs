@@ -26,7 +26,8 @@ public sealed class IncomingWebhookTests
         Assert.Equal(HttpStatusCode.Unauthorized, await PostAsync(provider, "forged", 1, key: [1, 2, 3]));
         Assert.Equal(HttpStatusCode.OK, await PostAsync(provider, "projects/shop/early", 10, Secret));
         await host.SettleAsync();
-        Assert.Equal("no-bill", (await host.Client.Entities.ListTimersAsync("provider-event", "projects%2Fshop%2Fearly"))![0].Failure?.Code);
+        var sends = await host.Client.Entities.ListTimersAsync("provider-event", "projects%2Fshop%2Fearly");
+        Assert.Equal("no-bill", sends![0].Failure?.Code);
         await host.RestartAsync(crash: true);
         await host.Client.Entities.Get<Bill>("b-1").ExecuteAsync(new Raise(1000));
 

@@ -6,7 +6,7 @@ namespace Actors.Sagas.Targets;
 /// <summary>The failures of attempts that have no reply: the call threw an exception, or it was not made.</summary>
 internal static class StepFailures
 {
-    /// <summary>Begins the error of a doubt whose request declares no lifetime. Stored sagas have this text, so it must not change.</summary>
+    /// <summary>Begins the error of a doubt without a declared lifetime. Stored sagas have this text, so it must not change.</summary>
     internal const string ReceiptExpired = "It was unknown for more than";
 
     private const string DecideCondition = "For this saga, use 'mark-done' with the result true or false.";

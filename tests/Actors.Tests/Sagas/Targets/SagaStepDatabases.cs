@@ -29,7 +29,8 @@ public sealed class SagaStepOnPostgresTests(SharedPostgres postgres) : SagaStepT
 
     public override ValueTask DisposeAsync() => _database?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    protected override async Task PrepareAsync() => _database = NpgsqlDataSource.Create(await postgres.CreateDatabaseAsync(TestContext.Current.CancellationToken));
+    protected override async Task PrepareAsync()
+        => _database = NpgsqlDataSource.Create(await postgres.CreateDatabaseAsync(TestContext.Current.CancellationToken));
 
     protected override DbConnection Connect() => _database!.CreateConnection();
 
