@@ -41,6 +41,9 @@ public static class SagaErrorCodes
     /// <summary>A request is in doubt, and the definition now makes one with another address, key or body. That was not sent.</summary>
     public const string RequestChanged = "request-changed";
 
+    /// <summary>The service has answered the step's key before, for another saga. That one may have undone the step.</summary>
+    public const string KeyTaken = "key-taken";
+
     /// <summary>The store was restored, and the saga may have done or undone steps in the time that was lost.</summary>
     public const string Restored = "restored";
 

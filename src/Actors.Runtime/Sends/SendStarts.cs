@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Actors.Entities;
 using Actors.Records;
 using Actors.Sagas;
@@ -23,10 +22,6 @@ internal static class SendStarts
     /// <summary>The same in all attempts. Anyone can compute it, so it must not become part of the saga's request ids.</summary>
     internal static string TagOf(string sender, StoredSend send)
         => $"{TagPrefix}{RequestIdentity.HashOf($"{sender}/{send.Name}", body: null):N}";
-
-    /// <summary>A signal that comes before the start creates the saga in its place.</summary>
-    internal static bool WasStartedBySignal(ImmutableArray<SagaHistoryEntry>? history)
-        => history is [{ Op: "start" } start, { Op: "signal" } signal, ..] && signal.At == start.At;
 
     internal static bool HasStarted(string sender, StoredSend send, SagaDescription saga)
     {

@@ -70,8 +70,7 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
         var reply = await saga.StartAsync(new StartSaga { Input = send.Body, Tags = [SendStarts.TagOf(sender, send)] }, cancellationToken);
         if (reply is SagaReply.Refused refused) return CommandOutcome.Of(refused.Refusal);
 
-        if (SendStarts.HasStarted(sender, send, ((SagaReply.Done)reply).Saga)) return null;
-        return SendStarts.WasStartedBySignal(await saga.HistoryAsync(cancellationToken)) ? null : CommandOutcome.Of(SendStarts.IdTaken);
+        return SendStarts.HasStarted(sender, send, ((SagaReply.Done)reply).Saga) ? null : CommandOutcome.Of(SendStarts.IdTaken);
     }
 
     /// <summary>Returns null if the command was applied.</summary>

@@ -46,5 +46,5 @@ internal sealed record RefusedEvents(long Count, Guid LastId, DateTimeOffset Las
         CultureInfo.InvariantCulture,
         $"Events that sagas have refused: {Count}. The last was {LastId}, at {LastAt:u}. "
         + $"The subscription's events '{SubscriptionEvents.Refused}' name each one. "
-        + "Check them, then skip the last to remove this warning.");
+        + $"Check them, then skip the last to remove this warning.");
 }

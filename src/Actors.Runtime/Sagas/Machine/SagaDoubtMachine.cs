@@ -21,6 +21,10 @@ internal static class SagaDoubtMachine
         var saga = image.State!;
         var ofSteps = notDone.FindAll(failed => SagaRequests.AwaitsUndoInDoubt(saga, plan, failed.Attempt));
         if (done.Count == 0 && ofSteps.Count == 0) return NarrowDoubtOfPause(turn, saga, notDone);
+        if (ofSteps.Find(failed => failed.Failure.Kind == FailureKind.Replayed) is { } replayed)
+        {
+            return turn.Stuck(saga, ExplainReplay(saga, plan.Steps[replayed.Attempt.Step]));
+        }
 
         foreach (var one in done) saga = AddResult(turn, saga, one);
         foreach (var one in ofSteps) saga = LeaveOut(turn, saga, one);
@@ -39,6 +43,12 @@ internal static class SagaDoubtMachine
         var next = SagaRounds.DoubtAllBut(saga, turn.Plan, [.. withoutEffect]);
         return SagaDecisions.Write(turn.Image, next, SagaAction.None.Instance, DueChange.Keep);
     }
+
+    private static SagaError ExplainReplay(SagaState saga, SagaPlanStep step) => new(
+        saga.Step,
+        SagaErrorCodes.KeyTaken,
+        $"The service has answered the key of '{step.Name}' before, for a saga that a restore has lost or for another one. "
+        + "Use 'retry' to undo that step, or 'mark-done' to skip its undo.");
 
     private static SagaState AddResult(SagaTurn turn, SagaState saga, DoneAttempt done)
     {

@@ -6,7 +6,8 @@ namespace Actors.Sagas;
 internal static class SagaLostTime
 {
     private const string Remedies = "Compare it with the records of its services. "
-        + "Then use 'retry' to let it go on with the same keys, or 'compensate' to undo the steps that it knows.";
+        + "Then use 'retry' to let it go on, 'compensate' to undo the steps that it knows, or 'terminate' if it has ended. "
+        + "Its later requests can differ from the lost ones if queries or signals now tell it something else.";
 
     /// <summary>Puts the open requests in doubt if the lost time can have sent them. A repeat then asks for their outcomes.</summary>
     public static SagaState AddDoubt(SagaState saga, SagaPlan plan)
@@ -42,6 +43,10 @@ internal static class SagaLostTime
         var isUnsure = MayHaveUndoneAny(saga, plan) || MayHaveGoneFurther(saga, plan);
         return isUnsure ? Explain(saga, $"The saga may have done or undone steps in the lost time. {Remedies}") : null;
     }
+
+    /// <summary>Whether the saga may have compensated instead of reaching its pivot, and no operator has ruled that out.</summary>
+    public static bool MayBeUndone(SagaState saga, SagaPlan plan)
+        => saga.Recovery is { IsReviewed: false } && saga.Cursor < plan.Pivot && MayHaveUndoneAny(saga, plan);
 
     /// <summary>An operator has confirmed that the open requests were not executed.</summary>
     public static SagaState NotExecuted(SagaState saga, SagaPlan plan)

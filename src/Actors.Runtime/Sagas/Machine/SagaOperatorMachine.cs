@@ -128,8 +128,7 @@ internal static class SagaOperatorMachine
     {
         if (saga.IsFinal() || saga.Direction == SagaDirection.Backward) return false;
         if (saga.Cursor == plan.Pivot) return saga.Phase() == SagaPhase.Stuck;
-        var isRestored = saga.Recovery is not null || saga.LastError?.Code == SagaErrorCodes.Restored;
-        return isRestored && saga.Cursor < plan.Pivot;
+        return saga.Recovery is not null && saga.Cursor < plan.Pivot;
     }
 
     private static SagaDecision TurnBack(SagaTurn turn, SagaState saga, string? reason, DueChange lease)

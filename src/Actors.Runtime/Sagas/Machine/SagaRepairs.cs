@@ -1,4 +1,3 @@
-using Actors.Records;
 using Actors.Storage;
 using Actors.Upgrades;
 
@@ -34,7 +33,12 @@ internal static class SagaRepairs
         if (WaitsAgain(saga, turn)) next = next with { CallSince = turn.Now.Utc };
         var isConfirmed = request.NotExecuted is not null || LegacyRetries.ConfirmsNotExecuted(saga);
         if (isConfirmed) return ConfirmNotExecuted(turn, next, lease);
-        return GoOn(turn, saga.LastError?.Code == SagaErrorCodes.Restored ? Review(next, turn.Now) : next, lease);
+
+        // A deadline that has passed would turn the saga back without the steps that it does not know as its own.
+        var code = saga.LastError?.Code;
+        if (code is SagaErrorCodes.Restored or SagaErrorCodes.KeyTaken && next.IsLate(turn.Now)) next = next with { DeadlineAt = null };
+        if (code == SagaErrorCodes.Restored && next.Recovery is { } past) next = next with { Recovery = past with { IsReviewed = true } };
+        return GoOn(turn, next, lease);
     }
 
     /// <summary>Takes the current step, item or undo for done. If an attempt is still in progress, its outcome is ignored.</summary>
@@ -50,6 +54,13 @@ internal static class SagaRepairs
         var done = attempt.Item is null
             ? SagaStepMachine.Done(active, turn.Plan, attempt, reply, turn.Now)
             : SagaLoopMachine.MarkDone(active, turn.Plan, new DoneAttempt(attempt, reply), turn.Now);
+
+        if (done.Next?.Status == SagaStatus.Completed && SagaLostTime.MayBeUndone(saga, turn.Plan))
+        {
+            const string Rule = "This would complete it, but it may have undone its steps in the time that a restore has lost. "
+                + "If it has not, let it go on first. If it has, use 'terminate'.";
+            return SagaDecisions.Refuse(turn.Image, SagaDecisions.Conflict(saga, Rule));
+        }
 
         // The saga had no due time, and the outcome of a call keeps the one that there is.
         return done.Next.Phase().IsReady() ? done with { Due = lease } : done;
@@ -72,13 +83,6 @@ internal static class SagaRepairs
         if (saga.Phase() != SagaPhase.Stuck || saga.Direction == SagaDirection.Backward) return false;
         if (turn.Plan.Steps[saga.Cursor] is not { Do: SagaCommand.SignalKind, ContinueOn: null } step) return false;
         return saga.LastError?.Code == SagaErrorCodes.NoSignal || saga.CallSince + step.Timeout <= turn.Now.Utc;
-    }
-
-    /// <summary>An operator lets a restored saga go forward. A deadline that has passed would only stop it again.</summary>
-    private static SagaState Review(SagaState saga, Moment now)
-    {
-        if (saga.Recovery is not { } recovery) return saga;
-        return saga with { Recovery = recovery with { IsReviewed = true }, DeadlineAt = saga.IsLate(now) ? null : saga.DeadlineAt };
     }
 
     /// <summary>The operator confirms that the request in doubt was not executed.</summary>

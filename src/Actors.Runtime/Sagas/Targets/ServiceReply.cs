@@ -71,9 +71,8 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
         }
     }
 
-    /// <summary>The attempt after an operator's retry takes such a response.</summary>
     private bool IsReplayOfOtherSaga
-        => _attempt is { InDoubt: false, IsForced: false, HasStableKey: true, CanBeUndone: true } && HasFlag("Idempotent-Replayed");
+        => _attempt is { InDoubt: false, HasStableKey: true, CanBeUndone: true } && HasFlag("Idempotent-Replayed");
 
     internal static CommandReply.Refused Refuse(Refusal refusal, TimeSpan? retryAfter) => new(retryAfter is { } delay
         ? refusal.With("retryAfterSeconds", delay.TotalSeconds.ToString(CultureInfo.InvariantCulture))
@@ -93,6 +92,7 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
 
         return reply.Status switch
         {
+            202 when HasRefusalInBody => Refused(ActorsErrorCode.CommandRefused),
             202 or 425 => InProgress(_request.InProgressMax, FinalFact),
             303 when sent.Name != "GET" => ReadSeeOther(),
             408 or 429 or >= 500 => Refuse(Doubt($"http-{reply.Status}", Explain())),
@@ -148,8 +148,9 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     private CommandReply.Refused ReadReplay()
     {
         const string Detail = "The service has answered this key before, for a saga that a restore has lost or for another one. "
-            + "That saga may have undone the step. If it has not, 'retry' takes the response. 'cancel' undoes only the earlier steps.";
-        return Refuse(Doubt(SagaErrorCodes.Restored, Detail).With(ReplayFact, "true"));
+            + "That saga may have undone the step. If the step stands and is this saga's, use 'mark-done' with its result. "
+            + "'cancel' undoes only the earlier steps.";
+        return Refuse(Doubt(SagaErrorCodes.KeyTaken, Detail).With(ReplayFact, "true"));
     }
 
     /// <summary>The narrowest declaration that makes this response final. A running saga keeps its definition in JSON.</summary>

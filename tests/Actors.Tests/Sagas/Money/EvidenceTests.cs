@@ -9,6 +9,9 @@ public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClas
 {
     private const string KeyReused = "{'error':{'type':'idempotency_error','message':'The key was used with other parameters.'}}";
 
+    private const string KeyedCharge =
+        "{'name':'pay','do':{'url':'SERVICE/pay','headers':{'Idempotency-Key':'pay-{{id}}'}},'undo':{'url':'SERVICE/refund'}}";
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory]
@@ -26,12 +29,13 @@ public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClas
     }
 
     [Theory]
-    [InlineData("Refused", SagaStatus.Compensated)]
-    [InlineData("Authorised", SagaStatus.Completed)]
-    public async Task A_declared_code_is_a_refusal_also_in_a_200(string code, SagaStatus expected)
+    [InlineData(200, "Refused", SagaStatus.Compensated)]
+    [InlineData(202, "Refused", SagaStatus.Compensated)]
+    [InlineData(200, "Authorised", SagaStatus.Completed)]
+    public async Task A_declared_code_is_a_refusal_also_in_a_success(int status, string code, SagaStatus expected)
     {
         await using var till = await OpenAsync(host, Pay(",'refusalCodePath':'resultCode','refusedCodes':['Refused']"));
-        till.Answer((200, $"{{'resultCode':'{code}'}}"));
+        till.Answer((status, $"{{'resultCode':'{code}'}}"));
 
         Assert.Equal(expected, (await EndAsync(await till.StartAsync())).Status);
     }
@@ -87,19 +91,35 @@ public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClas
     }
 
     [Theory]
-    [InlineData(SagaVerb.Retry, SagaStatus.Completed)]
-    [InlineData(SagaVerb.Cancel, SagaStatus.Compensated)]
-    public async Task The_response_to_another_saga_is_neither_taken_for_done_nor_undone(SagaVerb verb, SagaStatus expected)
+    [InlineData(SagaVerb.Retry, SagaStatus.Stuck, false)]
+    [InlineData(SagaVerb.Cancel, SagaStatus.Compensated, false)]
+    [InlineData(SagaVerb.MarkDone, SagaStatus.Compensated, true)]
+    public async Task Only_an_operator_takes_the_response_to_another_saga(SagaVerb verb, SagaStatus expected, bool isRefunded)
     {
-        const string Keyed = "'do':{'url':'SERVICE/pay','headers':{'Idempotency-Key':'pay-{{id}}'}}";
-        await using var till = await OpenAsync(host, $"{{'name':'pay',{Keyed},'undo':{{'url':'SERVICE/refund'}}}}");
+        await using var till = await OpenAsync(host, $"{KeyedCharge},{Approval}", ",'deadlineSeconds':3600");
         till.Service.Answer = (_, http) => ServiceSaga.ReplyAsync(http, 200, "{}", "Idempotent-Replayed: true");
         var saga = await till.StartAsync();
+        Assert.Equal((SagaStatus.Stuck, "key-taken"), await EndAsync(saga));
+        await host.Node.AdvanceAsync(TimeSpan.FromHours(2));
 
-        Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.Restored), await EndAsync(saga));
         await ActAsync(saga, verb);
+
         Assert.Equal(expected, (await EndAsync(saga)).Status);
-        Assert.DoesNotContain("/refund", till.Paths);
+        Assert.Equal(isRefunded, till.Paths.Contains("/refund"));
+    }
+
+    [Fact]
+    public async Task The_response_to_another_saga_stops_a_saga_that_was_cancelled_meanwhile()
+    {
+        await using var till = await OpenAsync(host, KeyedCharge);
+        var gate = till.Hold("Idempotent-Replayed: true");
+        var saga = await till.StartAsync();
+        await Eventually.HoldsAsync(() => till.Paths.Length == 1);
+
+        await ActAsync(saga, SagaVerb.Cancel);
+        gate.SetResult();
+
+        Assert.Equal((SagaStatus.Stuck, "key-taken"), await EndAsync(saga));
     }
 
     [Theory]

@@ -144,6 +144,20 @@ public sealed class RestoredSagaTests(MoneyHost host) : IClassFixture<MoneyHost>
     }
 
     [Fact]
+    public async Task Mark_done_does_not_complete_a_saga_that_may_have_refunded()
+    {
+        await using var till = await OpenAsync(host, $"{Charge},{Approval}");
+        var saga = await till.StartAsync();
+        await AsleepAsync(saga);
+        await host.RestoreAsync();
+        await saga.SignalAsync("approval", new { }, Cancel);
+
+        var refusal = await Assert.ThrowsAsync<ActorsException>(() => ActAsync(saga, SagaVerb.MarkDone));
+
+        Assert.Contains("undone", refusal.Message);
+    }
+
+    [Fact]
     public async Task A_second_restore_knows_that_an_operator_has_ended_the_delay()
     {
         await using var till = await OpenAsync(host, $"{{'name':'trial','delaySeconds':2592000}},{Approval},{Ship}");

@@ -69,13 +69,13 @@ internal sealed class Till(MoneyHost host, Receiver service) : IAsyncDisposable
     };
 
     /// <summary>Answers no request until the returned source is completed.</summary>
-    internal TaskCompletionSource Hold()
+    internal TaskCompletionSource Hold(string header = "")
     {
         var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         service.Answer = async (_, http) =>
         {
             await gate.Task.WaitAsync(Eventually.DefaultTimeout);
-            await ServiceSaga.ReplyAsync(http, 200, "{'id':'c1'}");
+            await ServiceSaga.ReplyAsync(http, 200, "{'id':'c1'}", header);
         };
         return gate;
     }
