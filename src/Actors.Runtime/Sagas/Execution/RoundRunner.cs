@@ -55,12 +55,9 @@ internal sealed partial class RoundRunner(
         }
     }
 
-    /// <summary>The saga has left a round before it was sent. Whatever has moved the saga could not know that.</summary>
-    internal Task<MachineReply> WithdrawAsync(SagaPlan plan, SagaState saga, SagaAttempt first)
-    {
-        var round = SagaRounds.AttemptsOf(saga, plan, first).Select(attempt => new FailedAttempt(attempt, StepFailures.Withdrawn()));
-        return EndDoubtsAsync(plan, replies: [], [.. round]);
-    }
+    /// <summary>The saga has left a round before these requests were sent. Whatever has moved the saga could not know that.</summary>
+    internal Task<MachineReply> WithdrawAsync(SagaPlan plan, IEnumerable<SagaAttempt> unsent)
+        => EndDoubtsAsync(plan, replies: [], [.. unsent.Select(attempt => new FailedAttempt(attempt, StepFailures.Withdrawn()))]);
 
     /// <summary>This build cannot execute the saga's next round.</summary>
     internal async Task<MachineReply> AwaitBuildAsync(CallOutcome.Failed why, bool mayHaveCalled = true)

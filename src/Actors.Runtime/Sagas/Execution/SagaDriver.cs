@@ -94,6 +94,8 @@ internal sealed partial class SagaDriver(
         await _run;
         try
         {
+            // A cancellation or a pause during the round has counted these as in doubt.
+            if (_rounds.Unsent is [_, ..] unsent) await _rounds.WithdrawAsync(registry.PlanOf(cell.Image.State)!, unsent);
             await cell.ExecuteAsync((image, _) => HandOver(image));
         }
         catch (RecordFaultException exception)
@@ -239,7 +241,8 @@ internal sealed partial class SagaDriver(
 
     private Task<MachineReply> ResumeAsync(SagaPlan plan, SagaState before, SagaAttempt planned)
     {
-        if (!SagaRounds.IsAwaited(cell.Image.State, plan, planned)) return _rounds.WithdrawAsync(plan, before, planned);
+        var hasMovedOn = !SagaRounds.IsAwaited(cell.Image.State, plan, planned);
+        if (hasMovedOn) return _rounds.WithdrawAsync(plan, SagaRounds.AttemptsOf(before, plan, planned));
         return cell.ExecuteAsync((image, _) => SagaDecisions.Keep(image, SagaRounds.Resume(image.State, plan, planned)));
     }
 

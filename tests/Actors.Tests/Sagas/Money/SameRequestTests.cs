@@ -159,6 +159,7 @@ public sealed class SameRequestTests(MoneyHost host) : IClassFixture<MoneyHost>
     [InlineData("", "/pay/1 /refund")]
     [InlineData("pause", "/pay/1 /pay/1 /refund")]
     [InlineData("pause after", "/pay/1 /refund")]
+    [InlineData("restart after", "/pay/1 /pay/1 /refund")]
     [InlineData("restart", "/pay/1 /pay/1 /refund")]
     public async Task A_cancelled_loop_undoes_only_the_items_that_it_has_sent(string also, string expected)
     {
@@ -183,6 +184,7 @@ public sealed class SameRequestTests(MoneyHost host) : IClassFixture<MoneyHost>
 
         await ActAsync(saga, SagaVerb.Cancel);
         if (also == "pause after") await ActAsync(saga, SagaVerb.Pause);
+        if (also == "restart after") await host.Node.RestartAsync();
         gate.TrySetResult();
         if (also == "pause after")
         {
