@@ -34,6 +34,7 @@ internal sealed partial class SagaDriver(
 
     private Task _run = Task.CompletedTask;
     private CancellationTokenSource? _delay;
+    private MachineReply? _opened;
     private bool _hasChanged;
     private bool _hasDriven;
     private bool _isWaking;
@@ -43,6 +44,15 @@ internal sealed partial class SagaDriver(
     internal Task Ended => _ended.Task;
 
     internal Task Running => _run;
+
+    /// <summary>Surrounds a decision that can open a round for this driver.</summary>
+    internal Func<RecordImage<SagaState>, Moment, SagaDecision> Opening(Func<RecordImage<SagaState>, Moment, SagaDecision> decide)
+        => _writes.Of((image, now) =>
+        {
+            var decision = decide(image, now);
+            if (_run.IsCompleted && decision is { Writes: true, Reply.Action: SagaAction.Call }) _opened ??= decision.Reply;
+            return decision;
+        });
 
     /// <summary>Begins to execute the saga, or reacts to a change if it already does. Call it after the write of the change.</summary>
     /// <param name="isBackground">Whether the saga was woken, so that no caller waits for it.</param>
@@ -141,7 +151,7 @@ internal sealed partial class SagaDriver(
 
         var driverEnded = before.Driver is { } driver && host.HasEnded(driver);
         var reply = await cell.ExecuteAsync(
-            _writes.Of((image, now) => SagaMachine.TakeOver(image, plan, options, host.Process, driverEnded, now)));
+            Opening((image, now) => SagaMachine.TakeOver(image, plan, options, host.Process, driverEnded, now)));
         if (driverEnded) SagaInstruments.TakenOver(before.Definition);
 
         var phase = reply.Image.State.Phase();
@@ -188,7 +198,7 @@ internal sealed partial class SagaDriver(
     private async Task ExecuteActionsAsync(SagaBlueprint blueprint)
     {
         var plan = blueprint.Plan;
-        var reply = await cell.ExecuteAsync((image, _) => SagaDecisions.Keep(image, SagaRounds.Next(image.State, plan)));
+        var reply = await BeginAsync(plan);
         while (reply.Action is not SagaAction.None)
         {
             _stopping.Token.ThrowIfCancellationRequested();
@@ -213,6 +223,18 @@ internal sealed partial class SagaDriver(
         }
 
         if (reply.Image.State is { } saga) OnStopped(saga);
+    }
+
+    /// <summary>A cancellation can come during the commit that opens the first round. That round was then never sent.</summary>
+    private Task<MachineReply> BeginAsync(SagaPlan plan)
+    {
+        (var opened, _opened) = (_opened, null);
+        if (opened is { Action: SagaAction.Call call } && !SagaRounds.IsAwaited(cell.Image.State, plan, call.Attempt))
+        {
+            return _rounds.WithdrawAsync(plan, SagaRounds.AttemptsOf(opened.Image.State!, plan, call.Attempt));
+        }
+
+        return cell.ExecuteAsync((image, _) => SagaDecisions.Keep(image, SagaRounds.Next(image.State, plan)));
     }
 
     private async Task<MachineReply> CallInTurnAsync(SagaBlueprint blueprint, SagaState saga, SagaAttempt attempt)

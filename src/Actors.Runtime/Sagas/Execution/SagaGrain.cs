@@ -49,8 +49,6 @@ internal sealed class SagaGrain(
 
     private SagaDriver Driver => _driver ?? throw RecordFaults.NoMemory();
 
-    private SagaWrites Writes => new(Key.Key, registry);
-
     private string Definition => Key.Kind[SagaKeys.KindPrefix.Length..];
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
@@ -105,7 +103,7 @@ internal sealed class SagaGrain(
         var reader = new SagaActionReader(Key.Key, blueprint, targets);
         var by = CalledBy.Current.Name;
         var writes = false;
-        var reply = await SagaActionReceipts.ExecuteOnceAsync(Cell, request, Writes.Of((image, now) =>
+        var reply = await SagaActionReceipts.ExecuteOnceAsync(Cell, request, Driver.Opening((image, now) =>
         {
             var (action, wrong) = reader.Read(request, image.State);
             var decision = wrong is null
@@ -176,7 +174,7 @@ internal sealed class SagaGrain(
         if (SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
 
         var start = new StartReader(Key.Key, blueprint, registry, release, _options).Read(request, signal, Cell.Image.State);
-        var reply = await Cell.ExecuteAsync(Writes.Of((image, now) => start.Refusal is null || image.Exists
+        var reply = await Cell.ExecuteAsync(Driver.Opening((image, now) => start.Refusal is null || image.Exists
             ? SagaMachine.Start(image, blueprint.Plan, start.Request, start.InputHash, _options, Process, now, start.Origin)
             : SagaDecisions.Refuse(image, start.Refusal)));
         if (reply.Created)
@@ -207,7 +205,7 @@ internal sealed class SagaGrain(
         var by = CalledBy.Current.Name;
         var hadEnded = Cell.Image.State?.IsFinal();
         var reply = await Cell.ExecuteAsync(
-            Writes.Of((image, now) => SagaSignalMachine.Signal(image, blueprint?.Plan, request, _options, Process, now, by, remark)));
+            Driver.Opening((image, now) => SagaSignalMachine.Signal(image, blueprint?.Plan, request, _options, Process, now, by, remark)));
         Driver.OnSignal(request.Name);
         if (reply.Action is not SagaAction.None || reply.Image.State?.IsFinal() != hadEnded) Driver.Drive();
         else await Cell.ConfirmAsync();

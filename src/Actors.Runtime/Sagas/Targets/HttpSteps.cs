@@ -34,6 +34,7 @@ internal sealed class HttpSteps : StepTarget
         // The next attempt tells the operator that the key has expired.
         var later = call with { Now = call.Now + sender.Time.GetElapsedTime(queued) };
         var hasExpired = call.Attempt.InDoubt && later.HasOutlivedKey(command);
+        stopping.ThrowIfCancellationRequested();
         if (slot is not null && !hasExpired && sender.IsWanted(call))
         {
             sender.Queued.Remove(call.Attempt);

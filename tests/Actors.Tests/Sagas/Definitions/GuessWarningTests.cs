@@ -48,7 +48,7 @@ public sealed class GuessWarningTests : IDisposable
 
         await node.Host.Client.Sagas.ListDefinitionsAsync(TestContext.Current.CancellationToken);
 
-        Assert.Equal(2, _log.With("'mixed'").Count());
+        Assert.Equal(2, _log.With("'mixed'").Count);
     }
 
     [Fact]

@@ -55,6 +55,26 @@ internal sealed class SagaNode : ISagaHost, IDisposable
         }
     });
 
+    /// <summary>Cancels the saga in the turn that takes it over, so that both writes are decided before the driver begins.</summary>
+    internal Task TakeOverAndCancelAsync() => Turn(async () =>
+    {
+        var waking = _driver.WakeAsync();
+        var cancel = new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = "1" };
+        await _cell.ExecuteAsync((image, now) => SagaOperatorMachine.Act(image, _world.Plan, cancel, SagaWorld.Options, Process, now));
+        await waking;
+        _driver.Drive();
+        await _driver.Running;
+    });
+
+    /// <summary>Starts the saga, and hands it over before its first call.</summary>
+    internal Task StartAndHandOverAsync() => Turn(async () =>
+    {
+        var start = new StartSaga { Input = ActorsJson.Write(SagaWorld.Input) };
+        await _cell.ExecuteAsync(
+            (image, now) => SagaMachine.Start(image, _world.Plan, start, "", SagaWorld.Options, Process, now, new SagaOrigin(Nonce: 1)));
+        await _cell.ExecuteAsync((image, _) => SagaMachine.HandOver(image, mayHaveCalled: false));
+    });
+
     internal Task CancelAsync() => ActAsync(SagaVerb.Cancel);
 
     internal Task<Refusal?> ActAsync(SagaVerb verb) => Turn(async () =>
