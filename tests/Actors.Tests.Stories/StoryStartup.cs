@@ -1,3 +1,4 @@
+using Actors.Sagas.Targets;
 using Actors.Tests.Stories;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,6 +16,7 @@ internal sealed class StoryStartup : IHostingStartup
     {
         new ActorsBuilder(services).AddEntity<Sender>().AddSaga<ChargeWithOwnKey>();
         services.AddSingleton<IStartupFilter, FakeProvider>();
+        services.AddSingleton<SagaTransport, ProviderTransport>();
     }
 
     public void Configure(IWebHostBuilder builder) => builder.ConfigureServices(AddTo);

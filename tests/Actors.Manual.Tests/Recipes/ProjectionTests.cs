@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Actors.Entities.Documents;
+using Actors.Feed;
 using Actors.Subscriptions;
 using Actors.Testing;
 using Actors.Tests.Support;
@@ -22,6 +23,11 @@ public sealed class ProjectionTests
         await host.SettleAsync();
         Assert.Equal("changed=1 deleted=1 kept=1 recreated=1", sql.Rows());
         await host.AdvanceAsync(TimeSpan.FromDays(32));
+
+        // Old events are deleted in the background, and settling does not wait for that.
+        await Eventually.StepAsync(
+            async () => (await host.Client.Events.ReadAsync(new ReadFeed { After = "", Prefix = "changed" })).Events.IsEmpty,
+            () => host.AdvanceAsync(TimeSpan.FromMinutes(1)));
         await host.SettleAsync();
         var replay = new ActOnSubscription { Verb = SubscriptionVerb.Seek, To = $"{start:O}" };
         var refused = await Assert.ThrowsAsync<ActorsException>(() => host.Client.Subscriptions.ActAsync("document-table", replay));

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Actors.Feed;
 using Actors.Outbound;
+using Actors.Records;
 using Actors.Subscriptions;
 using Actors.Sweeping;
 using Actors.Tests.Model.Builds;
@@ -46,14 +47,26 @@ internal sealed class Subscriptions : Feature, IWebhookSender
     {
         // A jump skips the rounds of the retention, which move the hook past old events. A wider selection would ask for those.
         var retention = World.Host.Services.GetRequiredService<IEventConsumer>();
-        await Eventually.HoldsAsync(
-            async () => await retention.NeedsAsync(CancellationToken.None) <= SubscriptionRules.RetentionMax);
+        await Eventually.HoldsAsync(HasPassedOldEventsAsync);
         await PutHookAsync((choice % 4) switch
         {
             0 => [],
             1 => [World.Build.PaidType],
             _ => ["moved", Build.First.PaidType],
         });
+
+        async Task<bool> HasPassedOldEventsAsync()
+        {
+            try
+            {
+                return await retention.NeedsAsync(CancellationToken.None) <= SubscriptionRules.RetentionMax;
+            }
+            catch (RecordFaultException)
+            {
+                // An earlier step has lost this commit. The retention would try again in its next round.
+                return false;
+            }
+        }
     }
 
     [Step]
