@@ -16,6 +16,7 @@ internal sealed record BulkRules(SagaVerb Verb, bool NamesRestored, bool NamesRe
         if (!decidesDoubt && Verb != SagaVerb.Retry) return null;
 
         if (stuckCode == SagaErrorCodes.DoubtExpired) return BulkSkip.DoubtExpired;
+        if (stuckCode == SagaErrorCodes.KeyTaken) return BulkSkip.KeyTaken;
         if (stuckCode == SagaErrorCodes.Restored && !NamesRestored) return BulkSkip.Restored;
         if (decidesDoubt) return isInDoubt ? BulkSkip.InDoubt : null;
         return waitsAfterRefusal && !NamesRefused ? BulkSkip.AfterRefusal : null;
@@ -42,4 +43,7 @@ internal enum BulkSkip
 
     /// <summary>A retry would use one of the attempts that the definition spreads over time.</summary>
     AfterRefusal = 4,
+
+    /// <summary>The action would take or undo a step that another saga has done.</summary>
+    KeyTaken = 5,
 }

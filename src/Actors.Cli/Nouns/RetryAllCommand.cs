@@ -111,6 +111,7 @@ internal sealed class RetryAllCommand
     private static string AdviceFor(BulkSkip skip) => skip switch
     {
         BulkSkip.DoubtExpired => "Look up each call at its target. Then use 'actors saga mark-done', or 'retry' with --not-executed STEP.",
+        BulkSkip.KeyTaken => "Another saga has used their keys. Look up each call at its service, and then act on that saga.",
         BulkSkip.Restored => "Check at their targets what was done and undone. To let them go on, add --code restored.",
         BulkSkip.AfterRefusal => "A retry would use one of the attempts that they have left. To do that, add --after-refusal.",
         _ => throw new ArgumentOutOfRangeException(nameof(skip), skip, message: null),

@@ -15,6 +15,8 @@ internal static class SagaSkips
             + "Then use 'mark-done' on this saga, or 'retry' with the step in 'notExecuted'.",
         BulkSkip.Restored => "The saga may have done or undone steps in the time that a restore has lost. Check its targets. "
             + "Then act on this saga, or add 'code=restored' to the filter.",
+        BulkSkip.KeyTaken => "The service has answered the step's key for another saga. Look it up there. "
+            + "Then act on this saga, without a version.",
         BulkSkip.InDoubt => "A call may have been executed. Look it up at its target, and then act on this saga.",
         BulkSkip.AfterRefusal => "The saga waits after a refusal, and a retry uses one of its attempts. To do that, set 'afterRefusal'.",
         _ => throw new ArgumentOutOfRangeException(nameof(skip), skip, message: null),

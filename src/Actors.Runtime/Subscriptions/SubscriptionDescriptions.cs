@@ -19,5 +19,9 @@ internal static class SubscriptionDescriptions
 
     /// <summary>Neither warning may hide the other.</summary>
     internal static string? JoinWarnings(string? first, string? second)
-        => first is null || second is null ? first ?? second : $"{first} {second}";
+    {
+        if (first is null) return second;
+        if (second is null) return first;
+        return $"{first} {second}";
+    }
 }

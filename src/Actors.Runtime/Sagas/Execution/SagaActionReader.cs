@@ -18,7 +18,8 @@ internal sealed class SagaActionReader(string id, SagaBlueprint? blueprint, ICom
         if (action.Input is { } edited)
         {
             var (input, refusal) = blueprint.ReadInput(id, edited);
-            if (refusal is null && saga is not null && action.NotExecuted is null && OpenCalls.ChangesKey(id, saga, blueprint, input))
+            var mustKeepKeys = refusal is null && action.NotExecuted is null;
+            if (mustKeepKeys && saga is not null && OpenCalls.ChangesKey(id, saga, blueprint, input))
             {
                 const string Rule =
                     "A request may have been executed, and this input would change its idempotency key. Keep what the key uses.";

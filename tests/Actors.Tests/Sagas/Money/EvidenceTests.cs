@@ -120,6 +120,8 @@ public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClas
         gate.SetResult();
 
         Assert.Equal((SagaStatus.Stuck, "key-taken"), await EndAsync(saga));
+        var bulk = new BulkRules(SagaVerb.Retry, NamesRestored: true, NamesRefused: true);
+        Assert.Equal(BulkSkip.KeyTaken, bulk.Check(await saga.DescribeAsync(Cancel)));
     }
 
     [Theory]
