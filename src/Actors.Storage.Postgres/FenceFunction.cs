@@ -37,6 +37,19 @@ internal static class FenceFunction
             end if;
         """;
 
+    // A lock learns of its session's end only a moment later, or, after a failover, when it is next used.
+    private const string SessionIsOpen =
+        """
+         and not exists (
+                    select from actors.record s where s.kind = 'session' and s.key = held ->> 'session' and (
+                        (s.state::jsonb #>> '{lease,token}')::bigint, s.state::jsonb ->> 'endedAt' is not null
+                    ) > ((held ->> 'sessionToken')::bigint, false))
+        """;
+
+    /// <summary>Whether an earlier release has defined the function.</summary>
+    internal const string IsOutdated =
+        "select strpos(prosrc, 'endedAt') = 0 from pg_proc where oid = to_regprocedure('actors.check_fence(text, bigint)')";
+
     internal static string Create { get; } = Define("create", variables: "", checkOwner: "", isCurrent: "");
 
     /// <summary>
@@ -69,7 +82,7 @@ internal static class FenceFunction
             where r.kind = 'lock' and r.key = check_fence.name for share;{checkOwner}
             if not exists (
                 select from jsonb_array_elements(coalesce(lock_state -> 'holders', '[]') || jsonb_build_array(lock_state -> 'holder')) as held
-                where (held ->> 'token')::bigint = check_fence.token{isCurrent})
+                where (held ->> 'token')::bigint = check_fence.token{isCurrent}{SessionIsOpen})
             then
                 raise exception 'The token % of lock "%" is not that of a present grant: %. Roll back and stop the work that it stands for.',
                     check_fence.token, check_fence.name, coalesce('the last one is ' || (lock_state ->> 'lastToken'), 'this database has no such lock')

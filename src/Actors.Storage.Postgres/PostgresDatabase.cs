@@ -21,6 +21,8 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
     private readonly PostgresFeed _feed;
     private readonly ListIndexBuilder _indexes;
     private readonly PostgresSiloMarks _marks;
+    private readonly ClockWatch _clock;
+    private readonly DiskReserve _reserve;
     private readonly ILogger _logger;
 
     /// <param name="options">The options.</param>
@@ -44,6 +46,8 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
         _feed = new PostgresFeed(_member.Reads, _member.Guard, options.HalfSentAge);
         _indexes = new ListIndexBuilder(_sources.Start, options, _logger);
         _marks = new PostgresSiloMarks(options, _member.Place);
+        _clock = new ClockWatch(_member.Place, time ?? TimeProvider.System, _logger);
+        _reserve = new DiskReserve(_member.Reads, _logger);
         Lanes = options.Lanes;
     }
 
@@ -73,6 +77,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
         {
             await PostgresSchema.MigrateAsync(connection, slots, _options, _logger, cancel).ConfigureAwait(false);
             await _member.Guard.OpenAsync(connection, cancel).ConfigureAwait(false);
+            await _member.UpdateFenceAsync(connection, cancel).ConfigureAwait(false);
         }
     }
 
@@ -117,6 +122,8 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
 
     public async Task PurgeAsync(TimeSpan eventRetention, CancellationToken cancellationToken)
     {
+        await _reserve.KeepAsync(cancellationToken).ConfigureAwait(false);
+        if (!_clock.Trusts((await _member.RefreshAsync(cancellationToken).ConfigureAwait(false)).Now)) return;
         while (await _member.Reads.UseAsync(PurgeReceiptsAsync, cancellationToken).ConfigureAwait(false)) { }
         while (await _feed.PurgeAsync(eventRetention, cancellationToken).ConfigureAwait(false)) { }
 

@@ -40,6 +40,8 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
     private SqliteMember Member
         => _member ?? LazyInitializer.EnsureInitialized(ref _member, () => new SqliteMember(this, _clock, new WriteFailures(time)));
 
+    internal FileStream LockFile => _owner ?? throw new InvalidOperationException("The database is not open. Call MigrateAsync first.");
+
     internal SqliteThread Reader => Open.Reader;
 
     internal SqliteThread Lister => Open.Lister;

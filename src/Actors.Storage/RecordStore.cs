@@ -41,12 +41,12 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         _queries = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
         _cipher = new SecretCipher(options.SecretKeys, logger);
         _feed = new StoreFeed(databases, _drivers, _queries, _router, _cipher, time);
-        _commits = [.. databases.Zip(_feed.Tails, NewQueue)];
         _members = new StoreMembers(_drivers, _router, options, time, logger);
+        _commits = [.. databases.Select(NewQueue)];
         Growth = new StoreGrowth(_drivers, _router, logger);
 
-        CommitQueue NewQueue(IRecordDatabase database, FeedTail tail)
-            => new(database, options, time, logger) { OnAnswered = tail.OnCommitted, OnMoved = CommitLaterAsync };
+        CommitQueue NewQueue(IRecordDatabase database, int index)
+            => new(database, options, time, logger) { OnAnswered = writes => OnAnswered(index, writes), OnMoved = CommitLaterAsync };
     }
 
     public TimeSpan BusyRetryMax { get; }
@@ -63,6 +63,8 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     internal SlotMap Map => _router.Map;
 
     internal StoreGrowth Growth { get; }
+
+    internal HighWaterMarks Marks => _members.Marks;
 
     /// <summary>Identifies the store, if several silos can use it; otherwise null. Known after <see cref="MigrateAsync"/>.</summary>
     internal string? SharedIds => FirstMember.Server is not null ? string.Join(',', Map.Founders) : null;
@@ -114,6 +116,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         WrapperProbe.Report(FirstMember, write);
         WriteRules.Check(write);
         write = _cipher.Encrypt(ReceiptMarks.Add(write));
+        if (_members.Leases.IsLong(write.LongestLease)) return CommitLongLeaseAsync(write);
         var database = _router.Map.WriterOf(write.Key);
         return database == SlotMap.None ? CommitLaterAsync(write) : _commits[database].CommitAsync(write);
     }
@@ -234,7 +237,15 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         => _feed.CursorAsync(database => database.FeedStartAsync(start, cancellationToken));
 
     public Task PurgeAsync(TimeSpan eventRetention, CancellationToken cancellationToken)
-        => Task.WhenAll(Map.Members.Select(i => _databases[i].PurgeAsync(eventRetention, cancellationToken)));
+    {
+        return Task.WhenAll(Map.Members.Select(PurgeOneAsync));
+
+        async Task PurgeOneAsync(int database)
+        {
+            await _databases[database].PurgeAsync(eventRetention, cancellationToken).ConfigureAwait(false);
+            await LongLeases.PurgeAsync(_drivers[database].Member, cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     public async Task PingAsync(CancellationToken cancellationToken)
     {
@@ -252,6 +263,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     {
         await _members.DisposeAsync().ConfigureAwait(false);
         foreach (var commits in _commits) await commits.DisposeAsync().ConfigureAwait(false);
+        await Marks.StopAsync().ConfigureAwait(false);
         foreach (var reader in _readers) await reader.DisposeAsync().ConfigureAwait(false);
         foreach (var database in _databases) await database.DisposeAsync().ConfigureAwait(false);
     }
@@ -306,6 +318,28 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         bool HasGiven(int i) => _drivers[i].Member.Server?.Host.Layout?.Move?.Stage == MoveStage.Given;
 
         Task<T> AskAsync(int i, UnitSet? held) => _queries[i].AskAsync(() => ask(_databases[i], query with { Share = held }));
+    }
+
+    private void OnAnswered(int database, RecordWrite[] writes)
+    {
+        _feed.Tails[database].OnCommitted(writes);
+        Marks.NoteCommit(database);
+    }
+
+    private async Task<WriteResult> CommitLongLeaseAsync(RecordWrite write)
+    {
+        var database = await _router.FindWriterAsync(write.Key).ConfigureAwait(false);
+        try
+        {
+            await _members.Leases.NoteAsync(_drivers[database].Member, write.LongestLease).ConfigureAwait(false);
+        }
+        catch (Exception exception)
+        {
+            // This type says that nothing of the write was sent.
+            throw new StoreOverloadedException($"The length of a lease could not be recorded. {exception.Message}");
+        }
+
+        return await _commits[database].CommitAsync(write).ConfigureAwait(false);
     }
 
     /// <summary>Commits a write of which nothing was written, when its slot has a database that accepts it.</summary>

@@ -3,6 +3,8 @@ namespace Actors.Storage;
 /// <summary>Options of the record store.</summary>
 public sealed class RecordStoreOptions
 {
+    private TimeSpan? _restoreHold;
+
     /// <summary>
     /// The maximum number of rows in one commit. More rows share a disk flush, which helps with slow disks. Fewer rows keep the
     /// database and the silo busy at the same time, because the callers of one commit get their replies during the next. 1 to 4,096.
@@ -57,16 +59,29 @@ public sealed class RecordStoreOptions
     public bool PlaceByDatabase { get; set; }
 
     /// <summary>
-    /// How long no lock, role or partition is granted after a restore, so that the leases that it has lost end first. Use the longest TTL
-    /// of your leases. 0 to 24 h. Default: 60 s.
+    /// How long no lock, role or partition is granted after a restore, so that the leases that it has lost end first. 0 to 24 h.
+    /// Default: 60 s, or the longest TTL that was used in the last 35 days.
     /// </summary>
-    public TimeSpan RestoreHold { get; set; } = TimeSpan.FromSeconds(60);
+    public TimeSpan RestoreHold
+    {
+        get => _restoreHold ?? TimeSpan.FromSeconds(60);
+        set => _restoreHold = value;
+    }
+
+    /// <summary>
+    /// The id of one of the store's databases, as <c>actors store show</c> prints it. A silo refuses to start on an empty store or on
+    /// another one. Default: none, and an empty database becomes a new store.
+    /// </summary>
+    public string? ExpectedId { get; set; }
 
     /// <summary>
     /// The keys with which members marked <c>[Secret]</c> are stored, 32 bytes each in base64. The first one encrypts, and all of them decrypt.
     /// Default: none, and secrets are stored in clear text.
     /// </summary>
     public IReadOnlyList<string> SecretKeys { get; set; } = [];
+
+    /// <summary>Default: false.</summary>
+    internal bool IsRestoreHoldSet => _restoreHold is not null;
 
     /// <summary>Runs before a store is created in empty databases on servers. It throws to prevent that. Default: none.</summary>
     internal Action? BeforeCreate { get; set; }

@@ -45,6 +45,9 @@ public sealed record RecordWrite
     /// <summary>When a saga was started, in ticks, to find it by. A write that keeps the facets may leave the stored one.</summary>
     internal long Start { get; init; }
 
+    /// <summary>The longest TTL of the leases in the state; zero if it has none.</summary>
+    internal TimeSpan LongestLease { get; init; }
+
     /// <summary>Whether the record already has this status and these tags, so that an update need not write them.</summary>
     public bool KeepsFacets { get; init; }
 

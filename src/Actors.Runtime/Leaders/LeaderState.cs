@@ -17,6 +17,7 @@ internal sealed record LeaderState
     {
         Facets = role => new(role.Leaders.IsEmpty ? LeaderServices.Free : LeaderServices.Held, []),
         FindBreach = FindBreach,
+        LongestLease = role => LeaseMachine.LongestTtl(role.Leaders.Select(seat => seat.Lease)),
     };
 
     /// <summary>The highest term so far. Terms are fencing tokens: they only increase, even after the record was removed.</summary>

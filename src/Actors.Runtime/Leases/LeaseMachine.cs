@@ -15,6 +15,8 @@ internal static class LeaseMachine
     /// <summary>How long a lease is kept after its last renewal: the TTL plus the bound for clock rates.</summary>
     public static TimeSpan Grace(TimeSpan ttl) => ttl * (1 + ClockRateBound);
 
+    public static TimeSpan LongestTtl(IEnumerable<Lease> leases) => leases.Max(lease => (TimeSpan?)lease.Ttl) ?? TimeSpan.Zero;
+
     public static bool HasExpired(Lease lease, Moment now) => now.Elapsed - lease.RenewedAt >= Grace(lease.Ttl);
 
     /// <summary>How long until the lease may be given to another holder; never negative.</summary>

@@ -105,8 +105,16 @@ internal sealed partial class LockGrain(
         ? Task.FromResult<LockReply>(Refuse(invalid))
         : ApplyAsync(draft => LockMachine.SetPermits(draft, command));
 
-    public Task<LockReply> CheckAsync(CheckLock query, CancellationToken cancellationToken)
-        => ReadAsync((image, now) => LockMachine.Check(image, query, now));
+    public async Task<LockReply> CheckAsync(CheckLock query, CancellationToken cancellationToken)
+    {
+        var lease = Cell.Image.State?.Holders.FirstOrDefault(one => one.Token == query.FencingToken);
+        if (lease?.Session is { } session && await _sessions.HasEndedAsync(session, lease.SessionToken, cancellationToken))
+        {
+            await ApplyAsync(draft => LockMachine.EndSession(draft, session, lease.SessionToken));
+        }
+
+        return await ReadAsync((image, now) => LockMachine.Check(image, query, now));
+    }
 
     public Task<LockDescription> DescribeAsync(DescribeLock query, CancellationToken cancellationToken)
         => ReadAsync((image, now) => LockDescriptions.Describe(Key.Key, image, _queue, _memory, query, now) with { BlockedSince = Cell.BlockedSince });

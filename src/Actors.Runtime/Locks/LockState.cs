@@ -13,7 +13,12 @@ internal sealed record LockState
     internal const int HistoryMax = 4;
 
     // No facets: a status or tags that changed with every grant would make the writes of a busy lock update an index.
-    internal static RecordType<LockState> Type { get; } = new() { UpgradeJson = LegacyLocks.Upgrade, FindBreach = FindBreach };
+    internal static RecordType<LockState> Type { get; } = new()
+    {
+        UpgradeJson = LegacyLocks.Upgrade,
+        FindBreach = FindBreach,
+        LongestLease = state => LeaseMachine.LongestTtl(state.Holders),
+    };
 
     /// <summary>The token of the last grant. A new record starts with its slot's floor, so that tokens rise over deletion.</summary>
     public required long LastToken { get; init; }

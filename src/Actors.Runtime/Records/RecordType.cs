@@ -13,6 +13,9 @@ internal sealed record RecordType<TState>
     /// <summary>The number that lists are ordered by, for a kind with <see cref="StoredKind.HasSortKey"/>. It must never change.</summary>
     internal Func<TState, long> SortKey { get; init; } = _ => StartQuery.Unknown;
 
+    /// <summary>The longest TTL of the leases in a state, which the hold after a restore must outlast.</summary>
+    internal Func<TState, TimeSpan> LongestLease { get; init; } = _ => TimeSpan.Zero;
+
     /// <summary>The bytes to keep free, for a state that grows without a caller who could be told that it is too large.</summary>
     internal Func<TState, int> ReservedBytes { get; init; } = _ => 0;
 

@@ -78,6 +78,7 @@ internal static class RecordWrites
             Status = facets.Status,
             Tags = facets.Tags,
             Start = to.State is null ? StartQuery.Unknown : type.SortKey(to.State),
+            LongestLease = to.State is null ? TimeSpan.Zero : type.LongestLease(to.State),
             KeepsFacets = from.Image.Exists && Same(from.Facets, facets),
             Due = LastDue(commands),
             Events = Events(commands),

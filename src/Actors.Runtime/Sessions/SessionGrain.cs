@@ -152,6 +152,7 @@ internal sealed partial class SessionGrain(
             SessionInstruments.Ended(expired);
             if (expired) LogExpired(Key.Key, ((SessionEventData)happened.Data).Owner);
             Signal();
+            _ = SessionSubjects.WakeAsync(_leases.Subjects(int.MaxValue), GrainFactory, logger, SiloEnding);
         }
     }
 

@@ -20,7 +20,7 @@ internal static class MetaRoom
         """;
 
     // It also creates the maps of free space, which a later vacuum could not.
-    private const string Vacuum = "vacuum (index_cleanup on, truncate false) actors.meta";
+    internal const string Vacuum = "vacuum (index_cleanup on, truncate false) actors.meta";
 
     internal static async Task ReserveAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
@@ -32,16 +32,16 @@ internal static class MetaRoom
     }
 
     /// <summary>Frees the room of earlier layouts. Returns false if the disk is too full for that, because nothing was reserved.</summary>
-    internal static async Task<bool> TryReclaimAsync(NpgsqlDataSource source)
+    internal static async Task<bool> TryReclaimAsync(PostgresSources sources)
     {
         try
         {
-            var connection = await source.OpenConnectionAsync().ConfigureAwait(false);
+            var connection = await sources.Reads.OpenConnectionAsync().ConfigureAwait(false);
             await using var closing = connection.ConfigureAwait(false);
             await Sql.ScalarAsync(connection, Vacuum, CancellationToken.None).ConfigureAwait(false);
             return true;
         }
-        catch (PostgresException exception) when (exception.SqlState == PostgresErrorCodes.DiskFull)
+        catch (PostgresException exception) when (DiskReserve.IsFull(exception))
         {
             return false;
         }

@@ -1,9 +1,11 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
 using Npgsql;
 
 namespace Actors.Storage.Postgres;
 
 /// <summary>Builds and drops the indexes that a database has while its slots move, and drops its log. See README.md.</summary>
-internal sealed class MoveIndexBuilder(NpgsqlDataSource source)
+internal sealed partial class MoveIndexBuilder(NpgsqlDataSource source, ILogger logger)
 {
     /// <summary>A value of <see cref="MoveIndexes"/>. An interrupted build leaves an invalid index.</summary>
     internal static readonly string State =
@@ -60,9 +62,19 @@ internal sealed class MoveIndexBuilder(NpgsqlDataSource source)
         """;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan BuildAgainAfter = TimeSpan.FromMinutes(10);
 
-    internal Task AddAsync(CancellationToken cancellationToken) => RunAloneAsync(
-        async connection =>
+    private long _foundFullAt;
+
+    /// <summary>Whether this mover goes on without an index, because it has lately found no room for one.</summary>
+    internal bool LacksRoom => _foundFullAt != 0 && Stopwatch.GetElapsedTime(_foundFullAt) < BuildAgainAfter;
+
+    internal async Task AddAsync(CancellationToken cancellationToken)
+    {
+        await RunAloneAsync(PrepareAsync, cancellationToken).ConfigureAwait(false);
+        foreach (var table in MovedTable.All) await TryBuildAsync(table, cancellationToken).ConfigureAwait(false);
+
+        async Task PrepareAsync(NpgsqlConnection connection)
         {
             // A read from before the seal does not check the layout again, so no row may leave while it runs.
             var now = (string)(await Sql.WithoutTimeoutAsync(connection, "select now()::text", cancellationToken).ConfigureAwait(false))!;
@@ -72,21 +84,15 @@ internal sealed class MoveIndexBuilder(NpgsqlDataSource source)
             }
 
             await MetaRoom.ReserveAsync(connection, cancellationToken).ConfigureAwait(false);
-            foreach (var table in MovedTable.All)
-            {
-                var isValid = $"select indisvalid from pg_index where indexrelid = to_regclass('actors.{table.Index}')";
-                if (await Sql.WithoutTimeoutAsync(connection, isValid, cancellationToken).ConfigureAwait(false) is true) continue;
-                await DropAsync(connection, table, cancellationToken).ConfigureAwait(false);
-                await Sql.WithoutTimeoutAsync(connection, table.CreateIndex, cancellationToken).ConfigureAwait(false);
-            }
-        },
-        cancellationToken);
+        }
+    }
 
     internal async Task DropAsync(CancellationToken cancellationToken)
     {
         var isRepeat = false;
         await TryWithRoomAsync(DropIndexesAsync).ConfigureAwait(false);
         await RunAloneAsync(DropRestAsync, cancellationToken).ConfigureAwait(false);
+        _foundFullAt = 0;
         if (isRepeat) return;
 
         // The plan has changed the number of rows, on which the next plan's estimate relies.
@@ -122,6 +128,30 @@ internal sealed class MoveIndexBuilder(NpgsqlDataSource source)
             {
                 // A plain drop needs no page, and autovacuum makes the statistics when there is room.
             }
+        }
+    }
+
+    private async Task TryBuildAsync(MovedTable table, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await RunAloneAsync(BuildAsync, cancellationToken).ConfigureAwait(false);
+        }
+        catch (PostgresException exception) when (exception.SqlState == PostgresErrorCodes.DiskFull)
+        {
+            // The unfinished index has taken what was left. The error has closed the connection.
+            var drop = $"do $$ begin set local lock_timeout = 200; drop index if exists actors.{table.Index}; end $$";
+            await RunAloneAsync(connection => TryLockedAsync(connection, drop, cancellationToken), cancellationToken).ConfigureAwait(false);
+            _foundFullAt = Stopwatch.GetTimestamp();
+            LogNoRoom(new NpgsqlConnectionStringBuilder(source.ConnectionString).Database, table.Table);
+        }
+
+        async Task BuildAsync(NpgsqlConnection connection)
+        {
+            var isValid = $"select indisvalid from pg_index where indexrelid = to_regclass('actors.{table.Index}')";
+            if (await Sql.WithoutTimeoutAsync(connection, isValid, cancellationToken).ConfigureAwait(false) is true) return;
+            await DropAsync(connection, table, cancellationToken).ConfigureAwait(false);
+            await Sql.WithoutTimeoutAsync(connection, table.CreateIndex, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -181,4 +211,10 @@ internal sealed class MoveIndexBuilder(NpgsqlDataSource source)
             source.Clear();
         }
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The disk of the database '{Database}' has no room for an index on the table {Table}. Slots move without it, so every "
+            + "step reads the whole table. If that is too slow, raise --pause-max, or free a third of the table's size.")]
+    private partial void LogNoRoom(string? database, string table);
 }

@@ -75,7 +75,7 @@ internal sealed class PinnedSource(PostgresSources sources, PostgresStorageOptio
                 => "is busy: a commit, a backup or a transaction with check_fence has not ended in time. Look for it in pg_stat_activity",
             PostgresErrorCodes.InsufficientPrivilege
                 => $"refuses a change ({exception.MessageText}). Let the silos connect as the owner of its tables",
-            PostgresErrorCodes.DiskFull => "has a full disk. Free some space, or cancel the plan",
+            _ when DiskReserve.IsFull(exception) => "has a full disk. Free some space, or cancel the plan",
             _ => null,
         };
         return obstacle is null ? null : new GrowthRefusedException(GrowthFault.Conflict, $"The database {id} {obstacle}.", exception);

@@ -1,11 +1,12 @@
 using System.Globalization;
+using Microsoft.Extensions.Logging;
 using Npgsql;
 
 namespace Actors.Storage.Postgres;
 
 /// <summary>The part of one PostgreSQL database in moves. See src/Actors.Storage/Growth/README.md.</summary>
-internal sealed class PostgresSlotHost(PostgresSources sources, GuardedSource reads, ServerGuard guard, PostgresStorageOptions options)
-    : ISlotHost
+internal sealed class PostgresSlotHost(
+    PostgresSources sources, GuardedSource reads, ServerGuard guard, PostgresStorageOptions options, ILogger logger) : ISlotHost
 {
     /// <summary>Of each table. Comparing them takes about a tenth of a second.</summary>
     internal const int RowsPerMove = 10_000;
@@ -30,9 +31,11 @@ internal sealed class PostgresSlotHost(PostgresSources sources, GuardedSource re
         """;
 
     private readonly PinnedSource _pinned = new(sources, options);
-    private readonly MoveIndexBuilder _indexes = new(sources.Start);
+    private readonly MoveIndexBuilder _indexes = new(sources.Start, logger);
 
     public DatabaseLayout? Layout => guard.Server?.Layout;
+
+    private StandbyWait Standbys => field ??= new StandbyWait(_pinned);
 
     public void Watch(Action changed) => guard.Changed += changed;
 
@@ -53,7 +56,7 @@ internal sealed class PostgresSlotHost(PostgresSources sources, GuardedSource re
                 Last = reader.IsDBNull(0) ? floor : FeedPosition.Later(PostgresFeed.Position(reader), floor),
                 Floor = floor,
                 LastEventAt = facts.LastEventAt,
-                Indexes = (MoveIndexes)reader.GetInt32(3),
+                Indexes = _indexes.LacksRoom ? MoveIndexes.All : (MoveIndexes)reader.GetInt32(3),
                 Records = reader.GetInt64(4),
                 MayAlter = reader.GetBoolean(5),
                 Obstacle = facts.Get(MetaKeys.Obstacle),
@@ -63,19 +66,13 @@ internal sealed class PostgresSlotHost(PostgresSources sources, GuardedSource re
 
     public async Task ChangeAsync(MemberView seen, DatabaseLayout next, IEnumerable<string> lockOwners)
     {
-        try
-        {
-            await CommitChangeAsync(seen, next, lockOwners).ConfigureAwait(false);
-        }
-        catch (GrowthRefusedException refusal) when (refusal.InnerException is PostgresException { SqlState: PostgresErrorCodes.DiskFull })
-        {
-            if (!await MetaRoom.TryReclaimAsync(sources.Reads).ConfigureAwait(false)) throw;
-            await CommitChangeAsync(seen, next, lockOwners).ConfigureAwait(false);
-        }
+        await WithRoomAsync(() => CommitChangeAsync(seen, next, lockOwners)).ConfigureAwait(false);
 
         // This silo's writers need not find that out by a failed guard.
         await guard.VerifyAsync(guard.Server is { } server && server.Token == seen.Pin ? server : null).ConfigureAwait(false);
     }
+
+    public Task WaitForStandbysAsync(MemberView seen, CancellationToken cancellationToken) => Standbys.WaitAsync(seen, cancellationToken);
 
     public Task SetObstacleAsync(string? obstacle, CancellationToken cancellationToken) => reads.WriteAsync(
         cancellationToken,
@@ -83,19 +80,9 @@ internal sealed class PostgresSlotHost(PostgresSources sources, GuardedSource re
             ? Sql.Command($"delete from actors.meta where key = '{MetaKeys.Obstacle}'")
             : PostgresSchema.SetMeta(MetaKeys.Obstacle, obstacle));
 
-    public async Task AddIndexesAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await _indexes.AddAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (PostgresException exception) when (PinnedSource.Explain(guard.Server!.Id, exception) is { } obstacle)
-        {
-            throw obstacle;
-        }
-    }
+    public Task AddIndexesAsync(CancellationToken cancellationToken) => WithRoomAsync(() => _indexes.AddAsync(cancellationToken));
 
-    public Task DropIndexesAsync(CancellationToken cancellationToken) => _indexes.DropAsync(cancellationToken);
+    public Task DropIndexesAsync(CancellationToken cancellationToken) => WithRoomAsync(() => _indexes.DropAsync(cancellationToken));
 
     public async Task<UnitSet> FitAsync(MemberView seen, UnitSet units, CancellationToken cancellationToken)
     {
@@ -116,7 +103,9 @@ internal sealed class PostgresSlotHost(PostgresSources sources, GuardedSource re
     public async Task CopyAsync(CopyJob job, UnitSet units, CancellationToken cancellationToken)
     {
         var copier = new SlotCopier(SourceOf(job), _pinned, job);
-        var logged = await LoggedCopy.TryOpenAsync(SourceOf(job), _pinned, job, units, cancellationToken).ConfigureAwait(false);
+        var logged = ((PostgresSlotHost)job.SourceHost)._indexes.LacksRoom
+            ? null
+            : await LoggedCopy.TryOpenAsync(SourceOf(job), _pinned, job, units, cancellationToken).ConfigureAwait(false);
         await (logged?.RunAsync(cancellationToken) ?? copier.CompareAsync(units, cancellationToken)).ConfigureAwait(false);
         await copier.CopyFloorsAsync(units, cancellationToken).ConfigureAwait(false);
     }
@@ -131,7 +120,8 @@ internal sealed class PostgresSlotHost(PostgresSources sources, GuardedSource re
             {
                 var last = await table.FindAsync(_pinned, seen, (after, end), RowsPerDelete, cancellationToken).ConfigureAwait(false);
                 var through = last ?? end;
-                await _pinned.WriteAsync(seen, Sql.Command(AvoidTemporaryFiles), table.Delete(after, through)).ConfigureAwait(false);
+                await WithRoomAsync(() => _pinned.WriteAsync(seen, Sql.Command(AvoidTemporaryFiles), table.Delete(after, through)))
+                    .ConfigureAwait(false);
                 await pace.RestAsync(cancellationToken).ConfigureAwait(false);
                 after = through;
             }
@@ -139,6 +129,29 @@ internal sealed class PostgresSlotHost(PostgresSources sources, GuardedSource re
     }
 
     private static PinnedSource SourceOf(CopyJob job) => ((PostgresSlotHost)job.SourceHost)._pinned;
+
+    /// <summary>Repeats work that finds the disk full, after each way to make room.</summary>
+    private async Task WithRoomAsync(Func<Task> work)
+    {
+        // The reserve first: a failure closes the open connections, and new ones may need room.
+        Queue<Func<PostgresSources, Task<bool>>> remedies = new([DiskReserve.TryReleaseAsync, MetaRoom.TryReclaimAsync]);
+        while (true)
+        {
+            try
+            {
+                await work().ConfigureAwait(false);
+                return;
+            }
+            catch (Exception exception) when (DiskReserve.IsFull(exception) && remedies.Count > 0)
+            {
+                while (remedies.TryDequeue(out var remedy) && !await remedy(sources).ConfigureAwait(false)) { }
+            }
+            catch (PostgresException exception) when (PinnedSource.Explain(guard.Server!.Id, exception) is { } obstacle)
+            {
+                throw obstacle;
+            }
+        }
+    }
 
     private Task<int> CommitChangeAsync(MemberView seen, DatabaseLayout next, IEnumerable<string> lockOwners)
     {

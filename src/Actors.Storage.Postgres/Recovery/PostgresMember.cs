@@ -33,12 +33,16 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
         Guard = new ServerGuard(sources, _check, Place, time, logger);
         Reads = new GuardedSource(sources.Reads, Guard);
         Usage = new PostgresUsage(sources, Reads, time);
-        Host = new PostgresSlotHost(sources, Reads, Guard, options);
+        Host = new PostgresSlotHost(sources, Reads, Guard, options, logger);
     }
 
     public string Place { get; }
 
     public IDatabaseServer Server => this;
+
+    public IMetaTable Meta => field ??= new PostgresMetaTable(Reads);
+
+    public IStoreWitness? Witness => null;
 
     public ISlotHost Host { get; }
 
@@ -180,6 +184,10 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
 
     public async Task<DatabaseUsage?> MeasureAsync(CancellationToken cancellationToken)
         => await Usage.MeasureAsync(cancellationToken).ConfigureAwait(false);
+
+    /// <inheritdoc cref="RecoveryWrites.UpdateFenceAsync"/>
+    internal Task UpdateFenceAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+        => _writes.UpdateFenceAsync(connection, cancellationToken);
 
     public Exception Refuse(string message) => new ActorsSetupException(message);
 

@@ -45,6 +45,7 @@ internal sealed record StoredFacts(
     internal DatabaseReport Report => new(Epoch, Now, LastEventAt, DatabaseReport.ParseTime(Get(MetaKeys.BackupAt)))
     {
         Obstacle = Get(MetaKeys.Obstacle),
+        Meta = Meta,
     };
 
     internal DatabaseLayout? Layout => Get(MetaKeys.Layout) is { } text ? DatabaseLayout.Parse(text) : null;

@@ -13,6 +13,10 @@ internal sealed class SqliteMember(SqliteDatabase database, TimeProvider clock, 
 
     public IDatabaseServer? Server => null;
 
+    public IMetaTable Meta => field ??= new SqliteMetaTable(database);
+
+    public IStoreWitness Witness => field ??= new LockFileWitness(database.LockFile);
+
     public DatabaseEpoch? Epoch => _epoch;
 
     /// <summary>Reads the epoch of a file that was just migrated, and recovers it if it is a backup.</summary>

@@ -21,7 +21,10 @@ internal static class SqliteMeta
     {
         var lastEvent = (long?)session.Scalar("select at from event order by position desc limit 1");
         var lastEventAt = lastEvent is { } micros ? SqliteValues.Instant(micros) : (DateTimeOffset?)null;
-        return new DatabaseReport(Epoch(session), now, lastEventAt, DatabaseReport.ParseTime(Get(session, MetaKeys.BackupAt)));
+        return new DatabaseReport(Epoch(session), now, lastEventAt, DatabaseReport.ParseTime(Get(session, MetaKeys.BackupAt)))
+        {
+            Meta = session.Rows("select key, value from meta", row => (row.GetString(0), row.GetString(1))).ToDictionary(),
+        };
     }
 
     internal static long HighestVersion(SqliteSession session) => (long)session.Scalar(

@@ -7,6 +7,10 @@ internal sealed class PlainMember : IStoreMember
 
     public IDatabaseServer? Server => null;
 
+    public IMetaTable? Meta => null;
+
+    public IStoreWitness? Witness => null;
+
     public DatabaseEpoch Epoch => DatabaseEpoch.First;
 
     public Task<DatabaseFacts> InspectAsync(CancellationToken cancellationToken) => Task.FromResult(new DatabaseFacts($"{Guid.NewGuid()}"));

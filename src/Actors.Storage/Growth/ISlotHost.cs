@@ -20,10 +20,13 @@ internal interface ISlotHost
     /// <param name="lockOwners">The other databases that have locks, for the error of <c>check_fence</c>.</param>
     Task ChangeAsync(MemberView seen, DatabaseLayout next, IEnumerable<string> lockOwners);
 
+    /// <exception cref="GrowthRefusedException">A standby still lacks the layout of this view after some seconds.</exception>
+    Task WaitForStandbysAsync(MemberView seen, CancellationToken cancellationToken);
+
     /// <summary>Records why the plan does not advance, or that it does.</summary>
     Task SetObstacleAsync(string? obstacle, CancellationToken cancellationToken);
 
-    /// <summary>Builds the indexes that moves need. This waits for the transactions that are open.</summary>
+    /// <summary>Builds the indexes that make moves fast, if the disk has room. This waits for the transactions that are open.</summary>
     Task AddIndexesAsync(CancellationToken cancellationToken);
 
     Task DropIndexesAsync(CancellationToken cancellationToken);

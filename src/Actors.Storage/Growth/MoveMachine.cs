@@ -48,7 +48,7 @@ internal static class MoveMachine
         if (source.Layout.Move is not { IsIncoming: false, Stage: not MoveStage.Copying } move) return null;
         var target = PeerOf(view, source, move);
         var isTaken = target?.Layout.HasTaken(source.Id, move.Attempt) is true;
-        if (move.Stage == MoveStage.Given) return isTaken ? Release(source) : OpenGiven(view, source, target);
+        if (move.Stage == MoveStage.Given) return isTaken ? Release(source) with { Awaits = target } : OpenGiven(view, source, target);
 
         // The source has failed over to a standby that lacks its last change. It has written nothing since.
         if (isTaken) return Give(source, target!);

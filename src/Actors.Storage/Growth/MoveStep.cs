@@ -8,7 +8,11 @@ internal abstract record MoveStep
     }
 
     /// <summary>Replaces a layout.</summary>
-    internal sealed record Change(MemberView Member, DatabaseLayout Next) : MoveStep;
+    internal sealed record Change(MemberView Member, DatabaseLayout Next) : MoveStep
+    {
+        /// <summary>A database whose standbys must first have all that it had in this view.</summary>
+        internal MemberView? Awaits { get; init; }
+    }
 
     internal sealed record AddIndexes(MemberView Member) : MoveStep;
 

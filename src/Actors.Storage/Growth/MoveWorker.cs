@@ -127,7 +127,9 @@ internal sealed partial class MoveWorker(SlotRouter router, StoreViews views, Sl
         try
         {
             var view = await views.ReadPairAsync(source, target, stopping).ConfigureAwait(false);
-            if (MoveMachine.Rescue(view) is { } change) await mover.ChangeAsync(view, change).ConfigureAwait(false);
+
+            // No writer waits for a release.
+            if (MoveMachine.Rescue(view) is { Awaits: null } change) await mover.ChangeAsync(view, change).ConfigureAwait(false);
         }
         catch (Exception exception)
         {

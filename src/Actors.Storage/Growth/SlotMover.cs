@@ -15,6 +15,7 @@ internal sealed class SlotMover(Func<string, ISlotHost> hostOf, Func<string, ISt
     /// <exception cref="LayoutChangedException">The view is outdated.</exception>
     internal Task RunAsync(StoreView view, MoveStep step, CancellationToken cancellationToken) => step switch
     {
+        Change { Awaits: { } target } change => ReleaseAsync(view, change, target, cancellationToken),
         Change change => ChangeAsync(view, change),
         AddIndexes { Member.Id: var id } => IndexAsync(view, id, hostOf(id).AddIndexesAsync(cancellationToken), cancellationToken),
         DropIndexes { Member.Id: var id } => IndexAsync(view, id, hostOf(id).DropIndexesAsync(cancellationToken), cancellationToken),
@@ -30,6 +31,12 @@ internal sealed class SlotMover(Func<string, ISlotHost> hostOf, Func<string, ISt
 
     internal Task ChangeAsync(StoreView view, Change change)
         => hostOf(change.Member.Id).ChangeAsync(change.Member, change.Next, view.LockOwnersBeside(change.Member.Id));
+
+    private async Task ReleaseAsync(StoreView view, Change release, MemberView target, CancellationToken cancellationToken)
+    {
+        await hostOf(target.Id).WaitForStandbysAsync(target, cancellationToken).ConfigureAwait(false);
+        await ChangeAsync(view, release).ConfigureAwait(false);
+    }
 
     private async Task IndexAsync(StoreView view, string id, Task building, CancellationToken cancellationToken)
     {

@@ -9,6 +9,10 @@ internal sealed class MemoryMember(MemoryTables tables, Lock gate, TimeProvider 
 
     public IDatabaseServer? Server => null;
 
+    public IMetaTable? Meta => null;
+
+    public IStoreWitness? Witness => null;
+
     public DatabaseEpoch Epoch => _epoch;
 
     // It has no slots of its own, so it fits into any store.

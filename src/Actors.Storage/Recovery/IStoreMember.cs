@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 
 namespace Actors.Storage;
@@ -10,6 +11,12 @@ internal interface IStoreMember
 
     /// <summary>Null unless it is on a server, which all silos of a cluster must share.</summary>
     IDatabaseServer? Server { get; }
+
+    /// <summary>Null unless the database outlives its process.</summary>
+    IMetaTable? Meta { get; }
+
+    /// <summary>Null unless the driver has a place of its own outside the database. Call it when the database is open.</summary>
+    IStoreWitness? Witness { get; }
 
     /// <summary>The epoch that this process last saw; null until the database is open.</summary>
     DatabaseEpoch? Epoch { get; }
@@ -87,6 +94,9 @@ internal sealed record DatabaseReport(DatabaseEpoch Epoch, DateTimeOffset Now, D
 {
     /// <summary>See <see cref="MetaKeys.Obstacle"/>.</summary>
     internal string? Obstacle { get; init; }
+
+    /// <summary>The table <c>meta</c>.</summary>
+    internal IReadOnlyDictionary<string, string> Meta { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>Reads a time in <c>meta</c>. No number depends on one, so an unreadable value counts as none.</summary>
     internal static DateTimeOffset? ParseTime(string? text)

@@ -15,6 +15,12 @@ internal static class MetaKeys
     /// <summary>With any value, the database is recovered before it is used.</summary>
     internal const string Restored = "restored";
 
+    /// <summary>Counts the marks of <see cref="HighWaterMarks"/>.</summary>
+    internal const string Progress = "progress";
+
+    /// <summary>Followed by the length of a long lease. The value is when one was last written. See <see cref="LongLeases"/>.</summary>
+    internal const string LeaseMinutes = "lease_minutes_";
+
     /// <summary>When the last complete backup was made, as RFC 3339 in UTC.</summary>
     internal const string BackupAt = "backup_at";
 

@@ -24,9 +24,19 @@ internal sealed partial class StoreMembers : IAsyncDisposable
         _logger = logger;
         _databases = databases;
         _members = [.. databases.Select(database => database.Member)];
-        _opening = new StoreOpening(databases, _members, router, logger) { BeforeCreate = options.BeforeCreate };
-        Recovery = new StoreRecovery(_members, router, options.RestoreHold, time, logger);
+        _opening = new StoreOpening(databases, _members, router, logger)
+        {
+            BeforeCreate = options.BeforeCreate,
+            ExpectedId = options.ExpectedId,
+        };
+        Leases = new LongLeases(options, time, logger);
+        Marks = new HighWaterMarks(databases, router, logger);
+        Recovery = new StoreRecovery(_members, router, Leases, time, logger);
     }
+
+    internal LongLeases Leases { get; }
+
+    internal HighWaterMarks Marks { get; }
 
     internal StoreRecovery Recovery { get; }
 
@@ -42,12 +52,15 @@ internal sealed partial class StoreMembers : IAsyncDisposable
     internal async Task OpenAsync(CancellationToken cancellationToken)
     {
         var down = await _opening.OpenAsync(cancellationToken).ConfigureAwait(false);
+        if (_members[0].Witness is { } witness) await Marks.StartAsync(witness, cancellationToken).ConfigureAwait(false);
         await Recovery.AdvanceAsync(cancellationToken).ConfigureAwait(false);
         var closing = _closing.Token;
         using var flow = ExecutionContext.SuppressFlow();
-        _watching ??= Task.Run(() => Task.WhenAll([WatchAsync(), .. down.Select(OpenLaterAsync)]), CancellationToken.None);
+        _watching ??= Task.Run(() => Task.WhenAll([WatchAsync(), MarkAsync(), .. down.Select(OpenLaterAsync)]), CancellationToken.None);
 
         Task WatchAsync() => RepeatAsync(() => Recovery.AdvanceAsync(closing), StoreRecovery.Period, Recovery.LogFailed, untilDone: false);
+
+        Task MarkAsync() => RepeatAsync(() => Marks.AdvanceAsync(closing), StoreRecovery.Period, Marks.LogFailed, untilDone: false);
 
         Task OpenLaterAsync(int i) => RepeatAsync(() => _opening.OpenLaterAsync(i, closing), OpenPause, _opening.LogDown, untilDone: true);
     }

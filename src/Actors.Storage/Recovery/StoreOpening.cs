@@ -13,6 +13,9 @@ internal sealed partial class StoreOpening(
 
     internal Action? BeforeCreate { get; init; }
 
+    /// <inheritdoc cref="RecordStoreOptions.ExpectedId"/>
+    internal string? ExpectedId { get; init; }
+
     /// <summary>Returns the positions of the databases that are down. Call <see cref="OpenLaterAsync"/> for each.</summary>
     internal async Task<IReadOnlyList<int>> OpenAsync(CancellationToken cancellationToken)
     {
@@ -62,7 +65,19 @@ internal sealed partial class StoreOpening(
         // Without recorded ids, nobody could tell later whether the missing one is the right one.
         var outage = found.Select(database => database.Outage).OfType<Exception>().FirstOrDefault();
         if (outage is not null && _lineup.Founders is null) ExceptionDispatchInfo.Throw(outage);
+        if (ExplainUnexpected(found) is { } unexpected) throw members[0].Refuse(unexpected);
         return found;
+    }
+
+    private string? ExplainUnexpected(Inspected[] found)
+    {
+        if (string.IsNullOrWhiteSpace(ExpectedId)) return null;
+        var present = found.Select(database => database.Facts).Where(facts => facts is { IsSpare: false }).Select(facts => facts!.Id);
+        string?[] ids = [.. present.Union(_lineup.Founders ?? []).Union(_lineup.Roster?.Members ?? [])];
+        if (ids.Contains(ExpectedId.Trim(), StringComparer.OrdinalIgnoreCase)) return null;
+        var state = ids.Length == 0 ? "is empty" : $"belongs to the store {string.Join(", ", ids)}";
+        return $"{members[0].Place} {state}, but Actors:Storage:ExpectedId is '{ExpectedId}'. Nothing was changed. Correct the address, or "
+            + "restore a backup. To use this one, remove the setting.";
     }
 
     private async Task<Inspected[]> InspectAllAsync(CancellationToken cancellationToken)

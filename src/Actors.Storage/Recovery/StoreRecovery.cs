@@ -4,7 +4,7 @@ namespace Actors.Storage;
 
 /// <summary>Brings all databases to the same epoch, and holds grants until lost leases have ended. See README.md in this folder.</summary>
 internal sealed partial class StoreRecovery(
-    IReadOnlyList<IStoreMember> configured, SlotRouter router, TimeSpan usualHold, TimeProvider time, ILogger logger)
+    IReadOnlyList<IStoreMember> configured, SlotRouter router, LongLeases leases, TimeProvider time, ILogger logger)
 {
     // A holder's clock may run 5 % slower than this one.
     private const double ClockRateBound = 1.05;
@@ -55,6 +55,7 @@ internal sealed partial class StoreRecovery(
         var epoch = above is { } given
             ? await EpochAboveAsync(given, reports, cancellationToken).ConfigureAwait(false)
             : EpochByClock(members.Zip(reports));
+        foreach (var (member, report) in members.Zip(reports)) leases.Learn(member, report);
         foreach (var member in members) await member.RecoverAsync(epoch, hold, cancellationToken).ConfigureAwait(false);
         StartCountdown();
         return epoch;
@@ -65,7 +66,9 @@ internal sealed partial class StoreRecovery(
     {
         if (IsSettled()) return;
         var answers = await Task.WhenAll(Members.Select(member => TryRefreshAsync(member, cancellationToken))).ConfigureAwait(false);
-        await AlignAsync([.. answers.OfType<(IStoreMember, DatabaseReport)>()], cancellationToken).ConfigureAwait(false);
+        List<(IStoreMember, DatabaseReport)> reports = [.. answers.OfType<(IStoreMember, DatabaseReport)>()];
+        foreach (var (member, report) in reports) leases.Learn(member, report);
+        await AlignAsync(reports, cancellationToken).ConfigureAwait(false);
         StartCountdown();
         ReportPause();
         if (_countdown is not { } countdown || HoldLeft(countdown.Epoch) > TimeSpan.Zero) return;
@@ -164,12 +167,13 @@ internal sealed partial class StoreRecovery(
         LogHolding(Math.Ceiling(length.TotalSeconds), first.Number);
     }
 
-    private TimeSpan HoldLength() => (Members.Max(member => member.Epoch?.Hold) ?? usualHold) * ClockRateBound;
+    private TimeSpan HoldLength() => (Members.Max(member => member.Epoch?.Hold) ?? leases.Hold) * ClockRateBound;
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "The store is recovering from a restore. No lock, role or partition is granted for {Seconds} s, so that earlier leases "
-            + "end first. New tokens, terms and versions are above {Epoch}.")]
+            + "end first. If their holders have stopped, 'actors store restored --hold' sets another time. New tokens, terms and versions "
+            + "are above {Epoch}.")]
     private partial void LogHolding(double seconds, long epoch);
 
     [LoggerMessage(

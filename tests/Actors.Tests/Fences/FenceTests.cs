@@ -161,6 +161,20 @@ public sealed class FenceTests(SharedPostgres postgres) : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task The_token_of_an_ended_session_is_refused_before_its_lock_knows_also_with_the_function_of_an_earlier_release()
+    {
+        await using var user = await ConnectAsync();
+        await ExecuteAsync(user, "create or replace function actors.check_fence(name text, token bigint) returns void language sql as ''");
+        await _database!.MigrateAsync(Actors.Storage.SlotRange.All, Cancel);
+        await using var handle = await Host.Client.Locks.AcquireAsync(Lock, cancellationToken: Cancel);
+        await CheckAsync(Lock, handle.FencingToken);
+
+        const string end = """{"endedAt":"2026-01-01T00:00:00Z"}""";
+        await ExecuteAsync(user, $"update actors.record set state = state::jsonb || '{end}' where kind = 'session'");
+        Assert.Equal("AC001", (await Assert.ThrowsAsync<PostgresException>(() => CheckAsync(Lock, handle.FencingToken))).SqlState);
+    }
+
     private async Task WriteFencedAsync(long token, string text)
     {
         await using var user = await ConnectAsync();

@@ -121,6 +121,23 @@ public sealed class LockEndpointsTests(LockNode node)
         await WaitersAsync(name, 0);
     }
 
+    /// <summary>The news of a disconnect takes a moment to reach the lock, so a busy machine gets several tries.</summary>
+    [Fact]
+    public Task A_waiter_with_a_key_that_has_disconnected_is_not_granted_the_lock() => Eventually.HoldsAsync(async () =>
+    {
+        var name = LockNode.Name();
+        var holder = await node.AcquireAsync(name, "holder");
+        using var gone = new CancellationTokenSource();
+        (string, string)[] key = [("Idempotency-Key", name), ("Prefer", "wait=30")];
+        var waiting = node.SendAsync(HttpMethod.Post, $"/v1/locks/{name}/leases", new { owner = "waiter" }, gone.Token, key);
+        await WaitersAsync(name, 1);
+        await gone.CancelAsync();
+        await Record.ExceptionAsync(() => waiting);
+        await Task.Delay(100, Cancellation);
+        await node.SendAsync(HttpMethod.Delete, $"/v1/locks/{name}/leases/{holder["leaseId"]}", null, Cancellation);
+        return (await node.SendAsync(HttpMethod.Get, $"/v1/locks/{name}", null, Cancellation)).Body!["holders"]!.AsArray().Count == 0;
+    });
+
     /// <summary>A load balancer that gave up on a front end may have sent the request to another one, and the caller may use the lock.</summary>
     [Fact]
     public async Task A_request_with_a_key_stays_when_its_connection_ends()

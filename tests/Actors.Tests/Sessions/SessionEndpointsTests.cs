@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Actors.Sessions;
+using Actors.Tests.Support;
 using Microsoft.Extensions.Diagnostics.Metrics.Testing;
 
 namespace Actors.Tests.Sessions;
@@ -131,6 +132,35 @@ public sealed class SessionEndpointsTests(SessionNode node)
     [Fact]
     public async Task A_key_with_a_slash_is_no_session_id()
         => AssertProblem(await node.SendAsync("POST", "/v1/sessions", new { owner = "me" }, ("Idempotency-Key", "a/b")), 400, "invalid-key");
+
+    [Fact]
+    public async Task The_locks_of_an_ended_session_become_free_without_another_caller()
+    {
+        var (session, name) = await HoldAsync();
+        await node.SendAsync("DELETE", $"/v1/sessions/{session}");
+        await Eventually.HoldsAsync(async () => (string?)(await node.SendAsync("GET", $"/v1/locks/{name}")).Body!["state"] == "free");
+    }
+
+    [Fact]
+    public async Task The_token_of_an_ended_session_fails_the_check_also_if_the_session_has_forgotten_its_lock()
+    {
+        var (session, name) = await HoldAsync();
+        var token = (long)(await node.SendAsync("GET", $"/v1/locks/{name}")).Body!["holders"]![0]!["fencingToken"]!;
+        await node.Grain(session).LeaveAsync(new LeaveSession(name, name), TestContext.Current.CancellationToken);
+        Assert.InRange((await node.SendAsync("GET", $"/v1/locks/{name}/check?token={token}")).Status, 200, 204);
+
+        await node.SendAsync("DELETE", $"/v1/sessions/{session}");
+        AssertProblem(await node.SendAsync("GET", $"/v1/locks/{name}/check?token={token}"), 412, "stale-fencing-token");
+    }
+
+    private async Task<(string Session, string Lock)> HoldAsync()
+    {
+        var (session, name) = (await node.OpenAsync(), $"{Guid.NewGuid():N}");
+        var request = new { owner = "me", session };
+        var (status, body) = await node.SendAsync("POST", $"/v1/locks/{name}/leases", request, ("Idempotency-Key", name));
+        Assert.True(status == 201, body?.ToJsonString());
+        return (session, name);
+    }
 
     private static void AssertProblem((int Status, JsonNode? Body) answer, int status, string code)
     {

@@ -15,6 +15,7 @@ internal sealed record PartitionState
     {
         Facets = group => new(group.Members.IsEmpty ? Idle : "active", []),
         FindBreach = FindBreach,
+        LongestLease = group => LeaseMachine.LongestTtl(group.Members.Select(member => member.Lease)),
     };
 
     /// <summary>The highest term of a membership or an ownership so far. Terms only increase, even after the record was removed.</summary>

@@ -5,10 +5,12 @@ using Npgsql;
 
 namespace Actors.Tests.Storage;
 
-/// <summary>A cancellation needs no space. The target, with its catalogs, is on a small disk that has no room for one more page.</summary>
+/// <summary>A database, with its catalogs, is on a small disk that has no room for one more page.</summary>
 [SecondTier]
-public sealed class FullTargetTests
+public sealed class FullDiskTests
 {
+    private const string Count = "select count(*) from actors.record";
+
     // As earlier layouts do, until a vacuum comes.
     private const string UseUpMeta =
         """
@@ -48,7 +50,7 @@ public sealed class FullTargetTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_plan_is_cancelled_at_any_step_while_the_disk_stays_full()
+    public async Task A_plan_is_cancelled_at_any_step_while_the_target_is_full_and_a_full_source_is_drained()
     {
         Requires.Linux("mount", "umount");
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "Only root can mount a small disk.");
@@ -67,6 +69,10 @@ public sealed class FullTargetTests
             var target = new NpgsqlConnectionStringBuilder(source) { Database = "small" }.ToString();
             await using var store = await GrowingStore.OpenAsync(source, target);
             await CancelAtEachStepAsync(store, Path.Combine(disk, "ballast"));
+
+            await OpenStore.SqlAsync(source, "drop database small (force)");
+            await OpenStore.SqlAsync(source, "create database small tablespace small");
+            await DrainAsync(target, await postgres.CreateDatabaseAsync(Cancel), disk);
         }
         finally
         {
@@ -75,6 +81,41 @@ public sealed class FullTargetTests
             await RunAsync("umount", "--lazy", disk);
             Directory.Delete(disk);
         }
+    }
+
+    private static async Task DrainAsync(string full, string spare, string disk)
+    {
+        const int records = 16_000;
+        var ballast = Path.Combine(disk, "ballast");
+        await (await OpenStore.OnPostgresAsync(full)).DisposeAsync();
+        await using var store = await GrowingStore.OpenAsync(full, spare);
+        await store.SqlAsync(
+            0,
+            $"""
+            insert into actors.record (kind, key, slot, version, state, status, tags, updated_at)
+            select 'entity/thing', repeat(md5(n::text), 4), 512 + n % 2, 1, '1', '', array[]::text[], now()
+            from generate_series(1, {records}) n
+            """);
+        await store.Silo.Store.PurgeAsync(TimeSpan.FromDays(1), Cancel);
+
+        // Autovacuum removes this cache of the catalogs now and then. A new connection that cannot write it fails.
+        foreach (var cache in Directory.GetFiles(disk, "pg_internal.init", SearchOption.AllDirectories)) File.Delete(cache);
+        Fill(ballast);
+
+        await store.PlanAsync(PlanAction.Add, 1);
+        await store.StepUntilAsync((_, step) => step is MoveStep.Begin);
+
+        // Other writers take what a step has freed. The other slots are empty, so the rest of the plan is cancelled.
+        while (await store.SqlAsync(0, Count) != "0")
+        {
+            Fill(ballast);
+            Assert.True(await store.StepAsync());
+        }
+
+        await store.Growth.CancelAsync(Cancel);
+        while (await store.StepAsync()) Fill(ballast);
+        Assert.Equal($"{records}", await store.SqlAsync(1, Count));
+        Assert.True((await store.ViewAsync()).IsAtRest);
     }
 
     private static async Task CancelAtEachStepAsync(GrowingStore store, string ballast)

@@ -1,0 +1,88 @@
+using Microsoft.Extensions.Logging;
+using Npgsql;
+
+namespace Actors.Storage.Postgres;
+
+/// <summary>Keeps 2 MB of the disk back, so that a plan can begin when that is full. See "A full disk" in README.md.</summary>
+internal sealed partial class DiskReserve(GuardedSource source, ILogger logger)
+{
+    private const string Exists =
+        "(select pg_relation_size(reltoastrelid) > 1000000 from pg_class where oid = 'actors.meta'::regclass)";
+
+    // A smaller store fits anywhere.
+    private const string IsWanted =
+        $"""
+        select not {Exists} and (select pg_has_role(relowner, 'usage') from pg_class where oid = 'actors.meta'::regclass)
+            and pg_table_size('actors.record') + pg_table_size('actors.receipt') + pg_table_size('actors.event') > 2000000
+        """;
+
+    // The pages of a row that was rolled back. So no query reads them, and no backup has them.
+    private const string Grow =
+        """
+        do $$ begin
+            set local lock_timeout = 200;
+            alter table actors.meta set (vacuum_truncate = false, toast.vacuum_truncate = false);
+            begin
+                insert into actors.meta select 'room', string_agg(md5(n::text), '') from generate_series(1, 65536) n;
+                raise sqlstate 'AC999';
+            exception when sqlstate 'AC999' then
+            end;
+        end $$
+        """;
+
+    // Cleaning the index could need a page.
+    private const string Release = "vacuum (index_cleanup off, truncate true) actors.meta";
+
+    /// <summary>A new connection fails with an internal error if it cannot write the cache of the catalogs.</summary>
+    internal static bool IsFull(Exception? exception) => exception switch
+    {
+        PostgresException { SqlState: PostgresErrorCodes.DiskFull } => true,
+        PostgresException { SqlState: PostgresErrorCodes.InternalError, File: "relcache.c", InvariantSeverity: "FATAL" } => true,
+        GrowthRefusedException => IsFull(exception.InnerException),
+        _ => false,
+    };
+
+    /// <summary>Gives the reserve to the disk, by a connection that is open already. Returns false if there is none.</summary>
+    internal static async Task<bool> TryReleaseAsync(PostgresSources sources)
+    {
+        var none = CancellationToken.None;
+        var connection = await sources.Reads.OpenConnectionAsync().ConfigureAwait(false);
+        await using var closing = connection.ConfigureAwait(false);
+        if (await Sql.ScalarAsync(connection, $"select {Exists}", none).ConfigureAwait(false) is not true) return false;
+        await Sql.ScalarAsync(connection, Release, none).ConfigureAwait(false);
+
+        // Before other writers take it.
+        await MetaRoom.ReserveAsync(connection, none).ConfigureAwait(false);
+        return true;
+    }
+
+    /// <summary>Makes the reserve if it is missing, but not during a plan, which may have needed it.</summary>
+    internal Task KeepAsync(CancellationToken cancellationToken) => source.UseAsync(
+        async (connection, server) =>
+        {
+            if (server.Layout?.Roster.Plan is not null) return false;
+            if (await Sql.ScalarAsync(connection, IsWanted, cancellationToken).ConfigureAwait(false) is not true) return false;
+            return await TryGrowAsync(connection, cancellationToken).ConfigureAwait(false);
+        },
+        cancellationToken);
+
+    private async Task<bool> TryGrowAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Sql.ScalarAsync(connection, Grow, cancellationToken).ConfigureAwait(false);
+
+            // It creates the maps of free space, for which the release would have no room.
+            await Sql.ScalarAsync(connection, MetaRoom.Vacuum, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        catch (PostgresException exception) when (exception.SqlState is PostgresErrorCodes.DiskFull or PostgresErrorCodes.LockNotAvailable)
+        {
+            LogNotReserved(exception.MessageText);
+            return false;
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Debug, Message = "Could not reserve room on the disk. This is tried again. {Fault}")]
+    private partial void LogNotReserved(string fault);
+}

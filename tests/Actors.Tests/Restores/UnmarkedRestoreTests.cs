@@ -1,0 +1,119 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Actors.Hosting;
+using Actors.Locks;
+using Actors.Storage;
+using Actors.Storage.Sqlite;
+using Actors.Testing;
+using Actors.Tests.Storage;
+using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Actors.Tests.Restores;
+
+/// <summary>What a store notices about its past without being told.</summary>
+public sealed class UnmarkedRestoreTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-unmarked-");
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private string Live => Path.Combine(_folder.FullName, "actors.db");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public async Task An_older_copy_of_the_file_is_recovered_and_an_equal_one_is_not()
+    {
+        var copy = Path.Combine(_folder.FullName, "copy");
+        await WriteAsync();
+        File.Copy(Live, copy);
+        File.Copy(copy, Live, overwrite: true);
+        Assert.Equal(2, await WriteAsync());
+
+        File.Copy(copy, Live, overwrite: true);
+        var recovered = await WriteAsync();
+        Assert.True(recovered > 2, $"The version {recovered} was issued twice.");
+        Assert.Equal(recovered + 1, await WriteAsync());
+
+        File.Copy(copy, Live, overwrite: true);
+        Assert.True(await WriteAsync() > recovered + 1);
+    }
+
+    [Fact]
+    public async Task A_store_that_is_not_the_expected_one_is_refused_and_stays_empty()
+    {
+        var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => StartAsync(("ExpectedId", "0badf00d")));
+        Assert.Contains("is empty, but Actors:Storage:ExpectedId", refused.Message, StringComparison.Ordinal);
+
+        string id;
+        await using (var store = await OpenAsync()) id = store.Store.Map.Founders[0];
+        await (await StartAsync(("ExpectedId", $" {id.ToUpperInvariant()}"))).DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(null, 3600)]
+    [InlineData("90s", 90)]
+    public async Task The_hold_lasts_as_long_as_a_long_lease_unless_it_is_set(string? setting, int seconds)
+    {
+        await using (var before = await StartAsync(("RestoreHold", setting)))
+        {
+            var request = new AcquireLock { RequestId = "nightly", Owner = "job", Ttl = TimeSpan.FromHours(1) };
+            await before.Client.Locks.AcquireLeaseAsync("report", request, TimeSpan.Zero, Cancel);
+            await before.Client.Locks.ReleaseLeaseAsync("report", "nightly", Cancel);
+        }
+
+        await using var host = await StartAsync(("RestoreHold", setting));
+        var store = host.Services.GetRequiredService<RecordStore>();
+        var epoch = await store.RecoverAsync(hold: null, above: null, Cancel);
+        Assert.InRange(store.HoldLeft(epoch).TotalSeconds, seconds * 0.5, (seconds * 1.05) + 1);
+
+        epoch = await store.RecoverAsync(TimeSpan.FromSeconds(5), epoch + 1_000_000_000, Cancel);
+        Assert.InRange(store.HoldLeft(epoch).TotalSeconds, 0, 6);
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task A_cluster_on_Redis_notices_that_a_snapshot_of_its_server_was_started()
+    {
+        await using var redis = await RedisServer.TryStartAsync(Cancel);
+        if (redis is null) Assert.Skip(ServerBinaries.RedisMissing);
+        await using var server = await ServerCopies.StartAsync();
+        Assert.Equal(0, await CountAsync(server));
+        await using var snapshot = await ServerCopies.CloneAsync(server, follows: false);
+        Assert.Equal(0, await CountAsync(server));
+
+        Assert.True(await CountAsync(snapshot) > 0);
+
+        // Returns the epoch.
+        async Task<long> CountAsync(PostgresServer postgres)
+        {
+            await using var node = await ShopNode.StartAsync(new Dictionary<string, string>
+            {
+                ["Actors:Clustering:Provider"] = "Redis",
+                ["Actors:Silo:Address"] = "127.0.0.1",
+                ["ConnectionStrings:actors_redis"] = redis.ConnectionString,
+                ["ConnectionStrings:actors_postgres"] = postgres.ConnectionString,
+            });
+            using var put = await node.Http.PutAsJsonAsync("/v1/entities/document/a", Guid.NewGuid(), Cancel);
+            put.EnsureSuccessStatusCode();
+            return (long?)(await node.Http.GetFromJsonAsync<JsonNode>("/v1/store", Cancel))!["epoch"] ?? 0;
+        }
+    }
+
+    private Task<ActorsTestHost> StartAsync((string Name, string? Value) setting) => ActorsTestHost.StartAsync(
+        actors => actors.UseSqlite(Live),
+        silo =>
+        {
+            if (setting.Value is not null) silo.Configuration[$"Actors:Storage:{setting.Name}"] = setting.Value;
+        });
+
+    private Task<OpenStore> OpenAsync()
+        => OpenStore.OfAsync(TimeProvider.System, new SqliteDatabase(new SqliteStorageOptions { Path = Live }, TimeProvider.System));
+
+    private async Task<long> WriteAsync()
+    {
+        await using var store = await OpenAsync();
+        return await store.WriteAsync("a");
+    }
+}
