@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Actors.Contracts;
 
 namespace Actors;
 
@@ -65,7 +66,8 @@ public static class ActorsJson
         catch (NotSupportedException exception)
         {
             // The serializer throws this for an object without the "$type" that its declared type needs.
-            throw new JsonException("An object has no type discriminator. Add '$type' as its first member.", exception);
+            StoredJson.CheckDerivedTypes(json, type);
+            throw new JsonException("An object has no type discriminator, such as '$type'. Add it.", exception);
         }
     }
 
@@ -120,6 +122,7 @@ public static class ActorsJson
         var options = new JsonSerializerOptions(JsonSerializerDefaults.Web)
         {
             AllowDuplicateProperties = false,
+            AllowOutOfOrderMetadataProperties = true,
             // The JSON is never part of an HTML page, so quotes and non-ASCII letters need no escaping.
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
             MaxDepth = DepthMax,

@@ -28,6 +28,7 @@ public static class JsonErrors
         try
         {
             json = StoredJson.Modernize(json, type);
+            StoredJson.CheckDerivedTypes(json, type);
         }
         catch (JsonException contradiction)
         {

@@ -13,10 +13,12 @@ namespace Actors.Contracts;
 internal sealed class JsonShape
 {
     private static readonly ConcurrentDictionary<Type, JsonShape> Known = new();
+    private static readonly Type[] SetInterfaces = [typeof(ISet<>), typeof(IReadOnlySet<>), typeof(IImmutableSet<>)];
 
     private readonly JsonTypeInfo? _info;
     private readonly Lazy<bool> _hasDeclarations;
     private readonly Lazy<bool> _needsWalk;
+    private readonly Lazy<bool> _mayChangeByWriting;
 
     private JsonShape(Type type)
     {
@@ -31,6 +33,8 @@ internal sealed class JsonShape
         Values = type.IsEnum ? new EnumShape(type) : null;
         _hasDeclarations = new(() => Reachable().Any(shape => shape.Declares));
         _needsWalk = new(() => Reachable().Any(shape => shape.EscapesSerializer));
+        IsSet = Kind == JsonTypeInfoKind.Enumerable && IsSetType(type);
+        _mayChangeByWriting = new(() => Reachable().Any(shape => shape.ChangesByWriting));
     }
 
     internal Type Type { get; }
@@ -58,6 +62,12 @@ internal sealed class JsonShape
 
     internal Type ItemType => _info!.ElementType!;
 
+    /// <summary>Whether it is a collection that drops repeated items.</summary>
+    internal bool IsSet { get; }
+
+    /// <summary>Whether it is a number that the serializer rounds instead of refusing it.</summary>
+    internal bool IsFractional => Type == typeof(double) || Type == typeof(decimal) || Type == typeof(float) || Type == typeof(Half);
+
     /// <summary>The keys of a dictionary.</summary>
     internal JsonShape Key => Of(_info!.KeyType!);
 
@@ -70,11 +80,17 @@ internal sealed class JsonShape
            where derived.TypeDiscriminator is not null
            select ($"{derived.TypeDiscriminator}", Of(derived.DerivedType));
 
+    /// <summary>Whether an object whose discriminator is unknown is read as this type.</summary>
+    internal bool IgnoresUnknownTypes => _info?.PolymorphismOptions?.IgnoreUnrecognizedTypeDiscriminators is true;
+
     /// <summary>Whether the type, or one that it contains, declares anything about earlier forms.</summary>
     internal bool HasDeclarations => _hasDeclarations.Value;
 
     /// <summary>Whether a text can need changes although the strict serializer reads it.</summary>
     internal bool NeedsWalk => _needsWalk.Value;
+
+    /// <summary>Whether a text that the strict serializer reads can lose something when its value is written again.</summary>
+    internal bool MayChangeByWriting => _mayChangeByWriting.Value;
 
     /// <summary>Whether a value can contain a secret. A converter can hide one.</summary>
     internal bool MayHaveSecrets
@@ -88,6 +104,8 @@ internal sealed class JsonShape
     private bool Declares
         => Upgrade is not null || !Removed.IsEmpty || Values?.HasFormerNames is true || Members.Any(member => !member.FormerNames.IsEmpty);
 
+    private bool ChangesByWriting => IsSet || IsFractional || Members.Any(member => !member.IsRead);
+
     private bool EscapesSerializer
         => Upgrade is not null || (HasExtensionData && Declares) || _info?.UnmappedMemberHandling == JsonUnmappedMemberHandling.Skip;
 
@@ -97,6 +115,9 @@ internal sealed class JsonShape
     /// <summary>A declared name may be that of C# or that of JSON.</summary>
     internal static IEnumerable<string> SpellingsOf(string? name)
         => string.IsNullOrEmpty(name) ? [""] : new[] { name, JsonNamingPolicy.CamelCase.ConvertName(name) }.Distinct();
+
+    internal static bool IsSetType(Type type)
+        => type.GetInterfaces().Append(type).Any(face => face.IsGenericType && SetInterfaces.Contains(face.GetGenericTypeDefinition()));
 
     /// <summary>The derived type that an object names, or this one.</summary>
     internal JsonShape ShapeOf(JsonObject members)

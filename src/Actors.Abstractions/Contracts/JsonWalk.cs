@@ -30,6 +30,9 @@ internal sealed class JsonWalk(JsonOrigin origin)
     /// <summary>Whether the value was changed, or has other members than its type.</summary>
     internal bool Differs { get; private set; }
 
+    /// <inheritdoc cref="StoredValue.Warnings"/>
+    internal HashSet<string>? Warnings { get; private set; }
+
     /// <summary>Changes a value in place, or returns another one.</summary>
     internal (JsonNode? Value, KeptMembers? Kept) Run(JsonNode? value, JsonShape shape) => Visit(value, shape, new Place("$"));
 
@@ -42,6 +45,7 @@ internal sealed class JsonWalk(JsonOrigin origin)
             return Visit(SecretNodes.Open(value)?.DeepClone(), shape, place with { IsSecret = true });
         }
 
+        if (origin == JsonOrigin.State && shape.IsFractional) CheckNumber(SecretNodes.Open(value), shape, place);
         return (value, shape.Kind) switch
         {
             (JsonObject members, JsonTypeInfoKind.Object) => (value, VisitObject(members, shape, place)),
@@ -64,12 +68,10 @@ internal sealed class JsonWalk(JsonOrigin origin)
         Upgrade(stored, declared, place);
         var shape = FindDerived(stored, declared, place);
         if (shape != declared) Upgrade(stored, shape, place);
-        foreach (var removed in shape.Removed.Where(name => shape.Find(name) is null)) Differs |= stored.Remove(removed);
+        foreach (var removed in shape.Removed.Where(name => shape.Find(name) is not { IsRead: true })) Differs |= stored.Remove(removed);
         foreach (var member in shape.Members) Rename(stored, member, place);
 
-        var unknown = stored
-            .Where(member => !shape.HasExtensionData && member.Key != declared.Discriminator && shape.Find(member.Key) is null)
-            .ToDictionary();
+        var unknown = stored.Where(member => member.Key != declared.Discriminator && IsUnknown(member.Key, shape)).ToDictionary();
         if (origin != JsonOrigin.Request) Check(stored, unknown, shape, place);
 
         var below = new Dictionary<string, KeptMembers>();
@@ -81,10 +83,15 @@ internal sealed class JsonWalk(JsonOrigin origin)
             if (kept is not null) below.Add(member.Name, kept with { IsMarked = member.IsSecret });
         }
 
+        if (origin == JsonOrigin.State) Warn(stored, unknown, declared, shape);
         if (origin != JsonOrigin.State || place.IsInList || unknown.Count + below.Count == 0) return null;
         var own = unknown.ToDictionary(member => member.Key, member => member.Value?.DeepClone());
         return new KeptMembers(own, below) { Discriminator = declared.Discriminator is { } name ? (name, stored[name]?.ToString()) : null };
     }
+
+    /// <summary>A write would drop a member that is ignored, just like one that the type lacks.</summary>
+    private bool IsUnknown(string name, JsonShape shape)
+        => shape.Find(name) is { } member ? origin == JsonOrigin.State && member.IsIgnored : !shape.HasExtensionData;
 
     private KeptMembers? VisitChild(JsonObject parent, string name, JsonShape shape, Place place, bool isSecretMember = false)
     {
@@ -125,14 +132,26 @@ internal sealed class JsonWalk(JsonOrigin origin)
     private JsonArray VisitList(JsonArray items, JsonShape shape, Place place)
     {
         var item = shape.Item;
-        if (item is { Kind: JsonTypeInfoKind.None, Values: null }) return items;
-        for (var i = 0; i < items.Count; i++)
+        var isPlain = item is { Kind: JsonTypeInfoKind.None, Values: null, IsFractional: false };
+        for (var i = 0; i < items.Count && !isPlain; i++)
         {
             var (value, _) = Visit(items[i], item, place with { Path = $"{place.Path}[{i}]", IsInList = true });
             if (value != items[i]) items[i] = value;
         }
 
+        if (origin == JsonOrigin.State && shape.IsSet) CheckSet(items, shape, place);
         return items;
+    }
+
+    private static void CheckSet(JsonArray items, JsonShape shape, Place place)
+    {
+        if (Rewriting.TryRewrite(items, shape) is JsonArray written && written.Count < items.Count) throw Misfits.Repeated(place.Path);
+    }
+
+    private static void CheckNumber(JsonNode? number, JsonShape shape, Place place)
+    {
+        if (number?.GetValueKind() != JsonValueKind.Number || Rewriting.TryRewrite(number, shape) is not { } written) return;
+        if (!JsonNode.DeepEquals(number, written)) throw Misfits.Rounded(place.Path, shape);
     }
 
     private JsonValue VisitEnum(JsonValue value, JsonShape shape, Place place)
@@ -168,14 +187,14 @@ internal sealed class JsonWalk(JsonOrigin origin)
     {
         if (declared.Discriminator is not { } discriminator) return declared;
 
-        // An upgrade may have added it, and the serializer needs it first.
-        if (declared.Upgrade is not null && stored.Remove(discriminator, out var added)) stored.Insert(0, discriminator, added);
         var name = stored[discriminator]?.ToString();
         if (declared.Derived.FirstOrDefault(derived => derived.Name == name).Shape is { } found) return found;
 
         var isBase = name is null && !declared.Type.IsAbstract;
-        if (isBase || origin is JsonOrigin.Request or JsonOrigin.Response) return declared;
-        throw Misfits.UnknownType(place.Path, name, declared);
+        if (isBase) return declared;
+        if (origin is JsonOrigin.Stored or JsonOrigin.State) throw Misfits.UnknownType(place.Path, name, declared);
+        if (declared.IgnoresUnknownTypes && !declared.Type.IsAbstract) return declared;
+        throw Misfits.NoType(place.Path, isMissing: name is null, declared);
     }
 
     private void Rename(JsonObject stored, MemberShape member, Place place)
@@ -200,6 +219,17 @@ internal sealed class JsonWalk(JsonOrigin origin)
         if (hasStrangers && lacking.Count > 0) throw Misfits.Renamed(place.Path, strangers, lacking, shape);
         if (lacking.Find(member => member.IsRequired) is { } required) throw Misfits.Missing(place.Path, required, shape);
         if (hasStrangers && origin == JsonOrigin.State && place.IsInList) throw Misfits.InList(place.Path, strangers[0], shape);
+    }
+
+    /// <summary>These are no refusals, because a member that a newer build has added, or a changed formula, looks the same.</summary>
+    private void Warn(JsonObject stored, Dictionary<string, JsonNode?> unknown, JsonShape declared, JsonShape shape)
+    {
+        foreach (var member in Rewriting.FindReplaced(stored, declared, shape)) (Warnings ??= []).Add(Misfits.Recomputed(member, shape));
+        if (!shape.Members.Any(member => member.IsRead && !stored.ContainsKey(member.Name))) return;
+        foreach (var (name, value) in unknown)
+        {
+            if (SecretNodes.Open(value) is not null) (Warnings ??= []).Add(Misfits.MaybeRenamed(name, shape));
+        }
     }
 
     /// <summary>Where a value is. Items of a list have no identity, so nothing can be kept for them.</summary>

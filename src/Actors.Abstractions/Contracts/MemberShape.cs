@@ -36,6 +36,12 @@ internal sealed record MemberShape
 
     internal required bool HasConverter { get; init; }
 
+    /// <summary>Whether it is neither read nor written, as with [JsonIgnore].</summary>
+    internal bool IsIgnored => !IsRead && IsNeverWritten;
+
+    /// <summary>Whether it is written, but not read.</summary>
+    internal bool IsComputed => !IsRead && !IsNeverWritten;
+
     /// <summary>The form of its value; null if that is not read, or only its converter knows it.</summary>
     internal JsonShape? Shape => IsRead && !HasConverter ? JsonShape.Of(Type) : null;
 

@@ -19,7 +19,7 @@ internal static class Misfits
 
     internal static JsonException InList(string path, string unknown, JsonShape shape) => At(
         path,
-        $"has '{unknown}', which {shape.Name} does not have. It cannot be kept in a list. "
+        $"has '{unknown}', which {shape.Name} does not store. It cannot be kept in a list. "
         + $"Deploy the build that has it, or put [RemovedMember(\"{unknown}\")] on {shape.Name}.");
 
     internal static JsonException UnknownValue(string path, string value, JsonShape shape) => At(
@@ -33,6 +33,28 @@ internal static class Misfits
             ? $"lacks '{shape.Discriminator}', which {shape.Name} requires. Set it in IUpgradable.Upgrade."
             : $"is of the type '{name}', which no [JsonDerivedType] of {shape.Name} names. "
                 + "Deploy the build that has it, or change it in IUpgradable.Upgrade.");
+
+    // The caller's own value is left out, because it can be inside a secret.
+    internal static JsonException NoType(string path, bool isMissing, JsonShape shape) => new(
+        $"The value at '{path}' {(isMissing ? "lacks" : "has an unknown")} '{shape.Discriminator}'. "
+        + $"Use one of: {string.Join(", ", shape.Derived.Select(derived => $"'{derived.Name}'"))}.",
+        path,
+        lineNumber: null,
+        bytePositionInLine: null);
+
+    internal static JsonException Rounded(string path, JsonShape shape) => At(
+        path, $"has a number that {shape.Type.Name} cannot hold exactly. Restore the member's type, or round it in IUpgradable.Upgrade.");
+
+    internal static JsonException Repeated(string path) => At(
+        path, "has repeated items, which a set drops. Restore the list, or remove them in IUpgradable.Upgrade.");
+
+    internal static string Recomputed(MemberShape member, JsonShape shape)
+        => $"The stored '{member.Name}' differs from what {shape.Name} computes, and the next write replaces it. "
+            + $"If {member.CodeName} was a stored member, restore it. Otherwise put [RemovedMember(\"{member.Name}\")] on {shape.Name}.";
+
+    internal static string MaybeRenamed(string unknown, JsonShape shape)
+        => $"A stored value has '{unknown}', which {shape.Name} does not read. It is kept, but handlers do not see it. "
+            + $"After a rename, put [WasNamed(\"{unknown}\")] on the new member.";
 
     internal static JsonException TwoNames(string path, string former, string current) => new(
         $"The value at '{path}' has both '{current}' and its former name '{former}', with different values. "

@@ -20,15 +20,25 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
     };
 
+    private readonly JsonSerializerOptions _whole = new(lenient) { DefaultIgnoreCondition = JsonIgnoreCondition.Never };
+
     /// <summary>The reader for everything but the states of entities in a silo.</summary>
     internal static StoredJson Default { get; } = new(ActorsJson.Stored);
 
     /// <summary>Returns a caller's text with the declarations of its type applied. Invalid JSON stays as it is.</summary>
-    /// <exception cref="JsonException">The text has a member under two names, or an upgrade has failed.</exception>
+    /// <exception cref="JsonException">A member has two names, a discriminator is wrong, or an upgrade has failed.</exception>
     internal static string Modernize(string json, Type type)
     {
         var shape = JsonShape.Of(type);
-        if (!shape.HasDeclarations || !TryParse(json, out var tree)) return json;
+        return shape.HasDeclarations ? WalkRequest(json, shape) : json;
+    }
+
+    /// <exception cref="JsonException">An object in a caller's text names none of the derived types that are allowed there.</exception>
+    internal static void CheckDerivedTypes(string json, Type type) => WalkRequest(json, JsonShape.Of(type));
+
+    private static string WalkRequest(string json, JsonShape shape)
+    {
+        if (!TryParse(json, out var tree)) return json;
         var walk = new JsonWalk(JsonOrigin.Request);
         try
         {
@@ -58,7 +68,11 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
     {
         var shape = JsonShape.Of(type);
         var mayFit = !shape.NeedsWalk && !shape.DifferedLast;
-        if (mayFit && ReadExactly(json, type) is { } fitting) return new StoredValue(fitting, json, Kept: null);
+        if (mayFit && ReadExactly(json, type) is { } fitting)
+        {
+            var isSafe = origin != JsonOrigin.State || !shape.MayChangeByWriting || WritesBack(fitting, type, json);
+            if (isSafe) return new StoredValue(fitting, json, Kept: null);
+        }
 
         // Only the serializer can say what is wrong with invalid JSON, and whether it accepts repeated members.
         if (!TryParse(json, out var tree)) return new StoredValue(ReadCurrent(json, type, _exact), json, Kept: null);
@@ -66,7 +80,7 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
         var (value, kept) = walk.Run(tree, shape);
         shape.DifferedLast = walk.Differs;
         var current = walk.Differs ? Write(value) : json;
-        return new StoredValue(ReadCurrent(current, type, lenient), current, kept);
+        return new StoredValue(ReadCurrent(current, type, lenient), current, kept) { Warnings = walk.Warnings };
     }
 
     private static object ReadCurrent(string json, Type type, JsonSerializerOptions options)
@@ -105,6 +119,8 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
 
     private static string Write(JsonNode? value) => value?.ToJsonString(Written) ?? "null";
 
+    private bool WritesBack(object value, Type type, string json) => Rewriting.TryWrite(value, type, _whole) == json;
+
     /// <summary>Returns null unless the text has exactly the members of its type. Nearly every text does, and is read only once.</summary>
     private object? ReadExactly(string json, Type type)
     {
@@ -123,4 +139,8 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
 /// <param name="Value">The value.</param>
 /// <param name="Json">Its text in the current form, which the lenient serializer reads without loss.</param>
 /// <param name="Kept">Its unknown members, if it is a <see cref="JsonOrigin.State"/> and has any.</param>
-internal readonly record struct StoredValue(object Value, string Json, KeptMembers? Kept);
+internal readonly record struct StoredValue(object Value, string Json, KeptMembers? Kept)
+{
+    /// <summary>The signs that a state's type has changed without a declaration, which are too weak for a refusal; null for none.</summary>
+    internal IReadOnlyCollection<string>? Warnings { get; init; }
+}

@@ -15,14 +15,17 @@ internal sealed record JsonMismatch(JsonElement Value, JsonTypeInfo Type, string
     /// <summary>The member of <see cref="Type"/> whose value is or contains the culprit; null if that is the object itself.</summary>
     internal JsonPropertyInfo? Member { get; private init; }
 
+    /// <summary>The member that has named <see cref="Type"/>, if that is a derived type.</summary>
+    private string? Discriminator { get; init; }
+
     /// <summary>For messages: " in $.events", or nothing at the top level.</summary>
     internal string Within => Path == "$" ? "" : $" in {Path}";
 
     /// <summary>Follows the path of the serializer's exception through the value and its type.</summary>
     internal static JsonMismatch Find(JsonElement root, JsonTypeInfo rootType, string? errorPath)
     {
-        var found = new JsonMismatch(root, rootType, "$") { Culprit = root };
-        var (value, type, path) = (root, rootType, "$");
+        var found = At(root, rootType, "$");
+        var (value, type, path) = (root, found.Type, "$");
         while (FindChild(value, path, errorPath ?? "$") is { } child)
         {
             var member = type.Properties.FirstOrDefault(member => member.Name == child.Name);
@@ -32,10 +35,10 @@ internal sealed record JsonMismatch(JsonElement Value, JsonTypeInfo Type, string
             if (member?.CustomConverter is not null || (member?.PropertyType ?? type.ElementType) is not { } childType) break;
 
             (value, type, path) = (child.Value, type.Options.GetTypeInfo(childType), child.Path);
-            if (type.PolymorphismOptions is not null) break;
             if (type.Kind == JsonTypeInfoKind.Object && value.ValueKind == JsonValueKind.Object)
             {
-                found = new JsonMismatch(value, type, path) { Culprit = value };
+                found = At(value, type, path);
+                type = found.Type;
             }
         }
 
@@ -47,6 +50,7 @@ internal sealed record JsonMismatch(JsonElement Value, JsonTypeInfo Type, string
     {
         foreach (var sent in Value.EnumerateObject())
         {
+            if (Discriminator is not null && sent.NameEquals(Discriminator)) continue;
             if (!Type.Properties.Any(member => sent.NameEquals(member.Name))) return sent;
         }
 
@@ -58,6 +62,16 @@ internal sealed record JsonMismatch(JsonElement Value, JsonTypeInfo Type, string
     {
         var missing = Type.Properties.Where(member => member.IsRequired && !Value.TryGetProperty(member.Name, out _));
         return [.. missing.Select(member => $"'{member.Name}'")];
+    }
+
+    private static JsonMismatch At(JsonElement value, JsonTypeInfo declared, string path)
+    {
+        var derived = value.ValueKind == JsonValueKind.Object ? DerivedTypes.Find(value, declared) : null;
+        return new JsonMismatch(value, derived is null ? declared : declared.Options.GetTypeInfo(derived), path)
+        {
+            Culprit = value,
+            Discriminator = declared.PolymorphismOptions?.TypeDiscriminatorPropertyName,
+        };
     }
 
     private static Child? FindChild(JsonElement parent, string path, string errorPath)

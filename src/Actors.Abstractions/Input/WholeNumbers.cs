@@ -81,7 +81,7 @@ internal static class WholeNumbers
         {
             JsonValueKind.Number when IsInteger(type.Type) => [value],
             JsonValueKind.Array => value.EnumerateArray().SelectMany(item => Below(item, type.ElementType)),
-            JsonValueKind.Object when FindDerived(value, type) is { } derived => Below(value, derived),
+            JsonValueKind.Object when DerivedTypes.Find(value, type) is { } derived => Below(value, derived),
             JsonValueKind.Object => value.EnumerateObject().SelectMany(member => Below(member.Value, TypeOf(member))),
             _ => [],
         };
@@ -91,15 +91,6 @@ internal static class WholeNumbers
 
         Type? TypeOf(JsonProperty sent)
             => type.Properties.FirstOrDefault(member => sent.NameEquals(member.Name))?.PropertyType ?? type.ElementType;
-    }
-
-    private static Type? FindDerived(JsonElement value, JsonTypeInfo type)
-    {
-        if (type.PolymorphismOptions is not { } options) return null;
-        if (!value.TryGetProperty(options.TypeDiscriminatorPropertyName, out var name)) return null;
-
-        var derived = options.DerivedTypes.FirstOrDefault(one => $"{one.TypeDiscriminator}" == name.ToString()).DerivedType;
-        return derived == type.Type ? null : derived;
     }
 
     private static bool IsInteger(Type type) => !type.IsEnum && Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.UInt64;

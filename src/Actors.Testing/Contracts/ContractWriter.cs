@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text.Json.Serialization.Metadata;
 using Actors.Contracts;
 
@@ -23,10 +22,7 @@ internal sealed class ContractWriter
         return shape.Type.Namespace?.Split('.')[0] == "System" ? shape.Name : Contract.Custom;
     }
 
-    internal static bool IsSet(MemberShape member) => member.Type.GetInterfaces().Append(member.Type)
-        .Where(face => face.IsGenericType)
-        .Select(face => face.GetGenericTypeDefinition())
-        .Any(face => face == typeof(ISet<>) || face == typeof(IReadOnlySet<>) || face == typeof(IImmutableSet<>));
+    internal static bool IsSet(MemberShape member) => JsonShape.IsSetType(member.Type);
 
     private static SortedDictionary<string, string>? Sorted(IEnumerable<(string Key, string Value)> entries)
     {

@@ -146,7 +146,7 @@ public sealed class JsonInputTests
         {
             if (Record.Exception(() => ActorsJson.Read<Basket>(text)) is not { } fault) return;
             var explained = JsonErrors.Explain<Basket>("body", text, Assert.IsAssignableFrom<JsonException>(fault));
-            Assert.Matches("Allowed members|not valid JSON", explained);
+            Assert.Matches("Allowed members|Use one of|not valid JSON", explained);
         });
     }
 

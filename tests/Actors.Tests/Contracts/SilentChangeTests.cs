@@ -1,0 +1,79 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+using Actors.Contracts;
+using Actors.Entities;
+using Actors.Records;
+
+namespace Actors.Tests.Contracts;
+
+/// <summary>Changes of a state's type after which the serializer still reads the stored text.</summary>
+public sealed class SilentChangeTests
+{
+    private const JsonIgnoreCondition IfSet = JsonIgnoreCondition.WhenWritingDefault;
+
+    [Theory]
+    [InlineData("""{"rate":1.234567890123456789}""", "'$.rate' has a number that Double cannot hold exactly")]
+    [InlineData("""{"rate":9007199254740993}""", "'$.rate' has a number that Double")]
+    [InlineData("""{"weights":[0.5,0.123456789012]}""", "'$.weights[1]' has a number that Single")]
+    [InlineData("""{"price":{"$actors-secret":1e-40}}""", "'$.price' has a number that Decimal")]
+    [InlineData("""{"tags":["a","b","a"]}""", "'$.tags' has repeated items")]
+    [InlineData("""{"parts":[{"note":"n"}]}""", "'$.parts[0]' has 'note'")]
+    public void What_the_next_write_would_lose_is_refused(string stored, string expected)
+        => Assert.Contains(expected, EntityValue.Parse(stored).Validate<Order>()?.Detail, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("""{"rate":0.10}""", """{"rate":0.1}""")]
+    [InlineData("""{"rate":1E+300, "weights":[0.1,3]}""", """{"rate":1E+300,"weights":[0.1,3]}""")]
+    [InlineData("""{"price":{"$actors-secret":1.5e3}}""", """{"price":{"$actors-secret":1500}}""")]
+    [InlineData("""{"tags":["b","a"]}""", """{"tags":["a","b"]}""")]
+    [InlineData("""{"note":"n"}""", """{"note":"n"}""")]
+    [InlineData("""{"cache":"c"}""", "{}")]
+    public void What_fits_is_read_and_an_ignored_member_is_kept_unless_it_is_declared_as_removed(string stored, string expected)
+    {
+        var value = EntityValue.Parse(stored);
+
+        Assert.Equal(expected, EntityValue.Of(value.As<Order>(), value).Json);
+    }
+
+    [Theory]
+    [InlineData("""{"net":2,"gross":4}""", null)]
+    [InlineData("""{"gross":4,"net":2,"age":7}""", null)]
+    [InlineData("""{"net":2,"gross":5}""", "The stored 'gross' differs from what Bill computes")]
+    [InlineData("""{"net":2,"gross":4,"comment":"c"}""", "put [WasNamed(\"comment\")] on the new member")]
+    [InlineData("""{"net":2,"gross":4,"remark":"r","added":1}""", null)]
+    public void What_an_ordinary_deployment_can_cause_too_is_a_warning(string stored, string? expected)
+    {
+        var warnings = StateJson.Checked.Read(stored, typeof(Bill), JsonOrigin.State).Warnings;
+
+        if (expected is null) Assert.Null(warnings);
+        else Assert.Contains(expected, Assert.Single(warnings!), StringComparison.Ordinal);
+    }
+
+    [RemovedMember("age")]
+    internal sealed record Bill(int Net)
+    {
+        public int Gross => 2 * Net;
+
+        public int Age => Net;
+
+        [JsonIgnore(Condition = IfSet)] public string? Remark { get; init; }
+    }
+
+    [RemovedMember("cache")]
+    internal sealed record Order
+    {
+        [JsonIgnore(Condition = IfSet)] public double? Rate { get; init; }
+
+        [JsonIgnore(Condition = IfSet)] public ImmutableList<float>? Weights { get; init; }
+
+        [JsonIgnore(Condition = IfSet), Secret] public decimal? Price { get; init; }
+
+        [JsonIgnore(Condition = IfSet)] public ImmutableSortedSet<string>? Tags { get; init; }
+
+        [JsonIgnore(Condition = IfSet)] public ImmutableList<Order>? Parts { get; init; }
+
+        [JsonIgnore] public string? Note { get; init; }
+
+        [JsonIgnore] public string? Cache { get; init; }
+    }
+}
