@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 
 namespace Actors.OpenApi;
 
@@ -7,7 +8,7 @@ namespace Actors.OpenApi;
 /// A copy of the recorded OpenAPI document that operations and schemas can be added to. It starts from a file, so the application's own
 /// document and JSON options do not affect it.
 /// </summary>
-internal sealed class ApiDocument
+internal sealed partial class ApiDocument
 {
     private const string SchemaPrefix = "#/components/schemas/";
 
@@ -18,9 +19,22 @@ internal sealed class ApiDocument
     // The nodes are made on demand, so the parts that are not touched cost nothing.
     private readonly JsonObject _root = JsonObject.Create(Recorded.Value)!;
 
+    private readonly HashSet<string> _reserved = [];
+
     private JsonObject Schemas => _root["components"]!["schemas"]!.AsObject();
 
     internal static JsonObject ReferenceTo(string schema) => new() { ["$ref"] = SchemaPrefix + schema };
+
+    /// <summary>
+    /// Returns a new name for a schema, such as "Stock_AddItem_Command". Generators cut a name at its dots, and no recorded one has '_'.
+    /// </summary>
+    internal string ReserveName(IEnumerable<string> words)
+    {
+        var wanted = string.Join('_', words.Select(Capitalize));
+        var name = wanted;
+        for (var number = 2; !_reserved.Add(name); number++) name = $"{wanted}{number}";
+        return name;
+    }
 
     /// <summary>Adds a schema, and returns a reference to it.</summary>
     internal JsonObject AddSchema(string name, JsonNode schema)
@@ -56,6 +70,12 @@ internal sealed class ApiDocument
     }
 
     internal byte[] ToUtf8() => JsonSerializer.SerializeToUtf8Bytes(_root, Indented);
+
+    private static string Capitalize(string word)
+        => string.Concat(NamePart().Matches(word).Select(part => char.ToUpperInvariant(part.Value[0]) + part.Value[1..]));
+
+    [GeneratedRegex("[A-Za-z0-9]+")]
+    private static partial Regex NamePart();
 
     private static JsonElement Read()
     {

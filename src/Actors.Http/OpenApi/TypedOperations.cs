@@ -10,8 +10,8 @@ namespace Actors.OpenApi;
 /// its path and with typed bodies.
 /// </summary>
 /// <remarks>
-/// Operations and schemas are named after their addresses, whose parts have no dots. So two .NET types with one name do not collide, and
-/// no name changes when another type is added.
+/// Operations and schemas are named after their addresses. So two .NET types with one name do not collide, and no name changes when another
+/// type is added.
 /// </remarks>
 internal static class TypedOperations
 {
@@ -35,7 +35,7 @@ internal static class TypedOperations
         foreach (var definition in definitions.GroupBy(one => one.Plan.Definition))
         {
             var versions = definition.OrderByDescending(one => one.Plan.Version).ToList();
-            var input = SchemaImport.AddRequest(document, $"{definition.Key}.input", versions[0].InputSchema);
+            var input = SchemaImport.AddRequest(document, [definition.Key, "input"], versions[0].InputSchema);
             if (definition.Key != NameWithTakenPath) AddStart(document, definition.Key, input);
 
             // Sagas of an earlier version can still wait for a signal that the newest does not have.
@@ -51,8 +51,9 @@ internal static class TypedOperations
         var name = $"{type}.{command.Name}";
         var operation = document.AddOperation("post", CommandPath, ("type", type), ("command", command.Name));
         Name(operation, $"execute.{name}", $"Sends the command '{command.Name}' to an entity of the type '{type}', and returns its reply.");
-        JsonOf(operation["requestBody"])["schema"] = SchemaImport.AddRequest(document, $"{name}.command", command.Schema);
-        JsonOf(operation["responses"]!["200"])["schema"] = SchemaImport.AddReply(document, $"{name}.reply", command.ReplySchema);
+        JsonOf(operation["requestBody"])["schema"] = SchemaImport.AddRequest(document, [type, command.Name, "command"], command.Schema);
+        var reply = SchemaImport.AddReply(document, [type, command.Name, "reply"], command.ReplySchema);
+        JsonOf(operation["responses"]!["200"])["schema"] = reply;
     }
 
     private static void AddStart(ApiDocument document, string definition, JsonNode input)
@@ -60,7 +61,7 @@ internal static class TypedOperations
         var operation = document.AddOperation("put", SagaPath, ("definition", definition));
         Name(operation, $"start.{definition}", $"Starts a saga of the definition '{definition}'. It can be repeated with the same input.");
         var json = JsonOf(operation["requestBody"]);
-        json["schema"] = WithMember(document, json["schema"]!, "input", input);
+        json["schema"] = AddBody(document, [definition, "start"], WithMember(document, json["schema"]!, "input", input));
     }
 
     private static void AddSignal(ApiDocument document, string definition, SagaSignalDescription signal, JsonNode input)
@@ -69,10 +70,19 @@ internal static class TypedOperations
         var operation = document.AddOperation("post", SignalPath, ("definition", definition), ("name", signal.Name));
         Name(operation, $"signal.{name}", $"Sends the signal '{signal.Name}' to a saga of the definition '{definition}'.");
         var json = JsonOf(operation["requestBody"]);
-        var body = WithMember(document, json["schema"]!, "payload", SchemaImport.AddRequest(document, $"{name}.signal", signal.Schema));
-        if (body["properties"]!["start"] is { } start) body["properties"]!["start"] = WithMember(document, start, "input", input);
-        json["schema"] = body;
+        var payload = SchemaImport.AddRequest(document, [definition, signal.Name, "signal"], signal.Schema);
+        var body = WithMember(document, json["schema"]!, "payload", payload);
+        if (body["properties"]!["start"] is { } start)
+        {
+            var typed = WithMember(document, start, "input", input);
+            body["properties"]!["start"] = AddBody(document, [definition, signal.Name, "start"], typed);
+        }
+
+        json["schema"] = AddBody(document, [definition, signal.Name, "request"], body);
     }
+
+    private static JsonObject AddBody(ApiDocument document, string[] address, JsonObject body)
+        => document.AddSchema(document.ReserveName(address), body);
 
     private static JsonObject WithMember(ApiDocument document, JsonNode reference, string member, JsonNode schema)
     {

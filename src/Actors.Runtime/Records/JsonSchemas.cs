@@ -31,9 +31,27 @@ internal static class JsonSchemas
 
             // Secrets can be sent, but are not shown.
             if (context.PropertyInfo is { } member && SecretJson.IsSecret(member)) schema["writeOnly"] = true;
+            if (schema.ContainsKey("type") && FormatOf(context.TypeInfo.Type) is { } format) schema["format"] = format;
             if (isRequired is not null) Require(schema, context.TypeInfo, isRequired);
             return schema;
         }
+    }
+
+    // Without a format, generators take an integer for 32 bits, and any other number for a double.
+    private static string? FormatOf(Type declared)
+    {
+        var type = Nullable.GetUnderlyingType(declared) ?? declared;
+        return Type.GetTypeCode(type) switch
+        {
+            _ when type.IsEnum => null,
+            TypeCode.SByte or TypeCode.Byte or TypeCode.Int16 or TypeCode.UInt16 or TypeCode.Int32 => "int32",
+            TypeCode.UInt32 or TypeCode.Int64 => "int64",
+            TypeCode.UInt64 => "uint64",
+            TypeCode.Single => "float",
+            TypeCode.Double => "double",
+            TypeCode.Decimal => "decimal",
+            _ => null,
+        };
     }
 
     private static void Require(JsonObject schema, JsonTypeInfo type, Func<JsonPropertyInfo, bool> isRequired)

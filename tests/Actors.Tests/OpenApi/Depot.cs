@@ -9,7 +9,7 @@ namespace Actors.Tests.OpenApi;
 
 /// <summary>An entity and a saga with the types that are hard to describe.</summary>
 [Entity("depot")]
-public sealed class Depot : Entity<Depot.Shelf>, IHandle<Depot.Restock, Depot.Receipt>
+public sealed class Depot : Entity<Depot.Shelf>, IHandle<Depot.Restock, Depot.Receipt>, IHandle<Depot.Ship, Depot.Freight>
 {
     internal const string Definition = """
         {
@@ -26,6 +26,12 @@ public sealed class Depot : Entity<Depot.Shelf>, IHandle<Depot.Restock, Depot.Re
 
     public HandlerResult<Receipt> Handle(Restock command)
         => Update(new Shelf { Count = State.Count + 1 }, new Receipt(command.Box, command.Speed, command.Pin, Remark: null));
+
+    public HandlerResult<Freight> Handle(Ship command) => Reply(command.Freight);
+
+    public sealed record Ship(Freight Freight) : ICommand<Depot, Freight>;
+
+    public sealed record Freight(long Cents, decimal Weight, Speed Speed, Carrier[] Carriers, int Priority = 1);
 
     public sealed record Shelf
     {

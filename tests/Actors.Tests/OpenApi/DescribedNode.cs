@@ -42,7 +42,7 @@ public sealed class DescribedNode : IAsyncLifetime
     internal static bool Fits(JsonNode document, JsonNode? body, string json)
     {
         // The schemas of other types would take longer to compile than the test to run.
-        var own = document["components"]!["schemas"]!.AsObject().Where(one => one.Key.Split('.')[0] is "depot" or "deliver" or "count");
+        var own = document["components"]!["schemas"]!.AsObject().Where(one => one.Key.Split('_')[0] is "Depot" or "Deliver" or "Count");
         var whole = new JsonObject
         {
             ["allOf"] = new JsonArray(body!["content"]!["application/json"]!["schema"]!.DeepClone()),

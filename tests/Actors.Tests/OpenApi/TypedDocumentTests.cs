@@ -28,6 +28,8 @@ public sealed partial class TypedDocumentTests(DescribedNode node) : IClassFixtu
     [InlineData(true, Required + "}")]
     [InlineData(true, Required + ""","note":null,"priority":2,"extra":[1]}""")]
     [InlineData(true, Required + ""","carrier":{"$type":"van","plate":"x","trailer":{"$type":"van","plate":"y","trailer":null}}}""")]
+    [InlineData(true, Required + ""","carrier":{"gears":3,"$type":"bike"}}""")]
+    [InlineData(true, Required + ""","carrier":null}""")]
     [InlineData(true, Required + $$$""","spares":{"one":{{{Box}}} }}""")]
     [InlineData(false, Required + ""","spares":{"one":{"$ref":"a","items":[{"$ref":1,"items":[]}]}}}""")]
     [InlineData(false, Required + ""","carrier":{"$type":"bike","plate":"x"}}""")]
@@ -51,9 +53,29 @@ public sealed partial class TypedDocumentTests(DescribedNode node) : IClassFixtu
     [Fact]
     public async Task A_reply_requires_what_is_always_there_and_allows_the_members_of_a_later_build()
     {
-        var reply = (await node.First)["components"]!["schemas"]!["depot.restock.reply"]!;
+        var reply = (await node.First)["components"]!["schemas"]!["Depot_Restock_Reply"]!;
         Assert.Equal(["box", "speed", "pin", "boxes"], reply["required"]!.AsArray().GetValues<string>());
         Assert.Null(reply["additionalProperties"]);
+    }
+
+    [Theory]
+    [InlineData("depot.restock.command", "Depot_Restock_Command")]
+    [InlineData("depot.restock.reply", "Depot_Restock_Reply")]
+    [InlineData("depot.restock.reply.part1", "Depot_Restock_Reply_Box_Items")]
+    [InlineData("deliver.input", "Deliver_Input")]
+    [InlineData("deliver.approval.signal", "Deliver_Approval_Signal")]
+    public async Task A_released_name_of_a_schema_refers_to_its_name_without_dots(string released, string name)
+        => Assert.Equal($"#/components/schemas/{name}", (string?)(await node.First)["components"]!["schemas"]![released]!["$ref"]);
+
+    [Fact]
+    public async Task The_numbers_of_a_definition_in_JSON_have_the_format_that_the_silo_reads()
+    {
+        var definition = Depot.Definition.Replace("string?", "number?", StringComparison.Ordinal);
+        await node.Host.Client.Sagas.DefineAsync("weigh", 1, definition, Cancel);
+        var schemas = (await node.ReadAsync())["components"]!["schemas"]!;
+
+        Assert.Equal("decimal", (string?)schemas["Weigh_Input"]!["properties"]!["note"]!["format"]);
+        Assert.Equal("int64", (string?)schemas["Weigh_Counted_Signal"]!["properties"]!["pieces"]!["format"]);
     }
 
     [Fact]

@@ -64,7 +64,10 @@ public sealed class SecretTests
 
     [Fact]
     public void The_schema_has_the_type_of_the_value_and_says_that_it_is_not_shown()
-        => Assert.Contains("""{"number":{"type":"string","writeOnly":true},"month":{"type":"integer"}}""", JsonSchemas.Of(typeof(Card)), StringComparison.Ordinal);
+        => Assert.Contains(
+            """{"number":{"type":"string","writeOnly":true},"month":{"type":"integer","format":"int32"}}""",
+            JsonSchemas.Of(typeof(Card)),
+            StringComparison.Ordinal);
 
     [Fact]
     public void A_secret_that_would_be_lost_is_found() => Assert.Single(JsonRoundTrip.Explain(typeof(Loses), ActorsJson.Options));

@@ -20,7 +20,7 @@ internal sealed class DeclaredMembers(DefinitionPart declaration)
     internal string Schema => ActorsJson.Write(new
     {
         Type = "object",
-        Properties = _types.Keys.ToDictionary(name => name, name => new { Type = SchemaTypeOf(name) }),
+        Properties = _types.Keys.ToDictionary(name => name, SchemaOf),
         Required = _types.Keys.Where(name => !IsOptional(name)).ToList(),
         AdditionalProperties = false,
     });
@@ -53,6 +53,13 @@ internal sealed class DeclaredMembers(DefinitionPart declaration)
 
         return ActorsJson.Write(_types.Keys.ToDictionary(name => name, name => Read(name, sent.TryGetProperty(name, out var value) ? value : default)));
     }
+
+    private object SchemaOf(string name) => TypeOf(name) switch
+    {
+        "integer" => new { Type = SchemaTypeOf(name), Format = "int64" },
+        "number" => new { Type = SchemaTypeOf(name), Format = "decimal" },
+        _ => new { Type = SchemaTypeOf(name) },
+    };
 
     private object SchemaTypeOf(string name)
     {

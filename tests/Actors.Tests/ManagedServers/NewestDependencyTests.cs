@@ -12,31 +12,39 @@ using Actors.Tests.Support;
 
 namespace Actors.Tests.ManagedServers;
 
-/// <summary>An application can update Npgsql beyond the version that our packages are compiled against.</summary>
+/// <summary>An application can update Npgsql and StackExchange.Redis beyond the versions that our packages are compiled against.</summary>
 [SecondTier]
-public sealed class NewestNpgsqlTests(SharedPostgres postgres) : IDisposable
+public sealed class NewestDependencyTests(SharedPostgres postgres) : IDisposable
 {
     private const string Npgsql = "Npgsql";
+    private const string Redis = "StackExchange.Redis";
 
-    private static readonly string Newest = Path.Combine(AppContext.BaseDirectory, "newest-npgsql");
+    private static readonly string Newest = Path.Combine(AppContext.BaseDirectory, "newest");
 
-    private readonly string _silo = Directory.CreateTempSubdirectory("actors-npgsql-").FullName;
+    private readonly string _silo = Directory.CreateTempSubdirectory("actors-newest-").FullName;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     public void Dispose() => Directory.Delete(_silo, recursive: true);
 
     // A commit also uses the private members that CommitConnection names.
-    [Fact]
-    public async Task A_silo_joins_and_commits()
+    [Theory]
+    [InlineData("Postgres")]
+    [InlineData("Redis")]
+    public async Task A_silo_joins_and_commits(string clustering)
     {
-        CopySiloWithNewestNpgsql();
-        await using var silo = NodeProcess.Silo(new Dictionary<string, string>
+        var needsRedis = clustering == "Redis";
+        await using var redis = needsRedis ? await RedisServer.TryStartAsync(Cancel) : null;
+        Assert.SkipWhen(needsRedis && redis is null, ServerBinaries.RedisMissing);
+        CopySiloWithNewestDependencies();
+        var settings = new Dictionary<string, string>
         {
-            ["Actors:Clustering:Provider"] = "Postgres",
+            ["Actors:Clustering:Provider"] = clustering,
             ["Actors:Storage:Provider"] = "Postgres",
             ["ConnectionStrings:actors-postgres"] = await postgres.CreateDatabaseAsync(Cancel),
-        });
+        };
+        if (redis is not null) settings["ConnectionStrings:actors-redis"] = redis.ConnectionString;
+        await using var silo = NodeProcess.Silo(settings);
         silo.OtherBuild = _silo;
         await silo.StartAsync(Cancel);
 
@@ -47,23 +55,24 @@ public sealed class NewestNpgsqlTests(SharedPostgres postgres) : IDisposable
 
     // The runtime looks for a member only when it compiles the caller, so a silo misses those of backups, moves and faults.
     [Fact]
-    public void Every_type_and_member_that_our_assemblies_use_exists()
+    public void Every_type_and_member_that_our_assemblies_and_the_providers_of_Orleans_use_exists()
     {
         var context = new NewestContext();
         var ours = Directory.GetDirectories(Path.Combine(Repository.Root, "src")).Select(Path.GetFileName);
-        var files = ours.Select(name => Path.Combine(AppContext.BaseDirectory, $"{name}.dll")).Where(File.Exists);
-        var uses = files.SelectMany(file => UsesOfNpgsql(file, context)).ToList();
+        var names = ours.Append("Orleans.Clustering.Redis");
+        var files = names.Select(name => Path.Combine(AppContext.BaseDirectory, $"{name}.dll")).Where(File.Exists);
+        var uses = files.SelectMany(file => UsesOfNewest(file, context)).ToList();
 
-        Assert.NotEmpty(uses);
+        Assert.Contains(uses, use => use.Module.Name == "Orleans.Clustering.Redis.dll");
         Assert.All(uses, use => Assert.NotNull(use.Module.ResolveMember(use.Token, [typeof(object)], [typeof(object)])));
     }
 
-    private static List<Use> UsesOfNpgsql(string file, NewestContext context)
+    private static List<Use> UsesOfNewest(string file, NewestContext context)
     {
         using var image = new PEReader(File.OpenRead(file));
         var metadata = image.GetMetadataReader();
-        var types = metadata.TypeReferences.Select(type => (EntityHandle)type).Where(type => IsOfNpgsql(metadata, type));
-        var members = metadata.MemberReferences.Where(member => IsOfNpgsql(metadata, metadata.GetMemberReference(member).Parent));
+        var types = metadata.TypeReferences.Select(type => (EntityHandle)type).Where(type => IsOfNewest(metadata, type));
+        var members = metadata.MemberReferences.Where(member => IsOfNewest(metadata, metadata.GetMemberReference(member).Parent));
         List<EntityHandle> handles = [.. types, .. members.Select(member => (EntityHandle)member)];
         if (handles.Count == 0) return [];
 
@@ -71,28 +80,28 @@ public sealed class NewestNpgsqlTests(SharedPostgres postgres) : IDisposable
         return [.. handles.Select(handle => new Use(module, MetadataTokens.GetToken(handle)))];
     }
 
-    private static bool IsOfNpgsql(MetadataReader metadata, EntityHandle handle)
+    private static bool IsOfNewest(MetadataReader metadata, EntityHandle handle)
     {
         switch (handle.Kind)
         {
             case HandleKind.AssemblyReference:
-                return metadata.GetString(metadata.GetAssemblyReference((AssemblyReferenceHandle)handle).Name) == Npgsql;
+                return metadata.GetString(metadata.GetAssemblyReference((AssemblyReferenceHandle)handle).Name) is Npgsql or Redis;
             case HandleKind.TypeReference:
-                return IsOfNpgsql(metadata, metadata.GetTypeReference((TypeReferenceHandle)handle).ResolutionScope);
+                return IsOfNewest(metadata, metadata.GetTypeReference((TypeReferenceHandle)handle).ResolutionScope);
             case HandleKind.TypeSpecification:
                 var signature = metadata.GetBlobReader(metadata.GetTypeSpecification((TypeSpecificationHandle)handle).Signature);
                 if (signature.ReadSignatureTypeCode() != SignatureTypeCode.GenericTypeInstance) return false;
 
                 // Whether it is a class or a struct.
                 signature.ReadSignatureTypeCode();
-                return IsOfNpgsql(metadata, signature.ReadTypeHandle());
+                return IsOfNewest(metadata, signature.ReadTypeHandle());
             default:
                 return false;
         }
     }
 
-    /// <summary>Leaves what the build of an application with the newest Npgsql would.</summary>
-    private void CopySiloWithNewestNpgsql()
+    /// <summary>Leaves what the build of an application with the newest versions would.</summary>
+    private void CopySiloWithNewestDependencies()
     {
         var output = new DirectoryInfo(AppContext.BaseDirectory);
         var built = Path.Combine(output.Parent!.Parent!.FullName, "Actors.Silo", output.Name);
@@ -113,13 +122,17 @@ public sealed class NewestNpgsqlTests(SharedPostgres postgres) : IDisposable
         var path = Path.Combine(_silo, "Actors.Silo.deps.json");
         var manifest = JsonNode.Parse(File.ReadAllText(path))!;
         var packages = manifest["targets"]!.AsObject().Single().Value!.AsObject();
-        packages.Single(package => package.Key.StartsWith($"{Npgsql}/", StringComparison.Ordinal)).Value!["runtime"] = assemblies;
+        PackageOf(Npgsql)["runtime"] = assemblies;
+        PackageOf(Redis).Remove("runtime");
         File.WriteAllText(path, manifest.ToJsonString());
+
+        JsonObject PackageOf(string id)
+            => packages.Single(package => package.Key.StartsWith($"{id}/", StringComparison.Ordinal)).Value!.AsObject();
     }
 
     private sealed record Use(Module Module, int Token);
 
-    private sealed class NewestContext() : AssemblyLoadContext("newest Npgsql")
+    private sealed class NewestContext() : AssemblyLoadContext("newest dependencies")
     {
         protected override Assembly? Load(AssemblyName assemblyName)
         {
