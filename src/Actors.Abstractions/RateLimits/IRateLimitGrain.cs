@@ -14,9 +14,14 @@ internal interface IRateLimitGrain : IGrainWithStringKey
 /// <param name="Interval">The nanoseconds in which the bucket regains one permit.</param>
 /// <param name="Limit">The permits of a full bucket.</param>
 /// <param name="Permits">How many to take. 0 only asks whether one is left.</param>
+/// <param name="Name">The limit's name. Null from clients of 0.4.0 and before.</param>
 [GenerateSerializer, Immutable, Alias("Actors.RateLimits.PermitRequest")]
 internal readonly record struct PermitRequest(
-    [property: Id(0)] ulong Bucket, [property: Id(1)] long Interval, [property: Id(2)] int Limit, [property: Id(3)] int Permits);
+    [property: Id(0)] ulong Bucket,
+    [property: Id(1)] long Interval,
+    [property: Id(2)] int Limit,
+    [property: Id(3)] int Permits,
+    [property: Id(4)] string? Name = null);
 
 /// <summary>What a shard has decided.</summary>
 /// <param name="Outcome">Whether the permits were taken.</param>
@@ -39,6 +44,6 @@ internal enum PermitOutcome
     /// <summary>The bucket has too few permits. None was taken.</summary>
     Refused = 2,
 
-    /// <summary>The key has no bucket, and the silo has no room for another one.</summary>
+    /// <summary>The key has no bucket, and the silo has no room for another one of its limit.</summary>
     NoRoom = 3,
 }

@@ -72,6 +72,6 @@ public sealed class RateLimit
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
         SHA256.HashData(text, hash);
         var bucket = BinaryPrimitives.ReadUInt64LittleEndian(hash);
-        return (hash[^1] % RateLimitRules.Shards, new PermitRequest(bucket, _interval, Limit, permits));
+        return (hash[^1] % RateLimitRules.Shards, new PermitRequest(bucket, _interval, Limit, permits, Name));
     }
 }

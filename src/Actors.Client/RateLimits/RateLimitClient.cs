@@ -7,9 +7,6 @@ namespace Actors.RateLimits;
 public sealed class RateLimitClient
 {
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(1);
-    private static readonly Refusal NoRoom = new(
-        ActorsErrorCode.Overloaded,
-        "The silo has no room for another key of a rate limit. Use fewer keys or shorter periods, or give the silo more memory.");
 
     private readonly ShardQueue[] _shards;
     private readonly TimeProvider _time;
@@ -94,9 +91,14 @@ public sealed class RateLimitClient
         {
             IsAllowed = limit.AllowWhenUnavailable,
             RetryAfter = limit.AllowWhenUnavailable ? TimeSpan.Zero : RetryAfterFailure,
-            Failure = answer.Failure ?? NoRoom,
+            Failure = answer.Failure ?? NoRoom(limit),
         },
     };
+
+    private static Refusal NoRoom(RateLimit limit) => new(
+        ActorsErrorCode.Overloaded,
+        $"The silo has no room for another key of the rate limit '{limit.Name}'. "
+            + "Use fewer keys or shorter periods, or give the silo more memory.");
 
     private static TimeSpan RoundUp(long nanoseconds)
         => TimeSpan.FromTicks((nanoseconds + TimeSpan.NanosecondsPerTick - 1) / TimeSpan.NanosecondsPerTick);

@@ -3,34 +3,38 @@ namespace Actors.RateLimits;
 /// <summary>The buckets of one shard that are not full. A full bucket is the same as none.</summary>
 internal sealed class BucketTable(BucketBudget budget)
 {
-    private readonly Dictionary<BucketId, long> _fullAt = [];
+    private readonly Dictionary<BucketId, Bucket> _buckets = [];
 
-    internal int Count => _fullAt.Count;
+    internal int Count => _buckets.Count;
 
     internal PermitReply Take(PermitRequest request, long now)
     {
         var id = new BucketId(request.Bucket);
-        var exists = _fullAt.TryGetValue(id, out var before);
-        var (reply, after) = RateLimitMachine.Take(before, request, now);
-        if (after <= now) return reply;
-        if (!exists && !budget.TryAdd()) return new PermitReply(PermitOutcome.NoRoom);
+        var exists = _buckets.TryGetValue(id, out var before);
+        var (reply, fullAt) = RateLimitMachine.Take(before.FullAt, request, now);
+        if (fullAt <= now) return reply;
 
-        _fullAt[id] = after;
+        var limitId = exists ? before.LimitId : BucketBudget.IdOf(request.Name);
+        if (!exists && !budget.TryAdd(limitId)) return new PermitReply(PermitOutcome.NoRoom);
+
+        _buckets[id] = new Bucket(fullAt, limitId);
         return reply;
     }
 
     /// <summary>Forgets the buckets that are full at this time.</summary>
     internal void Sweep(long now)
     {
-        var before = _fullAt.Count;
-        foreach (var (id, fullAt) in _fullAt)
+        foreach (var (id, bucket) in _buckets)
         {
-            if (fullAt <= now) _fullAt.Remove(id);
+            if (bucket.FullAt > now) continue;
+            _buckets.Remove(id);
+            budget.Remove(bucket.LimitId);
         }
 
-        budget.Remove(before - _fullAt.Count);
-        if (_fullAt.Count < _fullAt.Capacity / 4) _fullAt.TrimExcess();
+        if (_buckets.Count < _buckets.Capacity / 4) _buckets.TrimExcess();
     }
+
+    private readonly record struct Bucket(long FullAt, int LimitId);
 
     /// <summary>Its hash code has the process's random seed, so that callers cannot choose keys that collide in the table.</summary>
     private readonly record struct BucketId(ulong Value)

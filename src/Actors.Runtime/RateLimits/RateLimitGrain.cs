@@ -15,6 +15,7 @@ internal sealed partial class RateLimitGrain(BucketBudget budget, TimeProvider t
     private readonly Tally.Part _keys = RateLimitInstruments.Keys.NewPart();
     private readonly long _started = time.GetTimestamp();
     private int _withoutRoom;
+    private string? _lastWithoutRoom;
 
     private long Now => time.GetElapsedTime(_started).Ticks * TimeSpan.NanosecondsPerTick;
 
@@ -39,7 +40,9 @@ internal sealed partial class RateLimitGrain(BucketBudget budget, TimeProvider t
         for (var i = 0; i < requests.Length; i++)
         {
             replies[i] = _buckets.Take(requests[i], now);
-            if (replies[i].Outcome == PermitOutcome.NoRoom) _withoutRoom++;
+            if (replies[i].Outcome != PermitOutcome.NoRoom) continue;
+            _withoutRoom++;
+            _lastWithoutRoom = requests[i].Name;
         }
 
         _keys.Set(_buckets.Count);
@@ -53,14 +56,15 @@ internal sealed partial class RateLimitGrain(BucketBudget budget, TimeProvider t
     {
         _buckets.Sweep(Now);
         _keys.Set(_buckets.Count);
-        if (_withoutRoom > 0) LogNoRoom(_withoutRoom, budget.Max);
+        if (_withoutRoom > 0) LogNoRoom(_withoutRoom, _lastWithoutRoom, budget.Max);
         _withoutRoom = 0;
         return Task.CompletedTask;
     }
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Requests} requests of rate limits were not decided, because this silo already has its maximum of {KeysMax} keys. "
+        Message = "{Requests} requests of rate limits were not decided, the last of them for '{Limit}'. "
+            + "A limit has used up its share of the {KeysMax} keys that this silo has room for. "
             + "Use fewer keys or shorter periods, or give the silo more memory.")]
-    private partial void LogNoRoom(int requests, int keysMax);
+    private partial void LogNoRoom(int requests, string? limit, int keysMax);
 }

@@ -53,6 +53,25 @@ public sealed class BucketTableTests
     }
 
     [Fact]
+    public void A_flood_of_keys_in_some_limits_leaves_room_for_another_until_their_buckets_are_full_again()
+    {
+        var table = new BucketTable(new BucketBudget(900));
+
+        Assert.Equal([800, 89, 10], [Flood("search", now: 0), Flood("export", now: 0), Flood("login", now: 0)]);
+
+        var later = TimeSpan.FromSeconds(1).Ticks * TimeSpan.NanosecondsPerTick;
+        table.Sweep(later);
+        Assert.Equal(800, Flood("search", later));
+
+        int Flood(string name, long now)
+        {
+            var limit = new RateLimit(name, 1, TimeSpan.FromSeconds(1));
+            var replies = Enumerable.Range(0, 1000).Select(key => table.Take(limit.RequestOf($"{key}", 1).Request, now));
+            return replies.Count(reply => reply.Outcome == PermitOutcome.Allowed);
+        }
+    }
+
+    [Fact]
     public void The_hash_of_a_key_is_the_same_in_every_build()
     {
         var (shard, request) = new RateLimit("search", 100, TimeSpan.FromMinutes(1)).RequestOf("alice", 1);

@@ -96,6 +96,7 @@ public sealed class RateLimitTests(RateLimitNode node) : IClassFixture<RateLimit
         using var response = await PostAsync(full, "full", """{"key":"bob","limit":1,"periodSeconds":3600}""");
         Assert.Equal((503, "overloaded"), ((int)response.StatusCode, await ReadAsync(response, "code")));
         Assert.True(await AskAsync() is { IsAllowed: true, Failure.Code: ActorsErrorCode.Overloaded });
+        Assert.Contains("'full'", (await AskAsync()).Failure?.Detail, StringComparison.Ordinal);
 
         await full.AdvanceAsync(TimeSpan.FromHours(1));
         await Eventually.HoldsAsync(async () => (await AskAsync()).Failure is null);
