@@ -9,7 +9,8 @@ namespace Actors.Schedules;
 
 /// <summary>Owns one schedule: decides each run, and sends it when that decision is durable.</summary>
 [Reentrant, GrainType(GrainTypes.Schedule)]
-internal sealed partial class ScheduleGrain(ScheduleTargets targets, ClusterRelease release, ILogger<ScheduleGrain> logger)
+internal sealed partial class ScheduleGrain(
+    ScheduleTargets targets, ClusterRelease release, ZoneRulesLog zones, ILogger<ScheduleGrain> logger)
     : RecordGrain<ScheduleState>(ScheduleState.Type), IScheduleGrain, IRereadingGrain, IVersionedGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
@@ -151,6 +152,7 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ClusterRele
 
     private void Report(ScheduleOutcome outcome)
     {
+        zones.Report(Cell.Image.State?.Schedule);
         if (outcome.Ended is not { } run) return;
         ScheduleInstruments.Ended(run);
         if (run.Code is { } code) LogNotDone(run.Id, WireNames.Of(run.Status), code);

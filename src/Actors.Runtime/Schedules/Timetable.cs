@@ -34,7 +34,12 @@ internal sealed class Timetable
     }
 
     /// <summary>Both readings of an expression that another scheduler reads differently, unless its dialect is known.</summary>
-    internal string? Ambiguity => _schedule is { Cron: { } cron, Dialect: null } ? CronWords.FindAmbiguity(cron) : null;
+    internal string? Ambiguity => _schedule switch
+    {
+        { Cron: { } cron } when CronSpelling.FindWeeks(cron, _schedule.Dialect) is { } weeks => weeks,
+        { Cron: { } cron, Dialect: null } => CronWords.FindAmbiguity(cron),
+        _ => null,
+    };
 
     /// <summary>Whether release 0.3.0 would run a valid schedule at other times, or not at all.</summary>
     internal static bool IsNewerThanThirdRelease(Schedule schedule)

@@ -5,7 +5,7 @@ using NodaTime.TimeZones;
 
 namespace Actors.Schedules;
 
-/// <summary>Finds time zones by IANA and Windows names. The machine's rules come first, because its updates keep them current.</summary>
+/// <summary>Finds time zones by IANA and Windows names. The newer rules win: see <see cref="ZoneRules"/>.</summary>
 internal static partial class Zones
 {
     private const int NameLengthMax = 100;
@@ -35,16 +35,20 @@ internal static partial class Zones
         // Only letters, digits and a few signs: the name becomes a path. "localtime" could differ from silo to silo.
         var isName = name.All(character => char.IsAsciiLetterOrDigit(character) || character is '/' or '_' or '-' or '+' or ' ');
         if (!isName || name.Equals("localtime", StringComparison.OrdinalIgnoreCase)) return null;
-        return TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) ? OfMachine.GetOrAdd(zone.Id, _ => Read(zone)) : null;
+        return TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) ? OfMachine.GetOrAdd(zone.Id, _ => ReadNewest(zone)) : null;
     }
+
+    /// <summary>The id is the machine's in both cases, because schedules have stored it.</summary>
+    private static Zone ReadNewest(TimeZoneInfo zone)
+        => ZoneRules.OfProcess.PrefersLibrary && FindIanaName(zone.Id) is { } iana ? new Zone(zone.Id, OffsetsInLibrary(iana)) : Read(zone);
 
     /// <summary>
     /// A zone's file lists its changes until some year, and ends with a rule for later ones. If that rule has an hour such as 24 or -1,
     /// as in Chile or Greenland, .NET changes the clocks on the wrong day. A "slim" file lists no change that its rule gives.
     /// </summary>
-    private static Zone Read(TimeZoneInfo zone)
+    internal static Zone Read(TimeZoneInfo zone)
     {
-        var path = Path.Combine(Environment.GetEnvironmentVariable("TZDIR") ?? "/usr/share/zoneinfo", zone.Id);
+        var path = Path.Combine(ZoneRules.Folder, zone.Id);
         var isMisread = File.Exists(path) && RuleWithOddHour().IsMatch(File.ReadLines(path).Last());
         if (!isMisread || FindIanaName(zone.Id) is not { } iana) return new Zone(zone.Id, zone.GetUtcOffset);
 

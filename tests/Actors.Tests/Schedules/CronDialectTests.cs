@@ -81,9 +81,22 @@ public sealed class CronDialectTests
     [InlineData("cron(0 18 1 * MON *)", "AWS allows only one of the two day fields")]
     [InlineData("0 0 2 * * 1 *", "Write the weekday by name")]
     [InlineData("0 0 2 ? * * 2029-2027", "end before they begin")]
+    [InlineData("0 0 9 ? * MON/2 *", "an interval of 14 days")]
     [InlineData("0 0 2 29 2 ? 2027", "never occurs")]
     public void A_refusal_names_the_cause_or_our_spelling(string cron, string hint)
         => Assert.Contains(hint, Timetable.Validate(Timetable.Normalize(Any with { Cron = cron }))?.Detail, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData(CronDialect.Quartz, true)]
+    [InlineData(CronDialect.Actors, false)]
+    public void A_stored_step_after_the_name_of_a_weekday_keeps_its_times_and_warns_of_Quartz(CronDialect? dialect, bool warns)
+    {
+        var timetable = Timetable.Read(Any with { Cron = "0 0 9 ? * MON/2", Dialect = dialect }, T0, out _)!;
+
+        Assert.Contains("Monday, Wednesday", timetable.Meaning, StringComparison.Ordinal);
+        Assert.Equal(warns, timetable.Ambiguity?.Contains("an interval of 14 days", StringComparison.Ordinal) is true);
+    }
 
     [Fact]
     public void A_zone_prefix_sets_the_time_zone_and_must_not_contradict_it()

@@ -1,4 +1,6 @@
 using Actors.Schedules;
+using NodaTime;
+using NodaTime.TimeZones;
 
 namespace Actors.Tests.Schedules;
 
@@ -31,6 +33,7 @@ public sealed class ZoneTests
     {
         var noon = new DateTimeOffset(2040, month, day, 12, 0, 0, TimeSpan.Zero);
         Assert.Equal(noon.DateTime.AddHours(hours), Zones.Find(name)!.LocalAt(noon));
+        Assert.Equal(noon.DateTime.AddHours(hours), Zones.Read(TimeZoneInfo.FindSystemTimeZoneById(name)).LocalAt(noon));
     }
 
     [Theory]
@@ -45,6 +48,35 @@ public sealed class ZoneTests
         static Func<DateTimeOffset, TimeSpan> From(int days) => time => TimeSpan.FromHours(time < Summer.AddDays(days) ? 2 : 3);
     }
 
+    [Theory]
+    [InlineData("tzdata.zi", "# version 2026e", "the time zone rules 2026f of Actors. This machine has 2026e.")]
+    [InlineData("tzdata.zi", "# version 2026f-dirty", "this machine's time zone rules (2026f).")]
+    [InlineData("+VERSION", "2027a", "this machine's time zone rules (2027a).")]
+    [InlineData("zone.tab", "2020a", "this machine's time zone rules (of an unknown version).")]
+    public void The_newer_rules_win(string file, string line, string expected)
+    {
+        var folder = Directory.CreateTempSubdirectory("actors-zones-");
+        File.WriteAllLines(Path.Combine(folder.FullName, file), [line]);
+        var rules = new ZoneRules(ZoneRules.ReadVersion(folder.FullName), Library: "2026f");
+        folder.Delete(recursive: true);
+
+        Assert.Contains(expected, rules.Description, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Our_rules_win_on_a_machine_with_older_ones()
+    {
+        const string VersionFile = "/usr/share/zoneinfo/tzdata.zi";
+        var ours = $"# version {TzdbDateTimeZoneSource.Default.TzdbVersion}";
+        if (!OperatingSystem.IsLinux() || !File.Exists(VersionFile)) return;
+        if (string.CompareOrdinal(File.ReadLines(VersionFile).First(), ours) >= 0) return;
+
+        var winter = Summer.AddMonths(6);
+        Assert.All(["America/Vancouver", "Africa/Casablanca", "America/Havana"], name => Assert.Equal(
+            Instant.FromDateTimeOffset(winter).InZone(DateTimeZoneProviders.Tzdb[name]).ToDateTimeUnspecified(),
+            Zones.Find(name)!.LocalAt(winter)));
+    }
+
     [Fact]
     public void An_offset_can_have_seconds()
         => Assert.Equal(DateTime.UnixEpoch.AddSeconds(-2670), Zones.Find("Africa/Monrovia", _ => null)!.LocalAt(DateTimeOffset.UnixEpoch));
@@ -54,7 +86,7 @@ public sealed class ZoneTests
     public void No_zone_is_suggested_for_an_offset() => Assert.Null(Zones.Suggest("GMT+2"));
 
     [Fact]
-    public void The_rules_of_the_machine_come_first_also_for_a_Windows_name()
+    public void A_Windows_name_finds_the_zone_of_the_machine()
     {
         var updated = new Zone("Europe/Berlin", _ => TimeSpan.FromHours(1));
         Assert.Same(updated, Zones.Find("W. Europe Standard Time", name => name == updated.Id ? updated : null));

@@ -43,6 +43,15 @@ internal static partial class CronSpelling
         _ => [],
     };
 
+    /// <summary>Explains a stored expression with a step of weeks, if it can be from Quartz; else null.</summary>
+    internal static string? FindWeeks(string cron, CronDialect? dialect)
+    {
+        var fields = cron.Split(' ');
+        if (fields.Length <= Weekday) return null;
+        var mayBeQuartz = dialect == CronDialect.Quartz || (dialect is null && HasQuestionMark(fields));
+        return mayBeQuartz ? ExplainWeeks(fields[Weekday]) : null;
+    }
+
     /// <summary>Returns null if the expression is not valid in the dialect.</summary>
     internal static Translation? TranslateIfValid(string cron, CronDialect dialect)
     {
@@ -101,6 +110,7 @@ internal static partial class CronSpelling
             7 => written,
             _ => throw new FormatException($"Use five fields, {Fields}. A second can come before them."),
         };
+        if (dialect == CronDialect.Quartz && ExplainWeeks(fields[Weekday]) is { } weeks) throw new FormatException(weeks);
         var spelled = Spell(fields, dialect, written.Length);
         var hasBothDays = fields[Day] is not ("*" or "?") && fields[Weekday] is not ("*" or "?");
         if (hasBothDays && dialect is CronDialect.Quartz or CronDialect.Aws)
@@ -173,6 +183,14 @@ internal static partial class CronSpelling
         }
     }
 
+    private static string? ExplainWeeks(string weekdays)
+    {
+        if (WeekStep().Match(weekdays) is not { Success: true } step) return null;
+        var days = 7 * int.Parse(step.Groups["weeks"].Value, CultureInfo.InvariantCulture);
+        return $"In Quartz.NET, '{step.Value}' counts weeks, and here it counts days. "
+            + $"Use an interval of {days} days with a start, or list the weekdays.";
+    }
+
     private static string NameWeekdays(List<int> days)
     {
         var isRange = days.Count > 2 && days[^1] - days[0] == days.Count - 1;
@@ -218,6 +236,9 @@ internal static partial class CronSpelling
 
     [GeneratedRegex(@"^(?<day>[0-9]{1,2}|[A-Za-z]{3,})(?<which>[Ll]|#[0-9]{1,2})\z")]
     private static partial Regex SpecialWeekday();
+
+    [GeneratedRegex("(?<=^|,)[A-Za-z]+/(?<weeks>[0-9]{1,4})")]
+    private static partial Regex WeekStep();
 
     /// <summary>An expression as it is stored.</summary>
     /// <param name="Cron">The expression.</param>
