@@ -113,7 +113,10 @@ internal static class JsonBody
         json.Span.Overlaps(JsonMarshal.GetRawUtf8Value(culprit), out var offset);
         var members = mismatch.Type.Properties.Select(member => member.IsRequired ? $"{member.Name} (required)" : member.Name);
         var allowed = string.Join(", ", members.DefaultIfEmpty("none"));
-        return $"Line {TextPosition.After(json.Span[..offset]).Line}: {cause} Allowed members{mismatch.Within}: {allowed}.";
+
+        // A single line tells nothing, and is usually not what the user has written: the command sends each file so.
+        var line = json.Span.Trim("\r\n"u8).Contains((byte)'\n') ? $"Line {TextPosition.After(json.Span[..offset]).Line}: " : "";
+        return $"{line}{cause} Allowed members{mismatch.Within}: {allowed}.";
     }
 
     private static (JsonElement Culprit, string Cause) FindCause(JsonMismatch mismatch, string path)

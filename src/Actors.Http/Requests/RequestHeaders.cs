@@ -9,8 +9,6 @@ namespace Actors.Requests;
 /// <summary>Reads headers and query parameters.</summary>
 internal static class RequestHeaders
 {
-    internal const int WaitSecondsMax = 60;
-
     /// <summary>Many proxies end a request after 60 s, and its caller would not see the reply.</summary>
     internal const int AnsweredSecondsMax = 50;
 
@@ -20,9 +18,15 @@ internal static class RequestHeaders
     internal static TimeSpan Wait(HttpRequest request)
     {
         if (WaitText(request) is not { } text) return TimeSpan.Zero;
-        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= WaitSecondsMax
-            ? TimeSpan.FromSeconds(Math.Min(seconds, AnsweredSecondsMax))
-            : throw Refuse($"'Prefer: wait={text}' is not valid. N in 'wait=N' must be a whole number from 0 to {WaitSecondsMax}.");
+        return ReadWait(text) ?? throw Refuse($"'Prefer: wait={text}' is not valid. N in 'wait=N' must be a whole number of seconds.");
+    }
+
+    /// <summary>Returns the N of <c>wait=N</c>, shortened to what is waited at most; null if it is no whole number.</summary>
+    internal static TimeSpan? ReadWait(string? text)
+    {
+        if (string.IsNullOrEmpty(text) || !text.All(char.IsAsciiDigit)) return null;
+        var fits = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds);
+        return TimeSpan.FromSeconds(fits ? Math.Min(seconds, AnsweredSecondsMax) : AnsweredSecondsMax);
     }
 
     /// <summary>The N of <c>Prefer: wait=N</c>, as it was sent; null if there is none.</summary>

@@ -42,7 +42,10 @@ internal sealed record Wait(TimeSpan Time) : IRequestParameter<Wait>
     public static Wait Read(HttpRequest request, string name) => new(RequestHeaders.Wait(request));
 
     public static IEnumerable<ParameterDescription> Describe(string name) =>
-        [ParameterDescription.Header("Prefer", $"'wait=N' waits for up to N seconds (0 to {RequestHeaders.WaitSecondsMax}), but at most {RequestHeaders.AnsweredSecondsMax}. Default: 0.")];
+    [
+        ParameterDescription.Header(
+            "Prefer", $"'wait=N' waits for up to N seconds, but at most {RequestHeaders.AnsweredSecondsMax}. Default: 0."),
+    ];
 }
 
 /// <summary>Names the request, so that it can be repeated safely.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Actors.Requests;
 using Microsoft.AspNetCore.Http;
 
@@ -11,10 +10,7 @@ internal sealed record StartWait(TimeSpan Time) : IRequestParameter<StartWait>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
     public static StartWait Read(HttpRequest request, string name)
-    {
-        var isNumber = long.TryParse(RequestHeaders.WaitText(request), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds);
-        return new StartWait(TimeSpan.FromSeconds(isNumber ? Math.Min(seconds, RequestHeaders.AnsweredSecondsMax) : 0));
-    }
+        => new(RequestHeaders.ReadWait(RequestHeaders.WaitText(request)) ?? TimeSpan.Zero);
 
     public static IEnumerable<ParameterDescription> Describe(string name) => Wait.Describe(name);
 

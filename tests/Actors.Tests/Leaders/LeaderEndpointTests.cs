@@ -182,7 +182,6 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
     [Theory]
     [InlineData("If-None-Match", "seven")]
     [InlineData("If-None-Match", "*")]
-    [InlineData("Prefer", "wait=61")]
     [InlineData("Prefer", "wait=x")]
     public async Task A_header_that_cannot_be_read_is_refused(string header, string value)
     {

@@ -69,7 +69,6 @@ public sealed class LockBadInputTests(LockNode node)
 
     [Theory]
     [InlineData("Prefer", "wait=-1")]
-    [InlineData("Prefer", "wait=61")]
     [InlineData("Prefer", "wait=soon")]
     [InlineData("Idempotency-Key", "a/b")]
     [InlineData("Idempotency-Key", "\"\"")]

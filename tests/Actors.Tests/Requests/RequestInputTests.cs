@@ -90,6 +90,25 @@ public sealed class RequestInputTests(HttpNode node) : IClassFixture<HttpNode>
         Assert.Contains(expected, problem!["detail"]!.ToString(), StringComparison.Ordinal);
     }
 
+    // The command and the console send the user's file as one line.
+    [Fact]
+    public async Task An_error_in_a_body_of_one_line_names_no_line()
+    {
+        var (_, problem) = await node.SendAsync(HttpMethod.Put, "/v1/subscriptions/wrong", """{"events":{},"to":{},"typs":1}""");
+        Assert.Contains("is not valid. The member '$.typs'", problem!["detail"]!.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("wait=7", 7)]
+    [InlineData("wait=100", 50)]
+    [InlineData("respond-async, wait=99999999999999999999", 50)]
+    public void A_long_wait_is_shortened(string preference, int seconds)
+    {
+        var request = new Microsoft.AspNetCore.Http.DefaultHttpContext { Request = { Headers = { ["Prefer"] = preference } } }.Request;
+        var expected = TimeSpan.FromSeconds(seconds);
+        Assert.Equal((expected, expected), (Actors.Requests.RequestHeaders.Wait(request), Actors.Sagas.StartWait.Read(request, "").Time));
+    }
+
     [Fact]
     public async Task A_whole_number_is_an_integer()
     {
