@@ -16,6 +16,7 @@ public sealed class SettingValueTests
         await using var settings = await TestSettings.CheckAsync(
             Issuer,
             $"{Lifetime}=1h",
+            "Actors:Security:Issuers:1:Issuer=https://other.invalid",
             "Actors:Clustering:StartTimeout=1m30s",
             "Actors:Storage:StartTimeout=PT5S",
             "Actors:Silo:Port=11112.0 ",
@@ -27,6 +28,13 @@ public sealed class SettingValueTests
         Assert.Equal(11112, settings.Get<SiloEndpointOptions>().Port);
         Assert.Equal(2, settings.Get<ActorsHttpOptions>().WaitsMax);
         Assert.Equal("json", settings.Get<Microsoft.Extensions.Logging.Console.ConsoleLoggerOptions>().FormatterName);
+    }
+
+    [Fact]
+    public async Task A_lifetime_with_which_an_earlier_release_would_check_no_caller_gets_a_warning()
+    {
+        await using var settings = await TestSettings.CheckAsync(Issuer, $"{Lifetime}=1h");
+        Assert.Contains("Write it as '01:00:00'", Assert.Single(settings.Warnings), StringComparison.Ordinal);
     }
 
     [Theory]
