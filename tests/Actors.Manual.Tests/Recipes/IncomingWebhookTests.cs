@@ -15,6 +15,7 @@ namespace Actors.Manual.Tests.Recipes;
 public sealed class IncomingWebhookTests
 {
     private static readonly byte[] Secret = RandomNumberGenerator.GetBytes(32);
+    private static readonly string[] Items = ["apple", "pear"];
 
     [Fact]
     public async Task A_payment_counts_once_whether_it_is_early_repeated_or_meets_a_crash()
@@ -26,7 +27,7 @@ public sealed class IncomingWebhookTests
         Assert.Equal(HttpStatusCode.Unauthorized, await PostAsync(provider, "forged", 1, key: [1, 2, 3]));
         Assert.Equal(HttpStatusCode.OK, await PostAsync(provider, "projects/shop/early", 10, Secret));
         await host.SettleAsync();
-        var sends = await host.Client.Entities.ListTimersAsync("provider-event", "projects%2Fshop%2Fearly");
+        var sends = await host.Client.Entities.ListTimersAsync("provider-event", "paid%3Aprojects%2Fshop%2Fearly");
         Assert.Equal("no-bill", sends![0].Failure?.Code);
         await host.RestartAsync(crash: true);
         await host.Client.Entities.Get<Bill>("b-1").ExecuteAsync(new Raise(1000));
@@ -37,16 +38,18 @@ public sealed class IncomingWebhookTests
         await host.AdvanceAsync(TimeSpan.FromDays(3));
         await host.SettleAsync();
         var redelivered = await PostAsync(provider, "twice", 100, Secret);
+        Assert.Equal(HttpStatusCode.OK, await PostAsync(provider, "projects%2Fshop%2Fearly", 10, Secret));
         Assert.Equal(HttpStatusCode.Conflict, await PostAsync(provider, "twice", 101, Secret));
         await host.SettleAsync();
 
         Assert.All([.. statuses, redelivered], status => Assert.Equal(HttpStatusCode.OK, status));
-        Assert.Equal(890, (await host.Client.Entities.Get<Bill>("b-1").DescribeAsync())?.State.Due);
+        Assert.Equal(880, (await host.Client.Entities.Get<Bill>("b-1").DescribeAsync())?.State.Due);
     }
 
     [Fact]
     public void A_payment_without_an_amount_is_not_read_as_zero()
-        => Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<PaymentEvent>("""{"id":"1"}""", JsonSerializerOptions.Web));
+        => Assert.Throws<JsonException>(
+            () => JsonSerializer.Deserialize<PaymentEvent>("""{"type":"paid","payment":"1","bill":"b"}""", JsonSerializerOptions.Web));
 
     private static async Task<WebApplication> StartReceiverAsync(ActorsTestHost host)
     {
@@ -62,8 +65,10 @@ public sealed class IncomingWebhookTests
             if (!IsSigned(body.ToArray(), request.Headers["X-Signature"].ToString())) return Results.Unauthorized();
 
             var payment = JsonSerializer.Deserialize<PaymentEvent>(body.ToArray(), JsonSerializerOptions.Web)!;
-            var id = payment.Id.Replace("/", "%2F", StringComparison.Ordinal);    // An id of an entity has no slash.
-            await actors.Entities.Get<ProviderEvent>(id).ExecuteAsync(new Receive(payment.Bill, payment.Cents));
+            if (payment.Type != "paid") return Results.Ok();
+
+            var id = Uri.EscapeDataString($"{payment.Type}:{payment.Payment}");    // An id of an entity has no slash.
+            await actors.Entities.Get<ProviderEvent>(id).ExecuteAsync(new Receive(payment.Bill, payment.Cents, payment.Items));
             return Results.Ok();
         });
         await app.StartAsync();
@@ -75,9 +80,11 @@ public sealed class IncomingWebhookTests
 
     private static string Sign(byte[] body, byte[] key) => Convert.ToHexString(HMACSHA256.HashData(key, body));
 
-    private static async Task<HttpStatusCode> PostAsync(HttpClient provider, string id, long cents, byte[] key)
+    private static async Task<HttpStatusCode> PostAsync(HttpClient provider, string payment, long cents, byte[] key)
     {
-        var body = JsonSerializer.SerializeToUtf8Bytes(new PaymentEvent(id, "b-1", cents), JsonSerializerOptions.Web);
+        // Each delivery is another event about the payment.
+        var sent = new { Id = Guid.NewGuid(), Type = "paid", Payment = payment, Bill = "b-1", Cents = cents, Items };
+        var body = JsonSerializer.SerializeToUtf8Bytes(sent, JsonSerializerOptions.Web);
         using var content = new ByteArrayContent(body) { Headers = { { "X-Signature", Sign(body, key) } } };
         using var response = await provider.PostAsync("/webhooks/payments", content);
         return response.StatusCode;

@@ -9,7 +9,9 @@ public sealed class Meter : Entity<MeterState>, IHandle<Use>, IHandle<Close>
     // Less than half of RequestRetention (24 h), so a repeat finds its receipt or is refused.
     private static readonly TimeSpan Window = TimeSpan.FromHours(6);
 
-    public static string IdOf(Use use) => FormattableString.Invariant($"{use.Customer}.{use.At.UtcDateTime:yyyy-MM}");
+    // An id of an entity has no slash.
+    public static string IdOf(Use use)
+        => FormattableString.Invariant($"{Uri.EscapeDataString(use.Customer)}.{use.At.UtcDateTime:yyyy-MM}");
 
     public HandlerResult Handle(Use command)
     {

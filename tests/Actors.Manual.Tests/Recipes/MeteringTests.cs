@@ -22,8 +22,9 @@ public sealed class MeteringTests
         await host.RestartAsync(crash: true);
         Assert.Empty(await ReportAsync(host.Client, [.. uses.Reverse()]));
 
-        Use[] invalid = [uses[0] with { Units = 2 }, uses[0] with { Customer = "a/b" }, uses[0] with { Id = "minus", Units = -5 }];
+        Use[] invalid = [uses[0] with { Units = 2 }, uses[0] with { Id = "minus", Units = -5 }];
         Assert.Equal(invalid, await ReportAsync(host.Client, [.. invalid, uses[1]]));
+        Assert.Empty(await ReportAsync(host.Client, [uses[0] with { Id = "uses/1", Customer = "tenants/Müller" }]));
 
         // The receipts are gone by now.
         await AdvanceToAsync(end.AddHours(1));

@@ -9,7 +9,9 @@ public sealed class ProviderEvent : Entity<ProviderEventState>, IHandle<Receive>
 {
     public HandlerResult Handle(Receive command)
     {
-        if (Exists) return State.Received == command ? Reply() : Refuse("differs", $"Event {Id} came before with other values.");
+        // Records compare their lists by reference, so compare the JSON.
+        var isRepeat = ActorsJson.Write(State.Received) == ActorsJson.Write(command);
+        if (Exists) return isRepeat ? Reply() : Refuse("differs", $"Event {Id} came before with other values.");
         return Update(new ProviderEventState { Received = command }).Send<Bill>(command.Bill, new Settle(command.Cents));
     }
 }
@@ -19,7 +21,12 @@ public sealed record ProviderEventState
     public Receive? Received { get; init; }
 }
 
-public sealed record Receive(string Bill, long Cents) : ICommand<ProviderEvent>;
+public sealed record Receive(string Bill, long Cents, string[]? Items) : ICommand<ProviderEvent>;
 
-// The provider's JSON. Without the attribute, a misspelled member would book 0 cents.
-public sealed record PaymentEvent(string Id, string Bill, [property: JsonRequired] long Cents);
+// The provider's JSON. Without the attributes, a misspelled member would book 0 cents, or give all payments one id.
+public sealed record PaymentEvent(
+    [property: JsonRequired] string Type,
+    [property: JsonRequired] string Payment,
+    [property: JsonRequired] string Bill,
+    [property: JsonRequired] long Cents,
+    string[]? Items);
