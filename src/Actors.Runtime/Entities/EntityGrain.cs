@@ -1,4 +1,5 @@
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.Entities.Queries;
 using Actors.Erasure;
 using Actors.Records;
@@ -43,7 +44,9 @@ internal sealed class EntityGrain(
         if (registry.Find(TypeName) is not { } type) return new CommandReply.Refused(registry.RefuseUnknown(TypeName));
         if (!await Memory.WaitForRoomAsync() && !IsEssential) throw RecordFaults.NoMemory();
         var started = Time.GetTimestamp();
+        var stored = Cell.Image.State?.State;
         var reply = EntityRules.Validate(call) is { } wrong ? new CommandReply.Refused(wrong) : await InboxOf(type).ExecuteAsync(call);
+        StateWarnings.Log(logger, type.Name, stored?.Warnings);
         Sends?.Deliver();
         SetAlarm();
         RetireIfSpent();
@@ -114,7 +117,13 @@ internal sealed class EntityGrain(
         else if (at > state.UpdatedAt) Alarm.Set(at);
     }
 
-    private Task<bool> FireTimersAsync() => new EntityTimers(Key, Cell, registry, targets, logger).FireDueAsync();
+    private async Task<bool> FireTimersAsync()
+    {
+        var stored = Cell.Image.State?.State;
+        var hasFired = await new EntityTimers(Key, Cell, registry, targets, logger).FireDueAsync();
+        StateWarnings.Log(logger, TypeName, stored?.Warnings);
+        return hasFired;
+    }
 
     private async Task ExpireAsync()
     {
