@@ -26,6 +26,14 @@ internal static class DoctorCommand
                 var overview = await ExamineAsync(api, Add, cancellationToken).ConfigureAwait(false);
                 if (SagaHealth.FindGuesses(overview) is { } guesses) AddRow("warning", guesses.Text, guesses.Advice);
                 foreach (var refusal in SagaHealth.FindRefusedEvents(overview)) AddRow("warning", refusal.Text, refusal.Advice);
+                foreach (var name in overview["subscriptionsInLoops"]?.AsArray() ?? [])
+                {
+                    AddRow(
+                        "warning",
+                        $"The subscriber of '{name}' continues a probable loop of events and commands.",
+                        $"If that is not meant to go on: {Shell.Command("actors subscription pause", $"{name}")}");
+                }
+
                 foreach (var finding in await ScheduleHealth.ExamineAsync(api, cancellationToken).ConfigureAwait(false))
                 {
                     Add(finding.IsGood, finding.Text, finding.Advice);

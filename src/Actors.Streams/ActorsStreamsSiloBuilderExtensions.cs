@@ -30,7 +30,9 @@ public static class ActorsStreamsSiloBuilderExtensions
     /// <param name="name">
     /// The provider's name. 1 to 92 characters of a-z, 0-9 and '-'. Its progress is that of the subscription <c>streams-{name}</c>.
     /// </param>
-    /// <param name="configure">Chooses the events, the start and the number of attempts, as for a subscriber. Default: all events, from the next one on.</param>
+    /// <param name="configure">
+    /// Chooses the events, the start and the number of attempts, as for a subscriber. Default: all events, from the silo's start on.
+    /// </param>
     /// <exception cref="ArgumentException">The name or an option is invalid.</exception>
     public static ISiloBuilder AddActorsStreams(this ISiloBuilder silo, string name, Action<SubscriberOptions>? configure = null)
     {
@@ -44,7 +46,10 @@ public static class ActorsStreamsSiloBuilderExtensions
         silo.Services.TryAddSingleton<StreamCodec>();
         silo.Services.TryAddSingleton<UpgradeGuard>();
         silo.Services.TryAddSingleton<StreamPublisher>();
-        silo.Services.AddSingleton(new StreamSubscription(SubscriptionPrefix + name, options));
+        var settings = options.ToSettings(SubscriptionPrefix + name, inBatches: false);
+        silo.Services.AddKeyedSingleton(name, (services, _) => new StreamSubscription(
+            settings, options, new(settings, services.GetRequiredService<ActorsClient>(), services.GetRequiredService<TimeProvider>())));
+        silo.Services.AddSingleton(services => services.GetRequiredKeyedService<StreamSubscription>(name));
         silo.Services.AddKeyedSingleton(name, (services, _) => new StreamAdapter(
             name,
             services.GetRequiredService<StreamPublisher>(),
@@ -54,7 +59,7 @@ public static class ActorsStreamsSiloBuilderExtensions
             services.GetRequiredService<ILogger<StreamQueue>>()));
         silo.Services.AddSingleton(new SubscriberName(SubscriptionPrefix + name));
         silo.Services.AddSingleton<IHostedService>(services => ActivatorUtilities.CreateInstance<StreamService>(
-            services, SubscriptionPrefix + name, options, services.GetRequiredKeyedService<StreamAdapter>(name)));
+            services, services.GetRequiredKeyedService<StreamSubscription>(name), services.GetRequiredKeyedService<StreamAdapter>(name)));
         return silo.AddPersistentStreams(name, (services, _) => services.GetRequiredKeyedService<StreamAdapter>(name), Configure);
     }
 

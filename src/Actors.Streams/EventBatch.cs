@@ -31,6 +31,10 @@ internal sealed class EventBatch : IBatchContainer
     [Id(2)]
     public bool IsTyped { get; init; }
 
+    /// <summary>Whether the subscription delivers it. Otherwise a grain that resumes at an earlier position has read the feed.</summary>
+    [Id(3)]
+    public bool IsSelected { get; set; }
+
     /// <summary>The request context of the publisher. The agent of this silo imports it, so it is not serialized.</summary>
     [field: NonSerialized]
     public Dictionary<string, object>? Context { get; init; }
@@ -43,6 +47,8 @@ internal sealed class EventBatch : IBatchContainer
     internal static StreamId StreamOf(FeedEvent received) => StreamId.Create(NamespaceOf(received.Kind), received.Key);
 
     internal static bool IsPublished(FeedEvent received) => received.Kind.StartsWith(StreamPrefix, StringComparison.Ordinal);
+
+    internal static bool IsOfEntity(FeedEvent received) => received.Kind.StartsWith(EntityPrefix, StringComparison.Ordinal);
 
     private static string NamespaceOf(string kind)
     {
@@ -63,8 +69,7 @@ internal sealed class EventBatch : IBatchContainer
 
     private object? Read(Type wanted)
     {
-        // A grain that resumes at an earlier position reads the feed itself.
-        if (Event.Type == FeedEvent.PurgedType) return null;
+        if (Event.Type == FeedEvent.PurgedType) return IsSelected && wanted.IsInstanceOfType(Event) ? Event : null;
         if (wanted != typeof(object) && wanted.IsInstanceOfType(Event)) return Event;
         var reader = new EventReader(Event, wanted, _logger);
         return IsTyped ? reader.ReadTyped(TypeName) : reader.ReadUntyped();

@@ -1,6 +1,7 @@
 using Actors.Contracts;
 using Actors.Feed;
 using Actors.Records;
+using Actors.Subscriptions;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Streams;
@@ -9,6 +10,9 @@ namespace Actors.Streams;
 internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogger logger)
 {
     private bool HasWantedName => IsNamed(received.Type);
+
+    /// <summary>The event's name, and those that other builds have for it.</summary>
+    private IEnumerable<string> Names => (received.OtherTypes ?? []).Prepend(received.Type);
 
     /// <summary>Reads an event whose publisher has recorded its type.</summary>
     /// <param name="exactName">The type in the envelope, or null if the event's name identifies it.</param>
@@ -22,21 +26,50 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
 
         // Both types exist, so members that only one of them has are no sign of a rename.
         if (EventTypes.IsCopy(wanted, published)) return StoredJson.Default.Read(received.Data, wanted, JsonOrigin.Response).Value;
+        SubscriberInstruments.Skipped(received.Kind);
         LogNamesake(received.Id, published, wanted);
         return null;
     }
 
-    /// <summary>Reads an event that has only a name: one of an entity, or one that 0.2.0 stored. It fails only where 0.2.0 did.</summary>
+    /// <summary>Reads an event that has only a name: one of an entity, or a published one whose type is not recorded.</summary>
+    /// <exception cref="InvalidOperationException">An entity's event is for the grain, but several types have its name.</exception>
     internal object? ReadUntyped()
     {
         if (wanted == typeof(object)) return received;
-        if (HasWantedName) return Read(wanted);
-        var relatives = EventTypes.FindRelatives(wanted, received.Type);
+        if (Names.Any(IsNamed)) return Read(wanted);
+
+        var relatives = FindRelatives();
+        if (EventBatch.IsPublished(received)) return ReadPublished(relatives);
+        if (relatives is [var only]) return Read(only);
+        if (relatives.Length > 1) throw Ambiguous(received.Type, relatives);
+
+        // Nothing says whether it would be for the grain. A failure would hold back every grain of the stream.
+        if (EventTypes.IsBase(wanted) && LacksItsType()) ReportSkip(null);
+        return null;
+    }
+
+    private Type[] FindRelatives()
+    {
+        var named = Names.Select(name => EventTypes.FindRelatives(wanted, name)).FirstOrDefault(types => types.Length > 0);
+        return named ?? EventTypes.FindRenamed(wanted, received.Type);
+    }
+
+    /// <summary>Whether an entity's handler has emitted the event as a record that this silo does not have.</summary>
+    private bool LacksItsType()
+    {
+        if (!EventBatch.IsOfEntity(received)) return false;
+
+        var isBuiltIn = received.Type == "expired" || received.Type.StartsWith("timer-", StringComparison.Ordinal);
+        return !isBuiltIn && !Names.Any(name => EventTypes.Exists(wanted, name));
+    }
+
+    /// <summary>0.2.0 has stored it, its envelope has expired, or a wrapper has added it. No build can bring its type back.</summary>
+    private object? ReadPublished(Type[] relatives)
+    {
         if (relatives is [var only]) return ReadOrSkip(only);
 
-        // Events of entities need not have a type.
-        var mayBeDerived = EventBatch.IsPublished(received) && EventTypes.IsBase(wanted) && !IsKnown(received.Type);
-        if (relatives.Length > 1 || mayBeDerived) WarnOfSkip(null);
+        var mayBeDerived = EventTypes.IsBase(wanted) && !IsKnown(received.Type);
+        if (relatives.Length > 1 || mayBeDerived) ReportSkip(null);
         return null;
     }
 
@@ -48,21 +81,19 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
 
         // Strictly, because only its members show that this is the same type.
         if (relatives is [var only]) return ReadStrictly(only);
-        if (relatives.Length > 1)
-        {
-            throw new InvalidOperationException(
-                $"The event '{name}' can be a {string.Join<Type>(" or a ", relatives)}. Rename one, or read it as a FeedEvent.");
-        }
-
+        if (relatives.Length > 1) throw Ambiguous(name, relatives);
         if (EventTypes.IsBase(wanted) && !IsKnown(name))
         {
             throw new InvalidOperationException($"This silo has no type for the event '{name}'. Deploy it, or read it as a FeedEvent.");
         }
 
         if (HasWantedName) return Read(wanted);
-        if (!wanted.IsSealed) WarnOfSkip(null);
+        if (!wanted.IsSealed) ReportSkip(null);
         return null;
     }
+
+    private static InvalidOperationException Ambiguous(string name, Type[] relatives)
+        => new($"The event '{name}' can be a {string.Join<Type>(" or a ", relatives)}. Rename one, or read it as a FeedEvent.");
 
     private bool IsNamed(string name) => WireNames.Of(wanted) == name || Declarations.FormerNamesOf(wanted).Contains(name);
 
@@ -77,7 +108,7 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
         catch (Exception exception)
         {
             // Nobody has checked that it can be read, and 0.2.0 skipped it. The type's own code can throw anything.
-            WarnOfSkip(exception);
+            ReportSkip(exception);
             return null;
         }
     }
@@ -87,7 +118,11 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
     private object ReadStrictly(Type type) => SecretJson.Read(received.Data, type, ActorsJson.Options)
         ?? throw new InvalidOperationException($"The data of the event '{received.Type}' is null. Read it as a FeedEvent.");
 
-    private void WarnOfSkip(Exception? cause) => LogSkipped(received.Id, received.Type, TypeNames.Full(wanted), cause);
+    private void ReportSkip(Exception? cause)
+    {
+        SubscriberInstruments.Skipped(received.Kind);
+        LogSkipped(received.Id, received.Type, TypeNames.Full(wanted), cause);
+    }
 
     [LoggerMessage(
         Level = LogLevel.Warning,

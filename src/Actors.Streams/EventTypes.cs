@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Actors.Contracts;
 
 namespace Actors.Streams;
 
@@ -11,6 +12,7 @@ internal static class EventTypes
     private static readonly Type[] Plain = [typeof(string), typeof(int), typeof(long), typeof(double), typeof(decimal), typeof(Guid)];
     private static readonly ConcurrentDictionary<Type, ILookup<string, Type>> Relatives = [];
     private static readonly ConcurrentDictionary<Type, bool> Bases = [];
+    private static readonly ConcurrentDictionary<Assembly, HashSet<string>> NamesByAssembly = [];
 
     /// <summary>The type that an event of this name has unless its envelope names another; null if there is not exactly one.</summary>
     internal static Type? FindDefault(string name)
@@ -18,6 +20,14 @@ internal static class EventTypes
 
     /// <summary>The types with this name whose events can be for a grain that wants the type.</summary>
     internal static Type[] FindRelatives(Type wanted, string name) => [.. RelativesOf(wanted)[name]];
+
+    /// <summary>The types that had this name before, and whose events can be for a grain that wants the type.</summary>
+    internal static Type[] FindRenamed(Type wanted, string name)
+        => [.. RelativesOf(wanted).SelectMany(types => types).Where(type => Declarations.FormerNamesOf(type).Contains(name))];
+
+    /// <summary>Whether this silo has any type of this name, in the assembly of the wanted one or in one that Orleans knows.</summary>
+    internal static bool Exists(Type wanted, string name)
+        => RelativesOf(typeof(object)).Contains(name) || NamesByAssembly.GetOrAdd(wanted.Assembly, IndexNames).Contains(name);
 
     /// <summary>The name by which an envelope identifies a type. It has no version, so that the next build finds the type too.</summary>
     internal static string ExactNameOf(Type type) => $"{type.FullName}, {type.Assembly.GetName().Name}";
@@ -74,6 +84,8 @@ internal static class EventTypes
             .SelectMany(LoadableTypes);
         return types.Union(Plain).Where(type => AreRelated(wanted, type)).ToLookup(WireNames.Of);
     }
+
+    private static HashSet<string> IndexNames(Assembly assembly) => [.. LoadableTypes(assembly).Select(WireNames.Of)];
 
     private static IEnumerable<Type> LoadableTypes(Assembly assembly)
     {

@@ -19,11 +19,11 @@ internal sealed partial class StreamCodec(Serializer serializer, StoreRecords st
     internal static PublishedEvent Encode(EventData data, string? context)
     {
         var exactName = EventTypes.FindDefault(data.Name) == data.Type ? null : EventTypes.ExactNameOf(data.Type);
-        var hops = CalledBy.Current.Hops;
+        var (hops, width) = EventChain.Of(CalledBy.Current);
         var hasEnvelope = exactName is not null || context is not null || hops > 0;
         return new PublishedEvent(data.Name, data.Json)
         {
-            Id = EventIds.Create(hops, hasEnvelope),
+            Id = EventIds.Create(hops, hasEnvelope, width),
             Envelope = hasEnvelope ? ActorsJson.Write(new Envelope(exactName, context)) : null,
         };
     }

@@ -5,7 +5,7 @@ using Actors.Subscriptions;
 namespace Actors.Streams;
 
 /// <summary>The subscription that delivers the events of a provider.</summary>
-internal sealed record StreamSubscription(string Name, SubscriberOptions Options);
+internal sealed record StreamSubscription(SubscriberSettings Settings, SubscriberOptions Options, SubscriptionOpener Opener);
 
 /// <summary>Stores what grains publish, or refuses what would not reach the grains of its stream.</summary>
 internal sealed class StreamPublisher(
@@ -46,13 +46,13 @@ internal sealed class StreamPublisher(
         return subscriptions.Any(one => key.StartsWith(one.Options.KeyPrefix, StringComparison.Ordinal) && one.Options.TryFind(sample, out _));
     }
 
-    /// <summary>A new subscription starts with the next event, so it must exist before the first one is published.</summary>
+    /// <summary>The subscription exists before the first event is published, so that a crash of this silo cannot lose it.</summary>
     private async Task OpenAsync()
     {
-        foreach (var (name, options) in subscriptions)
+        foreach (var (settings, _, opener) in subscriptions)
         {
-            if (await actors.Subscriptions.DescribeAsync(name).ConfigureAwait(false) is not null) continue;
-            await actors.Subscriptions.OpenAsync(name, options.ToSettings(name, inBatches: false).Subscription).ConfigureAwait(false);
+            if (await actors.Subscriptions.DescribeAsync(settings.Name).ConfigureAwait(false) is not null) continue;
+            await opener.OpenAsync(CancellationToken.None).ConfigureAwait(false);
         }
 
         _areOpen = true;

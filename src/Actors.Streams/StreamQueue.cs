@@ -34,7 +34,9 @@ internal sealed partial class StreamQueue(EventFeed feed, StreamCodec codec, Tim
     internal async Task DeliverAsync(FeedEvent received, CancellationToken cancellationToken)
     {
         var stream = EventBatch.StreamOf(received);
-        var delivery = new Delivery(await Codec.DecodeAsync(received, cancellationToken).ConfigureAwait(false));
+        var batch = await Codec.DecodeAsync(received, cancellationToken).ConfigureAwait(false);
+        batch.IsSelected = true;
+        var delivery = new Delivery(batch);
         while (Begin(stream, delivery) is { } earlier)
         {
             await earlier.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -74,7 +76,9 @@ internal sealed partial class StreamQueue(EventFeed feed, StreamCodec codec, Tim
     /// <summary>Reads events for a grain that resumes at an earlier position.</summary>
     internal async Task<FeedBatch> ReadAsync(StreamId stream, string after)
     {
-        var batch = await feed.ReadAsync(new ReadFeed { After = after, Prefix = stream.GetKeyAsString(), Limit = PageSize }).ConfigureAwait(false);
+        // The reader of a lane gets the other names of renamed events.
+        var request = new ReadFeed { After = after, Prefix = stream.GetKeyAsString(), Limit = PageSize, Lane = new FeedLane(0, Count: 1) };
+        var batch = await feed.ReadAsync(request).ConfigureAwait(false);
         if (batch.Refusal is { Code: ActorsErrorCode.CursorExpired })
         {
             LogExpired(stream);

@@ -8,7 +8,7 @@ namespace Actors.Streams;
 
 /// <summary>Handles the events of a subscription by delivering them to grains.</summary>
 internal sealed class StreamService(
-    string subscription, SubscriberOptions options, StreamAdapter adapter, StreamSubscribers subscribers, SubscriberRegistry registry,
+    StreamSubscription subscription, StreamAdapter adapter, StreamSubscribers subscribers, SubscriberRegistry registry,
     BackgroundBudget budget, ActorsClient actors, TimeProvider time, ILogger<SubscriberHost> logger)
     : BackgroundService
 {
@@ -31,14 +31,14 @@ internal sealed class StreamService(
             _isRegistered = await registry.TryRegisterAsync(stoppingToken).ConfigureAwait(false);
         }
 
-        var settings = options.ToSettings(subscription, inBatches: false);
-        var host = new SubscriberHost(settings, new HandlerTarget(HandleAsync, budget), actors, time, logger);
+        var target = new HandlerTarget(HandleAsync, budget);
+        var host = new SubscriberHost(subscription.Settings, target, actors, time, logger, subscription.Opener);
         await host.RunAsync(stoppingToken).ConfigureAwait(false);
     }
 
     private async Task HandleAsync(IReadOnlyList<FeedEvent> events, long term, CancellationToken cancellationToken)
     {
-        if (!options.TryFind(events[0], out _)) return;
+        if (!subscription.Options.TryFind(events[0], out _)) return;
         var stream = EventBatch.StreamOf(events[0]);
         await subscribers.RequireAllAsync(stream, cancellationToken).ConfigureAwait(false);
         if (subscribers.Exist(stream)) await adapter.DeliverAsync(events[0], cancellationToken).ConfigureAwait(false);

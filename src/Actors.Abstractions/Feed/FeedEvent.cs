@@ -6,7 +6,9 @@ namespace Actors.Feed;
 [GenerateSerializer, Immutable, Alias("Actors.Feed.FeedEvent")]
 public sealed record FeedEvent
 {
-    /// <summary>The <see cref="Type"/> of an event that a purge has emptied or written. Subscriptions do not deliver such events.</summary>
+    /// <summary>
+    /// The <see cref="Type"/> of an event that a purge has emptied or written. A subscription delivers it only if it names this type.
+    /// </summary>
     public const string PurgedType = "$purged";
 
     /// <summary>The cursor to resume after this event.</summary>
@@ -54,6 +56,8 @@ public sealed record FeedEvent
 
     /// <summary>How many deliveries of events have led to this one, each causing the next; 0 if a caller or a deadline caused it.</summary>
     internal int Hops => EventIds.HopsOf(Id);
+
+    internal EventChain Chain => EventChain.Of(Id);
 
     /// <summary>Returns the event under the name by which a reader has selected it, because the reader may know no other.</summary>
     internal FeedEvent SelectedBy(ImmutableArray<string> types)

@@ -57,6 +57,10 @@ public sealed record ReadFeed
     /// </summary>
     [Id(8)]
     internal string? Until { get; init; }
+
+    /// <summary>Whether the reply has <see cref="FeedBatch.Now"/>, which costs a read.</summary>
+    [Id(9)]
+    internal bool AsksForTime { get; init; }
 }
 
 /// <summary>A batch of events in commit order.</summary>
@@ -76,6 +80,10 @@ public sealed record FeedBatch(
     /// <summary>Whether no event is left before <see cref="ReadFeed.Until"/>.</summary>
     [Id(4)]
     internal bool IsLast { get; init; }
+
+    /// <summary>The time by the database's clock, if the request has asked for it. A silo of release 0.4.0 names none.</summary>
+    [Id(5)]
+    internal DateTimeOffset? Now { get; init; }
 }
 
 /// <summary>One of several lanes that divide the keys, each with nearly the same number. All events of a key are in the same lane.</summary>

@@ -14,6 +14,9 @@ public sealed record ClusterOverview
     [Id(15)]
     private readonly ImmutableArray<string> _subscriptionsWithRefusedEvents;
 
+    [Id(16)]
+    private readonly ImmutableArray<string> _subscriptionsInLoops;
+
     [Id(11)]
     private readonly ImmutableArray<TimerProblem> _timerProblems;
 
@@ -107,6 +110,13 @@ public sealed record ClusterOverview
     {
         get => _subscriptionsWithRefusedEvents.IsDefault ? [] : _subscriptionsWithRefusedEvents;
         init => _subscriptionsWithRefusedEvents = value;
+    }
+
+    /// <summary>The names of the first 100 subscriptions whose subscribers have continued a probable loop in the last 10 minutes.</summary>
+    public ImmutableArray<string> SubscriptionsInLoops
+    {
+        get => _subscriptionsInLoops.IsDefault ? [] : _subscriptionsInLoops;
+        init => _subscriptionsInLoops = value;
     }
 }
 

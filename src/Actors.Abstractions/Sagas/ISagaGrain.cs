@@ -60,6 +60,10 @@ public sealed record StartSaga
     [Id(2)]
     internal long? Nonce { get; init; }
 
+    /// <summary>Whether the input is the data of an event, whose undeclared members are ignored.</summary>
+    [Id(3)]
+    internal bool IsEvent { get; init; }
+
     [Obsolete("Use SagaRules.TagsMax."), EditorBrowsable(EditorBrowsableState.Never)]
     public const int TagsMax = SagaRules.TagsMax;
 
@@ -71,7 +75,12 @@ public sealed record StartSaga
 /// <param name="Name">The name of the step.</param>
 /// <param name="Payload">The payload as JSON text.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SignalSaga")]
-public sealed record SignalSaga([property: Id(0)] string Name, [property: Id(1)] string Payload);
+public sealed record SignalSaga([property: Id(0)] string Name, [property: Id(1)] string Payload)
+{
+    /// <summary>Whether the payload is the data of an event, whose undeclared members are ignored.</summary>
+    [Id(2)]
+    internal bool IsEvent { get; init; }
+}
 
 /// <summary>An action of an operator on a saga.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.ActOnSaga")]

@@ -124,6 +124,13 @@ public abstract class SagaBlueprint
     /// <summary>Marks what the definition declares as secret in the result of a step.</summary>
     internal virtual string MarkResult(int step, string json) => json;
 
+    /// <summary>Returns the data of an event without the members that the input does not declare.</summary>
+    internal virtual string InputOfEvent(string data) => data;
+
+    /// <summary>Returns the data of an event without the members that a signal does not declare.</summary>
+    internal virtual string PayloadOfEvent(string signal, string data)
+        => SignalTypes.FirstOrDefault(known => known.Name == signal).Payload is { } type ? DeclaredPart.Of(data, type) : data;
+
     private protected abstract string Normalize(string id, string json);
 
     private protected abstract string NormalizeSignal(string signal, string json);
@@ -209,6 +216,8 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
         => LoopItem.ListOf(Plan.Steps[step].Name, steps[step].Loop!.List(Typed(context, step, undo: false)));
 
     internal override IEnumerable<string> FormsOfInput(string json) => OtherForms.Of(json, typeof(TInput));
+
+    internal override string InputOfEvent(string data) => DeclaredPart.Of(data, typeof(TInput));
 
     internal override string MarkResult(int step, string json) => SecretJson.MarkAs(steps[step].ResultType, json);
 

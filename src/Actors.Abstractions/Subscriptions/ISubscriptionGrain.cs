@@ -48,6 +48,10 @@ public sealed record OpenSubscription([property: Id(0)] EventSelection Events, [
     /// <summary>Exactly what a subscriber handles, if that is known. The selection that is read from the feed covers them all.</summary>
     [Id(4)]
     internal ImmutableList<EventSelection>? Filters { get; init; }
+
+    /// <summary>Whether <see cref="From"/> is the start of the subscriber's host, and no time that a user has chosen.</summary>
+    [Id(5)]
+    internal bool StartsWithHost { get; init; }
 }
 
 /// <summary>The progress of one lane, from its owner.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Feed;
 
 namespace Actors.Subscriptions;
 
@@ -26,6 +27,12 @@ internal sealed record SubscriptionConfiguration
         if (To != current.To || KeySalt != current.KeySalt) return false;
         if (To is not null) return Events == current.Events;
         if (Filters is null || current.Filters is null) return Events.Covers(current.Events);
-        return current.Filters.TrueForAll(needed => Filters.Exists(own => own.Covers(needed)));
+        return current.Filters.TrueForAll(needed => Filters.Exists(own => Serves(own, needed)));
     }
+
+    /// <summary>Whether an event that a lane has read is left out, because it is that of a purge and no filter asks for it.</summary>
+    internal bool Skips(FeedEvent read)
+        => read.Type == FeedEvent.PurgedType && !(Filters ?? [Events]).Exists(filter => filter.NamesPurges && filter.Includes(read));
+
+    private static bool Serves(EventSelection own, EventSelection needed) => own.Covers(needed) && (own.NamesPurges || !needed.NamesPurges);
 }

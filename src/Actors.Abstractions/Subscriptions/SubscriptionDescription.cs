@@ -48,7 +48,8 @@ public sealed record SubscriptionDescription
 
     /// <summary>
     /// Why it may get fewer events than expected: a part of its selection can match nothing, or it was moved to a time whose events are
-    /// deleted. Also says if sagas have refused its events. Null if there is no such reason. Lists do not check the selection.
+    /// deleted. Also says if sagas have refused its events, or if its subscriber is in a loop. Null if there is no such reason. Lists
+    /// check neither the selection nor loops.
     /// </summary>
     [Id(10)]
     public string? Warning { get; init; }
@@ -79,6 +80,9 @@ public sealed record EventSelection(
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Kind, Prefix, Types.Length);
 
+    /// <summary>Whether it asks for the events of purges. A selection of all types does not.</summary>
+    internal bool NamesPurges => Types.Contains(FeedEvent.PurgedType);
+
     internal bool IncludesKind(string kind) => Match().IncludesKind(kind);
 
     /// <summary>Whether every event of another selection is selected.</summary>
@@ -98,7 +102,11 @@ public sealed record EventSelection(
 /// </param>
 /// <param name="Age">How long ago the oldest of them was committed; 0 if there are none.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.SubscriptionLag")]
-public sealed record SubscriptionLag([property: Id(0)] long Events, [property: Id(1)] TimeSpan Age);
+public sealed record SubscriptionLag([property: Id(0)] long Events, [property: Id(1)] TimeSpan Age)
+{
+    /// <summary>Whether the count has stopped at its limit, so that there can be more events.</summary>
+    public bool IsLowerBound => Events >= SubscriptionRules.LagMax;
+}
 
 /// <summary>The status of a subscription.</summary>
 public enum SubscriptionStatus

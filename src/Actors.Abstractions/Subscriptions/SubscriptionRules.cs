@@ -1,4 +1,5 @@
 using Actors.Entities;
+using Actors.Feed;
 using Actors.Security;
 
 namespace Actors.Subscriptions;
@@ -54,7 +55,8 @@ public static class SubscriptionRules
         ArgumentNullException.ThrowIfNull(events);
         if (events.Prefix.Length > 0 && Names.Validate("prefix", events.Prefix) is { } wrong) return wrong;
         if (events.Types.Length > TypesMax) return Invalid($"The subscription has {events.Types.Length} types of events. Use at most {TypesMax}, or none for all.");
-        return events.Types.Select(type => Names.ValidateType("event type", type)).FirstOrDefault(refusal => refusal is not null);
+        var named = events.Types.Where(type => type != FeedEvent.PurgedType);
+        return named.Select(type => Names.ValidateType("event type", type)).FirstOrDefault(refusal => refusal is not null);
     }
 
     /// <summary>Returns the refusal of a new or changed subscription, or null if it is valid.</summary>

@@ -15,10 +15,11 @@ public sealed class EventContext
     private const string PurgedReply = "The command was executed, and its reply was purged. Use SendWithoutReplyAsync, or skip the event.";
 
     private readonly GrainCalls _calls;
+    private readonly LoopReporter _loops;
     private readonly HashSet<string> _sent = [];
 
-    internal EventContext(string subscription, FeedEvent received, object data, long term, GrainCalls calls)
-        => (Subscription, Event, Data, Term, _calls) = (subscription, received, data, term, calls);
+    internal EventContext(string subscription, FeedEvent received, object data, long term, GrainCalls calls, LoopReporter loops)
+        => (Subscription, Event, Data, Term, _calls, _loops) = (subscription, received, data, term, calls, loops);
 
     /// <summary>The subscription's name.</summary>
     public string Subscription { get; }
@@ -83,8 +84,12 @@ public sealed class EventContext
     }
 
     /// <summary>Makes a subscription the cause of what the calling method does, one hop after the event that it handles.</summary>
-    internal static void EnterAs(string subscription, int hops)
-        => new CalledBy($"{GrainTypes.Subscription}/{subscription}") { Hops = hops + 1 }.Enter();
+    internal static void EnterAs(string subscription, EventChain chain)
+    {
+        // A saga that is started with a width stays in its chain, so a chain that has not widened passes none on.
+        var width = chain.Width > 1 ? chain.Width : 0;
+        new CalledBy($"{GrainTypes.Subscription}/{subscription}") { Hops = chain.Hops + 1, Width = width }.Enter();
+    }
 
     /// <summary>Sends a command under the event's id and the first of its names.</summary>
     internal static async Task<CommandOutcome> SendAsync(
@@ -119,6 +124,7 @@ public sealed class EventContext
         if (Names.Validate("id", id) is { } wrong) throw new ActorsException(wrong);
         var names = Declarations.NamesOf(command.GetType());
         var (kind, name) = (TargetAttribute.KindOf(typeof(TTarget)), names[0]);
+        int sent;
         lock (_sent)
         {
             if (!_sent.Add($"{kind}/{id}/{name}"))
@@ -127,9 +133,14 @@ public sealed class EventContext
                     $"The command '{name}' was already sent to {kind} '{id}' for this event. "
                     + "It would be taken for a repeat. Send one command with all that is to be done.");
             }
+
+            sent = _sent.Count;
         }
 
-        EnterAs(Subscription, Event.Hops);
+        if (Event.Chain.IsProbableLoop) await _loops.ReportAsync(Event, cancellationToken).ConfigureAwait(false);
+
+        // How many commands follow is unknown, so each counts with those before it.
+        EnterAs(Subscription, Event.Chain.Widen(sent));
         var body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options);
         return await SendAsync(_calls, Subscription, Event, kind, id, names, body, isStored: false, cancellationToken)
             .ConfigureAwait(false);

@@ -6,7 +6,8 @@ namespace Actors.Subscriptions;
 /// Decides whose events a subscription has while different builds of its subscriber run. A build that would pass over events of the
 /// subscription stands by until the others have gone.
 /// </summary>
-internal sealed partial class SelectionClaim(SubscriberSettings settings, ActorsClient actors, TimeProvider time, ILogger logger)
+internal sealed partial class SelectionClaim(
+    SubscriberSettings settings, SubscriptionOpener opener, ActorsClient actors, TimeProvider time, ILogger logger)
 {
     /// <summary>A build that has just claimed the subscription needs a moment to join its group.</summary>
     private const int VacantPollsMin = 10;
@@ -25,8 +26,8 @@ internal sealed partial class SelectionClaim(SubscriberSettings settings, Actors
             await StandByAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        var opened = await actors.Subscriptions.OpenAsync(settings.Name, settings.Subscription, cancellationToken).ConfigureAwait(false);
-        if (opened.Subscription.Warning is { } warning) LogWarning(settings.Name, warning);
+        var opened = await opener.OpenAsync(cancellationToken).ConfigureAwait(false);
+        if (opened.Warning is { } warning) LogWarning(settings.Name, warning);
         _hasClaimed = true;
     }
 
@@ -71,7 +72,9 @@ internal sealed partial class SelectionClaim(SubscriberSettings settings, Actors
     {
         var request = new ListSubscriptions { Prefix = settings.Name, Limit = 1 };
         var page = await actors.Subscriptions.ListAsync(request, cancellationToken).ConfigureAwait(false);
-        return page.Items.FirstOrDefault(subscription => subscription.Name == settings.Name);
+        var found = page.Items.FirstOrDefault(subscription => subscription.Name == settings.Name);
+        if (found is not null) opener.NoteExisting();
+        return found;
     }
 
     private async Task<bool> IsVacantAsync(CancellationToken cancellationToken)

@@ -32,14 +32,19 @@ internal sealed record SubscriberSettings(
 
 /// <summary>Joins the processes that share a subscription, and handles the events of the lanes that this process owns.</summary>
 internal sealed partial class SubscriberHost(
-    SubscriberSettings settings, IDeliveryTarget target, ActorsClient actors, TimeProvider time, ILogger<SubscriberHost> logger)
+    SubscriberSettings settings,
+    IDeliveryTarget target,
+    ActorsClient actors,
+    TimeProvider time,
+    ILogger<SubscriberHost> logger,
+    SubscriptionOpener? opener = null)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
     /// <summary>How long the events of a process that died wait until another one handles them.</summary>
     private static readonly TimeSpan Ttl = TimeSpan.FromSeconds(10);
 
-    private readonly SelectionClaim _claim = new(settings, actors, time, logger);
+    private readonly SelectionClaim _claim = new(settings, opener ?? new(settings, actors, time), actors, time, logger);
 
     /// <summary>
     /// Runs until the token is cancelled, or its destination is replaced. Then it finishes the events that it has begun, and gives its lanes
@@ -68,7 +73,6 @@ internal sealed partial class SubscriberHost(
 
     private async Task StayAsync(CancellationToken stopping)
     {
-        // Before this process has any events to handle, so that a new subscription starts now.
         if (settings.Creates) await _claim.ClaimAsync(stopping).ConfigureAwait(false);
         var superseded = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var member = $"{Environment.MachineName}-{Environment.ProcessId}-{Guid.NewGuid():N}";

@@ -20,6 +20,16 @@ public static class SubscriberInstruments
         tags: null,
         new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 3600] });
 
+    private static readonly Counter<long> Loops = Meter.CreateCounter<long>(
+        "actors.subscriber.loops", "{command}", "Commands with which this process's subscribers have continued a probable loop.");
+
+    private static readonly Counter<long> Skips = Meter.CreateCounter<long>(
+        "actors.subscriber.skipped", "{event}", "Events that a grain of a stream did not get, because their type is unknown or ambiguous.");
+
+    internal static void Looped(string subscription) => Loops.Add(1, Tag("subscription", subscription));
+
+    internal static void Skipped(string kind) => Skips.Add(1, Tag("kind", kind));
+
     internal static void Handled(string subscription, TimeSpan delay)
     {
         Attempts.Add(1, Tag("subscription", subscription), Tag("outcome", "handled"));

@@ -14,7 +14,7 @@ public sealed class SubscriberOptions
 
     /// <summary>
     /// Where a new subscription starts: at a time such as "2026-01-31T12:00:00Z", after the cursor of an event, or "" for the oldest event that is kept.
-    /// Default: null, with the next event. An existing subscription continues where it was.
+    /// Default: null, at the start of the host. An existing subscription continues where it was.
     /// </summary>
     public string? From { get; set; }
 
@@ -71,7 +71,10 @@ public sealed class SubscriberOptions
     /// <param name="kind">
     /// The kind of record, such as "lock", "role", "entity/stock" or "saga/place-order", or a group such as "entity".
     /// </param>
-    /// <param name="types">The types of events, such as "lock-expired" or "audit". None: all types.</param>
+    /// <param name="types">
+    /// The types of events, such as "lock-expired" or "audit". None: all types but <see cref="FeedEvent.PurgedType"/>, which only
+    /// arrives if you name it.
+    /// </param>
     public SubscriberOptions On(string kind, params IReadOnlyCollection<string> types)
     {
         ArgumentException.ThrowIfNullOrEmpty(kind);

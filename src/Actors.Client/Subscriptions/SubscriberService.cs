@@ -17,6 +17,7 @@ internal sealed class SubscriberService : BackgroundService
     private readonly Func<IServiceProvider, IReadOnlyList<EventContext>, CancellationToken, Task> _handle;
     private readonly GrainCalls _calls;
     private readonly IServiceScopeFactory _scopes;
+    private readonly LoopReporter _loops;
     private readonly SubscriberHost _host;
 
     /// <param name="settings">The settings that the options resulted in.</param>
@@ -32,12 +33,15 @@ internal sealed class SubscriberService : BackgroundService
         (_name, _options, _handle) = (settings.Name, options, handle);
         _calls = services.GetRequiredService<GrainCalls>();
         _scopes = services.GetRequiredService<IServiceScopeFactory>();
+        var time = services.GetRequiredService<TimeProvider>();
+        var logger = services.GetRequiredService<ILogger<SubscriberHost>>();
+        _loops = new LoopReporter(_name, _calls, time, logger);
         _host = new SubscriberHost(
             settings,
             new HandlerTarget(HandleAsync, services.GetRequiredService<BackgroundBudget>()),
             services.GetRequiredService<ActorsClient>(),
-            services.GetRequiredService<TimeProvider>(),
-            services.GetRequiredService<ILogger<SubscriberHost>>());
+            time,
+            logger);
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => _host.RunAsync(stoppingToken);
@@ -51,7 +55,7 @@ internal sealed class SubscriberService : BackgroundService
             var data = type is null
                 ? JsonElement.Parse(SecretJson.Reveal(received.Data))
                 : StoredJson.Default.Read(received.Data, type).Value;
-            contexts.Add(new EventContext(_name, received, data, term, _calls));
+            contexts.Add(new EventContext(_name, received, data, term, _calls, _loops));
         }
 
         if (contexts.Count == 0) return;

@@ -35,7 +35,8 @@ internal static class OverviewEndpoints
             overview.EndedSagasCountedAt,
             [.. overview.StrandedSagas.Select(Of)],
             overview.SagasWithGuessedRefusal,
-            overview.SubscriptionsWithRefusedEvents));
+            overview.SubscriptionsWithRefusedEvents,
+            overview.SubscriptionsInLoops));
     }
 
     private static StrandedSagasBody Of(StrandedSagas sagas)
@@ -89,6 +90,7 @@ internal static class OverviewEndpoints
     /// How many sagas took a response for a refusal because of its wording, up to 10,000. They have the tag 'actors:refusal-guessed'.
     /// </param>
     /// <param name="SubscriptionsWithRefusedEvents">The first 100 subscriptions with events that sagas have refused.</param>
+    /// <param name="SubscriptionsInLoops">The first 100 whose subscribers have continued a probable loop in the last 10 minutes.</param>
     internal sealed record OverviewBody(
         DateTimeOffset At,
         IReadOnlyDictionary<string, int> Silos,
@@ -105,7 +107,8 @@ internal static class OverviewEndpoints
         DateTimeOffset? EndedSagasCountedAt,
         IReadOnlyList<StrandedSagasBody> StrandedSagas,
         long SagasWithGuessedRefusal,
-        IReadOnlyList<string> SubscriptionsWithRefusedEvents);
+        IReadOnlyList<string> SubscriptionsWithRefusedEvents,
+        IReadOnlyList<string> SubscriptionsInLoops);
 
     /// <summary>Sagas that have not ended, and whose steps no silo has. They cannot continue, and take no signals.</summary>
     /// <param name="Definition">The definition.</param>

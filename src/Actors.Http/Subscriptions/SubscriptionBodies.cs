@@ -18,7 +18,7 @@ internal static class SubscriptionBodies
         subscription.To?.Timeout.TotalSeconds,
         subscription.To?.ConcurrencyMax,
         signingKey,
-        subscription.Lag is { } lag ? new LagBody(lag.Events, lag.Age.TotalSeconds) : null,
+        subscription.Lag is { } lag ? new LagBody(lag.Events, lag.Age.TotalSeconds, lag.IsLowerBound) : null,
         [.. subscription.Failed.Select(Of)],
         subscription.CreatedAt,
         subscription.Version,
@@ -184,7 +184,8 @@ internal static class SubscriptionBodies
     /// <summary>How far a subscription is behind.</summary>
     /// <param name="Events">The number of events that are not handled yet, with failed ones and those behind them, up to 10,000.</param>
     /// <param name="Seconds">The age of the oldest of them.</param>
-    internal sealed record LagBody(long Events, double Seconds);
+    /// <param name="IsLowerBound">Whether the count has stopped at 10,000, so that there can be more events.</param>
+    internal sealed record LagBody(long Events, double Seconds, bool IsLowerBound);
 
     /// <summary>An event that could not be handled.</summary>
     /// <param name="Id">The event's id.</param>

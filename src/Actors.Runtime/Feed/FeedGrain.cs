@@ -8,12 +8,23 @@ namespace Actors.Feed;
 
 /// <summary>Reads events on the silo that received the call.</summary>
 [StatelessWorker(maxLocalWorkers: 64), Reentrant, GrainType(GrainTypes.Feed)]
-internal sealed class FeedGrain(StoreEvents store, TimeProvider time, SiloEnding ending, MemoryGuard memory, EventNames names)
+internal sealed class FeedGrain(
+    StoreEvents store, StoreRecords records, TimeProvider time, SiloEnding ending, MemoryGuard memory, EventNames names)
     : WorkerGrain, IFeedGrain
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
     public async Task<FeedBatch> ReadAsync(ReadFeed request, CancellationToken cancellationToken)
+    {
+        var batch = await ReadEventsAsync(request, cancellationToken);
+        if (!request.AsksForTime) return batch;
+
+        // Every read has the database's time, also that of a record which does not exist.
+        var read = await records.AskAsync(one => one.ReadAsync(RecordKey.Create(GrainTypes.Feed, "0"), cancellationToken));
+        return batch with { Now = read.Now };
+    }
+
+    private async Task<FeedBatch> ReadEventsAsync(ReadFeed request, CancellationToken cancellationToken)
     {
         if (await FeedStarts.ResolveAsync(store, request.After, cancellationToken) is not { } cursor)
         {

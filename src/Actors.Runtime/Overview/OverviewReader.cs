@@ -60,10 +60,13 @@ internal sealed class OverviewReader(
             ScheduleProblems = await TimedProblems.FindSchedulesAsync(store),
             StrandedSagas = await stranded,
             SagasWithGuessedRefusal = await _sagas.CountGuessesAsync(),
-            SubscriptionsWithRefusedEvents =
-                [.. (await measures).Where(measure => measure.State.Refused is not null).Select(measure => measure.Name).Take(ItemsMax)],
+            SubscriptionsWithRefusedEvents = NamesOf(await measures, state => state.Refused is not null),
+            SubscriptionsInLoops = NamesOf(await measures, state => SubscriberLoops.IsRecent(state, time.GetUtcNow())),
         };
     }
+
+    private static ImmutableArray<string> NamesOf(IEnumerable<SubscriptionMeasure> measures, Func<SubscriptionState, bool> condition)
+        => [.. measures.Where(measure => condition(measure.State)).Select(measure => measure.Name).Take(ItemsMax)];
 
     private static long Sum(IReadOnlyList<StatusCount> counts, string status) => counts.Where(one => one.Status == status).Sum(one => one.Count);
 

@@ -137,40 +137,53 @@ internal static class RecordWrites
     private static ImmutableArray<NewEvent> Events<TState>(IReadOnlyList<PendingCommand<TState>> commands)
         where TState : class
     {
-        List<(RecordEvent Event, CalledBy By)>? events = null;
+        List<CausedEvent>? events = null;
         for (var i = 0; i < commands.Count; i++)
         {
-            var by = commands[i].By;
-            foreach (var @event in commands[i].Events) (events ??= []).Add((@event, @event.IsDue ? default : by));
+            if (!commands[i].Events.IsEmpty) (events ??= []).AddRange(WithCauses(commands[i].Events, commands[i].By));
         }
 
         // Most commits have none.
         if (events is null) return [];
-        var latest = new Dictionary<string, (int Index, int Hops)>();
-        foreach (var (index, (@event, by)) in events.Index())
+        var latest = new Dictionary<string, (int Index, EventChain Chain)>();
+        foreach (var (index, (@event, _, chain)) in events.Index())
         {
             if (!@event.LatestOnly) continue;
 
-            // The fewest hops: the event also reports the changes that it replaces, and those may be no part of a loop.
-            var hops = latest.TryGetValue(@event.Type, out var replaced) ? Math.Min(replaced.Hops, by.Hops) : by.Hops;
-            latest[@event.Type] = (index, hops);
+            // The event also reports the changes that it replaces, and those may be no part of a loop.
+            var least = latest.TryGetValue(@event.Type, out var replaced) ? chain.Least(replaced.Chain) : chain;
+            latest[@event.Type] = (index, least);
         }
 
         var written = ImmutableArray.CreateBuilder<NewEvent>(events.Count);
-        foreach (var (index, (@event, by)) in events.Index())
+        foreach (var (index, caused) in events.Index())
         {
-            if (!@event.LatestOnly) written.Add(Serialize(@event, by));
-            else if (latest[@event.Type].Index == index) written.Add(Serialize(@event, by with { Hops = latest[@event.Type].Hops }));
+            var type = caused.Event.Type;
+            if (!caused.Event.LatestOnly) written.Add(Serialize(caused));
+            else if (latest[type].Index == index) written.Add(Serialize(caused with { Chain = latest[type].Chain }));
         }
 
         return written.DrainToImmutable();
     }
 
-    private static NewEvent Serialize(RecordEvent @event, CalledBy by)
-        => new(@event.Type, StateJson.WriteWhole(@event.Data, @event.Data.GetType()), by.Name ?? "")
+    private static IEnumerable<CausedEvent> WithCauses(ImmutableArray<RecordEvent> events, CalledBy by)
+    {
+        // A subscription gets all events of a type or none, so each of them can continue the chain.
+        var siblings = by.Hops > 0 ? events.Where(one => !one.LatestOnly).CountBy(one => one.Type).ToDictionary() : null;
+        foreach (var @event in events)
         {
-            Id = @event.Id ?? (by.Hops > 0 ? EventIds.Create(by.Hops) : null),
-        };
+            var chain = EventChain.Of(by).Widen(siblings?.GetValueOrDefault(@event.Type, 1) ?? 1);
+            yield return @event.IsDue ? new(@event, By: null, EventChain.None) : new(@event, by.Name, chain);
+        }
+    }
+
+    private static NewEvent Serialize(CausedEvent caused)
+    {
+        var (@event, by, chain) = caused;
+        return new(@event.Type, StateJson.WriteWhole(@event.Data, @event.Data.GetType()), by ?? "") { Id = @event.Id ?? chain.CreateId() };
+    }
+
+    private readonly record struct CausedEvent(RecordEvent Event, string? By, EventChain Chain);
 }
 
 /// <summary>A command would have made the state larger than the limit. It was not carried out; other commands are not affected.</summary>

@@ -58,6 +58,7 @@ internal static class EventCatalog
     private static Refusal? ValidateTypes(EventKind kind, ImmutableArray<string> types)
     {
         if (types.IsEmpty || kind.Types.IsEmpty) return null;
+        if (kind.Name == GrainTypes.Saga && types.Contains(FeedEvent.PurgedType)) return null;
         if (AuditEvents.Expand(types).Intersect(kind.Types).Any()) return null;
         return new Refusal(
             ActorsErrorCode.InvalidRequest,

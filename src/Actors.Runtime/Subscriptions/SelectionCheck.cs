@@ -37,7 +37,7 @@ internal sealed class SelectionCheck(EntityRegistry entities, SagaCatalog sagas,
     private string? FindWarning(EventSelection filter, string typeName)
     {
         if (entities.Find(typeName) is not { } type) return Explain(filter, entities.RefuseUnknown(typeName));
-        if (filter.Types.FirstOrDefault(name => !IsEmitted(name)) is not { } silent) return null;
+        if (filter.Types.FirstOrDefault(name => name != FeedEvent.PurgedType && !IsEmitted(name)) is not { } silent) return null;
         return $"The entity type '{typeName}' emits no event '{silent}'. Check the name, and which entity emits it.";
 
         bool IsEmitted(string name) => (names.Known.OtherNamesOf(filter.Kind!, name) ?? []).Prepend(name).Any(type.Events.MayInclude);

@@ -12,7 +12,7 @@ namespace Actors.Subscriptions;
 [Reentrant, GrainType(GrainTypes.Subscription)]
 internal sealed class SubscriptionGrain(DestinationCheck destinations, SelectionCheck selections, SubscriptionStarts starts)
     : RecordGrain<SubscriptionState>(SubscriptionState.Type),
-    ISubscriptionGrain, IRereadingGrain, IPassingGrain, IVersionedGrain, IRefusalGrain
+    ISubscriptionGrain, IRereadingGrain, IPassingGrain, IVersionedGrain, IRefusalGrain, ILoopGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
 
@@ -21,13 +21,14 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
         if (SubscriptionRules.Validate(command) is { } invalid) return new SubscriptionReply.Refused(invalid);
         if (await CheckAsync(command.Events, cancellationToken) is { } silent) return new SubscriptionReply.Refused(silent);
         if (command.To is { } to && await destinations.CheckAsync(to, cancellationToken) is { } useless) return new SubscriptionReply.Refused(useless);
-        var start = Cell.Image.State is null ? await starts.ResolveAsync(command.From, Cell.Now.Utc, cancellationToken) : new("");
+        var start = Cell.Image.State is null ? await starts.ResolveAsync(command, Cell.Now.Utc, cancellationToken) : new("");
         if (start.Refusal is { } refusal) return new SubscriptionReply.Refused(refusal);
 
         var selected = new SubscriptionConfiguration { Events = command.Events, Filters = command.Filters };
         var warning = await selections.FindWarningAsync(selected, cancellationToken);
 
         var marked = command with { To = destinations.MarkSecrets(command.To) };
+        if (destinations.CheckRelease(marked, Cell.Image.State) is { } early) return new SubscriptionReply.Refused(early);
         var salt = command.To is null ? null : destinations.NewKeySalt();
         var reply = await Cell.ExecuteAsync(
             (image, now) => SubscriptionMachine.Open(image, marked, start.Cursor, now, Describe, salt, start.GapUntil));
@@ -78,6 +79,7 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
         var unread = await new SubscriptionLagReader(GrainFactory).CountAsync(state, cancellationToken);
         var described = Describe(state);
         var warning = await selections.FindWarningAsync(state.Configuration, cancellationToken);
+        warning = SubscriptionDescriptions.JoinWarnings(warning, SubscriberLoops.FindWarning(state, now));
         return described with
         {
             Lag = new SubscriptionMeasure(Key.Key, state, unread, now).Lag,
@@ -97,6 +99,8 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
 
     public Task<bool> RecordRefusalAsync(RefusedEvent refused, CancellationToken cancellationToken)
         => Cell.ExecuteAsync((image, now) => RefusedEvents.Record(image, refused, now));
+
+    public Task<bool> RecordLoopAsync(CancellationToken cancellationToken) => Cell.ExecuteAsync(SubscriberLoops.Record);
 
     public override Task WakeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

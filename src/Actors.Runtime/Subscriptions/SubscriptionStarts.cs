@@ -19,7 +19,7 @@ internal sealed class SubscriptionStarts(StoreEvents store, IOptions<SweepOption
     internal static string ExplainGap(DateTimeOffset until)
         => $"It may have missed events, because those from before {until:O} are deleted. If it needs them, rebuild from the states.";
 
-    /// <summary>For a new subscription. A subscriber must be able to start, however old its time has become.</summary>
+    /// <summary>Refuses no time: a subscriber must be able to start, however old its time has become.</summary>
     internal async Task<SubscriptionStart> ResolveAsync(string? from, DateTimeOffset now, CancellationToken cancellationToken)
     {
         // The oldest event of today. A reader that begins at FeedCursor.Start would skip events that are purged before it reads them.
@@ -40,17 +40,27 @@ internal sealed class SubscriptionStarts(StoreEvents store, IOptions<SweepOption
         return new SubscriptionStart(cursor.ToString(), GapUntil: asked < keptSince ? keptSince : null);
     }
 
+    /// <summary>For a new subscription.</summary>
+    internal async Task<SubscriptionStart> ResolveAsync(OpenSubscription command, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        var start = await ResolveAsync(command.From, now, cancellationToken);
+
+        // In a quiet store, the oldest event that is kept can be younger than the host, although none of its time was deleted.
+        return command.StartsWithHost && !IsPastRetention(command.From, now) ? start with { GapUntil = null } : start;
+    }
+
     /// <summary>For a seek, which is refused if its time is before the retention and events were deleted since.</summary>
     internal async Task<SubscriptionStart> ResolveSeekAsync(string? to, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var start = await ResolveAsync(to, now, cancellationToken);
-        var isPastRetention = TimeOf(to) < now - options.Value.EventRetention;
-        if (!isPastRetention || start.GapUntil is not { } keptSince) return start;
+        if (!IsPastRetention(to, now) || start.GapUntil is not { } keptSince) return start;
 
         var detail = $"Events from before {keptSince:O} are deleted. Nothing was changed. "
             + "Seek to a later time, or to \"\" for the oldest event that is kept.";
         return start with { Refusal = new Refusal(ActorsErrorCode.CursorExpired, detail).With("eventsKeptSince", $"{keptSince:O}") };
     }
+
+    private bool IsPastRetention(string? start, DateTimeOffset now) => TimeOf(start) < now - options.Value.EventRetention;
 
     private static DateTimeOffset? TimeOf(string? start)
         => start is not null && TimeInput.TryRead(start, out var time, out _) ? time : null;

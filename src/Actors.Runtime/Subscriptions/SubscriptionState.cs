@@ -42,6 +42,9 @@ internal sealed record SubscriptionState
     /// <inheritdoc cref="RefusedEvents" path="/summary"/>
     public RefusedEvents? Refused { get; init; }
 
+    /// <summary>When a subscriber has last reported that it continues a probable loop.</summary>
+    public DateTimeOffset? LoopAt { get; init; }
+
     public required ImmutableArray<LaneState> Lanes { get; init; }
 
     internal SubscriptionConfiguration Configuration => new() { Events = Events, Filters = Filters, To = To, KeySalt = KeySalt };

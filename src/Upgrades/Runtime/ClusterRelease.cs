@@ -37,8 +37,11 @@ internal sealed record ClusterFeature(Version Since)
     /// <summary>A step's own idempotency key replaces the generated one.</summary>
     internal static ClusterFeature OwnKeys { get; } = new(new Version(0, 4));
 
-    /// <summary>Receipts have the marks by which a purge finds them.</summary>
-    internal static ClusterFeature Purges { get; } = new(new Version(0, 3));
+    /// <summary>Receipts have the marks by which a purge finds them, and a pull takes no offer from before a purge.</summary>
+    internal static ClusterFeature Purges { get; } = new(new Version(0, 4));
+
+    /// <summary>A destination gets the events of purges if its subscription names their type.</summary>
+    internal static ClusterFeature PurgeEvents { get; } = new(new Version(0, 5));
 
     /// <summary>A subscription records the events that sagas have refused.</summary>
     internal static ClusterFeature RefusedEvents { get; } = new(new Version(0, 5));
@@ -51,6 +54,9 @@ internal sealed record ClusterFeature(Version Since)
 
     /// <summary>A published event keeps its type and its request context.</summary>
     internal static ClusterFeature StreamEnvelopes { get; } = new(new Version(0, 3));
+
+    /// <summary>A lane passes no event by a selection or a destination that was replaced.</summary>
+    internal static ClusterFeature SubscriptionChanges { get; } = new(new Version(0, 3));
 
     /// <summary>A webhook has headers, a limit of concurrent requests, and a salt in its signing key.</summary>
     internal static ClusterFeature WebhookOptions { get; } = new(new Version(0, 3));

@@ -72,11 +72,26 @@ public sealed class ProjectionTests
         Assert.Null(sql.Rows());
     }
 
+    [Fact]
+    public async Task A_purge_removes_the_body_of_a_document()
+    {
+        using var sql = new Sql();
+        await using var host = await StartAsync(sql);
+        await PutAsync(host, "purged", 1);
+        await host.SettleAsync();
+
+        await host.Client.Entities.PurgeAsync("document", "purged");
+        await host.SettleAsync();
+
+        Assert.Null(sql.Rows());
+    }
+
     private static Task<ActorsTestHost> StartAsync(Sql sql) => ActorsTestHost.StartAsync(silo: builder =>
     {
         builder.Services.AddSingleton<ISql>(sql);
         builder.Services.AddTransient<DocumentTable>();
-        builder.Services.AddSubscriber<DocumentTable>("document-table", options => options.On("entity/document").FromOldest());
+        builder.Services.AddSubscriber<DocumentTable>("document-table", options =>
+            options.On("entity/document").On("entity/document", FeedEvent.PurgedType).FromOldest());
     });
 
     private static Task RebuildAsync(ActorsTestHost host) => host.Services.GetRequiredService<DocumentTable>().RebuildAsync();

@@ -1,12 +1,10 @@
-using System.Net;
 using Actors.Feed;
 using Actors.Storage;
 using Actors.Streams;
 using Actors.Testing;
-using Actors.Upgrades;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Orleans.Runtime.MembershipService.SiloMetadata;
 
 namespace Actors.Tests.Streams;
 
@@ -103,31 +101,7 @@ public sealed class StreamEnvelopeTests
         silo.Configuration["Actors:Sweeping:EventRetention"] = eventRetention;
         silo.Services.AddFakeLogging();
         silo.Services.AddSingleton<Inbox>();
-        silo.Services.AddSingleton(services =>
-        {
-            _other.Own = services.GetRequiredService<ISiloMetadataCache>();
-            return new ClusterRelease(services.GetRequiredService<IClusterMembershipService>(), _other, _other);
-        });
+        silo.Services.AddSingleton(_other.CreateRelease);
         silo.AddActorsStreams("actors");
     });
-
-    /// <summary>Makes the only silo look like another one, of either release. Nothing connects to the address.</summary>
-    private sealed class OtherSilo : ISiloMetadataCache, ILocalSiloDetails
-    {
-        public Func<bool> IsLegacy { get; set; } = () => false;
-
-        public ISiloMetadataCache Own { get; set; } = null!;
-
-        public string Name => "other";
-
-        public string ClusterId => "other";
-
-        public string DnsHostName => "other";
-
-        public SiloAddress SiloAddress { get; } = SiloAddress.New(IPAddress.Loopback, 0, 1);
-
-        public SiloAddress GatewayAddress => SiloAddress;
-
-        public SiloMetadata GetSiloMetadata(SiloAddress siloAddress) => IsLegacy() ? SiloMetadata.Empty : Own.GetSiloMetadata(siloAddress);
-    }
 }

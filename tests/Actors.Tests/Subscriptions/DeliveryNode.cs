@@ -17,6 +17,8 @@ public sealed class DeliveryNode : IAsyncLifetime
 
     internal GrainCallLog Calls { get; } = new();
 
+    internal OtherSilo Other { get; } = new();
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync() => Host = await ActorsTestHost.StartAsync(
@@ -24,6 +26,7 @@ public sealed class DeliveryNode : IAsyncLifetime
         silo =>
         {
             silo.Services.AddSingleton<IIncomingGrainCallFilter>(Calls);
+            silo.Services.AddSingleton(Other.CreateRelease);
             silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
             silo.Configuration["Actors:Outbound:SigningKeys:0"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
             silo.Configuration["Actors:Outbound:SigningKeys:1"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
@@ -60,6 +63,15 @@ public sealed class DeliveryNode : IAsyncLifetime
     internal async Task WriteAsync(params IEnumerable<string> keys)
     {
         foreach (var key in keys) await Host.Client.Entities.Get<Note>(key).ExecuteAsync(new Write(1), cancellationToken: Cancel);
+    }
+
+    /// <summary>Creates a subscriber, as a host does before it starts any of its services.</summary>
+    internal SubscriberService CreateSubscriber(string name, SubscriberOptions options, Func<EventContext, Task> handle)
+    {
+        options.KeyPrefix = name;
+        options.Check(name);
+        var settings = options.ToSettings(name, inBatches: false);
+        return new SubscriberService(settings, options, (_, events, _) => handle(events[0]), Host.Services);
     }
 
     internal Task<SubscriptionDescription> ActAsync(string name, SubscriptionVerb verb, string? requestId = null)

@@ -74,6 +74,39 @@ public sealed class RefusedEventTests(DeliveryNode node) : IClassFixture<Deliver
         Assert.Equal("taken", Assert.Single(await RefusalsAsync("taken")).GetProperty("key").GetString());
     }
 
+    [Fact]
+    [SecondTier]
+    public async Task Members_of_an_event_that_its_destination_does_not_declare_are_ignored()
+    {
+        var members = new { value = "object?" };
+        var steps = new[] { new { name = "edited", signal = members, timeoutSeconds = 86_400 } };
+        using var defined = await node.Host.Http.PutAsJsonAsync(
+            "/v1/saga-definitions/draft/versions/1", new { input = members, steps }, Cancel);
+        defined.EnsureSuccessStatusCode();
+        await Client.Sagas.StartAsync("draft", "wide-signal", """{"value":{}}""", cancellationToken: Cancel);
+        var destinations = new Dictionary<string, object>
+        {
+            ["wide-signal"] = new { saga = new { definition = "draft", signal = "edited" } },
+            ["wide-start"] = new { saga = new { definition = "draft" } },
+            ["wide-command"] = new { command = new { type = "document", id = "target", name = "delete" } },
+        };
+
+        foreach (var (name, to) in destinations)
+        {
+            await node.PutAsync(name, new { events = new { kind = "entity/document", types = new[] { "put" }, prefix = name }, to });
+
+            // The event has the member "existed".
+            await Client.Entities.ExecuteAsync("document", name, "put", """{"value":{"pages":3}}""", cancellationToken: Cancel);
+        }
+
+        foreach (var name in destinations.Keys)
+        {
+            var subscription = await node.UntilAsync(name, found => found.Lag!.Events == 0 || !found.Failed.IsEmpty);
+            Assert.Empty(subscription.Failed);
+            Assert.Null(subscription.Warning);
+        }
+    }
+
     /// <summary>Starts a saga that waits for the note with its id, and subscribes it.</summary>
     private async Task SubscribeAsync(string name)
     {

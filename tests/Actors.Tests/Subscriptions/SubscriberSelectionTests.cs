@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Actors.Feed;
 using Actors.Subscriptions;
 using Actors.Testing;
 using Actors.Tests.Support;
@@ -69,6 +70,46 @@ public sealed class SubscriberSelectionTests(DeliveryNode node) : IClassFixture<
         await node.UntilAsync("builds", found => found.Events.Kind == "entity/copy");
     }
 
+    [Fact]
+    public async Task A_new_subscriber_begins_at_the_start_of_its_host_however_late_it_reaches_the_cluster()
+    {
+        await node.WriteAsync("late-before");
+        await Host.AdvanceAsync(TimeSpan.FromMinutes(1));
+        using var subscriber = node.CreateSubscriber("late", new SubscriberOptions().On<Note, Noted>(), RecordAsync);
+        await node.WriteAsync("late-during");
+        await Host.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        await subscriber.StartAsync(Cancel);
+
+        Assert.Null((await node.UntilAsync("late", found => found is { Lag.Events: 0 })).Warning);
+        Assert.Equal(["late-during"], _handled.Select(context => context.Event.Key).Distinct());
+    }
+
+    [Theory]
+    [InlineData("asks", true)]
+    [InlineData("plain", false)]
+    public async Task Only_a_subscriber_that_names_the_type_learns_of_a_purge(string name, bool asks)
+    {
+        await node.WriteAsync(name);
+        await Host.Client.Entities.PurgeAsync("note", name, null, Cancel);
+        var options = new SubscriberOptions().On("entity/note", asks ? ["noted", FeedEvent.PurgedType] : []);
+
+        using var subscriber = await StartAsync(name, options, RecordAsync);
+
+        Assert.Null((await node.UntilAsync(name, found => found is { Lag.Events: 0 })).Warning);
+        Assert.Equal(asks ? [FeedEvent.PurgedType] : [], _handled.Select(context => context.Event.Type).Distinct());
+    }
+
+    [Fact]
+    public void A_build_that_would_skip_purges_does_not_serve_one_that_asks_for_them()
+    {
+        var all = new EventSelection("entity/note", []);
+        var plain = new SubscriptionConfiguration { Events = all, Filters = [all] };
+        var asking = plain with { Filters = [all, all with { Types = [FeedEvent.PurgedType] }] };
+
+        Assert.Equal((false, true), (plain.Serves(asking), asking.Serves(plain)));
+    }
+
     private Task RecordAsync(EventContext context)
     {
         _handled.Enqueue(context);
@@ -77,9 +118,7 @@ public sealed class SubscriberSelectionTests(DeliveryNode node) : IClassFixture<
 
     private async Task<SubscriberService> StartAsync(string name, SubscriberOptions options, Func<EventContext, Task> handle)
     {
-        options.FromOldest().KeyPrefix = name;
-        var settings = options.ToSettings(name, inBatches: false);
-        var service = new SubscriberService(settings, options, (_, events, _) => handle(events[0]), Host.Services);
+        var service = node.CreateSubscriber(name, options.FromOldest(), handle);
         await service.StartAsync(Cancel);
         return service;
     }

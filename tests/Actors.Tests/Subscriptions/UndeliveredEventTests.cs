@@ -1,7 +1,12 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Actors.Feed;
+using Actors.Security;
+using Actors.Subscriptions;
 using Actors.Tests.Outbound;
 using Actors.Tests.Support;
+using Actors.Upgrades;
+using Microsoft.Extensions.Diagnostics.Metrics.Testing;
 using static Actors.Tests.Subscriptions.DeliveryNode;
 
 namespace Actors.Tests.Subscriptions;
@@ -68,4 +73,110 @@ public sealed class UndeliveredEventTests(DeliveryNode node) : IClassFixture<Del
         var subscription = await node.UntilAsync("loop", found => !found.Failed.IsEmpty);
         Assert.Contains("loop", subscription.Failed[0].Error, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_wide_loop_is_stopped_sooner()
+    {
+        var events = new { kind = "entity/note", prefix = "wide", types = new[] { "noted" } };
+        await node.PutAsync("wide", new { events, to = new { command = new { type = "note", name = "write" } }, attempts = 1 });
+
+        new CalledBy("entity/sender/a") { Hops = 1, Width = 1000 }.Enter();
+        await node.WriteAsync("wide");
+
+        var subscription = await node.UntilAsync("wide", found => !found.Failed.IsEmpty);
+        Assert.Equal(6, EventIds.HopsOf(subscription.Failed[0].Id));
+    }
+
+    [Fact]
+    public async Task A_loop_through_a_subscriber_goes_on_and_is_reported()
+    {
+        const int Rounds = 20;
+        using var counted = new MetricCollector<long>(null, SubscriberInstruments.MeterName, "actors.subscriber.loops");
+        using var subscriber = node.CreateSubscriber("circle", new SubscriberOptions().On<Note, Noted>().FromOldest(), AnswerAsync);
+        await subscriber.StartAsync(Cancel);
+
+        await node.WriteAsync("circle");
+
+        var note = node.Host.Client.Entities.Get<Note>("circle");
+        await Eventually.ReadAsync(() => note.DescribeAsync(Cancel), found => found!.State.Number == Rounds);
+        Assert.Contains("loop", (await node.DescribeAsync("circle")).Warning, StringComparison.Ordinal);
+        Assert.Contains(counted.GetMeasurementSnapshot(), measurement => measurement.Tags["subscription"] is "circle");
+        await Eventually.HoldsAsync(async () =>
+        {
+            var overview = await node.Host.Http.GetFromJsonAsync<JsonElement>("/v1/overview", Cancel);
+            return overview.GetProperty("subscriptionsInLoops").EnumerateArray().Any(name => name.GetString() == "circle");
+        });
+
+        static Task AnswerAsync(EventContext context) => context.Data is Noted { Number: < Rounds } noted
+            ? context.SendWithoutReplyAsync(context.Event.Key, new Write(noted.Number + 1))
+            : Task.CompletedTask;
+    }
+
+    [Fact]
+    public async Task Each_further_command_of_a_subscriber_widens_its_chain()
+    {
+        using var subscriber = node.CreateSubscriber("fan", new SubscriberOptions().On<Note, Noted>().FromOldest(), async context =>
+        {
+            for (var i = 0; i < 3; i++) await context.SendWithoutReplyAsync($"spread{i}", new Write(1));
+        });
+        await node.WriteAsync("fan");
+
+        await subscriber.StartAsync(Cancel);
+
+        await node.UntilAsync("fan", found => found is { Lag.Events: 0 });
+        var caused = await node.Host.Client.Events.ReadAsync(new ReadFeed { After = "", Prefix = "spread", Limit = 1000 }, Cancel);
+        Assert.Equal([1, 2, 3], caused.Events.Select(read => read.Chain.Width));
+    }
+
+    [Fact]
+    public async Task A_consumer_that_names_the_type_pulls_a_purge()
+    {
+        var events = new { kind = "entity/note", prefix = "erased", types = new[] { FeedEvent.PurgedType } };
+        await node.WriteAsync("erased");
+        await node.PutAsync("erased", new { events, to = new { pull = new { } } });
+
+        await node.Host.Client.Entities.PurgeAsync("note", "erased", null, Cancel);
+
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/v1/subscriptions/erased/pull");
+        request.Content = JsonContent.Create(new { });
+        request.Headers.Add("Prefer", "wait=30");
+        using var reply = await node.Host.Http.SendAsync(request, Cancel);
+        var pulled = (await reply.Content.ReadFromJsonAsync<JsonElement>(Cancel)).GetProperty("events")[0];
+        Assert.Equal((FeedEvent.PurgedType, "{}"), ($"{pulled.GetProperty("type")}", $"{pulled.GetProperty("data")}"));
+    }
+
+    [Theory]
+    [InlineData(SubscriptionRules.LagMax - 1, false)]
+    [InlineData(SubscriptionRules.LagMax, true)]
+    public void A_lag_says_if_it_is_a_lower_bound(long events, bool expected)
+    {
+        var lag = JsonSerializer.SerializeToElement(new SubscriptionLag(events, TimeSpan.Zero));
+
+        Assert.Equal(expected, lag.GetProperty("IsLowerBound").GetBoolean());
+    }
+
+    [Fact]
+    public async Task A_change_waits_for_silos_that_would_lose_events_in_it()
+    {
+        var pull = new { pull = new { } };
+        await node.SubscribeAsync("old", pull);
+        node.Other.IsLegacy = () => true;
+        try
+        {
+            await node.SubscribeAsync("old", pull);
+            var changed = await node.PutAsync("old", new { events = Notes("older"), to = pull }, succeeds: false);
+            var purges = new { kind = "entity/note", types = new[] { FeedEvent.PurgedType } };
+            var asking = await node.PutAsync("purges", new { events = purges, to = pull }, succeeds: false);
+
+            Assert.All([changed, asking], refusal => Assert.Equal("unavailable", refusal.GetProperty("code").GetString()));
+        }
+        finally
+        {
+            node.Other.IsLegacy = () => false;
+        }
+    }
+
+    [Fact]
+    public void A_purge_waits_for_silos_that_would_hand_an_earlier_event_to_a_pull()
+        => Assert.False(ClusterFeature.Purges.IsSupportedBy(new Dictionary<string, string> { [ClusterFeature.ReleaseItem] = "0.3.0" }));
 }

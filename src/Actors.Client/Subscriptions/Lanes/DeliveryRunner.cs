@@ -18,9 +18,9 @@ internal sealed partial class DeliveryRunner(
     internal async Task<DeliveryOutcome> RunAsync(LaneAction.Deliver delivery, IDisposable? permit, CancellationToken abandoned)
     {
         using var held = permit;
-        if (delivery.Events.Any(IsPurged))
+        if (delivery.Events.Any(IsSkipped))
         {
-            var left = delivery.Pending.Where(pending => !IsPurged(pending.Event));
+            var left = delivery.Pending.Where(pending => !IsSkipped(pending.Event));
             delivery = new LaneAction.Deliver([.. left], delivery.Kind) { Epoch = delivery.Epoch };
             if (delivery.Events.Count == 0) return new DeliveryOutcome.Handled();
         }
@@ -43,7 +43,7 @@ internal sealed partial class DeliveryRunner(
     {
         if (outcome is DeliveryOutcome.Handled)
         {
-            foreach (var handled in delivery.Events.Where(one => !IsPurged(one)))
+            foreach (var handled in delivery.Events.Where(one => !IsSkipped(one)))
             {
                 SubscriberInstruments.Handled(settings.Name, now - handled.At);
             }
@@ -59,7 +59,7 @@ internal sealed partial class DeliveryRunner(
         else LogFailed(cause, settings.Name, first.Type, first.Kind, first.Key, first.Id);
     }
 
-    private static bool IsPurged(FeedEvent received) => received.Type == FeedEvent.PurgedType;
+    private bool IsSkipped(FeedEvent received) => settings.Configuration.Skips(received);
 
     private async Task<DeliveryOutcome> AttemptAsync(LaneAction.Deliver delivery, CancellationToken abandoned)
     {

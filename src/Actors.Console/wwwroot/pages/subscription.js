@@ -24,6 +24,11 @@ function targetOf({ webhook, command, saga }) {
   return command ? `the command ${command.name} of ${command.type} ${command.id ?? '(key of the event)'}` : 'consumers that pull them';
 }
 
+function describeLag({ events, isLowerBound }) {
+  if (events === 0) return 'All events are handled.';
+  return `${isLowerBound ? 'At least ' : ''}${events.toLocaleString('en')} events are not handled yet.`;
+}
+
 /** A subscription: how far it is, and the events that it could not handle. */
 export function Subscription({ name }) {
   const path = `/v1/subscriptions/${encode(name)}`;
@@ -42,7 +47,7 @@ export function Subscription({ name }) {
   const retry = act('retry', { title: 'Retry all failed events', text: html`<p>Each event is handled again.</p>`, button: 'Retry', done: 'The events are retried.' });
   return html`
     <${DetailsHeader} kind="Subscription" name=${name} status=${html`<${Status} status=${status}><b>${text}</b><//>${reason && `: ${reason}`}
-      ${lag && ` ${lag.events === 0 ? 'All events are handled.' : `${lag.events.toLocaleString('en')} events are not handled yet.`}`}
+      ${lag && ` ${describeLag(lag)}`}
       ${to && ` Events go to ${targetOf(to)}.`}`}>
       ${failed.length > 0 && html`<${ActionButton} needs=${needs} class="primary" onClick=${retry}>Retry all…<//>`}
       ${subscription.status === 'active' && html`<${ActionButton} needs=${needs} onClick=${pause}>Pause…<//>`}

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.Outbound;
 
 namespace Actors.Sagas.Definitions;
@@ -48,6 +49,11 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
         .Append(ResultUse.Stored)
         .Max();
 
+    internal override string InputOfEvent(string data) => DeclaredPartOf(data, input);
+
+    internal override string PayloadOfEvent(string signal, string data)
+        => steps.FirstOrDefault(step => step.Plan.Signal == signal)?.Signal is { } members ? DeclaredPartOf(data, members) : data;
+
     internal override string MarkResult(int step, string json)
         => steps[step].Do is HttpCall call ? ReplySecrets.Mark(json, call.SecretResults) : json;
 
@@ -92,6 +98,9 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
         SagaValues? values = null;
         return (undo, item) => (undo ? steps[step].Undo : steps[step].Do)?.Key((values ??= new(context, secrets)).With(item)) ?? "";
     }
+
+    private static string DeclaredPartOf(string data, DeclaredMembers members)
+        => DeclaredPart.Of(data, name => members.TypeOf(name) is not null);
 
     private static void RequireItem(JsonStep step, LoopItem item, SagaValues values)
     {

@@ -197,7 +197,8 @@ internal sealed class SagaGrain(
         var blueprint = Blueprint;
         if (blueprint is not null)
         {
-            var (payload, refusal) = blueprint.ReadSignal(request.Name, request.Payload);
+            var sent = request.IsEvent ? blueprint.PayloadOfEvent(request.Name, request.Payload) : request.Payload;
+            var (payload, refusal) = blueprint.ReadSignal(request.Name, sent);
             if (refusal is not null) return new SagaReply.Refused(refusal);
             request = request with { Payload = SagaRepeats.PayloadOf(Cell.Image.State!, blueprint, request.Name, payload) };
         }

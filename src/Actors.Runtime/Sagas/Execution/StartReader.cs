@@ -15,7 +15,8 @@ internal readonly struct StartReader(
     /// <param name="existing">The saga with this id, or null.</param>
     internal ReadStart Read(StartSaga request, SignalSaga? signal, SagaState? existing)
     {
-        var (input, refusal) = blueprint.ReadInput(id, request.Input);
+        var sent = request.IsEvent ? blueprint.InputOfEvent(request.Input) : request.Input;
+        var (input, refusal) = blueprint.ReadInput(id, sent);
         var hash = LegacySagas.MatchInput(existing, registry, id, request.Input)
             ?? SagaRepeats.HashOfInput(existing, blueprint, request.Input);
         var nonce = SagaNonces.From(request.Nonce ?? RandomBits());

@@ -1,4 +1,5 @@
 using Actors.Commands;
+using Actors.Feed;
 using Actors.Outbound;
 using Actors.Sagas.Definitions;
 using Actors.Upgrades;
@@ -9,6 +10,24 @@ namespace Actors.Subscriptions;
 internal sealed class DestinationCheck(
     OutboundCaller caller, SigningKeys keys, ICommandTargets targets, SagaCatalog sagas, ClusterRelease release)
 {
+    /// <summary>Returns why a silo of an earlier release would lose events of a subscription with a destination, or null.</summary>
+    /// <param name="command">The new definition.</param>
+    /// <param name="current">The subscription, if it exists.</param>
+    internal Refusal? CheckRelease(OpenSubscription command, SubscriptionState? current)
+    {
+        if (command.To is null) return null;
+        if (command.Events.NamesPurges && !release.Supports(ClusterFeature.PurgeEvents))
+        {
+            return Defer($"The type '{FeedEvent.PurgedType}' needs release 0.5.0");
+        }
+
+        var isChange = current is { To: not null } && !SubscriptionMachine.IsUnchanged(current, command);
+        return isChange && !release.Supports(ClusterFeature.SubscriptionChanges) ? Defer("A change needs release 0.3.0") : null;
+
+        static Refusal Defer(string need) => new(
+            ActorsErrorCode.Unavailable, $"{need} on every silo. Nothing was changed. Try again when all are upgraded and have started.");
+    }
+
     /// <summary>Returns why nothing could be delivered, or null. The destination has passed <see cref="SubscriptionRules"/>.</summary>
     internal async Task<Refusal?> CheckAsync(Destination to, CancellationToken cancellationToken) => to switch
     {

@@ -1,5 +1,5 @@
-using System.Text.Json;
 using Actors.Calls;
+using Actors.Contracts;
 using Actors.Entities;
 using Actors.Feed;
 using Actors.Records;
@@ -15,12 +15,10 @@ internal sealed partial class GrainDelivery(
     SubscriptionConfiguration configuration,
     ActorsClient actors,
     GrainCalls calls,
+    EntityRegistry entities,
     ClusterRelease release,
     ILogger<GrainDelivery> logger)
 {
-    /// <summary>The longest chain of events that subscriptions may cause from one change.</summary>
-    private const int HopsMax = 16;
-
     private const string EventTagPrefix = "event:";
 
     private readonly Destination _to = configuration.To!;
@@ -30,15 +28,13 @@ internal sealed partial class GrainDelivery(
         var received = delivery.Events[0];
         if (_to.IsPulled) return await OfferAsync(received, delivery.Epoch, cancellationToken).ConfigureAwait(false);
 
-        var hops = delivery.Kind == DeliveryKind.OperatorRetry ? 0 : received.Hops;
-        if (hops >= HopsMax)
+        var chain = delivery.Kind == DeliveryKind.OperatorRetry ? EventChain.None : received.Chain;
+        if (chain.IsProbableLoop)
         {
-            return new DeliveryOutcome.Failed(
-                $"Subscriptions have caused {hops} events in a row, which looks like a loop. "
-                + $"Change their events and skip this one, or retry it to allow {HopsMax} more.");
+            return new DeliveryOutcome.Failed($"{chain.Explain()} Change their events and skip this one, or retry it to count from 0.");
         }
 
-        EventContext.EnterAs(subscription, hops);
+        EventContext.EnterAs(subscription, chain);
         var delivering = _to switch
         {
             { Command: { } command } => SendAsync(received, command, cancellationToken),
@@ -52,11 +48,17 @@ internal sealed partial class GrainDelivery(
     {
         var kind = EntityAttribute.KindOf(command.Type);
         var id = command.Id ?? received.Key;
-        var body = command.Body ?? received.Data;
+        var body = command.Body ?? BodyOf(received, command);
         var isStored = command.Body is not null;
         var sending = EventContext.SendAsync(calls, subscription, received, kind, id, [command.Name], body, isStored, cancellationToken);
         EventContext.ThrowUnlessExecuted(await sending.ConfigureAwait(false), kind, id);
         return new DeliveryOutcome.Handled();
+    }
+
+    private string BodyOf(FeedEvent received, CommandDestination command)
+    {
+        var known = entities.Find(command.Type)?.FindCommand(command.Name);
+        return known is null ? received.Data : DeclaredPart.Of(received.Data, known.CommandType);
     }
 
     /// <summary>The tag tells a repeat of this event from another event with the same key and data.</summary>
@@ -81,14 +83,16 @@ internal sealed partial class GrainDelivery(
 
     private async Task<SagaDescription> StartOrFindAsync(FeedEvent received, string tag, CancellationToken cancellationToken)
     {
+        var saga = actors.Sagas.Get(_to.Saga!, received.Key);
+        var start = new StartSaga { Input = received.Data, Tags = [tag], IsEvent = true };
         try
         {
-            var start = actors.Sagas.StartAsync(_to.Saga!, received.Key, received.Data, [tag], cancellationToken);
-            return (await start.ConfigureAwait(false)).Saga;
+            var starting = saga.InvokeAsync((grain, attempt) => grain.StartAsync(start, attempt), cancellationToken);
+            return (await starting.ConfigureAwait(false)).Saga;
         }
         catch (ActorsException exception) when (exception.Code == ActorsErrorCode.Purged)
         {
-            var purged = await actors.Sagas.Get(_to.Saga!, received.Key).DescribeAsync(cancellationToken).ConfigureAwait(false);
+            var purged = await saga.DescribeAsync(cancellationToken).ConfigureAwait(false);
             if (purged.Tags.Any(IsEventTag)) return purged;
             throw;
         }
@@ -102,7 +106,8 @@ internal sealed partial class GrainDelivery(
         try
         {
             var saga = actors.Sagas.Get(_to.Saga!, received.Key);
-            await saga.SignalAsync(signal, JsonElement.Parse(received.Data), cancellationToken).ConfigureAwait(false);
+            var request = new SignalSaga(signal, received.Data) { IsEvent = true };
+            await saga.InvokeAsync((grain, attempt) => grain.SignalAsync(request, attempt), cancellationToken).ConfigureAwait(false);
             return new DeliveryOutcome.Handled();
         }
         catch (ActorsException exception) when (exception.Refusal.Facts.ContainsKey("sagaStatus"))

@@ -1,3 +1,4 @@
+using Actors.Feed;
 using Actors.Outbound;
 
 namespace Actors.Subscriptions;
@@ -57,7 +58,7 @@ internal sealed class WebhookDelivery(string subscription, Destination to, IWebh
 
     private async Task<DeliveryOutcome> PauseAsync(CancellationToken cancellationToken)
     {
-        EventContext.EnterAs(subscription, hops: 0);
+        EventContext.EnterAs(subscription, EventChain.None);
         try
         {
             var pause = new ActOnSubscription

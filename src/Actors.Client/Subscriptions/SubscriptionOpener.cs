@@ -1,0 +1,39 @@
+using Actors.Feed;
+
+namespace Actors.Subscriptions;
+
+/// <summary>
+/// Opens a subscriber's subscription, so that a new one begins at the start of the host. That is when this object is created: a host
+/// creates all its services before it starts one. Lanes/README.md has the argument.
+/// </summary>
+internal sealed class SubscriptionOpener(SubscriberSettings settings, ActorsClient actors, TimeProvider time)
+{
+    private readonly long _hostStarted = time.GetTimestamp();
+    private volatile bool _hasExisted;
+
+    /// <summary>If the subscription is deleted after this, it begins again with the next event.</summary>
+    internal void NoteExisting() => _hasExisted = true;
+
+    internal async Task<SubscriptionDescription> OpenAsync(CancellationToken cancellationToken)
+    {
+        var command = settings.Subscription;
+        if (command.From is null && !_hasExisted)
+        {
+            var started = await FindHostStartAsync(cancellationToken).ConfigureAwait(false);
+            command = command with { From = $"{started:O}", StartsWithHost = true };
+        }
+
+        var opened = await actors.Subscriptions.OpenAsync(settings.Name, command, cancellationToken).ConfigureAwait(false);
+        NoteExisting();
+        return opened.Subscription;
+    }
+
+    /// <summary>By the database's clock, which has dated the events. A slow reply makes the result earlier, and never later.</summary>
+    private async Task<DateTimeOffset> FindHostStartAsync(CancellationToken cancellationToken)
+    {
+        var request = new ReadFeed { Limit = 1, AsksForTime = true };
+        var reply = await actors.Events.ReadAsync(request, cancellationToken).ConfigureAwait(false);
+        var now = reply.Now ?? time.GetUtcNow();
+        return now - time.GetElapsedTime(_hostStarted);
+    }
+}
