@@ -43,7 +43,9 @@ public sealed partial class DeliveriesFromKafka(ActorsClient actors, ConsumerCon
     private async Task RestockAsync(ConsumeResult<string, string> message, CancellationToken stopping)
     {
         // The same for each repeat of the message, so that the stock keeps the reply and executes the command once.
-        var options = new ExecuteOptions { RequestId = $"{message.Topic}/{message.Partition.Value}/{message.Offset.Value}" };
+        // The timestamp tells it from the message with this offset in a topic that was deleted and created again.
+        var place = $"{message.Topic}/{message.Partition.Value}/{message.Offset.Value}";
+        var options = new ExecuteOptions { RequestId = $"{place}/{message.Message.Timestamp.UnixTimestampMs}" };
         while (true)
         {
             try

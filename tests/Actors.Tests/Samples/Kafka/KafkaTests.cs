@@ -12,20 +12,11 @@ namespace Actors.Tests.Samples.Kafka;
 [SecondTier]
 public sealed class KafkaTests : IDisposable
 {
-    private readonly IProducer<string, string> _cluster = new ProducerBuilder<string, string>(
-        new Dictionary<string, string> { ["bootstrap.servers"] = "simulated", ["test.mock.num.brokers"] = "1" }).SetLogHandler((_, _) => { }).Build();
+    private readonly IProducer<string, string> _cluster = CreateCluster();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    /// <summary>The addresses of the cluster. Creates the topic "notes".</summary>
-    private string Servers
-    {
-        get
-        {
-            using var admin = new DependentAdminClientBuilder(_cluster.Handle).Build();
-            return string.Join(',', admin.GetMetadata("notes", TimeSpan.FromSeconds(30)).Brokers.Select(broker => $"{broker.Host}:{broker.Port}"));
-        }
-    }
+    private string Servers => ServersOf(_cluster);
 
     [Fact]
     public async Task Events_arrive_in_the_order_of_their_key_and_with_their_id()
@@ -55,6 +46,7 @@ public sealed class KafkaTests : IDisposable
             await _cluster.ProduceAsync("deliveries", new() { Key = "apple", Value = value }, Cancel);
         }
 
+        using var recreated = CreateCluster();
         var config = Consumer("first");
         await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Stock>(), silo =>
         {
@@ -68,9 +60,29 @@ public sealed class KafkaTests : IDisposable
         await host.RestartAsync(crash: true);
         await _cluster.ProduceAsync("deliveries", new() { Key = "apple", Value = """{"quantity": 1}""" }, Cancel);
         await UntilAsync(host, 8);
+
+        // A topic that is created again has the same offsets.
+        await recreated.ProduceAsync("deliveries", new() { Key = "apple", Value = """{"quantity": 3}""" }, Cancel);
+        config.BootstrapServers = ServersOf(recreated);
+        await host.RestartAsync(crash: true);
+        await UntilAsync(host, 11);
     }
 
     public void Dispose() => _cluster.Dispose();
+
+    private static IProducer<string, string> CreateCluster()
+    {
+        var settings = new Dictionary<string, string> { ["bootstrap.servers"] = "simulated", ["test.mock.num.brokers"] = "1" };
+        return new ProducerBuilder<string, string>(settings).SetLogHandler((_, _) => { }).Build();
+    }
+
+    /// <summary>The addresses of a cluster. Creates the topic "notes".</summary>
+    private static string ServersOf(IProducer<string, string> cluster)
+    {
+        using var admin = new DependentAdminClientBuilder(cluster.Handle).Build();
+        var brokers = admin.GetMetadata("notes", TimeSpan.FromSeconds(30)).Brokers;
+        return string.Join(',', brokers.Select(broker => $"{broker.Host}:{broker.Port}"));
+    }
 
     private ConsumerConfig Consumer(string group) => new() { BootstrapServers = Servers, GroupId = group, AutoOffsetReset = AutoOffsetReset.Earliest };
 
