@@ -11,7 +11,17 @@ public sealed record RecordWrite
     /// <summary>The maximum size of a state, in bytes of UTF-8.</summary>
     public const int StateBytesMax = 1024 * 1024;
 
-    public required RecordKey Key { get; init; }
+    private readonly ImmutableArray<NewEvent> _events = [];
+
+    public required RecordKey Key
+    {
+        get;
+        init
+        {
+            field = value;
+            _events = DistinctEventIds.Place(_events, value);
+        }
+    }
 
     public required WriteAction Action { get; init; }
 
@@ -53,7 +63,14 @@ public sealed record RecordWrite
 
     public DueChange Due { get; init; }
 
-    public ImmutableArray<NewEvent> Events { get; init => field = DistinctEventIds.Ensure(value, originals: field); } = [];
+    public ImmutableArray<NewEvent> Events
+    {
+        get => _events;
+        init => _events = DistinctEventIds.Ensure(DistinctEventIds.Place(value, Key, Cause), originals: _events);
+    }
+
+    /// <summary>An id with the hops of the events that a wrapper adds; null if the write may be no part of a loop.</summary>
+    internal Guid? Cause { get; init; }
 
     /// <summary>
     /// Receipts to write. The write is refused with <see cref="WriteResult.ReceiptExists"/> if one of them already exists.
@@ -76,7 +93,7 @@ public sealed record RecordWrite
     /// <summary>Whether it has kept what a wrapper cannot set: the epoch, and the ids of events. A new event may replace none.</summary>
     internal bool IsCopyOf(RecordWrite sent) => Epoch == sent.Epoch
         && (Events.Count(one => one.Id is null) <= sent.Events.Count(one => one.Id is null)
-            || sent.Events.All(one => one.Id is null || Events.Any(kept => kept.Id == one.Id)));
+            || sent.Events.All(one => one.Id is null || Events.Any(kept => kept.FirstId == one.FirstId)));
 }
 
 public enum WriteAction
@@ -100,6 +117,12 @@ public readonly record struct NewEvent(string Type, string Data, string By = "")
 {
     /// <summary>The id of the event. Null: the database chooses a random one.</summary>
     internal Guid? Id { get; init; }
+
+    /// <summary>The record whose write has the event under this id; null if it has no id, or is in no write yet.</summary>
+    internal RecordKey? Record { get; init; }
+
+    /// <summary>The id that it had before it was put into the write of another record.</summary>
+    internal Guid? FirstId { get => field ?? Id; init; }
 }
 
 /// <summary>

@@ -24,7 +24,7 @@ internal sealed class PurgeCheck(
         {
             return new Refusal(
                 ActorsErrorCode.Unavailable,
-                "A silo of release 0.2.0 is running, or one is just starting. Nothing was changed. Purge when all silos are upgraded.");
+                "A silo of a release before 0.4.0 is running, or one is starting. Nothing was changed. Purge when all silos are upgraded.");
         }
 
         if (await administration.AskAsync(one => one.Growth.FindRestAsync(cancellationToken)) is null)

@@ -62,6 +62,7 @@ internal static class RecordWrites
         where TState : class
     {
         var facets = to.State is { } state ? type.Facets(state) : Facets.None;
+        var events = Events(commands);
         return new RecordWrite
         {
             Key = key,
@@ -81,7 +82,8 @@ internal static class RecordWrites
             LongestLease = to.State is null ? TimeSpan.Zero : type.LongestLease(to.State),
             KeepsFacets = from.Image.Exists && Same(from.Facets, facets),
             Due = LastDue(commands),
-            Events = Events(commands),
+            Events = events,
+            Cause = events.All(one => one.Id is not null) ? LeastChain(commands).CreateId() : null,
             Receipts = Receipts(commands),
             Spans = Spans(commands),
         };
@@ -93,6 +95,14 @@ internal static class RecordWrites
         if ((text.Length * 3) + reserved <= RecordWrite.StateBytesMax) return null;
         var bytes = Encoding.UTF8.GetByteCount(text) + reserved;
         return bytes > RecordWrite.StateBytesMax ? bytes : null;
+    }
+
+    private static EventChain LeastChain<TState>(IReadOnlyList<PendingCommand<TState>> commands)
+        where TState : class
+    {
+        var least = commands.Count == 0 ? EventChain.None : EventChain.Of(commands[0].By);
+        for (var i = 1; i < commands.Count && least.Hops > 0; i++) least = least.Least(EventChain.Of(commands[i].By));
+        return least;
     }
 
     private static DueChange LastDue<TState>(IReadOnlyList<PendingCommand<TState>> commands)

@@ -10,7 +10,21 @@ internal static class DistinctEventIds
     // The format of EventIds in Actors.Abstractions, which the store does not reference.
     private const int VersionByte = 6;
     private const int VersionWithHops = 8;
+    private const int EnvelopeBit = 0x08;
+    private const int WidthBit = 0x04;
     private const int HopsBytes = 2;
+    private const int WidthBytes = 2;
+
+    /// <summary>Makes events those of a record. One that comes from the write of another record is a copy, and gets its own id.</summary>
+    /// <param name="events">The events.</param>
+    /// <param name="record">The record; the default value while an initializer has not set it yet.</param>
+    /// <param name="cause">An id whose hops the events without an id get, or null.</param>
+    internal static ImmutableArray<NewEvent> Place(ImmutableArray<NewEvent> events, RecordKey record, Guid? cause = null)
+    {
+        if (events.IsDefaultOrEmpty || record == default) return events;
+        if (cause is null && events.All(one => one.Id is null)) return events;
+        return [.. events.Select(one => Place(one, record, cause))];
+    }
 
     /// <summary>Gives each event an id of its own. An original keeps its id, under which its envelope is stored.</summary>
     internal static ImmutableArray<NewEvent> Ensure(ImmutableArray<NewEvent> events, ImmutableArray<NewEvent> originals)
@@ -23,11 +37,26 @@ internal static class DistinctEventIds
         var separate = events.ToBuilder();
         foreach (var (index, one) in originalsFirst)
         {
-            if (one.Id is { } id && !taken.Add(id)) separate[index] = one with { Id = CreateForCopyOf(id) };
+            if (one.Id is { } id && !taken.Add(id)) separate[index] = one with { Id = CreateForCopyOf(id), FirstId = null };
         }
 
         return separate.DrainToImmutable();
     }
+
+    private static NewEvent Place(NewEvent one, RecordKey record, Guid? cause)
+    {
+        if (one.Id is not { } id) return cause is { } chain ? one with { Id = CreateForCopyOf(chain), Record = record } : one;
+
+        // A wrapper may rename all records, and a published event needs its id to find its type and its request context.
+        var isCopy = one.Record is { } earlier && earlier != record && !IsPublished(id);
+        return isCopy ? one with { Id = CreateForCopyOf(id), FirstId = one.FirstId, Record = record } : one with { Record = record };
+    }
+
+    private static bool IsPublished(Guid id)
+        => id.Version == VersionWithHops && (!HasHops(id) || (id.ToByteArray(bigEndian: true)[VersionByte] & EnvelopeBit) != 0);
+
+    private static bool HasHops(Guid id)
+        => id.Version == VersionWithHops && id.ToByteArray(bigEndian: true).AsSpan(^HopsBytes).ContainsAnyExcept((byte)0);
 
     private static bool ShareAnId(ImmutableArray<NewEvent> events)
     {
@@ -40,16 +69,17 @@ internal static class DistinctEventIds
         return false;
     }
 
-    /// <summary>The hops stay, so a loop through copies is stopped. A published event's type and envelope are not the copy's.</summary>
+    /// <summary>Hops and width stay, so a loop through copies is stopped. A published event's type and envelope do not.</summary>
     private static Guid CreateForCopyOf(Guid original)
     {
-        var hops = original.ToByteArray(bigEndian: true).AsSpan(^HopsBytes);
-        var hasHops = original.Version == VersionWithHops && hops.ContainsAnyExcept((byte)0);
-        if (!hasHops) return Guid.NewGuid();
+        if (!HasHops(original)) return Guid.NewGuid();
 
+        var source = original.ToByteArray(bigEndian: true);
+        var widthBit = source[VersionByte] & WidthBit;
+        var kept = widthBit == 0 ? HopsBytes : WidthBytes + HopsBytes;
         var bytes = Guid.NewGuid().ToByteArray(bigEndian: true);
-        bytes[VersionByte] = VersionWithHops << 4;
-        hops.CopyTo(bytes.AsSpan(^HopsBytes));
+        bytes[VersionByte] = (byte)((VersionWithHops << 4) | widthBit);
+        source.AsSpan(^kept).CopyTo(bytes.AsSpan(^kept));
         return new Guid(bytes, bigEndian: true);
     }
 }

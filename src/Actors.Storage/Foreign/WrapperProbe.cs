@@ -78,7 +78,7 @@ internal sealed class WrapperProbe
         }
 
         var limits = $"{wrapper} is no part of Actors, so purges and queries by index are refused, sagas are sorted without an index, "
-            + "and loops through events that it adds are not stopped.";
+            + "and loops through events that it adds in writes of its own are not stopped.";
         if (_arrived is not null && expected is not PlainMember && _reached.ContainsKey(expected)) return limits;
         return $"{limits} Its test write was not seen in a database of Actors. Without one, tokens and versions can repeat after a "
             + "restore, and subscriptions that cause each other's events are not stopped.";

@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using Actors.Feed;
 using Actors.Records;
 using Actors.Security;
+using Actors.Storage;
 using Actors.Testing;
 using Actors.Tests.Records;
 
@@ -40,18 +42,41 @@ public sealed class EventHopTests
     [Fact]
     public void What_was_due_has_no_hops() => Assert.Equal([0], CommitTogether(new RecordEvent("expired", 1, IsDue: true), 9));
 
-    private static IEnumerable<int> CommitTogether(RecordEvent emitted, params int[] counts)
+    [Fact]
+    public void Events_of_one_type_widen_a_chain_and_their_copies_keep_the_width()
+    {
+        var write = WriteOf([new("put", 1), new("put", 2), new("moved", 3)], 5);
+        var mirrored = write with { Key = RecordKey.Create("audit", "k") };
+
+        Assert.Equal([2, 2, 1], write.Events.Select(one => EventIds.WidthOf(one.Id!.Value)));
+        Assert.Equal([2, 2, 1], mirrored.Events.Select(one => EventIds.WidthOf(one.Id!.Value)));
+    }
+
+    [Theory]
+    [InlineData(4, 9, 4)]
+    [InlineData(0, 9, 0)]
+    public void An_event_that_a_wrapper_adds_has_the_fewest_hops_of_the_commit(int first, int second, int expected)
+    {
+        var write = WriteOf([], first, second);
+
+        Assert.Equal([expected], HopsOf(write with { Events = [new NewEvent("audit", "{}")] }));
+    }
+
+    private static IEnumerable<int> CommitTogether(RecordEvent emitted, params int[] counts) => HopsOf(WriteOf([emitted], counts));
+
+    private static IEnumerable<int> HopsOf(RecordWrite write) => write.Events.Select(one => EventIds.HopsOf(one.Id ?? Guid.NewGuid()));
+
+    private static RecordWrite WriteOf(ImmutableArray<RecordEvent> emitted, params int[] counts)
     {
         var image = default(RecordImage<Tally>);
         var commands = new List<PendingCommand<Tally>>();
         foreach (var hops in counts)
         {
             new CalledBy("caller") { Hops = hops }.Enter();
-            commands.Add(new PendingCommand<Tally, bool>((_, _) => Decide.Write(new Tally(1), true, [emitted]), request: null));
+            commands.Add(new PendingCommand<Tally, bool>((_, _) => Decide.Write(new Tally(1), true, emitted), request: null));
             commands[^1].Apply(ref image, default);
         }
 
-        var write = RecordWrites.TryBuild(CellBench.Key, new RecordType<Tally>(), default, image, commands);
-        return write!.Events.Select(one => EventIds.HopsOf(one.Id ?? Guid.NewGuid()));
+        return RecordWrites.TryBuild(CellBench.Key, new RecordType<Tally>(), default, image, commands)!;
     }
 }

@@ -208,6 +208,33 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
     }
 
     [Fact]
+    public void A_copy_in_the_write_of_another_record_gets_its_own_id_with_the_same_hops()
+    {
+        var sent = WriteOf(EventIds.Create(hops: 3));
+        var other = RecordKey.Create("audit", "k");
+        RecordWrite[] mirrored =
+        [
+            sent with { Key = other },
+            sent with { Key = other, Events = [sent.Events[0] with { Type = "seen" }, new("audit", "{}")] },
+            new() { Events = sent.Events, Key = other, Action = WriteAction.Insert, ExpectedVersion = 0 },
+        ];
+
+        var ids = mirrored.Append(sent).Select(write => write.Events[0].Id!.Value).ToList();
+
+        Assert.Distinct(ids);
+        Assert.All(ids, id => Assert.Equal(3, EventIds.HopsOf(id)));
+        Assert.All(mirrored, write => Assert.True(write.IsCopyOf(sent)));
+    }
+
+    [Fact]
+    public void A_published_event_keeps_the_id_of_its_envelope_if_a_wrapper_changes_its_key()
+    {
+        var sent = WriteOf(EventIds.Create(hops: 3, hasEnvelope: true));
+
+        Assert.Equal(sent.Events[0].Id, (sent with { Key = RecordKey.Create("test", "tenant-k") }).Events[0].Id);
+    }
+
+    [Fact]
     public async Task The_log_says_that_loops_through_events_of_a_wrapper_are_not_stopped()
     {
         var log = new FakeLogger<RecordStore>();
@@ -238,6 +265,14 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
         Assert.Equal(1, await silo.WriteAsync("k"));
         Assert.Contains("can repeat after a restore", Assert.Single(log.Collector.GetSnapshot()).Message, StringComparison.Ordinal);
     }
+
+    private static RecordWrite WriteOf(Guid eventId) => new()
+    {
+        Key = RecordKey.Create("test", "k"),
+        Action = WriteAction.Insert,
+        ExpectedVersion = 0,
+        Events = [new NewEvent("put", "{}") { Id = eventId }],
+    };
 
     private static async Task AssertRefusedAsync(IRecordDatabase wrapper, string remedy)
     {
