@@ -15,8 +15,6 @@ internal static class LeaseMachine
     /// <summary>How long a lease is kept after its last renewal: the TTL plus the bound for clock rates.</summary>
     public static TimeSpan Grace(TimeSpan ttl) => ttl * (1 + ClockRateBound);
 
-    public static TimeSpan LongestTtl(IEnumerable<Lease> leases) => leases.Max(lease => (TimeSpan?)lease.Ttl) ?? TimeSpan.Zero;
-
     public static bool HasExpired(Lease lease, Moment now) => now.Elapsed - lease.RenewedAt >= Grace(lease.Ttl);
 
     /// <summary>How long until the lease may be given to another holder; never negative.</summary>
@@ -28,6 +26,8 @@ internal static class LeaseMachine
 
     /// <summary>The same in whole seconds, at least one: when it makes sense to try again.</summary>
     public static long RetryAfterSeconds(Lease lease, Moment now) => Math.Max(1, (long)Math.Ceiling(Remaining(lease, now).TotalSeconds));
+
+    public static TimeSpan LongestTtl(IEnumerable<Lease> leases) => leases.Max(lease => (TimeSpan?)lease.Ttl) ?? TimeSpan.Zero;
 
     /// <summary>When a holder that does not renew the lease stops trusting it. For display only; never before now.</summary>
     public static DateTimeOffset ExpiresAt(Lease lease, Moment now)

@@ -14,6 +14,9 @@ internal sealed class PinnedSource(PostgresSources sources, PostgresStorageOptio
     // Nobody queues behind this wait, and a vacuum gives way to it after a second.
     private static readonly TimeSpan VacuumWait = TimeSpan.FromSeconds(3);
 
+    /// <summary>The disk may be full. A read without an index sorts, and the triggers of a log get all rows of a delete.</summary>
+    internal static NpgsqlBatchCommand AvoidTemporaryFiles() => Sql.Command("select set_config('work_mem', '64MB', true)");
+
     /// <summary>The first statements of a transaction that will close the gate.</summary>
     internal static IEnumerable<NpgsqlBatchCommand> BeginChange(MemberView seen, bool altersTables)
     {
@@ -46,13 +49,18 @@ internal sealed class PinnedSource(PostgresSources sources, PostgresStorageOptio
         {
             var connection = await sources.Reads.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
             await using var closing = connection.ConfigureAwait(false);
-            NpgsqlBatchCommand[] commands = [.. queries, ServerGuard.Command(seen.Pin)];
-            return await Sql.RunAsync(connection, commands, reader => Sql.RowsAsync(reader, read, cancellationToken), cancellationToken)
-                .ConfigureAwait(false);
+            NpgsqlBatchCommand[] commands = [AvoidTemporaryFiles(), .. queries, ServerGuard.Command(seen.Pin)];
+            return await Sql.RunAsync(connection, commands, ReadSecondAsync, cancellationToken).ConfigureAwait(false);
         }
         catch (PostgresException exception) when (ServerGuard.HasFailed(exception))
         {
             throw new LayoutChangedException(exception);
+        }
+
+        async Task<IReadOnlyList<T>> ReadSecondAsync(NpgsqlDataReader reader)
+        {
+            await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
+            return await Sql.RowsAsync(reader, read, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -13,9 +13,6 @@ internal sealed class PostgresSlotHost(
 
     private const int RowsPerDelete = 2000;
 
-    // The triggers of a log get all rows of a delete, and the disk may be full.
-    private const string AvoidTemporaryFiles = "select set_config('work_mem', '64MB', true)";
-
     private static readonly string Extent =
         $"""
         select e.txid, e.position, e.id, {MoveIndexBuilder.State},
@@ -120,7 +117,7 @@ internal sealed class PostgresSlotHost(
             {
                 var last = await table.FindAsync(_pinned, seen, (after, end), RowsPerDelete, cancellationToken).ConfigureAwait(false);
                 var through = last ?? end;
-                await WithRoomAsync(() => _pinned.WriteAsync(seen, Sql.Command(AvoidTemporaryFiles), table.Delete(after, through)))
+                await WithRoomAsync(() => _pinned.WriteAsync(seen, PinnedSource.AvoidTemporaryFiles(), table.Delete(after, through)))
                     .ConfigureAwait(false);
                 await pace.RestAsync(cancellationToken).ConfigureAwait(false);
                 after = through;
