@@ -22,7 +22,9 @@ internal static class Root
             if (noun.Name == "lock") command.Add(RunCommand.Lock(global));
             if (noun.Name == "role") command.Add(RunCommand.Role(global));
             foreach (var verb in noun.Verbs) command.Add(VerbCommand.Create(global, noun, verb));
-            if (noun.Name == "saga") command.Add(RetryAllCommand.Create(global));
+            if (noun.Name == "entity") command.Add(RetryTimersCommand.Create(global, noun));
+            if (noun.Name == "saga") command.Add(ManySagasCommand.RetryAll(global));
+            if (noun.Name == "saga") command.Add(ManySagasCommand.CancelAll(global));
             command.Add(WatchCommand.Create(global, noun));
             root.Add(command);
         }

@@ -7,18 +7,18 @@ using Actors.Sagas;
 namespace Actors.Cli.Nouns;
 
 /// <summary>
-/// <c>actors saga retry-all</c>: lists the sagas that match, and retries each in the version that was listed. The API's action on many
-/// sagas only counts them, and after a lost reply it would not count those that it has already changed.
+/// <c>actors saga retry-all</c> and <c>cancel-all</c>: list the sagas that match, and act on each in the version that was listed. The
+/// API's action on many sagas only counts them, and after a lost reply it would not count those that it has already changed.
 /// </summary>
-internal sealed class RetryAllCommand
+internal sealed class ManySagasCommand
 {
     private const string Columns = "definition id step error doubt=inDoubt outcome detail";
-    private const string Retried = "retried";
     private const string Skipped = "skipped";
     private const int PageSize = 100;
     private const int Parallelism = 16;
 
     private readonly GlobalOptions _global;
+    private readonly SagaVerb _verb;
     private readonly List<(Part Part, Option<string?> Option)> _filters = [.. Catalog.SagaFilters.Select(WithOption)];
     private readonly Option<bool> _retrying = new("--retrying") { Description = "Sagas that wait for an attempt, instead of stuck ones." };
     private readonly Option<bool> _afterRefusal = new("--after-refusal")
@@ -26,31 +26,45 @@ internal sealed class RetryAllCommand
         Description = "Like --retrying, but also sagas that wait after a refusal. That uses one of their attempts.",
     };
 
+    private readonly Option<string?> _status = VerbCommand.ToOption(new(Place.Query, "status", "Only sagas with this status.")
+    {
+        Words = ["running", "waiting", "stuck", "paused"],
+        Required = true,
+    });
+
     private readonly Option<bool> _all = new("--all") { Description = "Allows the command without a filter." };
-    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Lists the sagas, and retries none." };
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Lists the sagas, and changes none." };
     private readonly Option<string?> _reason = new("--reason") { Description = "Why, for the history." };
 
     private readonly SortedDictionary<BulkSkip, int> _skipped = [];
     private int _matches;
-    private int _retried;
+    private int _changed;
 
-    private RetryAllCommand(GlobalOptions global) => _global = global;
+    private ManySagasCommand(GlobalOptions global, SagaVerb verb) => (_global, _verb) = (global, verb);
 
-    internal static Command Create(GlobalOptions global)
+    private bool Retries => _verb == SagaVerb.Retry;
+
+    /// <summary>The outcome of a saga that was changed.</summary>
+    private string Done => Retries ? "retried" : "cancelled";
+
+    internal static Command RetryAll(GlobalOptions global)
     {
-        var itself = new RetryAllCommand(global);
-        var command = new Command("retry-all", "Retries all stuck sagas that match, and prints the outcome of each.");
-        Option[] options =
-        [
-            .. itself._filters.Select(pair => pair.Option),
-            itself._retrying,
-            itself._afterRefusal,
-            itself._all,
-            itself._dryRun,
-            itself._reason,
-        ];
+        var itself = new ManySagasCommand(global, SagaVerb.Retry);
+        return itself.Create("Retries all stuck sagas that match, and prints the outcome of each.", itself._retrying, itself._afterRefusal);
+    }
+
+    internal static Command CancelAll(GlobalOptions global)
+    {
+        var itself = new ManySagasCommand(global, SagaVerb.Cancel);
+        return itself.Create("Cancels all sagas that match, and prints the outcome of each.", itself._status);
+    }
+
+    private Command Create(string description, params Option[] own)
+    {
+        var command = new Command($"{WireNames.Of(_verb)}-all", description);
+        Option[] options = [.. _filters.Select(pair => pair.Option), .. own, _all, _dryRun, _reason];
         Array.ForEach(options, command.Options.Add);
-        command.SetAction(itself.RunAsync);
+        command.SetAction(RunAsync);
         return command;
     }
 
@@ -65,7 +79,7 @@ internal sealed class RetryAllCommand
         {
             var body = BodyOf(parsed);
             if (parsed.GetValue(_afterRefusal)) body["afterRefusal"] = true;
-            throw new PrintedException(Filter(parsed, new ApiRequest(HttpMethod.Post, "/sagas/actions/retry", body))
+            throw new PrintedException(Filter(parsed, new ApiRequest(HttpMethod.Post, $"/sagas/actions/{WireNames.Of(_verb)}", body))
                 .ToCurl(api.Url, CallerToken.FromEnvironment()));
         }
 
@@ -75,13 +89,14 @@ internal sealed class RetryAllCommand
         }
         catch (Exception fault) when (fault is ApiException or OperationCanceledException && _matches > 0)
         {
-            Messages.Write($"Stopped early. Sagas that were retried: {_retried}. Repeat the command for the others.");
+            Messages.Write($"Stopped early. Sagas that were {Done}: {_changed}. Repeat the command for the others.");
             throw;
         }
 
         foreach (var (skip, count) in _skipped) Messages.Write($"Skipped as {WireNames.Of(skip)}: {count}. {AdviceFor(skip)}");
-        Messages.Write(isDry ? $"Sagas that match: {_matches}. None was retried." : $"Sagas that match: {_matches}. Retried: {_retried}.");
-        return isDry || _retried == _matches ? ExitCodes.Done : ExitCodes.Conflict;
+        var changed = Retries ? $"Retried: {_changed}." : $"Cancelled: {_changed}.";
+        Messages.Write($"Sagas that match: {_matches}. {(isDry ? $"None was {Done}." : changed)}");
+        return isDry || _changed == _matches ? ExitCodes.Done : ExitCodes.Conflict;
     }
 
     private ApiRequest Filter(ParseResult parsed, ApiRequest request)
@@ -98,6 +113,8 @@ internal sealed class RetryAllCommand
             request = request.With(part.Member ?? part.Option, value);
         }
 
+        if (!Retries) return request.With("status", parsed.GetValue(_status));
+
         var isRetrying = parsed.GetValue(_retrying) || parsed.GetValue(_afterRefusal);
         return isRetrying ? request.With("retrying", "true") : request.With("status", "stuck");
     }
@@ -105,7 +122,7 @@ internal sealed class RetryAllCommand
     private BulkRules RulesOf(ParseResult parsed)
     {
         var code = parsed.GetValue(_filters.Single(pair => pair.Part.Option == "code").Option);
-        return new BulkRules(SagaVerb.Retry, code == SagaErrorCodes.Restored, parsed.GetValue(_afterRefusal));
+        return new BulkRules(_verb, code == SagaErrorCodes.Restored, parsed.GetValue(_afterRefusal));
     }
 
     private static string AdviceFor(BulkSkip skip) => skip switch
@@ -129,9 +146,9 @@ internal sealed class RetryAllCommand
             _matches += sagas.Count;
             foreach (var batch in sagas.Chunk(Parallelism))
             {
-                var retries = batch.Select(saga => RetryAsync(parsed, api, saga, cancellationToken));
-                var outcomes = await Task.WhenAll(retries).ConfigureAwait(false);
-                _retried += outcomes.Count(outcome => $"{outcome.Row["outcome"]}" == Retried);
+                var actions = batch.Select(saga => ActAsync(parsed, api, saga, cancellationToken));
+                var outcomes = await Task.WhenAll(actions).ConfigureAwait(false);
+                _changed += outcomes.Count(outcome => $"{outcome.Row["outcome"]}" == Done);
                 foreach (var skip in outcomes.Select(outcome => outcome.Skip).OfType<BulkSkip>())
                 {
                     _skipped[skip] = _skipped.GetValueOrDefault(skip) + 1;
@@ -146,7 +163,7 @@ internal sealed class RetryAllCommand
         while (cursor is not null);
     }
 
-    private async Task<Outcome> RetryAsync(ParseResult parsed, ApiClient api, JsonNode saga, CancellationToken cancellationToken)
+    private async Task<Outcome> ActAsync(ParseResult parsed, ApiClient api, JsonNode saga, CancellationToken cancellationToken)
     {
         var rules = RulesOf(parsed);
         var stuckCode = $"{saga["status"]}" == "stuck" ? $"{saga["error"]?["code"]}" : null;
@@ -158,15 +175,15 @@ internal sealed class RetryAllCommand
         if (parsed.GetValue(_dryRun)) return new Outcome(RowOf(saga, "matches"));
 
         var body = BodyOf(parsed);
-        if (rules.NamesRestored) body["afterRestore"] = true;
-        var path = ApiRequest.PathOf("sagas", $"{saga["definition"]}", $"{saga["id"]}", "actions", "retry");
+        if (Retries && rules.NamesRestored) body["afterRestore"] = true;
+        var path = ApiRequest.PathOf("sagas", $"{saga["definition"]}", $"{saga["id"]}", "actions", WireNames.Of(_verb));
         var request = new ApiRequest(HttpMethod.Post, path, body)
             .WithHeader("If-Match", $"\"{saga["version"]}\"")
             .WithHeader("Idempotency-Key", Guid.NewGuid().ToString("N"));
         try
         {
             await VerbCommand.SendAsync(api, request, cancellationToken).ConfigureAwait(false);
-            return new Outcome(RowOf(saga, Retried));
+            return new Outcome(RowOf(saga, Done));
         }
         catch (ApiException fault) when (fault.ExitCode is ExitCodes.Conflict or ExitCodes.NotFound)
         {
