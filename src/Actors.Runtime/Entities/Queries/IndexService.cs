@@ -59,7 +59,10 @@ internal sealed partial class IndexService(
                      from index in type.Indexes
                      let builder = new IndexBuilder(database, type, index, writer, Logger)
                      select new Job($"build the index ({index.Name}) of '{type.Name}'", stopping => BuildAsync(builder, stopping));
-        return [.. builds, new Job("look for unused indexes", new IndexRemover(database, catalog, writer, time).StepAsync)];
+        var samples = catalog.Indexed
+            .Select(type => new Job($"check the indexes of '{type.Name}'", new IndexSample(database, type, Logger).StepAsync));
+        var remover = new IndexRemover(database, catalog, writer, time);
+        return [.. builds, .. samples, new Job("look for unused indexes", remover.StepAsync)];
 
         async Task<bool> BuildAsync(IndexBuilder builder, CancellationToken stopping)
         {
