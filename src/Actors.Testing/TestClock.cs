@@ -1,7 +1,9 @@
+using Actors.Records;
+
 namespace Actors.Testing;
 
 /// <summary>The machine's clock, which a test can move forward. It keeps running, so that timeouts and retries work as usual.</summary>
-internal sealed class TestClock : TimeProvider
+internal sealed class TestClock : TimeProvider, IMovedClock
 {
     private readonly Lock _gate = new();
     private readonly HashSet<MovableTimer> _timers = [];

@@ -88,7 +88,7 @@ public sealed record CommandCall
     [Id(9)]
     public bool IgnoresBody { get; init; }
 
-    /// <summary>Whether a success without a change leaves a receipt too, because it may be repeated after later commands.</summary>
+    /// <summary>Whether a success without a change leaves a receipt too, so that a repeat is not decided again.</summary>
     [Id(10)]
     internal bool KeepsReply { get; init; }
 
@@ -122,6 +122,10 @@ public sealed record CommandCall
     /// </summary>
     [Id(17)]
     internal CommandCall[]? Following { get; init; }
+
+    /// <summary>When a handler has made this send, by its database's clock; null if the call is no send.</summary>
+    [Id(18)]
+    internal DateTimeOffset? SentAt { get; init; }
 
     /// <summary>Whether the caller retries the request under the same id after this refusal.</summary>
     public bool Retries(Refusal refusal)

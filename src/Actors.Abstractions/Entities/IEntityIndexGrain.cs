@@ -29,7 +29,10 @@ public sealed record ListEntities
     [Id(1)]
     public string Prefix { get; init; } = "";
 
-    /// <summary>A tag that the entities must have. Default: null, no condition.</summary>
+    /// <summary>
+    /// A tag that the entities must have. <c>actors:timer-failed</c> also finds removed and expired entities that have a failed send; their
+    /// state is empty. Default: null, no condition.
+    /// </summary>
     [Id(2)]
     public string? Tag { get; init; }
 

@@ -59,9 +59,11 @@ public sealed class EntityClient
     {
         if (Validate(type, id) is { } wrong) throw new EntityRefusedException(type, id, wrong);
         var call = CallOf(command, json, options);
-        var reply = await _calls.InvokeAsync(
-            attempt => Grain(type, id).ExecuteAsync(call, attempt), repeatable: call.RequestId is not null, cancellationToken).ConfigureAwait(false);
+        var attempts = 0;
+        var reply = await _calls.InvokeAsync(AttemptAsync, repeatable: call.RequestId is not null, cancellationToken).ConfigureAwait(false);
         return Accept(type, id, reply);
+
+        Task<CommandReply> AttemptAsync(CancellationToken attempt) => Grain(type, id).ExecuteAsync(ForAttempt(call, ++attempts), attempt);
     }
 
     /// <summary>Returns the entity, or null if it does not exist.</summary>
@@ -197,9 +199,13 @@ public sealed class EntityClient
         IfVersion = options?.IfVersion,
         IfExists = options is { IfExists: true },
         Fence = options?.Fence,
+        KeepsReply = options is { AtMostOnce: false, RequestId: not null },
         KnowsHandlerFailures = true,
         Batch = options?.Batch,
     };
+
+    /// <summary>An earlier attempt may still arrive. Only a receipt keeps it from contradicting the reply to a repeat.</summary>
+    internal static CommandCall ForAttempt(CommandCall call, int attempt) => attempt == 1 ? call : call with { KeepsReply = true };
 
     internal static Executed Accept(string type, string id, CommandReply reply) => reply switch
     {

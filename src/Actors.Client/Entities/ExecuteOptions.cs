@@ -7,7 +7,8 @@ public sealed record ExecuteOptions
 {
     /// <summary>
     /// Identifies the request, 1 to 512 characters. The command is executed at most once, and a repeat gets the stored reply, also after a
-    /// restart of the caller. Default: null, a new id for each call, which covers the retries within the call.
+    /// restart of the caller, and also if the command has changed nothing. Default: null, a new id for each call, which covers the retries
+    /// within the call. A command that changes nothing then writes nothing.
     /// </summary>
     public string? RequestId { get; init; }
 

@@ -12,6 +12,9 @@ internal abstract class EntityCommand
     /// <summary>The user's command.</summary>
     internal abstract object Value { get; }
 
+    /// <summary>The state that the handler's last run has returned; null if it has returned none.</summary>
+    internal object? LastState { get; private protected set; }
+
     /// <summary>Returns a refusal if the handler's type of state cannot read the stored one, or null.</summary>
     internal virtual Refusal? Validate(EntityValue? state) => null;
 
@@ -52,7 +55,8 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(string bo
             throw new InvalidOperationException($"{typeof(TEntity).Name}.Handle({typeof(TCommand).Name}) returned an invalid result. {fault}");
         }
 
-        var next = result!.State is TState changed ? EntityValue.Of(changed, state) : null;
+        LastState = result!.State;
+        var next = result.State is TState changed ? EntityValue.Of(changed, state) : null;
         return new EntityOutcome(result, next, result.Refusal is null ? ActorsJson.Write(result.Reply) : "");
     }
 

@@ -10,7 +10,7 @@ internal static class EntityDescriptions
         Type = key.Kind[EntityAttribute.KindPrefix.Length..],
         Id = key.Key,
         Version = state.Version,
-        State = state.State!.Json,
+        State = state.State?.Json ?? "",
         Tags = state.Tags,
         UpdatedAt = state.UpdatedAt,
         ExpiresAt = state.ExpiresAt,

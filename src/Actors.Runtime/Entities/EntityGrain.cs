@@ -19,6 +19,13 @@ internal sealed class EntityGrain(
     IndexCatalog indexes, EntityRegistry registry, ISendTargets targets, IOptions<EntityOptions> options, ILogger<EntityGrain> logger)
     : RecordGrain<EntityState>(EntityState.Type), IEntityGrain, IClearedGrain, ITimerGrain
 {
+    // Each waiting command is decided again after each delivery.
+    private const int WaitingMax = 8;
+
+    // Shorter than the time after which a client repeats its call.
+    private static readonly TimeSpan BacklogWaitMax = TimeSpan.FromMilliseconds(750);
+
+    private int _waiting;
     private CommandInbox? _inbox;
     private EntitySends? _sends;
     private DueAlarm? _alarm;
@@ -46,6 +53,12 @@ internal sealed class EntityGrain(
         var started = Time.GetTimestamp();
         var stored = Cell.Image.State?.State;
         var reply = EntityRules.Validate(call) is { } wrong ? new CommandReply.Refused(wrong) : await InboxOf(type).ExecuteAsync(call);
+        while (reply is CommandReply.Refused { Refusal.Code: ActorsErrorCode.Overloaded })
+        {
+            if (!await WaitForDeliveryAsync(BacklogWaitMax - Time.GetElapsedTime(started), cancellationToken)) break;
+            reply = await InboxOf(type).ExecuteAsync(call);
+        }
+
         StateWarnings.Log(logger, type.Name, stored?.Warnings);
         Sends?.Deliver();
         SetAlarm();
@@ -104,6 +117,20 @@ internal sealed class EntityGrain(
         {
             return CommandInbox.Refuse(exception);
         }
+    }
+
+    /// <summary>Slows a caller down to the pace of the entity's sends. Returns whether its command should be decided again.</summary>
+    private async Task<bool> WaitForDeliveryAsync(TimeSpan wait, CancellationToken cancellationToken)
+    {
+        if (wait <= TimeSpan.Zero || _waiting >= WaitingMax) return false;
+        if (Sends is not { } sends) return true;
+
+        var result = sends.NextResult;
+        sends.Deliver();
+        _waiting++;
+        await HoldAsync(result, wait, cancellationToken);
+        _waiting--;
+        return result.IsCompleted;
     }
 
     private CommandInbox InboxOf(EntityType type)

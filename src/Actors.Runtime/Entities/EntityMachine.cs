@@ -14,7 +14,9 @@ internal static class EntityMachine
     internal static Decision<EntityState, CommandReply> Execute(RecordImage<EntityState> image, EntityRequest request, Moment now)
     {
         var live = image.State?.IsLive(now.Utc) is true ? image.State : null;
-        var refusal = EntityFences.Validate(image.State?.Fences, request.Fence) ?? ValidatePrecondition(live?.Version ?? 0, request);
+        var refusal = SendMachine.ValidateTarget(image.State, request.SentAt)
+            ?? EntityFences.Validate(image.State?.Fences, request.Fence)
+            ?? ValidatePrecondition(live?.Version ?? 0, request);
         if (refusal is not null) return Refuse(refusal);
         return Handle(image, live, request, now);
     }
@@ -38,18 +40,19 @@ internal static class EntityMachine
 
         var reply = ReplyOf(result, body, image.VersionAfter(), unchanged: false);
         var events = EventsOf(image.State, live, result);
-        var (sends, unsendable) = SendList.Add(image.State?.Sends, result.Sends, request, image.VersionAfter(), now.Utc);
+        var (sends, unsendable) = SendList.Add(image.State?.Sends, result.Sends, request, image.VersionAfter(), now);
         if (unsendable is not null) return Refuse(unsendable);
-        if (result.Change == HandlerChange.Remove) return Remove(fences, sends, reply, events, now.Utc);
+        if (result.Change == HandlerChange.Remove) return Remove(image.State, fences, sends, reply, events, now.Utc);
         if (TimerList.Validate(result.Timers, now.Utc) is { } wrong) return Refuse(wrong);
-        var timers = TimerList.Apply(live?.Timers, result.Timers, now.Utc, request.Timer);
+        var timers = TimerList.Apply(live?.Timers, result.Timers, now, request.Timer);
         if (timers?.Count > TimerList.CountMax) return Refuse(TimerList.RefuseCount(timers.Count));
-        var changed = Next(live, result, request.Lifetime, now.Utc) with
+        var changed = Next(live, result, request.Lifetime, now) with
         {
             State = state,
             Fences = fences,
             Timers = timers,
             Sends = sends,
+            PurgedAt = image.State?.PurgedAt,
             Version = image.VersionAfter(),
             DueAt = image.State?.DueAt,
         };
@@ -87,7 +90,7 @@ internal static class EntityMachine
         if (state.DueAt > now.Utc) return Decide.Write(state, false, due: DueChange.In(state.DueAt.Value - now.Utc));
         if (state is { State: null, Sends: not null }) return Decide.Keep<EntityState, bool>(false);
         if (state.State is null) return Decide.Remove<EntityState, bool>(true);
-        if (!state.IsLive(now.Utc)) return Remove(state.Fences, state.Sends, true, [Expired(state)], now.Utc);
+        if (!state.IsLive(now.Utc)) return Remove(state, state.Fences, state.Sends, true, [Expired(state)], now.Utc);
 
         // The result of a send sets the next due time.
         if (state.DueAt is null || SendMachine.Due(state, now).Any()) return Decide.Keep<EntityState, bool>(false);
@@ -100,19 +103,22 @@ internal static class EntityMachine
         => new(state.State is null ? EntityState.Absent : EntityState.Present, TagsOf(state));
 
     /// <summary>
-    /// Deletes the entity. Its row is kept until its sends are delivered, and then for a while if it has fences, because a stale holder
-    /// may still write.
+    /// Deletes the entity. Its row is kept until its sends are delivered, and then for a while if it has fences or was purged, because
+    /// a stale holder or an earlier send may still write.
     /// </summary>
     internal static Decision<EntityState, TReply> Remove<TReply>(
+        EntityState? stored,
         ImmutableSortedDictionary<string, long>? fences,
         ImmutableList<StoredSend>? sends,
         TReply reply,
         ImmutableArray<RecordEvent> events,
         DateTimeOffset now)
     {
-        if (fences is null && sends is null) return Decide.Remove<EntityState, TReply>(reply, events);
-        var absent = new EntityState { CreatedAt = now, UpdatedAt = now, Fences = fences, Sends = sends };
-        var (next, due) = absent.DueOn(absent.NextDueAt ?? now + EntityFences.Retention, now);
+        var purgedAt = stored?.PurgedAt + SendMachine.PurgeMemory > now ? stored?.PurgedAt : null;
+        if (fences is null && sends is null && purgedAt is null) return Decide.Remove<EntityState, TReply>(reply, events);
+        var absent = new EntityState { CreatedAt = now, UpdatedAt = now, Fences = fences, Sends = sends, PurgedAt = purgedAt };
+        var retention = purgedAt is null ? EntityFences.Retention : SendMachine.PurgeMemory;
+        var (next, due) = absent.DueOn(absent.NextDueAt ?? now + retention, now);
         return Decide.Write(next, reply, events, due);
     }
 
@@ -133,7 +139,7 @@ internal static class EntityMachine
         RecordImage<EntityState> image, ImmutableSortedDictionary<string, long>? fences, CommandReply reply, DateTimeOffset now)
         => image.State is { State: not null } stored
             ? Decide.Write(stored with { Fences = fences }, reply)
-            : Remove(fences, image.State?.Sends, reply, [], now);
+            : Remove(image.State, fences, image.State?.Sends, reply, [], now);
 
     private static (EntityState State, DueChange Due) Absent(TimeSpan retention, DateTimeOffset now)
         => new EntityState { CreatedAt = now, UpdatedAt = now }.DueOn(now + retention, now);
@@ -153,24 +159,24 @@ internal static class EntityMachine
             : new Refusal(ActorsErrorCode.PreconditionFailed, $"{detail} Nothing was changed. Read the entity and decide again.").With("version", version);
     }
 
-    private static EntityState Next(EntityState? live, HandlerResult result, EntityLifetime lifetime, DateTimeOffset now)
+    private static EntityState Next(EntityState? live, HandlerResult result, EntityLifetime lifetime, Moment now)
     {
-        var created = live?.CreatedAt ?? now;
+        var created = live?.CreatedAt ?? now.Latest;
         var own = result.Ttl ?? live?.OwnTtl;
         DateTimeOffset? expires = (result.Ttl, own, lifetime) switch
         {
             _ when own == Timeout.InfiniteTimeSpan => null,
-            ({ } given, _, _) => now + given,
+            ({ } given, _, _) => now.Latest + given,
             (null, not null, { Sliding: false }) => live!.ExpiresAt,
-            (null, { } kept, _) => now + kept,
-            (null, null, { Ttl: { } ttl }) => (lifetime.Sliding ? now : created) + ttl,
+            (null, { } kept, _) => now.Latest + kept,
+            (null, null, { Ttl: { } ttl }) => (lifetime.Sliding ? now.Latest : created) + ttl,
             _ => null,
         };
         return new EntityState
         {
             Tags = result.Tags ?? live?.Tags ?? [],
             CreatedAt = created,
-            UpdatedAt = now,
+            UpdatedAt = now.Utc,
             ExpiresAt = expires,
             OwnTtl = own,
         };
@@ -215,6 +221,9 @@ internal sealed record EntityRequest
 
     /// <summary>The timer that sends the command; null if a caller does.</summary>
     public StoredTimer? Timer { get; init; }
+
+    /// <inheritdoc cref="CommandCall.SentAt"/>
+    public DateTimeOffset? SentAt { get; init; }
 
     /// <summary>The sends that have led to the command.</summary>
     public SendChain Chain { get; init; }

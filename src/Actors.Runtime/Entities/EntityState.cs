@@ -11,7 +11,7 @@ internal sealed record EntityState
     /// <summary>The status of rows that have an entity.</summary>
     internal const string Present = "present";
 
-    /// <summary>The status of rows without an entity, which only keep receipts, fences or sends.</summary>
+    /// <summary>The status of rows without an entity, which only keep receipts, fences, sends or the time of a purge.</summary>
     internal const string Absent = "absent";
 
     internal static RecordType<EntityState> Type { get; } = new()
@@ -28,7 +28,7 @@ internal sealed record EntityState
     [JsonPropertyOrder(-1)]
     public int? Format => Sends is null ? null : 3;
 
-    /// <summary>The user's state; null if the entity does not exist and the row only keeps receipts, fences or sends.</summary>
+    /// <summary>The user's state; null if the entity does not exist, and the row is <see cref="Absent"/>.</summary>
     public EntityValue? State { get; init; }
 
     /// <summary>
@@ -57,6 +57,9 @@ internal sealed record EntityState
 
     /// <summary>The highest token that the entity has received for each fence; null if there was none.</summary>
     public ImmutableSortedDictionary<string, long>? Fences { get; init; }
+
+    /// <summary>When the entity was last purged; null if it was not, or that is forgotten. Sends from before then are refused.</summary>
+    public DateTimeOffset? PurgedAt { get; init; }
 
     /// <inheritdoc cref="TimerList"/>
     public ImmutableList<StoredTimer>? Timers { get; init; }

@@ -17,6 +17,8 @@ internal sealed class EntityType(string name, Type entity, Type state, EntityLif
 
     internal EntityLifetime Lifetime { get; } = lifetime;
 
+    internal ComparerCheck Comparers { get; } = new(name, state);
+
     /// <summary>The events that its handlers can emit.</summary>
     internal EmittedEvents Events => field ??= new EmittedEvents(entity);
 

@@ -20,19 +20,24 @@ internal static class ClearingMachine
 
     internal static bool IsPurged(SagaState? saga) => saga?.InputHash == PurgedInput;
 
-    /// <summary>Deletes an entity without reading its state. Its fences stay, because a stale holder may still write.</summary>
+    /// <summary>
+    /// Deletes an entity without reading its state. Its row stays with its fences and the time, because a stale holder or an earlier send
+    /// may still write.
+    /// </summary>
     internal static Decision<EntityState, Clearing> Clear(RecordImage<EntityState> image, Moment now)
     {
         var clearing = new Clearing { Version = image.VersionAfter(), Existed = image.State?.IsLive(now.Utc) is true };
         var events = SendMachine.EventsOfPurge(image.State);
-        if (image.State is { Fences: null }) return Decide.Remove<EntityState, Clearing>(clearing, events);
 
-        // Without a row, an empty one is written: that orders the purge after all earlier commits.
-        var fences = image.State?.Fences;
-        var empty = new EntityState { CreatedAt = now.Utc, UpdatedAt = now.Utc, Fences = fences };
-        var (next, due) = empty.DueOn(now.Utc + (fences is null ? EntityRules.RetentionMin : EntityFences.Retention), now.Utc);
+        // Also without a row, an empty one is written: that orders the purge after all earlier commits.
+        var empty = new EntityState { CreatedAt = now.Utc, UpdatedAt = now.Utc, Fences = image.State?.Fences, PurgedAt = now.Utc };
+        var (next, due) = empty.DueOn(now.Utc + SendMachine.PurgeMemory, now.Utc);
         return Decide.Write(next, clearing, events, due);
     }
+
+    /// <summary>The marks that the receipts of a saga's steps have.</summary>
+    internal static IEnumerable<string> StepMarksOf(SagaState saga, string id) => Enumerable.Range(0, saga.Renewals + 1)
+        .Select(renewal => ReceiptMarks.OfSaga(SagaKeys.Do(saga.Definition, id, saga.Start - renewal, "any"))!);
 
     /// <summary>Empties a saga that has ended. Its row stays until its retention ends, so that it does not start again.</summary>
     internal static Decision<SagaState, Clearing> Clear(RecordImage<SagaState> image, Moment now, bool skipsPurged, string id, string? by)
@@ -60,12 +65,11 @@ internal static class ClearingMachine
             // A subscription recognizes a repeat of the event that has started the saga by its tag.
             Tags = [PurgedTag, .. saga.Tags.Where(GrainDelivery.IsEventTag).Take(1)],
         };
-        var nonces = Enumerable.Range(0, saga.Renewals + 1).Select(renewal => saga.Start - renewal);
         var clearing = new Clearing
         {
             Version = image.VersionAfter(),
             Existed = true,
-            Steps = [.. nonces.Select(nonce => ReceiptMarks.OfSaga(SagaKeys.Do(saga.Definition, id, nonce, "any"))!)],
+            Steps = [.. StepMarksOf(saga, id)],
         };
         return Decide.Write(empty.AddHistory(now, "purge", "accepted", by: by), clearing);
     }

@@ -14,6 +14,8 @@ internal sealed partial class PurgeBatch(
     /// <summary>Other silos read the end of the feed every 100 ms, and then drop the events that they have in memory.</summary>
     private static readonly TimeSpan TailDelay = TimeSpan.FromMilliseconds(500);
 
+    private StoreEraser Eraser => store.Eraser ?? throw new NotSupportedException("The database driver of this silo cannot purge.");
+
     internal async Task<Dictionary<RecordKey, Clearing>> EraseAsync(
         ImmutableArray<PurgeTarget> targets, ClearRecord request, CancellationToken cancellationToken)
     {
@@ -30,13 +32,22 @@ internal sealed partial class PurgeBatch(
 
         // A move could copy what is about to be erased to a place that was already searched.
         var rest = await FindRestAsync(cancellationToken);
-        var eraser = store.Eraser ?? throw new NotSupportedException("The database driver of this silo cannot purge.");
+        var eraser = Eraser;
         await EraseEventsAsync(eraser, records, cancellationToken);
         var steps = clearings.Values.SelectMany(clearing => clearing.Steps);
         await eraser.EraseReceiptsAsync(records, steps, PurgedReceipts.Clean, PurgedReceipts.Undecryptable, cancellationToken);
         if (await FindRestAsync(cancellationToken) != rest) throw SlotsMove();
         if (!await eraser.CompactAsync(cancellationToken)) LogNotCompacted();
         return clearings;
+    }
+
+    /// <summary>Empties the receipts of the steps of sagas that had a tag, and were deleted after their retention.</summary>
+    internal async Task EraseTracedAsync(string tagMark, CancellationToken cancellationToken)
+    {
+        var rest = await FindRestAsync(cancellationToken);
+        var hasErased = await Eraser.EraseTracedAsync(tagMark, PurgedReceipts.Clean(stored: null), cancellationToken);
+        if (await FindRestAsync(cancellationToken) != rest) throw SlotsMove();
+        if (hasErased && !await Eraser.CompactAsync(cancellationToken)) LogNotCompacted();
     }
 
     private static RecordFaultException SlotsMove()

@@ -58,7 +58,9 @@ internal sealed class PurgeCheck(
         var query = new RecordQuery { Kind = saga.Kind, KeyPrefix = saga.Key, Limit = 1, EmptiesUndecryptable = true };
         if (await store.AskAsync(one => one.PageAsync(query, cancellationToken)) is not { Records: [var row] } || row.Key.Key != saga.Key)
         {
-            return new Refusal(ActorsErrorCode.NotFound, "The saga does not exist. Nothing was purged.");
+            return new Refusal(
+                ActorsErrorCode.NotFound,
+                "The saga does not exist. Nothing was purged. If its retention has ended, purge by its tag, or the entities of its steps.");
         }
 
         if (row.State.Length == 0)

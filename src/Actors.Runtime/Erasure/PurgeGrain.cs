@@ -72,6 +72,7 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
             Reason = request.Reason,
             IsFiltered = request.Sagas is not null,
             Remaining = request.Sagas,
+            TagMark = request.Sagas?.Tag is { } tag ? ReceiptMarks.OfTag(tag) : null,
             Batch = request.Target is { } target ? [target] : [],
         };
 
@@ -99,7 +100,9 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
                 await (state.Batch.IsEmpty ? ChooseAsync(state) : EraseAsync(state));
             }
 
+            // Last, so that a saga which was deleted under the purge has left its traces.
             var ended = Cell.Image.State!;
+            if (ended.TagMark is { } tag) await NewBatch().EraseTracedAsync(tag, SiloEnding);
             while (ended.IsFiltered && await HasEarlierAsync(ended)) await Task.Delay(Pause, Time, SiloEnding);
             return await Cell.ExecuteAsync((_, _) => Decide.Remove<PurgeState, PurgeResult>(ended.Result), Result);
         }
@@ -134,8 +137,7 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
 
     private async Task EraseAsync(PurgeState state)
     {
-        var batch = ActivatorUtilities.CreateInstance<PurgeBatch>(ServiceProvider, logger);
-        var clearings = await batch.EraseAsync(state.Batch, new ClearRecord(Key.Key, state.IsFiltered), SiloEnding);
+        var clearings = await NewBatch().EraseAsync(state.Batch, new ClearRecord(Key.Key, state.IsFiltered), SiloEnding);
         var cleared = clearings.Where(one => one.Value.Version > 0).Select(one => one.Key.ToString())
             .Order(StringComparer.Ordinal).ToList();
         var result = new PurgeResult(
@@ -145,6 +147,8 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
         await Cell.ExecuteAsync((_, _) => Decide.Write(state with { Batch = [], Result = result }, true, cleared.Count > 0 ? [audit] : []));
         PurgeInstruments.Purged(cleared.Count);
     }
+
+    private PurgeBatch NewBatch() => ActivatorUtilities.CreateInstance<PurgeBatch>(ServiceProvider, logger);
 
     // A saga that an unfinished purge has cleared no longer matches the filter, but its events may still have their contents.
     private ValueTask<bool> HasEarlierAsync(PurgeState own)

@@ -23,6 +23,9 @@ internal sealed record PurgeState
     /// </summary>
     public ListSagas? Remaining { get; init; }
 
+    /// <summary>The hash of the filter's tag, by which the <see cref="SagaTraces"/> are found; null if it has none.</summary>
+    public string? TagMark { get; init; }
+
     /// <summary>The records that are being purged.</summary>
     public ImmutableArray<PurgeTarget> Batch { get; init; } = [];
 

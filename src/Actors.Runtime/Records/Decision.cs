@@ -79,6 +79,12 @@ internal readonly record struct RecordEvent(string Type, object Data, bool Lates
 /// </summary>
 internal readonly record struct Moment(TimeSpan Elapsed, DateTimeOffset Utc)
 {
+    /// <summary>The most by which <see cref="Utc"/> is behind the database's clock: the time that the read has taken.</summary>
+    public TimeSpan Lag { get; init; }
+
+    /// <summary>Count a delay from this time, and compare its end with <see cref="Utc"/>. Then no activation ends it early.</summary>
+    public DateTimeOffset Latest => Utc + Lag;
+
     /// <summary>For about how much longer nothing may be granted, because the store was restored. Usually zero.</summary>
     public TimeSpan HoldLeft { get; init; }
 

@@ -121,7 +121,8 @@ internal sealed class PendingCommand<TState, TReply>(
         Span.End("replayed");
         try
         {
-            _reply.TrySetResult(request.Fits(receipt) ? request.Read(receipt) : throw new RequestIdReusedException(request.Id));
+            if (!request.Fits(receipt)) throw new RequestIdReusedException(request.Id, receipt);
+            _reply.TrySetResult(request.Read(receipt));
         }
         catch (Exception exception)
         {

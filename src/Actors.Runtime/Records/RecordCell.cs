@@ -49,7 +49,7 @@ internal sealed class RecordCell<TState>(
         // alone, or a wrong wall clock alone, is no reason to read twice.
         var isOld = time.GetElapsedTime(asked) > SnapshotAgeMax && time.GetUtcNow() - snapshot.Now > SnapshotAgeMax;
         if (isOld) snapshot = await store.AskAsync(one => one.ReadAsync(key, cancellationToken));
-        _commits.Start(snapshot);
+        _commits.Start(snapshot, LagOf(snapshot, asked));
         LoadedUpdatedAt = snapshot.Record?.UpdatedAt;
         _readVersion = _commits.Committed.Version;
     }
@@ -155,6 +155,18 @@ internal sealed class RecordCell<TState>(
     /// <summary>Completes when no commit is in progress.</summary>
     public Task DrainAsync() => _commits.Running;
 
+    /// <summary>The database has read its clock at some moment since it was asked.</summary>
+    private TimeSpan LagOf(RecordSnapshot snapshot, long asked)
+    {
+        if (time is IMovedClock) return TimeSpan.Zero;
+
+        // A freeze before the read must not lengthen every delay of the activation. The wall clock shows that the answer is fresh.
+        var age = time.GetUtcNow() - snapshot.Now;
+        var lagMax = SnapshotAgeMax + (age > TimeSpan.Zero ? age : TimeSpan.Zero);
+        var duration = time.GetElapsedTime(asked);
+        return duration < lagMax ? duration : lagMax;
+    }
+
     private async Task<TReply> ExecuteOnceAsync<TReply>(
         Func<RecordImage<TState>, Moment, Decision<TState, TReply>> decide, RequestIdentity<TReply> request)
     {
@@ -167,7 +179,7 @@ internal sealed class RecordCell<TState>(
         foreach (var id in request.Ids)
         {
             if (await FindReceiptAsync(id) is not { } receipt) continue;
-            return request.Fits(receipt) ? request.Read(receipt) : throw new RequestIdReusedException(request.Id);
+            return request.Fits(receipt) ? request.Read(receipt) : throw new RequestIdReusedException(request.Id, receipt);
         }
 
         return reply;

@@ -22,6 +22,7 @@ internal sealed class RecordCommits<TState>(
     private RecordImage<TState> _newest;
     private DateTimeOffset _readUtc;
     private long _readTimestamp;
+    private TimeSpan _lag;
     private List<PendingCommand<TState>> _waiting = [];
 
     /// <summary>The last committed state.</summary>
@@ -53,7 +54,8 @@ internal sealed class RecordCommits<TState>(
         get
         {
             var elapsed = time.GetElapsedTime(_readTimestamp);
-            return new Moment(elapsed, _readUtc + elapsed) { HoldLeft = store.HoldLeft(Committed.Epoch), IsPaused = store.IsPaused };
+            var now = new Moment(elapsed, _readUtc + elapsed);
+            return now with { Lag = _lag, HoldLeft = store.HoldLeft(Committed.Epoch), IsPaused = store.IsPaused };
         }
     }
 
@@ -69,8 +71,9 @@ internal sealed class RecordCommits<TState>(
     }
 
     /// <summary>Starts with what was just read. Monotonic time starts now: after every commit that the snapshot shows.</summary>
-    internal void Start(RecordSnapshot snapshot)
+    internal void Start(RecordSnapshot snapshot, TimeSpan lag)
     {
+        _lag = lag;
         _readTimestamp = time.GetTimestamp();
         _readUtc = snapshot.Now;
         StoredLength = snapshot.Record?.State.Length ?? 0;

@@ -61,8 +61,14 @@ internal sealed record RequestIdentity<TReply>(
 }
 
 /// <summary>The request id was used before with another body. Nothing was carried out.</summary>
-internal sealed class RequestIdReusedException(string requestId)
-    : Exception($"The request id '{requestId}' was already used with another body. Use a new id for a new request.");
+internal sealed class RequestIdReusedException(string requestId, StoredReceipt receipt)
+    : Exception($"The request id '{requestId}' was already used with another body. Use a new id for a new request.")
+{
+    internal string RequestId => requestId;
+
+    /// <summary>The receipt of the request that has used the id.</summary>
+    internal StoredReceipt Receipt => receipt;
+}
 
 /// <summary>A <see cref="RequestIdentity{TReply}.Guard"/>, or another bar that may exist, does. Nothing was carried out.</summary>
 internal sealed class BarExistsException() : Exception("A receipt that the request must write exists already.");

@@ -51,7 +51,7 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
             null => null,
 
             // The command has taken effect. A purged saga may have had another start.
-            CommandOutcome.Purged when !startsSaga => null,
+            CommandOutcome.Purged { Refusal.Reason: not SendMachine.TargetPurged } when !startsSaga => null,
 
             // The handler's text can quote the target's data, which a purge of the target would not find in the sender.
             CommandOutcome.Rejected { Refusal: { Code: ActorsErrorCode.CommandRefused } refusal }
@@ -77,7 +77,10 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
     private async Task<CommandOutcome.Refused?> ExecuteAsync(string sender, StoredSend send, CancellationToken cancellationToken)
     {
         var senderHash = RequestIdentity.HashOf(sender, body: null);
-        var call = DurableCommand.ForSend(send.Command, send.Body, senderHash, send.Name, send.DueAt);
+        var call = DurableCommand.ForSend(send.Command, send.Body, senderHash, send.Name, send.DueAt) with
+        {
+            SentAt = send.MadeAt ?? send.DueAt,
+        };
         var entity = grains.GetRecordGrain<ICommandGrain>(send.Kind, send.Key);
         return CommandOutcome.Of(await entity.ExecuteAsync(call, cancellationToken)) as CommandOutcome.Refused;
     }

@@ -3,6 +3,7 @@ using Actors.Entities;
 using Actors.Erasure;
 using Actors.Sagas;
 using Actors.Schedules;
+using Actors.Storage;
 using Actors.Subscriptions;
 using Actors.Testing;
 using Actors.Tests.Support;
@@ -80,6 +81,32 @@ public sealed class PurgeReachTests
         await host.Client.Entities.PurgeAsync("echo", "ada", null, Cancel);
         var failed = Assert.Single((await host.Client.Subscriptions.DescribeAsync("call", Cancel))!.Failed);
         Assert.DoesNotContain("Ada", failed.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_purge_by_tag_reaches_the_receipts_of_a_saga_that_was_deleted(bool encrypts)
+    {
+        await using var host = await StartAsync(encrypts: encrypts);
+        var store = host.Services.GetRequiredService<IRecordStore>();
+        var steps = new Dictionary<string, string>();
+        foreach (var id in (string[])["ada", "bob"])
+        {
+            await host.GreetAsync(id, id, $"{id}@example.com");
+            var row = await store.ReadAsync(RecordKey.Create("saga/greeting", id), Cancel);
+            steps[id] = SagaKeys.Do("greeting", id, SagaState.Type.Read(row.Record!).Start, "say");
+        }
+
+        await host.AdvanceAsync(TimeSpan.FromDays(31));
+        var result = await host.Client.Sagas.PurgeAsync(new ListSagas { Tag = Customer.TagOf("ada") }, null, Cancel);
+
+        Assert.Equal(new PurgeResult(0, 0), result);
+        Assert.DoesNotContain("example.com", await ReplyAsync("ada"), StringComparison.Ordinal);
+        Assert.Contains("bob@example.com", await ReplyAsync("bob"), StringComparison.Ordinal);
+
+        async Task<string> ReplyAsync(string id)
+            => (await store.ReadReceiptAsync(RecordKey.Create("entity/echo", $"hall-{id}"), steps[id], Cancel)).Receipt!.Reply;
     }
 
     private sealed class Caller(ActorsClient actors) : ISubscriber

@@ -118,7 +118,7 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
         await node.Memory.CommitAsync([new RecordWrite { Key = key, Action = WriteAction.Insert, ExpectedVersion = floor, State = row }]);
 
         Assert.Equal(new PurgeResult(1, 0), await Host.Client.Entities.PurgeAsync(type, "unreadable", cancellationToken: Cancel));
-        Assert.Null((await node.Memory.ReadAsync([key], Cancel))[0].Record);
+        Assert.Null(EntityState.Type.Read((await node.Memory.ReadAsync([key], Cancel))[0].Record!).State);
     }
 
     [Fact]

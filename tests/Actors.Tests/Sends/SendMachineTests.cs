@@ -147,15 +147,22 @@ public sealed class SendMachineTests
         Assert.Empty(SendMachine.Due(row.Image.State, new Moment(TimeSpan.Zero, row.Now) { IsPaused = true }));
     }
 
-    [Fact]
-    public void One_send_too_many_refuses_its_command()
+    [Theory]
+    [InlineData(null, 1, ActorsErrorCode.Overloaded)]
+    [InlineData("small", 1, ActorsErrorCode.Overloaded)]
+    [InlineData("large", 2, ActorsErrorCode.TooManyTimers)]
+    [InlineData(null, SendList.CountMax + 1, ActorsErrorCode.TooManyTimers)]
+    public void Too_many_sends_refuse_their_command_permanently_only_if_no_delivery_can_make_room(
+        string? failedTarget, int added, ActorsErrorCode code)
     {
         var row = new Row("a", reloads: false);
-        row.Execute(new Bounce("b", SendList.CountMax));
+        row.Execute(new Bounce("small", 1));
+        row.Execute(new Bounce("large", SendList.CountMax - 1));
+        if (failedTarget is not null) row.Record(row.Sends.First(send => send.Key == failedTarget).Name, Closed);
 
-        var refused = Assert.IsType<CommandReply.Refused>(row.Execute(new Bounce("b", 1)));
+        var refused = Assert.IsType<CommandReply.Refused>(row.Execute(new Bounce("other", added)));
 
-        Assert.Equal((ActorsErrorCode.TooManyTimers, SendList.CountMax), (refused.Refusal.Code, row.Sends.Count));
+        Assert.Equal((code, SendList.CountMax), (refused.Refusal.Code, row.Sends.Count));
     }
 
     [Fact]
@@ -194,7 +201,7 @@ public sealed class SendMachineTests
 
         var cleared = ClearingMachine.Clear(row.Image, new Moment(TimeSpan.Zero, row.Now));
 
-        Assert.Null(cleared.Next);
+        Assert.Null(cleared.Next?.Sends);
         Assert.Equal(new TimerActionData(row.Sends[0].Name, "letter", "purged"), Assert.Single(cleared.Events).Data);
     }
 

@@ -151,6 +151,9 @@ public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Nod
         Assert.DoesNotContain("s3cret", timers.ToJsonString(), StringComparison.Ordinal);
         var (_, overview) = await HttpNode.SendAsync(Host, HttpMethod.Get, "/v1/overview", json: null);
         Assert.Contains(overview!["timerProblems"]!.AsArray(), problem => $"{problem!["id"]} {problem["code"]}" == $"{from} {code}");
+        var failed = new ListEntities { Type = "post", Prefix = from, Tag = "actors:timer-failed" };
+        var sender = Assert.Single((await Entities.ListAsync(failed, Cancel)).Items, entity => entity.Id == from);
+        Assert.Equal(code, sender.Timers[0].Failure?.Code);
 
         await ActAsync(from, $"{timers[1]!["name"]}", TimerVerb.Cancel);
         await ExecuteAsync(to, new Repair());
@@ -237,6 +240,26 @@ public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Nod
         Assert.Equal("purged", Assert.Single(await TimersAsync("agency")).Failure?.Code);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_send_from_before_the_purge_of_its_target_ends_with_an_event_and_a_later_one_arrives(bool isCreatedAgain)
+    {
+        var (from, to) = ($"stale-{isCreatedAgain}", $"purged-{isCreatedAgain}");
+        await ExecuteAsync(from, new Dispatch(to, [new("1", "refuse"), new("2")]));
+        await Host.AdvanceAsync(TimeSpan.FromMinutes(1));
+        await Entities.PurgeAsync("post", to, null, Cancel);
+        if (isCreatedAgain) await ExecuteAsync(to, new Dispatch(to, [], "remove"));
+        if (isCreatedAgain) await ExecuteAsync(to, new Repair());
+        await Host.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        await ExecuteAsync(from, new Dispatch(to, [new("3")]));
+        await SettleAsync();
+
+        Assert.Equal(["3"], await NotesAsync(to));
+        Assert.Equal(2, (await EventsAsync(from)).Count(read => read.Data.Contains("target-purged", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task A_chain_that_widens_too_much_stops()
     {
@@ -281,6 +304,25 @@ public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Nod
         Assert.Equal((200, "{}", "closed"), (status, body?.ToJsonString(), refused.Reason));
         Assert.Equal(outcomes[0].Value.Version, executed.Version);
         Assert.Equal(["1", "2"], await NotesAsync("plain"));
+    }
+
+    [Fact]
+    public async Task A_list_leaves_out_an_entity_that_has_expired_and_is_not_swept_yet()
+    {
+        var (store, key) = (Host.Services.GetRequiredService<IRecordStore>(), RecordKey.Create("entity/post", "unswept"));
+        var state = new EntityState { State = EntityValue.Parse("{}"), ExpiresAt = DateTimeOffset.UnixEpoch };
+        await store.CommitAsync(new RecordWrite
+        {
+            Key = key,
+            Action = WriteAction.Insert,
+            ExpectedVersion = (await store.ReadAsync(key, Cancel)).Floor,
+            State = EntityState.Type.Write(state),
+            Status = EntityState.Present,
+        });
+
+        var request = new ListEntities { Type = "post", Prefix = "unswept" };
+        Assert.Equal(1, await Entities.CountAsync(request, Cancel));
+        Assert.Empty((await Entities.ListAsync(request, Cancel)).Items);
     }
 
     [Fact]

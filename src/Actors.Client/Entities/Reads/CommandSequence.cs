@@ -30,10 +30,8 @@ internal sealed class CommandSequence
         _replies = new CommandReply?[commands.Count];
 
         // Without a receipt, a repeat would be decided again, on the state that the later commands have left.
-        _calls = [.. commands.Select((command, place) => EntityClient.CallOf(command.Command, command.Json, command.Options) with
-        {
-            KeepsReply = place < commands.Count - 1,
-        })];
+        var calls = commands.Select(command => EntityClient.CallOf(command.Command, command.Json, command.Options));
+        _calls = [.. calls.Select((call, place) => place < commands.Count - 1 ? call with { KeepsReply = true } : call)];
     }
 
     /// <summary>Executes the command at a place. Call it in order, each time after the last one has ended.</summary>
@@ -92,7 +90,8 @@ internal sealed class CommandSequence
         Task<CommandReply> AttemptAsync(CancellationToken attempt)
         {
             var offers = ++attempts == 1 && offered.Length > 0;
-            return EntityClient.Grain(_grains, _type, _id).ExecuteAsync(offers ? call with { Following = offered } : call, attempt);
+            var sent = offers ? call with { Following = offered } : EntityClient.ForAttempt(call, attempts);
+            return EntityClient.Grain(_grains, _type, _id).ExecuteAsync(sent, attempt);
         }
     }
 

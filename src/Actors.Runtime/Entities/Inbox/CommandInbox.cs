@@ -27,7 +27,7 @@ internal sealed partial class CommandInbox(
     private Undos? _undos;
 
     internal static CommandReply Refuse(RequestIdReusedException exception)
-        => new CommandReply.Refused(new Refusal(ActorsErrorCode.RequestIdReused, exception.Message));
+        => new CommandReply.Refused(EntityReceipts.RefuseReuse(exception.RequestId, exception.Receipt));
 
     /// <summary>Executes a valid call, or answers it as a repeat.</summary>
     internal async Task<CommandReply> ExecuteAsync(CommandCall call)
@@ -55,13 +55,18 @@ internal sealed partial class CommandInbox(
 
     private async Task<CommandReply> HandleAsync(CommandCall call)
     {
+        EntityState? decidedOn = null;
         try
         {
             var command = type.Read(call.Command, call.Body, out var unreadable, call.IsStored);
             if (command is null) return await RefuseAsync(call, unreadable!);
 
             var request = RequestOf(call, command);
-            CommandDecider execute = (image, now) => EntityMachine.Execute(image, request, now);
+            CommandDecider execute = (image, now) =>
+            {
+                decidedOn = image.State;
+                return EntityMachine.Execute(image, request, now);
+            };
             if (call.Undoes is { } undoes)
             {
                 _undos ??= new Undos(key, cell, _commits, logger);
@@ -69,6 +74,7 @@ internal sealed partial class CommandInbox(
             }
 
             var result = await _commits.CommitAsync(call, execute);
+            if (result.Origin == ReplyOrigin.Written) type.Comparers.Check(command, time, logger);
             if (call.Following is null || result.Reply is not CommandReply.Done done) return result.Reply;
 
             // The reply to a repeat was not checked against the claim of this call's batch.
@@ -77,6 +83,9 @@ internal sealed partial class CommandInbox(
         }
         catch (RecordTooLargeException exception)
         {
+            var fitsLater = exception.Bytes - SendList.BytesFlowing(decidedOn?.Sends) <= exception.BytesMax;
+            if (fitsLater) return await RefuseAsync(call, SendList.Backlog);
+
             var tooLarge = new Refusal(ActorsErrorCode.TooLarge, $"{exception.Message} Nothing was changed.")
                 .With("bytes", exception.Bytes)
                 .With("bytesMax", exception.BytesMax);
@@ -136,6 +145,7 @@ internal sealed partial class CommandInbox(
             IfVersion = call.IfVersion,
             IfExists = call.IfExists,
             Fence = call.Fence,
+            SentAt = call.SentAt,
             Chain = new SendChain(caller.Hops, caller.Width, caller.Path),
             Targets = targets,
         };

@@ -26,6 +26,19 @@ internal static class EntityReceipts
     internal static bool HasChanged(StoredReceipt receipt)
         => Read(receipt with { BodyHash = default }) is CommandReply.Done { Unchanged: false };
 
+    /// <summary>
+    /// Refuses a request whose id has the receipt of other values. It may still be a repeat: a hash cannot be upgraded as its command was.
+    /// </summary>
+    internal static Refusal RefuseReuse(string requestId, StoredReceipt receipt)
+    {
+        var outcome = Read(receipt) is CommandReply.Done
+            ? "that request was executed. If this one repeats it, for example after the command's type has changed, do not send it again. "
+                + "Only a different request needs another id."
+            : "that request was refused. Use a new id to try again.";
+        var detail = $"The request id '{requestId}' was already used with another body, and {outcome}";
+        return new Refusal(ActorsErrorCode.RequestIdReused, detail);
+    }
+
     /// <summary>The receipt that bars a request: it is refused if it arrives later.</summary>
     internal static NewReceipt Bar(string requestId, TimeSpan retention) => new(
         requestId,

@@ -16,6 +16,11 @@ internal sealed partial class EntitySends(
     // The targets whose last attempt has left the send due. They wait for the next sweep.
     private readonly HashSet<string> _resting = [];
 
+    private TaskCompletionSource? _recorded;
+
+    /// <summary>Completes when the result of the next attempt is recorded.</summary>
+    internal Task NextResult => (_recorded ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+
     /// <summary>Begins to deliver what is due. The row stays due until each result is recorded, so nothing depends on this call.</summary>
     internal void Deliver()
     {
@@ -67,6 +72,9 @@ internal sealed partial class EntitySends(
         var outcome = await RecordAsync(due.Name, refusal);
         if (outcome.Name is null) return false;
 
+        _recorded?.SetResult();
+        _recorded = null;
+        if (refusal is { Code: ActorsErrorCode.Purged, Reason: SendMachine.TargetPurged }) LogPurged(due.Name, key, target);
         EntityInstruments.TimerFired(key.Kind[EntityAttribute.KindPrefix.Length..], outcome.Name, outcome.Delay);
         if (outcome.Failure is { } failure) LogFailed(due.Name, key, target, failure.Code, failure.Attempts);
         return true;
@@ -100,6 +108,9 @@ internal sealed partial class EntitySends(
             return await cell.ExecuteAsync((image, now) => SendMachine.Record(image, name, brief, now));
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The send '{Send}' of '{Key}' was cancelled, because '{Target}' was purged.")]
+    private partial void LogPurged(string send, RecordKey key, string target);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The sends of '{Key}' were interrupted. The next sweep continues.")]
     private partial void LogInterrupted(Exception exception, RecordKey key);

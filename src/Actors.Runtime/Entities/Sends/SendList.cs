@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json;
+using Actors.Records;
 
 namespace Actors.Entities;
 
@@ -11,6 +13,11 @@ internal static class SendList
 {
     internal const int CountMax = 1000;
 
+    /// <summary>The refusal of a command that fits once pending sends are delivered. It stores no receipt.</summary>
+    internal static Refusal Backlog { get; } = new Refusal(
+        ActorsErrorCode.Overloaded, "The entity has to deliver its pending sends first. Nothing was changed. Try again later.")
+        .With("retryAfterSeconds", 1);
+
     /// <summary>Appends the sends of a handler, or returns why its command is refused.</summary>
     /// <param name="sends">The pending sends.</param>
     /// <param name="added">Those of the handler.</param>
@@ -18,11 +25,11 @@ internal static class SendList
     /// <param name="version">The version of its change, which never repeats, and so names the sends.</param>
     /// <param name="now">The current time.</param>
     internal static (ImmutableList<StoredSend>? Sends, Refusal? Refusal) Add(
-        ImmutableList<StoredSend>? sends, ImmutableArray<HandlerSend> added, EntityRequest request, long version, DateTimeOffset now)
+        ImmutableList<StoredSend>? sends, ImmutableArray<HandlerSend> added, EntityRequest request, long version, Moment now)
     {
         if (added.IsEmpty) return (sends, null);
         var count = (sends?.Count ?? 0) + added.Length;
-        if (count > CountMax) return (null, RefuseCount(count));
+        if (count > CountMax) return (null, count - Flowing(sends).Count > CountMax ? RefuseCount(count) : Backlog);
 
         var targets = request.Targets ?? throw new InvalidOperationException("The request has no targets for sends.");
         var next = (sends ?? []).ToBuilder();
@@ -40,8 +47,9 @@ internal static class SendList
                 Command = command,
                 Body = JsonSerializer.Serialize(send.Message, send.Message.GetType(), ActorsJson.Options),
                 Chain = chain,
-                DueAt = now,
-                TriedSince = now,
+                DueAt = now.Utc,
+                MadeAt = now.Lag > TimeSpan.Zero ? now.Latest : null,
+                TriedSince = now.Utc,
             };
             if ((Names.Validate("id", send.Id) ?? targets.Check(stored)) is { } wrong)
             {
@@ -58,6 +66,10 @@ internal static class SendList
     internal static IEnumerable<StoredSend> Heads(ImmutableList<StoredSend>? sends)
         => sends?.DistinctBy(send => (send.Kind, send.Key)) ?? [];
 
+    /// <summary>The bytes of the record that deliveries will free without an operator.</summary>
+    internal static int BytesFlowing(ImmutableList<StoredSend>? sends)
+        => Flowing(sends).Sum(send => Encoding.UTF8.GetByteCount(StateJson.Write(send)) + StoredTimer.FailureBytes);
+
     internal static StoredSend? Find(ImmutableList<StoredSend>? sends, string name) => sends?.Find(send => send.Name == name);
 
     internal static ImmutableList<StoredSend> Replace(ImmutableList<StoredSend> sends, StoredSend send)
@@ -72,6 +84,13 @@ internal static class SendList
         return wasHead && others.Find(HasSameTarget) is { } next ? Replace(others, next with { TriedSince = now }) : others;
 
         bool HasSameTarget(StoredSend other) => other.Kind == send.Kind && other.Key == send.Key;
+    }
+
+    /// <summary>The sends that have not failed, and do not wait behind one that has.</summary>
+    private static List<StoredSend> Flowing(ImmutableList<StoredSend>? sends)
+    {
+        var blocked = (sends ?? []).Where(send => send.Failure is not null).Select(send => send.Target).ToHashSet();
+        return [.. (sends ?? []).Where(send => !blocked.Contains(send.Target))];
     }
 
     private static Refusal RefuseCount(int count) => new Refusal(

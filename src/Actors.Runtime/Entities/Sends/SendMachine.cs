@@ -10,6 +10,12 @@ internal static class SendMachine
     /// <summary>The code of a send that is no longer tried, because its target might take a repeat for a new request.</summary>
     internal const string TooOld = "send-too-old";
 
+    /// <summary>The reason for which a send ends that was made before its target was purged.</summary>
+    internal const string TargetPurged = "target-purged";
+
+    /// <summary>How long a purged entity's row stays. After that time, an earlier send is tried only if an operator has acted.</summary>
+    internal static readonly TimeSpan PurgeMemory = DurableCommand.SendRetention;
+
     private static readonly string Loop = WireNames.Of(ActorsErrorCode.SendLoop);
     private static readonly string[] TakenIds =
         [StoredSend.IdTaken, WireNames.Of(ActorsErrorCode.SagaInputDiffers), WireNames.Of(ActorsErrorCode.Purged)];
@@ -36,6 +42,13 @@ internal static class SendMachine
         return new Refusal(ActorsErrorCode.PreconditionFailed, detail) { Reason = TooOld };
     }
 
+    /// <summary>Returns why a target must not execute a command, or null.</summary>
+    /// <param name="target">The target's record.</param>
+    /// <param name="sentAt">When the send was made; null if the command is no send.</param>
+    internal static Refusal? ValidateTarget(EntityState? target, DateTimeOffset? sentAt) => sentAt < target?.PurgedAt
+        ? new Refusal(ActorsErrorCode.Purged, "The entity was purged after this send was made.") { Reason = TargetPurged }
+        : null;
+
     /// <summary>
     /// Returns the failure of a start whose saga id was taken, unless an operator has retried it. Another attempt would start a second saga
     /// once the first one is deleted.
@@ -59,6 +72,13 @@ internal static class SendMachine
         if (image.State is not { Sends: { } sends } state || SendList.Find(sends, name) is not { } send) return unrecorded;
         var delay = now.Utc - send.NextAt;
         if (refusal is null) return Write(state, SendList.Remove(sends, send, now.Utc), new TimerOutcome("done", delay), [], now.Utc);
+
+        // Had it arrived in time, the purge would have erased its effect. As a failure, it would hold up the sends from after the purge.
+        if (refusal is { Code: ActorsErrorCode.Purged, Reason: TargetPurged })
+        {
+            var cancelled = new RecordEvent("timer-cancelled", new TimerActionData(send.Name, send.Command, TargetPurged), IsDue: true);
+            return Write(state, SendList.Remove(sends, send, now.Utc), new TimerOutcome("refused", delay), [cancelled], now.Utc);
+        }
 
         var isYoung = send.Failure is null && now.Utc - send.TriedSince < Patience;
         if (isYoung && refusal.Code.IsTransient()) return unrecorded;
@@ -105,7 +125,7 @@ internal static class SendMachine
     private static Decision<EntityState, TReply> Write<TReply>(
         EntityState state, ImmutableList<StoredSend>? sends, TReply reply, ImmutableArray<RecordEvent> events, DateTimeOffset now)
     {
-        if (state.State is null) return EntityMachine.Remove(state.Fences, sends, reply, events, now);
+        if (state.State is null) return EntityMachine.Remove(state, state.Fences, sends, reply, events, now);
         var (next, due) = (state with { Sends = sends }).DueNext(now);
         return Decide.Write(next, reply, events, due);
     }

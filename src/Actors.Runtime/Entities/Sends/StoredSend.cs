@@ -16,6 +16,9 @@ internal sealed record StoredSend : StoredTimer
 
     public required SendChain Chain { get; init; }
 
+    /// <summary>The send was not made after this time. Null if that is <see cref="StoredTimer.DueAt"/>, or is not known.</summary>
+    public DateTimeOffset? MadeAt { get; init; }
+
     /// <summary>No attempt was made before this time, or an operator has accepted that the target may have forgotten it.</summary>
     public required DateTimeOffset TriedSince { get; init; }
 

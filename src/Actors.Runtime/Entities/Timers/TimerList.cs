@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Actors.Records;
 
 namespace Actors.Entities;
 
@@ -34,7 +35,7 @@ internal static class TimerList
 
     /// <summary>Sets and cancels timers, in order.</summary>
     internal static ImmutableList<StoredTimer>? Apply(
-        ImmutableList<StoredTimer>? timers, ImmutableArray<HandlerTimer> changes, DateTimeOffset now, StoredTimer? fired = null)
+        ImmutableList<StoredTimer>? timers, ImmutableArray<HandlerTimer> changes, Moment now, StoredTimer? fired = null)
     {
         foreach (var change in changes)
         {
@@ -70,7 +71,7 @@ internal static class TimerList
         return timers.ToDictionary(timer => timer.Name, timer => timer.DueAt);
     }
 
-    private static StoredTimer Create(HandlerTimer timer, object command, DateTimeOffset now, StoredTimer? fired) => new()
+    private static StoredTimer Create(HandlerTimer timer, object command, Moment now, StoredTimer? fired) => new()
     {
         Name = timer.Name,
         Command = WireNames.Of(command.GetType()),
@@ -81,15 +82,15 @@ internal static class TimerList
     /// <summary>
     /// A timer that fires late sets a fixed time as it would have in time, so that an expiry in between does not overtake it.
     /// </summary>
-    private static DateTimeOffset DueTimeOf(HandlerTimer timer, DateTimeOffset now, StoredTimer? fired)
+    private static DateTimeOffset DueTimeOf(HandlerTimer timer, Moment now, StoredTimer? fired)
     {
-        var delay = DelayOf(timer, now);
-        if (delay > TimeSpan.Zero) return now + delay;
-        if (fired is null || timer.At is not { } at) return now;
+        var delay = DelayOf(timer, now.Utc);
+        if (delay > TimeSpan.Zero) return timer.At?.ToUniversalTime() ?? now.Latest + delay;
+        if (fired is null || timer.At is not { } at) return now.Utc;
         if (at > fired.DueAt) return at.ToUniversalTime();
 
         // A timer that sets itself again without moving on would keep its entity from expiring.
-        return timer.Name == fired.Name ? now : fired.DueAt;
+        return timer.Name == fired.Name ? now.Utc : fired.DueAt;
     }
 
     private static TimeSpan DelayOf(HandlerTimer timer, DateTimeOffset now) => timer.At - now ?? timer.Delay;

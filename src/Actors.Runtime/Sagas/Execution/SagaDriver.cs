@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Actors.Erasure;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
@@ -137,7 +138,9 @@ internal sealed partial class SagaDriver(
         var blueprint = registry.BlueprintOf(saga)
             ?? registry.Find(saga.Definition, saga.DefinitionVersion)
             ?? registry.Newest(saga.Definition);
-        var isDeleted = await cell.ExecuteAsync((image, now) => SagaMachine.Expire(image, blueprint?.Plan, now));
+        var plan = blueprint?.Plan;
+        var isDeleted = await cell.ExecuteAsync(
+            (image, now) => SagaTraces.AddTo(SagaMachine.Expire(image, plan, now), image, plan, key.Key));
         if (isDeleted) host.Deactivate();
     }
 

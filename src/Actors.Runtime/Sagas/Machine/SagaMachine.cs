@@ -40,7 +40,7 @@ internal static class SagaMachine
             Status = SagaStatus.Running,
             Direction = SagaDirection.Forward,
             Cursor = 0,
-            DeadlineAt = now.Utc + plan.Deadline,
+            DeadlineAt = now.Latest + plan.Deadline,
             Driver = process,
             CallSince = now.Utc,
             StartedAt = now.Utc,

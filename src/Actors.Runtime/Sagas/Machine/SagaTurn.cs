@@ -20,7 +20,7 @@ internal readonly record struct SagaTurn(RecordImage<SagaState> Image, SagaPlan 
     /// <summary>Stores when the saga continues. Until then it has no driver, and so nothing in flight.</summary>
     public SagaDecision Sleep(SagaState saga, DateTimeOffset until)
     {
-        var asleep = saga with { Driver = null, RetryAt = until };
+        var asleep = saga with { Driver = null, RetryAt = until + Now.Lag };
         return SagaDecisions.Write(Image, asleep, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(asleep, Now));
     }
 

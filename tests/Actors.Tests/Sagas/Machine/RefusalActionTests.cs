@@ -85,6 +85,16 @@ public sealed class RefusalActionTests
     }
 
     [Fact]
+    public void A_wait_counts_from_the_latest_time_that_the_database_can_have()
+    {
+        _now = _now with { Lag = TimeSpan.FromSeconds(1) };
+
+        Start(Wait);
+
+        Assert.Equal(_now.Utc.AddSeconds(61), State.RetryAt);
+    }
+
+    [Fact]
     public void A_cancellation_between_two_refusals_has_nothing_to_undo()
     {
         Start(Charge);
