@@ -3,7 +3,7 @@ using Actors.Records;
 namespace Actors.Testing;
 
 /// <summary>The machine's clock, which a test can move forward. It keeps running, so that timeouts and retries work as usual.</summary>
-internal sealed class TestClock : TimeProvider, IMovedClock
+internal sealed class TestClock : TimeProvider, ISharedClock
 {
     private readonly Lock _gate = new();
     private readonly HashSet<MovableTimer> _timers = [];

@@ -49,7 +49,7 @@ internal sealed class RecordCell<TState>(
         // alone, or a wrong wall clock alone, is no reason to read twice.
         var isOld = time.GetElapsedTime(asked) > SnapshotAgeMax && time.GetUtcNow() - snapshot.Now > SnapshotAgeMax;
         if (isOld) snapshot = await store.AskAsync(one => one.ReadAsync(key, cancellationToken));
-        _commits.Start(snapshot, LagOf(snapshot, asked));
+        Start(snapshot, duration: time.GetElapsedTime(asked));
         LoadedUpdatedAt = snapshot.Record?.UpdatedAt;
         _readVersion = _commits.Committed.Version;
     }
@@ -155,16 +155,21 @@ internal sealed class RecordCell<TState>(
     /// <summary>Completes when no commit is in progress.</summary>
     public Task DrainAsync() => _commits.Running;
 
-    /// <summary>The database has read its clock at some moment since it was asked.</summary>
-    private TimeSpan LagOf(RecordSnapshot snapshot, long asked)
+    /// <summary>The database has read its clock at some moment within the duration of the read.</summary>
+    private void Start(RecordSnapshot snapshot, TimeSpan duration)
     {
-        if (time is IMovedClock) return TimeSpan.Zero;
+        var age = time.GetUtcNow() - snapshot.Now;
+        if (age < TimeSpan.Zero) age = TimeSpan.Zero;
+        if (time is ISharedClock)
+        {
+            // A test can still have given a database another clock.
+            _commits.Start(age <= duration ? snapshot with { Now = snapshot.Now + age } : snapshot, lag: TimeSpan.Zero);
+            return;
+        }
 
         // A freeze before the read must not lengthen every delay of the activation. The wall clock shows that the answer is fresh.
-        var age = time.GetUtcNow() - snapshot.Now;
-        var lagMax = SnapshotAgeMax + (age > TimeSpan.Zero ? age : TimeSpan.Zero);
-        var duration = time.GetElapsedTime(asked);
-        return duration < lagMax ? duration : lagMax;
+        var lagMax = SnapshotAgeMax + age;
+        _commits.Start(snapshot, duration < lagMax ? duration : lagMax);
     }
 
     private async Task<TReply> ExecuteOnceAsync<TReply>(

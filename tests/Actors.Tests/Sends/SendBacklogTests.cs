@@ -1,5 +1,4 @@
 using Actors.Entities;
-using Actors.Erasure;
 using Actors.Tests.Support;
 
 namespace Actors.Tests.Sends;
