@@ -144,7 +144,7 @@ internal sealed class LockDraft
     /// <summary>Revokes a lease. If it is already revoked, the earlier deadline applies.</summary>
     internal void Revoke(LockLease lease, string reason, TimeSpan grace, string type, bool isDue = false)
     {
-        var revocation = new LockRevocation(reason, Now.Utc, Now.Utc + grace);
+        var revocation = new LockRevocation(reason, Now.Utc, Now.Latest + grace);
         if (lease.Revocation is { } before && before.Deadline <= revocation.Deadline) return;
         Replace(lease, lease with { Revocation = revocation });
         var data = new LockRevocationData(lease.Id, lease.Owner, lease.Token, reason, revocation.Deadline);

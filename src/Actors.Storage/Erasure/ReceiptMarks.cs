@@ -35,6 +35,11 @@ internal static class ReceiptMarks
         return Hash(requestId[..end]);
     }
 
+    internal static string OfTag(string tag) => Hash($"tag\0{tag}");
+
+    /// <summary>The reply of a trace: a receipt that leads from the tag of a deleted saga to the mark of its steps.</summary>
+    internal static string Trace(string tagMark, string sagaMark) => $"{Start}{tagMark}{sagaMark}:0\"}}";
+
     internal static RecordWrite Add(RecordWrite write)
     {
         if (write.Receipts.IsEmpty || !StoredKind.Of(write.Key.Kind).MarksReceipts) return write;
@@ -45,7 +50,7 @@ internal static class ReceiptMarks
 
         NewReceipt Mark(NewReceipt receipt)
         {
-            if (receipt.Reply is not ['{', var next, ..]) return receipt;
+            if (receipt.Reply is not ['{', var next, ..] || Read(receipt.Reply) is not null) return receipt;
             var (saga, comma) = (OfSaga(receipt.RequestId), next == '}' ? "" : ",");
             return receipt with { Reply = $"{Start}{own}{saga}:{write.NewVersion}\"{comma}{receipt.Reply.AsSpan(1)}" };
         }

@@ -93,6 +93,34 @@ internal sealed class StoreEraser(IReadOnlyList<IStoreDriver> databases, SecretC
         }
     }
 
+    /// <summary>Replaces the receipts of the steps of deleted sagas that had a tag. Returns whether there were such sagas.</summary>
+    internal async Task<bool> EraseTracedAsync(string tagMark, StoredReceipt replacement, CancellationToken cancellationToken)
+    {
+        HashSet<string> sagas = [];
+        foreach (var database in databases)
+        {
+            await foreach (var traces in database.Eraser.FindReceiptsAsync([tagMark], cancellationToken).ConfigureAwait(false))
+            {
+                sagas.UnionWith(traces.Select(trace => trace.Marks[ReceiptMarks.Length..]));
+            }
+        }
+
+        if (sagas.Count == 0) return false;
+        foreach (var eraser in databases.Select(database => database.Eraser))
+        {
+            await foreach (var found in eraser.FindReceiptsAsync(sagas, cancellationToken).ConfigureAwait(false))
+            {
+                // The traces of this tag stay for a repeat.
+                foreach (var some in found.Where(one => !one.Marks.StartsWith(tagMark, StringComparison.Ordinal)).Chunk(RowsPerWrite))
+                {
+                    await eraser.ReplaceReceiptsAsync([.. some.Select(one => (one, replacement))], cancellationToken).ConfigureAwait(false);
+                }
+            }
+        }
+
+        return true;
+    }
+
     /// <inheritdoc cref="IDatabaseEraser.CompactAsync"/>
     internal async Task<bool> CompactAsync(CancellationToken cancellationToken)
         => (await Task.WhenAll(databases.Select(database => database.Eraser.CompactAsync(cancellationToken))).ConfigureAwait(false)).All(
