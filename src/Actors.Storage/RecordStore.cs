@@ -243,7 +243,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         async Task PurgeOneAsync(int database)
         {
             await _databases[database].PurgeAsync(eventRetention, cancellationToken).ConfigureAwait(false);
-            await LongLeases.PurgeAsync(_drivers[database].Member, cancellationToken).ConfigureAwait(false);
+            await _members.Leases.PurgeAsync(_drivers[database].Member, cancellationToken).ConfigureAwait(false);
         }
     }
 

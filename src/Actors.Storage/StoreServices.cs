@@ -44,6 +44,8 @@ internal sealed class StoreRecords(IRecordStore store, RecordStore wrapped) : St
 /// <summary>Finds records.</summary>
 internal sealed class StoreListings(IRecordStore store, RecordStore wrapped) : StoreService(store, wrapped)
 {
+    internal bool HasSeveralDatabases => Ours.Map.Members.Length > 1;
+
     /// <summary>Null unless every database has this index.</summary>
     internal IStartIndex? Starts => IsOurs ? Ours.Starts : null;
 

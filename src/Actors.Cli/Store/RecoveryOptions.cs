@@ -10,7 +10,8 @@ internal sealed class RecoveryOptions
     private static readonly TimeSpan HoldMax = TimeSpan.FromHours(24);
 
     private readonly Option<TimeSpan?> _hold = Duration.Option(
-        "--hold", "How long no lock or role is granted: the longest TTL in use. [default: the silos' Actors:Storage:RestoreHold, 60s]");
+        "--hold",
+        "How long no lock or role is granted. [default: the silos' Actors:Storage:RestoreHold, or else their longest lease]");
 
     private readonly Option<long?> _above = new("--above")
     {

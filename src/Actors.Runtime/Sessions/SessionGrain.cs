@@ -1,6 +1,7 @@
 using Actors.Leases;
 using Actors.Records;
 using Actors.Security;
+using Actors.Storage;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
@@ -10,17 +11,19 @@ namespace Actors.Sessions;
 /// <summary>The grain around <see cref="SessionMachine"/>. The session is stored; its leases and the callers that wait for it are in memory.</summary>
 [Reentrant, GrainType(GrainTypes.Session)]
 internal sealed partial class SessionGrain(
-    TimeProvider time, IOptions<SessionOptions> options, LocalSessions local, ILogger<SessionGrain> logger)
+    TimeProvider time, IOptions<SessionOptions> options, LocalSessions local, StoreListings listings, ILogger<SessionGrain> logger)
     : WatchedGrain<SessionState>(SessionState.Type), ISessionGrain
 {
     private const int ListedLocksMax = 1000;
 
     private readonly SessionOptions _options = options.Value;
     private readonly SessionLeases _leases = new(options.Value.LeasesMax, time);
+    private bool _isTakenOver;
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         await base.OnActivateAsync(cancellationToken);
+        _isTakenOver = Cell.Image.Exists;
         local.Add(Key.Key, _leases);
     }
 
@@ -152,7 +155,11 @@ internal sealed partial class SessionGrain(
             SessionInstruments.Ended(expired);
             if (expired) LogExpired(Key.Key, ((SessionEventData)happened.Data).Owner);
             Signal();
-            _ = SessionSubjects.WakeAsync(_leases.Subjects(int.MaxValue), GrainFactory, logger, SiloEnding);
+
+            // In one database, check_fence reads the session's row, so the search would not be worth its cost.
+            _ = _isTakenOver && listings.HasSeveralDatabases
+                ? SessionSubjects.FindAndWakeAsync(Key.Key, listings, GrainFactory, logger, SiloEnding)
+                : SessionSubjects.WakeAsync(_leases.Subjects(int.MaxValue), GrainFactory, logger, SiloEnding);
         }
     }
 

@@ -9,10 +9,10 @@ internal sealed partial class DiskReserve(GuardedSource source, ILogger logger)
     private const string Exists =
         "(select pg_relation_size(reltoastrelid) > 1000000 from pg_class where oid = 'actors.meta'::regclass)";
 
-    // A smaller store fits anywhere.
+    // A smaller store fits anywhere. The options show an earlier reserve or plan: a second reserve could take the last bytes.
     private const string IsWanted =
-        $"""
-        select not {Exists} and (select pg_has_role(relowner, 'usage') from pg_class where oid = 'actors.meta'::regclass)
+        """
+        select (select reloptions is null and pg_has_role(relowner, 'usage') from pg_class where oid = 'actors.meta'::regclass)
             and pg_table_size('actors.record') + pg_table_size('actors.receipt') + pg_table_size('actors.event') > 2000000
         """;
 
@@ -32,6 +32,8 @@ internal sealed partial class DiskReserve(GuardedSource source, ILogger logger)
 
     // Cleaning the index could need a page.
     private const string Release = "vacuum (index_cleanup off, truncate true) actors.meta";
+
+    private bool _foundFull;
 
     /// <summary>A new connection fails with an internal error if it cannot write the cache of the catalogs.</summary>
     internal static bool IsFull(Exception? exception) => exception switch
@@ -56,33 +58,46 @@ internal sealed partial class DiskReserve(GuardedSource source, ILogger logger)
         return true;
     }
 
-    /// <summary>Makes the reserve if it is missing, but not during a plan, which may have needed it.</summary>
-    internal Task KeepAsync(CancellationToken cancellationToken) => source.UseAsync(
-        async (connection, server) =>
+    /// <summary>Makes the reserve, once in the life of a database.</summary>
+    internal async Task KeepAsync(CancellationToken cancellationToken)
+    {
+        if (_foundFull) return;
+        await source.UseAsync(GrowIfWantedAsync, cancellationToken).ConfigureAwait(false);
+
+        // The attempt has taken what was left, and PostgreSQL cannot make a checkpoint without any room.
+        if (_foundFull) await source.UseAsync(ReleaseAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task<bool> GrowIfWantedAsync(NpgsqlConnection connection, VerifiedServer server)
         {
             if (server.Layout?.Roster.Plan is not null) return false;
             if (await Sql.ScalarAsync(connection, IsWanted, cancellationToken).ConfigureAwait(false) is not true) return false;
             return await TryGrowAsync(connection, cancellationToken).ConfigureAwait(false);
-        },
-        cancellationToken);
+        }
+
+        Task<object?> ReleaseAsync(NpgsqlConnection connection, VerifiedServer server)
+            => Sql.ScalarAsync(connection, Release, cancellationToken);
+    }
 
     private async Task<bool> TryGrowAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         try
         {
+            // It creates the maps of free space, so that the release of a failed attempt needs no room.
+            await Sql.ScalarAsync(connection, MetaRoom.Vacuum, cancellationToken).ConfigureAwait(false);
             await Sql.ScalarAsync(connection, Grow, cancellationToken).ConfigureAwait(false);
 
-            // It creates the maps of free space, for which the release would have no room.
+            // It frees the pages, and extends those maps.
             await Sql.ScalarAsync(connection, MetaRoom.Vacuum, cancellationToken).ConfigureAwait(false);
             return true;
         }
         catch (PostgresException exception) when (exception.SqlState is PostgresErrorCodes.DiskFull or PostgresErrorCodes.LockNotAvailable)
         {
+            _foundFull = exception.SqlState == PostgresErrorCodes.DiskFull;
             LogNotReserved(exception.MessageText);
             return false;
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "Could not reserve room on the disk. This is tried again. {Fault}")]
+    [LoggerMessage(Level = LogLevel.Debug, Message = "Could not reserve room on the disk. {Fault}")]
     private partial void LogNotReserved(string fault);
 }

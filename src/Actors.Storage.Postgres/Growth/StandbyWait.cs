@@ -23,12 +23,13 @@ internal sealed class StandbyWait(PinnedSource pinned)
 
     // Kept over attempts, or a standby that is always some seconds behind would never get there.
     private Goal? _goal;
+    private ((long Plan, long Epoch, string Server) Scope, long Count) _most;
 
     /// <exception cref="GrowthRefusedException">One is still behind.</exception>
     internal async Task WaitAsync(MemberView seen, CancellationToken cancellationToken)
     {
         // Servers without WAL of their own, such as Aurora, refuse the question for its position.
-        if (!await pinned.HasAsync(seen, $"exists ({Standbys})", cancellationToken).ConfigureAwait(false)) return;
+        if (await CountAsync(seen, cancellationToken).ConfigureAwait(false) == 0) return;
         var goal = _goal;
         if (goal?.Pin != seen.Pin) _goal = goal = await ReadGoalAsync(seen, cancellationToken).ConfigureAwait(false);
         var started = Stopwatch.GetTimestamp();
@@ -36,15 +37,30 @@ internal sealed class StandbyWait(PinnedSource pinned)
         {
             var query = Sql.Command(Behind, Sql.Text(goal.Position));
             var behind = await pinned.ReadAsync(seen, query, Explain, cancellationToken).ConfigureAwait(false);
-            if (behind.Count == 0) return;
-            if (Stopwatch.GetElapsedTime(started) > Patience)
-            {
-                throw GrowthRules.Conflict(
-                    $"The source keeps its copy until the standbys of the database {seen.Id} have theirs. {behind[0]}");
-            }
 
+            // Afterwards, because one that has just vanished is not behind either.
+            await CountAsync(seen, cancellationToken).ConfigureAwait(false);
+            if (behind.Count == 0) return;
+            if (Stopwatch.GetElapsedTime(started) > Patience) throw Obstacle(seen, behind[0]);
             await Task.Delay(Pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private static GrowthRefusedException Obstacle(MemberView seen, string cause)
+        => GrowthRules.Conflict($"The source keeps its copy until the standbys of the database {seen.Id} have theirs. {cause}");
+
+    /// <summary>The server forgets a standby without a slot when that does not answer, so a plan remembers how many it had.</summary>
+    private async Task<long> CountAsync(MemberView seen, CancellationToken cancellationToken)
+    {
+        var query = Sql.Command($"select count(*) from ({Standbys}) s");
+        var count = (await pinned.ReadAsync(seen, query, row => row.GetInt64(0), cancellationToken).ConfigureAwait(false))[0];
+        if (seen.Layout.Roster.Plan is not { IsCancelled: false } plan) return count;
+
+        // After a failover, one of them is the primary.
+        var scope = (plan.Id, seen.Epoch.Number, seen.Pin.Split("/#")[0]);
+        if (_most.Scope != scope || count >= _most.Count) _most = (scope, count);
+        if (count >= _most.Count) return count;
+        throw Obstacle(seen, "One has disconnected or was removed. To go on without it, cancel the plan and start it again.");
     }
 
     private static string Explain(Npgsql.NpgsqlDataReader row) => row.GetBoolean(1)

@@ -91,7 +91,8 @@ internal sealed class ImportSource : IDisposable
     /// <summary>Returns the entries of <c>meta</c> that describe the data, and not the file or its backups.</summary>
     internal IEnumerable<(string Key, string Value)> ReadMeta()
     {
-        foreach (var key in CopiedMeta)
+        var leases = _session.Rows("select key from meta where instr(key, $1) = 1", row => row.GetString(0), MetaKeys.LeaseMinutes);
+        foreach (var key in CopiedMeta.Concat(leases.ToList()))
         {
             if (SqliteSchema.Meta(_session, key) is { } value) yield return (key, value);
         }

@@ -11,7 +11,7 @@ internal sealed partial class LongLeases(RecordStoreOptions options, TimeProvide
     private static readonly TimeSpan KeptFor = TimeSpan.FromDays(35);
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromDays(1);
 
-    private readonly ConcurrentDictionary<(IStoreMember Member, int Minutes), long> _noted = new();
+    private readonly ConcurrentDictionary<(IStoreMember Member, long Epoch, int Minutes), long> _noted = new();
     private readonly ConcurrentDictionary<IStoreMember, int> _longestMinutes = new();
     private int _reportedMinutes;
 
@@ -35,22 +35,41 @@ internal sealed partial class LongLeases(RecordStoreOptions options, TimeProvide
     {
         var minutes = (int)Math.Ceiling(lease.TotalMinutes);
         Report(lease, minutes);
-        if (options.IsRestoreHoldSet || member.Meta is not { } meta || IsNoted(member, minutes)) return;
+        if (!options.IsRestoreHoldSet) await RecordAsync(member, minutes).ConfigureAwait(false);
+    }
+
+    /// <summary>Records again what this silo has noted in earlier epochs, because a failover can have lost it.</summary>
+    internal async Task RepeatAsync(IStoreMember member)
+    {
+        var earlier = _noted.Where(note => note.Key.Member == member && note.Key.Epoch < member.Epoch?.Number).ToList();
+        var live = earlier.Where(note => time.GetElapsedTime(note.Value) < RepeatAfter + TimeSpan.FromMinutes(note.Key.Minutes));
+        var minutes = live.Select(note => note.Key.Minutes).DefaultIfEmpty().Max();
+        if (minutes > 0) await RecordAsync(member, minutes).ConfigureAwait(false);
+        _longestMinutes.AddOrUpdate(member, minutes, (_, known) => Math.Max(known, minutes));
+        foreach (var note in earlier) _noted.TryRemove(note);
+    }
+
+    private async Task RecordAsync(IStoreMember member, int minutes)
+    {
+        var epoch = member.Epoch?.Number ?? 0;
+        if (member.Meta is not { } meta || IsNoted(member, epoch, minutes)) return;
         var key = string.Create(CultureInfo.InvariantCulture, $"{MetaKeys.LeaseMinutes}{minutes}");
         var usedAt = time.GetUtcNow().ToString("O", CultureInfo.InvariantCulture);
         await meta.SetAsync(key, usedAt, CancellationToken.None).ConfigureAwait(false);
-        _noted[(member, minutes)] = time.GetTimestamp();
+        _noted[(member, epoch, minutes)] = time.GetTimestamp();
     }
 
     /// <summary>Forgets the lengths that are no longer used. Not during a hold: the backup can be older than they are kept.</summary>
-    internal static async Task PurgeAsync(IStoreMember member, CancellationToken cancellationToken)
+    internal async Task PurgeAsync(IStoreMember member, CancellationToken cancellationToken)
     {
         if (member.Meta is not { } meta) return;
         var report = await member.RefreshAsync(cancellationToken).ConfigureAwait(false);
         if (report.Epoch.IsHeld) return;
         foreach (var (key, usedAt) in EntriesOf(report))
         {
-            var isOld = report.Now - DatabaseReport.ParseTime(usedAt) > KeptFor;
+            // By both clocks, because one can jump.
+            var keptUntil = DatabaseReport.ParseTime(usedAt) + KeptFor;
+            var isOld = report.Now > keptUntil && time.GetUtcNow() > keptUntil;
             if (isOld) await meta.RemoveAsync(key, usedAt, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -60,8 +79,8 @@ internal sealed partial class LongLeases(RecordStoreOptions options, TimeProvide
 
     private static int MinutesOf(string key) => int.Parse(key.AsSpan(MetaKeys.LeaseMinutes.Length), CultureInfo.InvariantCulture);
 
-    private bool IsNoted(IStoreMember member, int minutes)
-        => _noted.Any(note => note.Key.Member == member && note.Key.Minutes >= minutes && time.GetElapsedTime(note.Value) < RepeatAfter);
+    private bool IsNoted(IStoreMember member, long epoch, int minutes) => _noted.Any(note
+        => (note.Key.Member, note.Key.Epoch) == (member, epoch) && note.Key.Minutes >= minutes && time.GetElapsedTime(note.Value) < RepeatAfter);
 
     private void Report(TimeSpan lease, int minutes)
     {
@@ -79,7 +98,8 @@ internal sealed partial class LongLeases(RecordStoreOptions options, TimeProvide
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "A lease lasts up to {Minutes} min. So after a restore or a failover, no lock or role is granted for that long. Use a "
-            + "shorter TTL and renew it, or choose the time with Actors:Storage:RestoreHold.")]
+        Message = "A lease lasts up to {Minutes} min. So after a restore or a failover, no lock or role is granted for that long. Backups "
+            + "from before its first use do not know it: restore those with --hold. Or use a shorter TTL and renew it, or choose the time "
+            + "with Actors:Storage:RestoreHold.")]
     private partial void LogExtends(int minutes);
 }

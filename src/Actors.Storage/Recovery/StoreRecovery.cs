@@ -69,6 +69,7 @@ internal sealed partial class StoreRecovery(
         List<(IStoreMember, DatabaseReport)> reports = [.. answers.OfType<(IStoreMember, DatabaseReport)>()];
         foreach (var (member, report) in reports) leases.Learn(member, report);
         await AlignAsync(reports, cancellationToken).ConfigureAwait(false);
+        foreach (var (member, _) in reports) await leases.RepeatAsync(member).ConfigureAwait(false);
         StartCountdown();
         ReportPause();
         if (_countdown is not { } countdown || HoldLeft(countdown.Epoch) > TimeSpan.Zero) return;
@@ -161,9 +162,13 @@ internal sealed partial class StoreRecovery(
         if (!router.Map.Missing.IsEmpty) return;
         var members = Members;
         if (members[0].Epoch is not { } first || members.Any(member => member.Epoch?.Number != first.Number)) return;
-        if (_countdown?.Epoch == first.Number || members.All(member => member.Epoch is { IsHeld: false })) return;
+        if (members.All(member => member.Epoch is { IsHeld: false })) return;
+
+        // A silo that has run through the restore can still add a longer lease.
         var length = HoldLength();
-        _countdown = new Countdown(first.Number, time.GetTimestamp(), length);
+        var running = _countdown?.Epoch == first.Number ? _countdown : null;
+        if (running?.Length >= length) return;
+        _countdown = new Countdown(first.Number, running?.Since ?? time.GetTimestamp(), length);
         LogHolding(Math.Ceiling(length.TotalSeconds), first.Number);
     }
 

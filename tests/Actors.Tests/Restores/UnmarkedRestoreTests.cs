@@ -73,6 +73,19 @@ public sealed class UnmarkedRestoreTests : IDisposable
     }
 
     [Fact]
+    public async Task A_silo_that_runs_through_a_restore_adds_the_long_leases_that_it_has_lost()
+    {
+        await using var silo = await OpenAsync();
+        await silo.Store.CommitAsync(await silo.DecideAsync("a") with { LongestLease = TimeSpan.FromHours(1) });
+        var (key, value) = (await silo.Store.FirstMember.RefreshAsync(Cancel)).Meta.Single(entry => entry.Key == "lease_minutes_60");
+        await silo.Store.FirstMember.Meta!.RemoveAsync(key, value, Cancel);
+
+        var epoch = await silo.Store.RecoverAsync(hold: null, above: null, Cancel);
+        await Eventually.HoldsAsync(() => silo.Store.HoldLeft(epoch) > TimeSpan.FromMinutes(50));
+        Assert.Contains(key, (await silo.Store.FirstMember.RefreshAsync(Cancel)).Meta.Keys);
+    }
+
+    [Fact]
     [SecondTier]
     public async Task A_cluster_on_Redis_notices_that_a_snapshot_of_its_server_was_started()
     {

@@ -1,5 +1,7 @@
+using Actors.Locks;
 using Actors.Records;
 using Actors.Sessions;
+using Actors.Storage.Memory;
 using Actors.Testing;
 using Actors.Tests.Support;
 
@@ -11,6 +13,22 @@ public sealed class SessionEndTests
     private static readonly TimeSpan Quickly = TimeSpan.FromMilliseconds(500);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task With_several_databases_a_session_frees_the_locks_that_it_took_before_a_restart()
+    {
+        MemoryDatabase[] databases = [new(TimeProvider.System), new(TimeProvider.System)];
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(databases[0]).UseDatabase(databases[1]));
+        ISessionGrain Session() => host.Grains.GetGrain<ISessionGrain>(GrainIds.Of(GrainTypes.Session, "s"));
+        await Session().OpenAsync(new OpenSession { Owner = "me", Ttl = TimeSpan.FromHours(1) }, Cancel);
+        var request = new AcquireLock { RequestId = "r", Owner = "me", Session = "s" };
+        await host.Client.Locks.AcquireLeaseAsync("report", request, TimeSpan.Zero, Cancel);
+
+        await host.RestartAsync();
+        await Session().EndAsync(new EndSession(), Cancel);
+        await Eventually.HoldsAsync(
+            async () => (await host.Client.Locks.DescribeAsync("report", cancellationToken: Cancel)).Holders.IsEmpty);
+    }
 
     [Fact]
     public async Task Nobody_is_told_of_an_end_that_the_store_has_not_acknowledged()

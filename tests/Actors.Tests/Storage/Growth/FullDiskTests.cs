@@ -115,6 +115,11 @@ public sealed class FullDiskTests
         await store.Growth.CancelAsync(Cancel);
         while (await store.StepAsync()) Fill(ballast);
         Assert.Equal($"{records}", await store.SqlAsync(1, Count));
+
+        // A second reserve would take the last room.
+        File.Delete(ballast);
+        await store.Silo.Store.PurgeAsync(TimeSpan.FromDays(1), Cancel);
+        Assert.Equal("True", await store.SqlAsync(0, "select pg_total_relation_size('actors.meta') < 1500000"));
         Assert.True((await store.ViewAsync()).IsAtRest);
     }
 

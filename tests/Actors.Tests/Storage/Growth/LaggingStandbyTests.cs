@@ -32,6 +32,11 @@ public sealed class LaggingStandbyTests(SharedPostgres postgres)
         Assert.Equal("1", await store.SqlAsync(0, "select count(*) from actors.record"));
         Assert.Equal(2, await store.Silo.WriteSoonAsync(key));
 
+        // As when the server gives up on a standby without a slot.
+        await target.ExecuteAsync("select pg_drop_replication_slot('zone_b')", Cancel);
+        obstacle = await Assert.ThrowsAsync<GrowthRefusedException>(store.FinishAsync);
+        Assert.Contains("has disconnected", obstacle.Message, StringComparison.Ordinal);
+
         name.LeadTo(standby.Port);
         target.Kill();
         await standby.ExecuteAsync("select pg_promote()", Cancel);
