@@ -6,6 +6,7 @@ namespace Actors.Contracts;
 
 /// <summary>
 /// The part of an event's data that a command, an input or a signal declares. An event can gain members, which are no caller's mistake.
+/// An object that also lacks a declared member looks like a rename, and keeps its members: without them it would be read as defaults.
 /// It refuses nothing: the reader of the result says what else is wrong.
 /// </summary>
 internal static class DeclaredPart
@@ -28,8 +29,9 @@ internal static class DeclaredPart
     }
 
     /// <summary>Removes the members of the outer object that are not declared.</summary>
-    internal static string Of(string json, Func<string, bool> isDeclared)
-        => Change(json, tree => tree is JsonObject members && RemoveOthers(members, isDeclared));
+    internal static string Of(string json, IReadOnlyCollection<string> declared)
+        => Change(
+            json, tree => tree is JsonObject members && declared.All(members.ContainsKey) && RemoveOthers(members, declared.Contains));
 
     private static string Change(string json, Func<JsonNode?, bool> remove)
     {
@@ -53,7 +55,8 @@ internal static class DeclaredPart
     private static bool TrimObject(JsonObject members, JsonShape declared)
     {
         var shape = declared.ShapeOf(members);
-        var hasRemoved = !shape.HasExtensionData && RemoveOthers(members, IsDeclared);
+        var isComplete = shape.Members.Where(member => member.IsRead).All(member => members.ContainsKey(member.Name));
+        var hasRemoved = isComplete && !shape.HasExtensionData && RemoveOthers(members, IsDeclared);
         foreach (var member in shape.Members)
         {
             if (member.Shape is { } part) hasRemoved |= Trim(members[member.Name], part, member.IsSecret);

@@ -21,7 +21,8 @@ internal readonly record struct EventChain(int Hops, int Width)
 
     internal static EventChain Of(Guid eventId) => new(EventIds.HopsOf(eventId), EventIds.WidthOf(eventId));
 
-    internal static EventChain Of(CalledBy cause) => new(cause.Hops, Math.Max(cause.Width, 1));
+    /// <summary>Sends end their own loops by their path, so their width counts only after a subscription, which has none.</summary>
+    internal static EventChain Of(CalledBy cause) => new(cause.Hops, cause.HasPassedSubscription ? Math.Max(cause.Width, 1) : 1);
 
     /// <summary>The chain of one of several events or commands that have the same cause.</summary>
     internal EventChain Widen(int siblings) => this with { Width = int.CreateSaturating((long)Width * siblings) };

@@ -34,6 +34,9 @@ public readonly record struct CalledBy(string? Name, bool MayOperate = false)
     /// <summary>Marks of the kinds of sends that have led to this call; null if no handler has sent it.</summary>
     internal string? Path { get; init; }
 
+    /// <summary>A send adds a hop and a mark, which begins with a space. A subscription adds a hop, and drops the marks.</summary>
+    internal bool HasPassedSubscription => Hops > Path.AsSpan().Count(' ');
+
     /// <summary>Makes this the cause of everything that the present async method calls from now on.</summary>
     public void Enter()
     {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Entities;
 using Actors.Feed;
 using Actors.Records;
 using Actors.Security;
@@ -38,6 +39,19 @@ public sealed class EventHopTests
 
     [Fact]
     public void Other_events_of_one_commit_keep_their_hops() => Assert.Equal([9, 0, 2], CommitTogether(new RecordEvent("put", 1), 9, 0, 2));
+
+    [Theory]
+    [InlineData(6, false)]
+    [InlineData(1, true)]
+    [InlineData(0, true)]
+    public void A_wide_chain_is_a_loop_only_after_a_subscription(int sendsInARow, bool isLoop)
+    {
+        var sends = Enumerable.Range(0, sendsInARow)
+            .Aggregate(default(SendChain), (chain, stage) => chain.Next(sends: 4, "entity/stage", $"step-{stage}"));
+        var cause = new CalledBy("entity/stage/a") { Hops = 6, Width = 4096, Path = sends.Path };
+
+        Assert.Equal(isLoop, EventChain.Of(cause).IsProbableLoop);
+    }
 
     [Fact]
     public void What_was_due_has_no_hops() => Assert.Equal([0], CommitTogether(new RecordEvent("expired", 1, IsDue: true), 9));

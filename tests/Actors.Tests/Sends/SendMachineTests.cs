@@ -157,12 +157,27 @@ public sealed class SendMachineTests
     {
         var row = new Row("a", reloads: false);
         row.Execute(new Bounce("small", 1));
-        row.Execute(new Bounce("large", SendList.CountMax - 1));
+        row.Execute(new Bounce("large", SendList.CountMax - 1), isSent: true);
         if (failedTarget is not null) row.Record(row.Sends.First(send => send.Key == failedTarget).Name, Closed);
 
         var refused = Assert.IsType<CommandReply.Refused>(row.Execute(new Bounce("other", added)));
 
         Assert.Equal((code, SendList.CountMax), (refused.Refusal.Code, row.Sends.Count));
+    }
+
+    [Theory]
+    [InlineData(SendList.CountMax / 2, 1)]
+    [InlineData(1, 200_000)]
+    public void Callers_leave_room_for_the_sends_of_delivered_commands(int count, int length)
+    {
+        var row = new Row("a", reloads: false);
+        var letter = new Letter(new string('x', length));
+        row.Execute(new Dispatch("a", [.. Enumerable.Repeat(letter, count)]));
+
+        var refused = Assert.IsType<CommandReply.Refused>(row.Execute(new Dispatch("a", [letter])));
+
+        Assert.Equal(ActorsErrorCode.Overloaded, refused.Refusal.Code);
+        Assert.IsType<CommandReply.Done>(row.Execute(new Dispatch("a", [letter]), isSent: true));
     }
 
     [Fact]
@@ -234,7 +249,7 @@ public sealed class SendMachineTests
         public Task<Refusal?> SendAsync(RecordKey sender, StoredSend send, CancellationToken cancellationToken)
             => throw new NotSupportedException();
 
-        internal CommandReply Execute(object command, SendChain chain = default, bool fences = false)
+        internal CommandReply Execute(object command, SendChain chain = default, bool fences = false, bool isSent = false)
         {
             var request = new EntityRequest
             {
@@ -243,6 +258,7 @@ public sealed class SendMachineTests
                 Lifetime = default,
                 Fence = fences ? new Fence("f", ++_token) : null,
                 Chain = chain,
+                SentAt = isSent || chain.Hops > 0 ? Now : null,
                 Targets = this,
             };
             return Apply(EntityMachine.Execute(Image, request, Moment));

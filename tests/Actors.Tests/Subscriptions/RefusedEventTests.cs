@@ -78,12 +78,12 @@ public sealed class RefusedEventTests(DeliveryNode node) : IClassFixture<Deliver
     [SecondTier]
     public async Task Members_of_an_event_that_its_destination_does_not_declare_are_ignored()
     {
-        var members = new { value = "object?" };
+        var members = new { };
         var steps = new[] { new { name = "edited", signal = members, timeoutSeconds = 86_400 } };
         using var defined = await node.Host.Http.PutAsJsonAsync(
             "/v1/saga-definitions/draft/versions/1", new { input = members, steps }, Cancel);
         defined.EnsureSuccessStatusCode();
-        await Client.Sagas.StartAsync("draft", "wide-signal", """{"value":{}}""", cancellationToken: Cancel);
+        await Client.Sagas.StartAsync("draft", "wide-signal", "{}", cancellationToken: Cancel);
         var destinations = new Dictionary<string, object>
         {
             ["wide-signal"] = new { saga = new { definition = "draft", signal = "edited" } },
@@ -105,6 +105,10 @@ public sealed class RefusedEventTests(DeliveryNode node) : IClassFixture<Deliver
             Assert.Empty(subscription.Failed);
             Assert.Null(subscription.Warning);
         }
+
+        // This event differs from the first only in "existed".
+        await Client.Entities.ExecuteAsync("document", "wide-signal", "put", """{"value":{"pages":3}}""", cancellationToken: Cancel);
+        Assert.Contains("refused: 1.", (await DeliveredAsync("wide-signal")).Warning, StringComparison.Ordinal);
     }
 
     /// <summary>Starts a saga that waits for the note with its id, and subscribes it.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using Actors.Records;
+using Actors.Storage;
 
 namespace Actors.Entities;
 
@@ -12,6 +13,9 @@ namespace Actors.Entities;
 internal static class SendList
 {
     internal const int CountMax = 1000;
+
+    // A body grows when it is stored as a string, and shares the record with the state.
+    private const int CallersBodyBytesMax = RecordWrite.StateBytesMax / 4;
 
     /// <summary>The refusal of a command that fits once pending sends are delivered. It stores no receipt.</summary>
     internal static Refusal Backlog { get; } = new Refusal(
@@ -59,7 +63,9 @@ internal static class SendList
             next.Add(stored);
         }
 
-        return (next.ToImmutable(), null);
+        var all = next.ToImmutable();
+        var isOfCaller = request.SentAt is null && request.Timer is null;
+        return isOfCaller && TakesReserve(sends, all.GetRange(count - added.Length, added.Length)) ? (null, Backlog) : (all, null);
     }
 
     /// <summary>The oldest send to each target. Only these are tried, which keeps the order.</summary>
@@ -84,6 +90,20 @@ internal static class SendList
         return wasHead && others.Find(HasSameTarget) is { } next ? Replace(others, next with { TriedSince = now }) : others;
 
         bool HasSameTarget(StoredSend other) => other.Kind == send.Kind && other.Key == send.Key;
+    }
+
+    /// <summary>
+    /// Whether a caller's sends would take the room that is kept for delivered commands. Those can send too, so an entity that sends to
+    /// itself could not drain a full backlog. Without a backlog there is nothing to wait for, and a caller can use all the room.
+    /// </summary>
+    private static bool TakesReserve(ImmutableList<StoredSend>? pending, ImmutableList<StoredSend> added)
+    {
+        var flowing = Flowing(pending);
+        if (flowing.Count == 0) return false;
+
+        var places = CountMax - (pending!.Count - flowing.Count);
+        if (flowing.Count + added.Count > places / 2) return true;
+        return flowing.Concat(added).Sum(send => (long)Encoding.UTF8.GetByteCount(send.Body)) > CallersBodyBytesMax;
     }
 
     /// <summary>The sends that have not failed, and do not wait behind one that has.</summary>

@@ -14,6 +14,8 @@ internal sealed class DeclaredMembers(DefinitionPart declaration)
     private readonly Dictionary<string, string> _types = declaration.Members.ToDictionary(
         member => member.Name, member => member.Part.OneOf([.. Types, .. Types.Select(type => $"{type}?")]));
 
+    internal IReadOnlyCollection<string> Names => _types.Keys;
+
     internal string Allowed => _types.Count == 0 ? "No members are declared." : $"Allowed members: {string.Join(", ", _types.Select(one => $"{one.Key}: {one.Value}"))}.";
 
     /// <summary>The JSON schema, as JSON text.</summary>

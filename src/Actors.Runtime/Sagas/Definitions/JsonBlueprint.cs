@@ -100,7 +100,7 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
     }
 
     private static string DeclaredPartOf(string data, DeclaredMembers members)
-        => DeclaredPart.Of(data, name => members.TypeOf(name) is not null);
+        => DeclaredPart.Of(data, members.Names);
 
     private static void RequireItem(JsonStep step, LoopItem item, SagaValues values)
     {

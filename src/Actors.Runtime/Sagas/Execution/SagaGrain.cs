@@ -195,6 +195,7 @@ internal sealed class SagaGrain(
     private async Task<SagaReply> SignalAsync(SignalSaga request, string? remark)
     {
         var blueprint = Blueprint;
+        var eventHash = request.IsEvent ? SagaState.HashOf(request.Payload) : null;
         if (blueprint is not null)
         {
             var sent = request.IsEvent ? blueprint.PayloadOfEvent(request.Name, request.Payload) : request.Payload;
@@ -205,8 +206,8 @@ internal sealed class SagaGrain(
 
         var by = CalledBy.Current.Name;
         var hadEnded = Cell.Image.State?.IsFinal();
-        var reply = await Cell.ExecuteAsync(
-            Driver.Opening((image, now) => SagaSignalMachine.Signal(image, blueprint?.Plan, request, _options, Process, now, by, remark)));
+        var reply = await Cell.ExecuteAsync(Driver.Opening(
+            (image, now) => SagaSignalMachine.Signal(image, blueprint?.Plan, request, _options, Process, now, by, remark, eventHash)));
         Driver.OnSignal(request.Name);
         if (reply.Action is not SagaAction.None || reply.Image.State?.IsFinal() != hadEnded) Driver.Drive();
         else await Cell.ConfirmAsync();

@@ -31,7 +31,7 @@ internal static class SagaProgress
     {
         var done = saga.AddHistory(turn.Now, "do", "done", result.Step, attempt) with
         {
-            Results = saga.Results.Add(result),
+            Results = saga.Results.Add(result with { EventHash = SagaSignals.FindPending(saga, result.Step)?.EventHash }),
             Signals = saga.Signals.RemoveAll(signal => signal.Step == result.Step),
         };
         return SagaPath.Advance(done, turn.Plan);

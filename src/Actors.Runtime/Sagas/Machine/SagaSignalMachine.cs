@@ -14,31 +14,44 @@ internal static class SagaSignalMachine
         string process,
         Moment now,
         string? by = null,
-        string? remark = null)
+        string? remark = null,
+        string? eventHash = null)
     {
         if (image.State is not { } saga) return SagaDecisions.Refuse(image, SagaDecisions.NotFound());
         if (plan is null) return SagaDecisions.Refuse(image, RefuseWithoutPlan(saga));
 
         var turn = new SagaTurn(image, plan, now);
-        if (SagaSignals.Find(saga, request.Name) is { } earlier) return Repeat(turn, earlier, request, options, process);
+        if (SagaSignals.Find(saga, request.Name) is { } earlier)
+        {
+            if (WhyNoRepeat(earlier, request, eventHash) is not { } difference) return Repeat(turn, request, options, process);
+            return SagaDecisions.Refuse(image, SagaDecisions.Conflict(saga, difference));
+        }
+
         if (WhyUnwanted(saga, plan, request.Name) is { } why) return SagaDecisions.Refuse(image, SagaDecisions.Conflict(saga, why));
         if (saga.CheckSize(request.Payload) is { } full) return SagaDecisions.Refuse(image, full);
 
-        var signalled = SagaSignals.Add(saga, request, now, by, remark);
+        var signalled = SagaSignals.Add(saga, request, now, by, remark, eventHash);
         var decision = Wakes(saga, plan, request.Name)
             ? Wake(turn, signalled, options, process)
             : SagaDecisions.Write(image, signalled, SagaAction.None.Instance, DueChange.Keep);
         return decision with { Events = [SagaSignals.EventOf(saga, request), .. decision.Events] };
     }
 
-    private static SagaDecision Repeat(SagaTurn turn, SagaResult earlier, SignalSaga request, SagaOptions options, string process)
+    private static string? WhyNoRepeat(SagaResult earlier, SignalSaga request, string? eventHash)
     {
-        var saga = turn.Image.State!;
         if (SagaState.HashOf(earlier.Value.Text) != SagaState.HashOf(request.Payload))
         {
-            var rule = $"It has already received the signal '{request.Name}' with another payload.";
-            return SagaDecisions.Refuse(turn.Image, SagaDecisions.Conflict(saga, rule));
+            return $"It has already received the signal '{request.Name}' with another payload.";
         }
+
+        // Two events can differ only in members that the signal does not declare, such as the id of a payment.
+        if (earlier.EventHash is null || eventHash is null || earlier.EventHash == eventHash) return null;
+        return $"It has already received the signal '{request.Name}' from an event with other data.";
+    }
+
+    private static SagaDecision Repeat(SagaTurn turn, SignalSaga request, SagaOptions options, string process)
+    {
+        var saga = turn.Image.State!;
 
         // Earlier releases stored a late signal, and left the saga stuck.
         var isStuckAtStep = saga.Phase() == SagaPhase.Stuck && saga.Direction == SagaDirection.Forward;

@@ -5,10 +5,10 @@ namespace Actors.Sagas;
 /// <summary>The signals that a saga has received. A signal is pending until a step uses it, and then it is one of the results.</summary>
 internal static class SagaSignals
 {
-    public static SagaState Add(SagaState saga, SignalSaga signal, Moment now, string? by, string? remark = null)
+    public static SagaState Add(SagaState saga, SignalSaga signal, Moment now, string? by, string? remark = null, string? eventHash = null)
         => saga.AddHistory(now, "signal", "accepted", signal.Name, detail: remark, by: by) with
         {
-            Signals = saga.Signals.Add(new SagaResult(signal.Name, new JsonText(signal.Payload))),
+            Signals = saga.Signals.Add(new SagaResult(signal.Name, new JsonText(signal.Payload)) { EventHash = eventHash }),
         };
 
     public static RecordEvent EventOf(SagaState before, SignalSaga signal)

@@ -255,6 +255,10 @@ internal sealed record SagaResult(string Step, JsonText Value)
     /// <summary>Whether the step had nothing to change. What it found belongs to another caller, so the saga must not undo it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Unchanged { get; init; }
+
+    /// <summary>The hash of all data of the event that was this signal, with its undeclared members; null if that is not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? EventHash { get; init; }
 }
 
 /// <summary>The final refusals of a step.</summary>
