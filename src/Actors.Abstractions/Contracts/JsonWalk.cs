@@ -79,11 +79,11 @@ internal sealed class JsonWalk(JsonOrigin origin)
         {
             if (member.Shape is not { } part) continue;
             var inner = place with { Path = $"{place.Path}.{member.Name}", IsSecret = place.IsSecret || member.IsSecret };
-            var kept = VisitChild(stored, member.Name, part, inner, member.IsSecret);
+            var kept = VisitChild(stored, member.Name, part, inner with { Member = member, Owner = shape }, member.IsSecret);
             if (kept is not null) below.Add(member.Name, kept with { IsMarked = member.IsSecret });
         }
 
-        if (origin == JsonOrigin.State) Warn(stored, unknown, declared, shape);
+        if (origin == JsonOrigin.State) WarnOfMembers(stored, unknown, declared, shape);
         if (origin != JsonOrigin.State || place.IsInList || unknown.Count + below.Count == 0) return null;
         var own = unknown.ToDictionary(member => member.Key, member => member.Value?.DeepClone());
         return new KeptMembers(own, below) { Discriminator = declared.Discriminator is { } name ? (name, stored[name]?.ToString()) : null };
@@ -143,15 +143,15 @@ internal sealed class JsonWalk(JsonOrigin origin)
         return items;
     }
 
-    private static void CheckSet(JsonArray items, JsonShape shape, Place place)
+    private void CheckSet(JsonArray items, JsonShape shape, Place place)
     {
-        if (Rewriting.TryRewrite(items, shape) is JsonArray written && written.Count < items.Count) throw Misfits.Repeated(place.Path);
+        if (Rewriting.TryRewrite(items, shape) is JsonArray written && written.Count < items.Count) Warn(Misfits.Repeated(place.Name));
     }
 
-    private static void CheckNumber(JsonNode? number, JsonShape shape, Place place)
+    private void CheckNumber(JsonNode? number, JsonShape shape, Place place)
     {
         if (number?.GetValueKind() != JsonValueKind.Number || Rewriting.TryRewrite(number, shape) is not { } written) return;
-        if (!JsonNode.DeepEquals(number, written)) throw Misfits.Rounded(place.Path, shape);
+        if (!JsonNode.DeepEquals(number, written)) Warn(Misfits.Rounded(place.Name, shape));
     }
 
     private JsonValue VisitEnum(JsonValue value, JsonShape shape, Place place)
@@ -222,16 +222,26 @@ internal sealed class JsonWalk(JsonOrigin origin)
     }
 
     /// <summary>These are no refusals, because a member that a newer build has added, or a changed formula, looks the same.</summary>
-    private void Warn(JsonObject stored, Dictionary<string, JsonNode?> unknown, JsonShape declared, JsonShape shape)
+    private void WarnOfMembers(JsonObject stored, Dictionary<string, JsonNode?> unknown, JsonShape declared, JsonShape shape)
     {
-        foreach (var member in Rewriting.FindReplaced(stored, declared, shape)) (Warnings ??= []).Add(Misfits.Recomputed(member, shape));
+        foreach (var member in Rewriting.FindReplaced(stored, declared, shape)) Warn(Misfits.Recomputed(member, shape));
         if (!shape.Members.Any(member => member.IsRead && !stored.ContainsKey(member.Name))) return;
         foreach (var (name, value) in unknown)
         {
-            if (SecretNodes.Open(value) is not null) (Warnings ??= []).Add(Misfits.MaybeRenamed(name, shape));
+            if (SecretNodes.Open(value) is not null) Warn(Misfits.MaybeRenamed(name, shape));
         }
     }
 
+    private void Warn(string warning) => (Warnings ??= []).Add(warning);
+
     /// <summary>Where a value is. Items of a list have no identity, so nothing can be kept for them.</summary>
-    private readonly record struct Place(string Path, bool IsInList = false, bool IsSecret = false);
+    private readonly record struct Place(string Path, bool IsInList = false, bool IsSecret = false)
+    {
+        internal MemberShape? Member { get; init; }
+
+        internal JsonShape? Owner { get; init; }
+
+        /// <summary>The nearest member. Unlike the path, it has no keys or indexes, so that a warning is logged only once.</summary>
+        internal string Name => Member is null ? "state" : $"'{Member.Name}' of {Owner!.Name}";
+    }
 }

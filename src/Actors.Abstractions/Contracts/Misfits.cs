@@ -42,18 +42,22 @@ internal static class Misfits
         lineNumber: null,
         bytePositionInLine: null);
 
-    internal static JsonException Rounded(string path, JsonShape shape) => At(
-        path, $"has a number that {shape.Type.Name} cannot hold exactly. Restore the member's type, or round it in IUpgradable.Upgrade.");
+    internal static string Rounded(string name, JsonShape shape)
+        => $"The stored {name} has a number that {shape.Type.Name} cannot hold exactly, and the next write rounds it. "
+            + "That is harmless after an intended or declared change. Otherwise restore the member's type.";
 
-    internal static JsonException Repeated(string path) => At(
-        path, "has repeated items, which a set drops. Restore the list, or remove them in IUpgradable.Upgrade.");
+    internal static string Repeated(string name)
+        => $"The stored {name} has items that its set counts as repeated, and the next write drops them. "
+            + "That is harmless if a declared change has made them equal. Otherwise restore the list, or the set's comparer.";
 
     internal static string Recomputed(MemberShape member, JsonShape shape)
         => $"The stored '{member.Name}' differs from what {shape.Name} computes, and the next write replaces it. "
+            + "That is harmless after a change of its formula, or if only the order of a hashed collection differs. "
             + $"If {member.CodeName} was a stored member, restore it. Otherwise put [RemovedMember(\"{member.Name}\")] on {shape.Name}.";
 
     internal static string MaybeRenamed(string unknown, JsonShape shape)
         => $"A stored value has '{unknown}', which {shape.Name} does not read. It is kept, but handlers do not see it. "
+            + "That is harmless if a newer build has added it. "
             + $"After a rename, put [WasNamed(\"{unknown}\")] on the new member.";
 
     internal static JsonException TwoNames(string path, string former, string current) => new(

@@ -119,7 +119,14 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
 
     private static string Write(JsonNode? value) => value?.ToJsonString(Written) ?? "null";
 
-    private bool WritesBack(object value, Type type, string json) => Rewriting.TryWrite(value, type, _whole) == json;
+    private bool WritesBack(object value, Type type, string json)
+    {
+        if (Rewriting.TryWrite(value, type, _whole) is not { } written) return false;
+        if (written == json) return true;
+
+        // A hashed dictionary has another order of keys in each process.
+        return TryParse(json, out var before) && TryParse(written, out var after) && JsonNode.DeepEquals(before, after);
+    }
 
     /// <summary>Returns null unless the text has exactly the members of its type. Nearly every text does, and is read only once.</summary>
     private object? ReadExactly(string json, Type type)

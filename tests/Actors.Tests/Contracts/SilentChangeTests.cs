@@ -12,14 +12,25 @@ public sealed class SilentChangeTests
     private const JsonIgnoreCondition IfSet = JsonIgnoreCondition.WhenWritingDefault;
 
     [Theory]
-    [InlineData("""{"rate":1.234567890123456789}""", "'$.rate' has a number that Double cannot hold exactly")]
-    [InlineData("""{"rate":9007199254740993}""", "'$.rate' has a number that Double")]
-    [InlineData("""{"weights":[0.5,0.123456789012]}""", "'$.weights[1]' has a number that Single")]
-    [InlineData("""{"price":{"$actors-secret":1e-40}}""", "'$.price' has a number that Decimal")]
-    [InlineData("""{"tags":["a","b","a"]}""", "'$.tags' has repeated items")]
-    [InlineData("""{"parts":[{"note":"n"}]}""", "'$.parts[0]' has 'note'")]
-    public void What_the_next_write_would_lose_is_refused(string stored, string expected)
-        => Assert.Contains(expected, EntityValue.Parse(stored).Validate<Order>()?.Detail, StringComparison.Ordinal);
+    [InlineData("""{"rate":1.234567890123456789}""", "'rate' of Order has a number that Double cannot hold exactly")]
+    [InlineData("""{"rate":9007199254740993}""", "'rate' of Order has a number that Double")]
+    [InlineData("""{"weights":[0.5,0.123456789012,0.987654321098]}""", "'weights' of Order has a number that Single")]
+    [InlineData("""{"price":{"$actors-secret":1e-40}}""", "'price' of Order has a number that Decimal")]
+    [InlineData("""{"tags":["a","b","a"]}""", "'tags' of Order has items that its set counts as repeated")]
+    public void What_the_next_write_would_round_or_drop_is_read_with_one_warning(string stored, string expected)
+    {
+        var warnings = StateJson.Checked.Read(stored, typeof(Order), JsonOrigin.State).Warnings;
+
+        Assert.Contains(expected, Assert.Single(warnings!), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_ignored_member_in_a_list_is_refused()
+    {
+        var error = EntityValue.Parse("""{"parts":[{"note":"n"}]}""").Validate<Order>();
+
+        Assert.Contains("'$.parts[0]' has 'note'", error?.Detail, StringComparison.Ordinal);
+    }
 
     [Theory]
     [InlineData("""{"rate":0.10}""", """{"rate":0.1}""")]

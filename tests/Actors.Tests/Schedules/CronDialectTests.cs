@@ -82,6 +82,8 @@ public sealed class CronDialectTests
     [InlineData("0 0 2 * * 1 *", "Write the weekday by name")]
     [InlineData("0 0 2 ? * * 2029-2027", "end before they begin")]
     [InlineData("0 0 9 ? * MON/2 *", "an interval of 14 days")]
+    [InlineData("0 0 9 ? * MON/1 *", "For every week, write 'MON'")]
+    [InlineData("0 0 9 ? * MON/0 *", "Seven fields are")]
     [InlineData("0 0 2 29 2 ? 2027", "never occurs")]
     public void A_refusal_names_the_cause_or_our_spelling(string cron, string hint)
         => Assert.Contains(hint, Timetable.Validate(Timetable.Normalize(Any with { Cron = cron }))?.Detail, StringComparison.Ordinal);

@@ -187,8 +187,8 @@ internal static partial class CronSpelling
     {
         if (WeekStep().Match(weekdays) is not { Success: true } step) return null;
         var days = 7 * int.Parse(step.Groups["weeks"].Value, CultureInfo.InvariantCulture);
-        return $"In Quartz.NET, '{step.Value}' counts weeks, and here it counts days. "
-            + $"Use an interval of {days} days with a start, or list the weekdays.";
+        var advice = days == 7 ? $"For every week, write '{step.Groups["day"].Value}'" : $"Use an interval of {days} days with a start";
+        return $"In Quartz.NET, '{step.Value}' counts weeks, and here it counts days. {advice}, or list the weekdays.";
     }
 
     private static string NameWeekdays(List<int> days)
@@ -237,7 +237,7 @@ internal static partial class CronSpelling
     [GeneratedRegex(@"^(?<day>[0-9]{1,2}|[A-Za-z]{3,})(?<which>[Ll]|#[0-9]{1,2})\z")]
     private static partial Regex SpecialWeekday();
 
-    [GeneratedRegex("(?<=^|,)[A-Za-z]+/(?<weeks>[0-9]{1,4})")]
+    [GeneratedRegex("(?<=^|,)(?<day>[A-Za-z]+)/0*(?<weeks>[1-9][0-9]{0,3})")]
     private static partial Regex WeekStep();
 
     /// <summary>An expression as it is stored.</summary>
