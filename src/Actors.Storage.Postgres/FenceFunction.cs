@@ -37,6 +37,10 @@ internal static class FenceFunction
             end if;
         """;
 
+    // A lease from before a recovery may have had a successor that was lost.
+    private const string IsOfThisEpoch =
+        $" and check_fence.token > coalesce((select m.value::bigint from actors.meta m where m.key = '{MetaKeys.Epoch}'), 0)";
+
     // A lock learns of its session's end only a moment later, or, after a failover, when it is next used.
     private const string SessionIsOpen =
         """
@@ -50,17 +54,6 @@ internal static class FenceFunction
     internal const string IsOutdated =
         "select strpos(prosrc, 'endedAt') = 0 from pg_proc where oid = to_regprocedure('actors.check_fence(text, bigint)')";
 
-    internal static string Create { get; } = Define("create", variables: "", checkOwner: "", isCurrent: "");
-
-    /// <summary>
-    /// For a store that was recovered, or has several databases. A lease from before a recovery may have had a successor that was lost.
-    /// </summary>
-    internal static string Replace { get; } = Define(
-        "create or replace",
-        $" lock_slot integer; held_before text := {Held};",
-        CheckOwner,
-        $" and check_fence.token > coalesce((select m.value::bigint from actors.meta m where m.key = '{MetaKeys.Epoch}'), 0)");
-
     /// <summary>Stores which locks the database has, and which databases have the others.</summary>
     internal static NpgsqlBatchCommand[] Describe(UnitSet held, IEnumerable<string> others) =>
     [
@@ -71,18 +64,18 @@ internal static class FenceFunction
     // Volatile, so that under "read committed" it sees the newest row however long the transaction has run; under a stricter
     // level a row that has changed since its snapshot is an error of its own (40001). Security definer, so that callers need no
     // right on the table but only usage of the schema. A lock has its grants in "holders"; "holder" is how older rows have it.
-    private static string Define(string verb, string variables, string checkOwner, string isCurrent) =>
+    internal const string Replace =
         $"""
-        {verb} function actors.check_fence(name text, token bigint) returns void
+        create or replace function actors.check_fence(name text, token bigint) returns void
         language plpgsql volatile security definer set search_path = pg_catalog, pg_temp as $function$
         declare
-            lock_state jsonb;{variables}
+            lock_state jsonb; lock_slot integer; held_before text := {Held};
         begin
             select r.state::jsonb into lock_state from actors.record r
-            where r.kind = 'lock' and r.key = check_fence.name for share;{checkOwner}
+            where r.kind = 'lock' and r.key = check_fence.name for share;{CheckOwner}
             if not exists (
                 select from jsonb_array_elements(coalesce(lock_state -> 'holders', '[]') || jsonb_build_array(lock_state -> 'holder')) as held
-                where (held ->> 'token')::bigint = check_fence.token{isCurrent}{SessionIsOpen})
+                where (held ->> 'token')::bigint = check_fence.token{IsOfThisEpoch}{SessionIsOpen})
             then
                 raise exception 'The token % of lock "%" is not that of a present grant: %. Roll back and stop the work that it stands for.',
                     check_fence.token, check_fence.name, coalesce('the last one is ' || (lock_state ->> 'lastToken'), 'this database has no such lock')

@@ -34,7 +34,7 @@ internal static class PostgresSchema
             primary key (kind, slot)) with (fillfactor = 60);
         insert into actors.meta values ('id', left(md5(gen_random_uuid()::text), 8)), ('feed_floor', '0.0.0');
         """,
-        FenceFunction.Create,
+        FenceFunction.Replace,
         // A state of a few kilobytes stays in its row as it is: compressing it costs several times what writing it does.
         "alter table actors.record set (toast_tuple_target = 8160);",
         // Not null, because a first null in a row would cost more than an empty text.

@@ -91,7 +91,7 @@ internal sealed class ImportTarget
         if (!excludesEarlierBuilds) return;
         await PostgresSchema.ExcludeEarlierBuildsAsync(_connection, cancellationToken).ConfigureAwait(false);
 
-        // The file may have an epoch, and leases from before it.
+        // An earlier release may have created the empty tables, and its function ignores the file's epoch.
         await _migration.RunAsync(FenceFunction.Replace, cancellationToken).ConfigureAwait(false);
     }
 
