@@ -79,8 +79,9 @@ internal sealed partial class LongLeases(RecordStoreOptions options, TimeProvide
 
     private static int MinutesOf(string key) => int.Parse(key.AsSpan(MetaKeys.LeaseMinutes.Length), CultureInfo.InvariantCulture);
 
-    private bool IsNoted(IStoreMember member, long epoch, int minutes) => _noted.Any(note
-        => (note.Key.Member, note.Key.Epoch) == (member, epoch) && note.Key.Minutes >= minutes && time.GetElapsedTime(note.Value) < RepeatAfter);
+    private bool IsNoted(IStoreMember member, long epoch, int minutes) => _noted
+        .Where(note => note.Key.Member == member && note.Key.Epoch == epoch)
+        .Any(note => note.Key.Minutes >= minutes && time.GetElapsedTime(note.Value) < RepeatAfter);
 
     private void Report(TimeSpan lease, int minutes)
     {
