@@ -2,6 +2,7 @@ using Actors.Sagas.Targets;
 using Actors.Tests.Stories;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Configuration;
 
 [assembly: HostingStartup(typeof(StoryStartup))]
 
@@ -17,6 +18,9 @@ internal sealed class StoryStartup : IHostingStartup
         new ActorsBuilder(services).AddEntity<Sender>().AddSaga<ChargeWithOwnKey>();
         services.AddSingleton<IStartupFilter, FakeProvider>();
         services.AddSingleton<SagaTransport, ProviderTransport>();
+
+        // On a busy machine, Orleans would give up on a call, and its repeat would be answered with 200 instead of 201.
+        services.PostConfigure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = TimeSpan.FromMinutes(1));
     }
 
     public void Configure(IWebHostBuilder builder) => builder.ConfigureServices(AddTo);

@@ -58,8 +58,11 @@ public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClas
         await Eventually.HoldsAsync(() => host.Now > retried.UpdatedAt.AddSeconds(40));
         gate.SetResult();
         await advancing;
+        await AsleepAsync(late);
+        await host.Node.AdvanceAsync(TimeSpan.FromMinutes(2));
 
         Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.DoubtExpired), await EndAsync(late));
+        Assert.Equal(2, till.Paths.Length);
     }
 
     [Theory]
