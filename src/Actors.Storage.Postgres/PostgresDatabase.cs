@@ -47,7 +47,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
         _indexes = new ListIndexBuilder(_sources.Start, options, _logger);
         _marks = new PostgresSiloMarks(options, _member.Place);
         _clock = new ClockWatch(_member.Place, time ?? TimeProvider.System, _logger);
-        _reserve = new DiskReserve(_member.Reads, _logger);
+        _reserve = new DiskReserve(_member.Reads, time ?? TimeProvider.System, _logger);
         Lanes = options.Lanes;
     }
 

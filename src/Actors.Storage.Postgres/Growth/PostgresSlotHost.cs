@@ -32,7 +32,7 @@ internal sealed class PostgresSlotHost(
 
     public DatabaseLayout? Layout => guard.Server?.Layout;
 
-    private StandbyWait Standbys => field ??= new StandbyWait(_pinned);
+    private StandbyWait Standbys => field ??= new StandbyWait(_pinned, guard);
 
     public void Watch(Action changed) => guard.Changed += changed;
 
@@ -69,7 +69,8 @@ internal sealed class PostgresSlotHost(
         await guard.VerifyAsync(guard.Server is { } server && server.Token == seen.Pin ? server : null).ConfigureAwait(false);
     }
 
-    public Task WaitForStandbysAsync(MemberView seen, CancellationToken cancellationToken) => Standbys.WaitAsync(seen, cancellationToken);
+    public Task WaitForStandbysAsync(MemberView seen, Plan? plan, CancellationToken cancellationToken)
+        => Standbys.WaitAsync(seen, plan, cancellationToken);
 
     public Task SetObstacleAsync(string? obstacle, CancellationToken cancellationToken) => reads.WriteAsync(
         cancellationToken,

@@ -20,8 +20,9 @@ internal interface ISlotHost
     /// <param name="lockOwners">The other databases that have locks, for the error of <c>check_fence</c>.</param>
     Task ChangeAsync(MemberView seen, DatabaseLayout next, IEnumerable<string> lockOwners);
 
+    /// <summary>Takes the plan of the newest roster, because this database may not have heard of its cancellation.</summary>
     /// <exception cref="GrowthRefusedException">A standby still lacks the layout of this view after some seconds.</exception>
-    Task WaitForStandbysAsync(MemberView seen, CancellationToken cancellationToken);
+    Task WaitForStandbysAsync(MemberView seen, Plan? plan, CancellationToken cancellationToken);
 
     /// <summary>Records why the plan does not advance, or that it does.</summary>
     Task SetObstacleAsync(string? obstacle, CancellationToken cancellationToken);

@@ -34,7 +34,7 @@ internal sealed class SlotMover(Func<string, ISlotHost> hostOf, Func<string, ISt
 
     private async Task ReleaseAsync(StoreView view, Change release, MemberView target, CancellationToken cancellationToken)
     {
-        await hostOf(target.Id).WaitForStandbysAsync(target, cancellationToken).ConfigureAwait(false);
+        await hostOf(target.Id).WaitForStandbysAsync(target, view.Roster.Plan, cancellationToken).ConfigureAwait(false);
         await ChangeAsync(view, release).ConfigureAwait(false);
     }
 

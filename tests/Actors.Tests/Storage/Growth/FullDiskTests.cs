@@ -60,7 +60,7 @@ public sealed class FullDiskTests
         var source = await postgres.CreateDatabaseAsync(Cancel);
         await (await OpenStore.OnPostgresAsync(source)).DisposeAsync();
         var disk = Directory.CreateTempSubdirectory("actors-disk-").FullName;
-        await RunAsync("mount", "-t", "tmpfs", "-o", "size=24m", "tmpfs", disk);
+        await RunAsync("mount", "-t", "tmpfs", "-o", "size=28m", "tmpfs", disk);
         try
         {
             await RunAsync("chown", "--reference", await OpenStore.SqlAsync(source, "show data_directory"), disk);
@@ -116,11 +116,25 @@ public sealed class FullDiskTests
         while (await store.StepAsync()) Fill(ballast);
         Assert.Equal($"{records}", await store.SqlAsync(1, Count));
 
-        // A second reserve would take the last room.
-        File.Delete(ballast);
-        await store.Silo.Store.PurgeAsync(TimeSpan.FromDays(1), Cancel);
-        Assert.Equal("True", await store.SqlAsync(0, "select pg_total_relation_size('actors.meta') < 1500000"));
         Assert.True((await store.ViewAsync()).IsAtRest);
+
+        await RenewReserveAsync(store, disk, ballast);
+    }
+
+    private static async Task RenewReserveAsync(GrowingStore store, string disk, string ballast)
+    {
+        // The reserve would fit, but leave nothing.
+        const int left = 3_000_000;
+        const string hasReserve = "select pg_total_relation_size('actors.meta') > 2000000";
+        Fill(ballast);
+        using (var file = File.OpenWrite(ballast)) file.SetLength(file.Length - left);
+        await (await store.StartSiloAsync()).Store.PurgeAsync(TimeSpan.FromDays(1), Cancel);
+        Assert.Equal("False", await store.SqlAsync(0, hasReserve));
+        Assert.InRange(new DriveInfo(disk).AvailableFreeSpace, left * 0.9, left * 1.1);
+
+        File.Delete(ballast);
+        await (await store.StartSiloAsync()).Store.PurgeAsync(TimeSpan.FromDays(1), Cancel);
+        Assert.Equal("True", await store.SqlAsync(0, hasReserve));
     }
 
     private static async Task CancelAtEachStepAsync(GrowingStore store, string ballast)

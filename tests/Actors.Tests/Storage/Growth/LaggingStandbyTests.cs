@@ -32,11 +32,6 @@ public sealed class LaggingStandbyTests(SharedPostgres postgres)
         Assert.Equal("1", await store.SqlAsync(0, "select count(*) from actors.record"));
         Assert.Equal(2, await store.Silo.WriteSoonAsync(key));
 
-        // As when the server gives up on a standby without a slot.
-        await target.ExecuteAsync("select pg_drop_replication_slot('zone_b')", Cancel);
-        obstacle = await Assert.ThrowsAsync<GrowthRefusedException>(store.FinishAsync);
-        Assert.Contains("has disconnected", obstacle.Message, StringComparison.Ordinal);
-
         name.LeadTo(standby.Port);
         target.Kill();
         await standby.ExecuteAsync("select pg_promote()", Cancel);
@@ -45,5 +40,32 @@ public sealed class LaggingStandbyTests(SharedPostgres postgres)
         Assert.True(await store.Silo.WriteSoonAsync(key) > 2);
 
         Task ReopenAsync() => store.StepUntilAsync((view, _) => view.IsWhole && view[store.Ids[0]].Layout.Move is null);
+    }
+
+    [Fact]
+    public async Task A_standby_without_a_slot_that_disconnects_is_awaited_until_the_plan_is_cancelled()
+    {
+        var source = await postgres.CreateDatabaseAsync(Cancel);
+        await (await OnPostgresAsync(source)).DisposeAsync();
+        await using var target = await ServerCopies.StartAsync();
+        await using var standby = await ServerCopies.CloneAsync(target, follows: true);
+        await using var store = await GrowingStore.OpenAsync(source, target.ConnectionString);
+        const string streaming = "select count(*) from pg_stat_replication where state = 'streaming'";
+        await Eventually.HoldsAsync(async () => await store.SqlAsync(1, streaming) == "1");
+        await store.PlanAsync(PlanAction.Add, 1);
+        await store.StepUntilAsync((_, step) => step is MoveStep.Change { Awaits: not null });
+        await Eventually.HoldsAsync(async () => await Record.ExceptionAsync(store.StepAsync) is null);
+
+        await standby.StopAsync(Cancel);
+        target.Kill();
+        await target.StartAsync(Cancel);
+
+        var obstacle = await Eventually.ReadAsync(
+            () => Record.ExceptionAsync(store.FinishAsync).AsTask(),
+            found => found is null || found.Message.Contains("standbys", StringComparison.Ordinal));
+        Assert.Contains("has disconnected", obstacle?.Message, StringComparison.Ordinal);
+
+        await store.Growth.CancelAsync(Cancel);
+        await store.FinishAsync();
     }
 }
