@@ -225,6 +225,8 @@ internal sealed record EntityRequest
     /// <inheritdoc cref="CommandCall.SentAt"/>
     public DateTimeOffset? SentAt { get; init; }
 
+    public CommandSource Source { get; init; }
+
     /// <summary>The sends that have led to the command.</summary>
     public SendChain Chain { get; init; }
 

@@ -157,7 +157,7 @@ public sealed class SendMachineTests
     {
         var row = new Row("a", reloads: false);
         row.Execute(new Bounce("small", 1));
-        row.Execute(new Bounce("large", SendList.CountMax - 1), isSent: true);
+        row.Execute(new Bounce("large", SendList.CountMax - 1));
         if (failedTarget is not null) row.Record(row.Sends.First(send => send.Key == failedTarget).Name, Closed);
 
         var refused = Assert.IsType<CommandReply.Refused>(row.Execute(new Bounce("other", added)));
@@ -166,18 +166,39 @@ public sealed class SendMachineTests
     }
 
     [Theory]
-    [InlineData(SendList.CountMax / 2, 1)]
-    [InlineData(1, 200_000)]
-    public void Callers_leave_room_for_the_sends_of_delivered_commands(int count, int length)
+    [InlineData(499, 1, true, true)]
+    [InlineData(500, 1, false, true)]
+    [InlineData(750, 1, false, false)]
+    [InlineData(1, 270_000, false, true)]
+    [InlineData(2, 200_000, false, false)]
+    public void A_backlog_holds_back_callers_and_then_other_entities_but_not_the_entity_itself(
+        int count, int length, bool takesCaller, bool takesOthers)
+    {
+        var one = new Dispatch("a", [new Letter("x")]);
+
+        Assert.Equal(takesCaller ? null : ActorsErrorCode.Overloaded, CodeOf(CommandSource.Caller));
+        Assert.Equal(takesOthers ? null : ActorsErrorCode.Overloaded, CodeOf(CommandSource.OtherEntity));
+        Assert.Null(CodeOf(CommandSource.Itself));
+
+        ActorsErrorCode? CodeOf(CommandSource source)
+        {
+            var row = new Row("a", reloads: false);
+            row.Execute(new Dispatch("a", [.. Enumerable.Repeat(new Letter(new string('x', length)), count)]));
+            return (row.Execute(one, source: source) as CommandReply.Refused)?.Refusal.Code;
+        }
+    }
+
+    [Theory]
+    [InlineData(520, 1)]
+    [InlineData(1, 270_000)]
+    public void A_large_command_does_not_wait_for_a_small_backlog(int count, int length)
     {
         var row = new Row("a", reloads: false);
-        var letter = new Letter(new string('x', length));
-        row.Execute(new Dispatch("a", [.. Enumerable.Repeat(letter, count)]));
+        row.Execute(new Bounce("small", 5));
 
-        var refused = Assert.IsType<CommandReply.Refused>(row.Execute(new Dispatch("a", [letter])));
+        var reply = row.Execute(new Dispatch("a", [.. Enumerable.Repeat(new Letter(new string('x', length)), count)]));
 
-        Assert.Equal(ActorsErrorCode.Overloaded, refused.Refusal.Code);
-        Assert.IsType<CommandReply.Done>(row.Execute(new Dispatch("a", [letter]), isSent: true));
+        Assert.IsType<CommandReply.Done>(reply);
     }
 
     [Fact]
@@ -249,7 +270,7 @@ public sealed class SendMachineTests
         public Task<Refusal?> SendAsync(RecordKey sender, StoredSend send, CancellationToken cancellationToken)
             => throw new NotSupportedException();
 
-        internal CommandReply Execute(object command, SendChain chain = default, bool fences = false, bool isSent = false)
+        internal CommandReply Execute(object command, SendChain chain = default, bool fences = false, CommandSource source = default)
         {
             var request = new EntityRequest
             {
@@ -258,7 +279,7 @@ public sealed class SendMachineTests
                 Lifetime = default,
                 Fence = fences ? new Fence("f", ++_token) : null,
                 Chain = chain,
-                SentAt = isSent || chain.Hops > 0 ? Now : null,
+                Source = chain.Hops > 0 ? CommandSource.OtherEntity : source,
                 Targets = this,
             };
             return Apply(EntityMachine.Execute(Image, request, Moment));

@@ -15,7 +15,7 @@ internal static class SendList
     internal const int CountMax = 1000;
 
     // A body grows when it is stored as a string, and shares the record with the state.
-    private const int CallersBodyBytesMax = RecordWrite.StateBytesMax / 4;
+    private const int BodyBytesMax = RecordWrite.StateBytesMax / 2;
 
     /// <summary>The refusal of a command that fits once pending sends are delivered. It stores no receipt.</summary>
     internal static Refusal Backlog { get; } = new Refusal(
@@ -63,9 +63,7 @@ internal static class SendList
             next.Add(stored);
         }
 
-        var all = next.ToImmutable();
-        var isOfCaller = request.SentAt is null && request.Timer is null;
-        return isOfCaller && TakesReserve(sends, all.GetRange(count - added.Length, added.Length)) ? (null, Backlog) : (all, null);
+        return IsHeldBack(sends, request.Source) ? (null, Backlog) : (next.ToImmutable(), null);
     }
 
     /// <summary>The oldest send to each target. Only these are tried, which keeps the order.</summary>
@@ -93,17 +91,19 @@ internal static class SendList
     }
 
     /// <summary>
-    /// Whether a caller's sends would take the room that is kept for delivered commands. Those can send too, so an entity that sends to
-    /// itself could not drain a full backlog. Without a backlog there is nothing to wait for, and a caller can use all the room.
+    /// Keeps room for delivered commands. Those can send too, so an entity that sends to itself could not drain a full backlog. The
+    /// command's own sends do not count, or small commands would starve a large one.
     /// </summary>
-    private static bool TakesReserve(ImmutableList<StoredSend>? pending, ImmutableList<StoredSend> added)
+    private static bool IsHeldBack(ImmutableList<StoredSend>? pending, CommandSource source)
     {
+        if (source == CommandSource.Itself) return false;
         var flowing = Flowing(pending);
         if (flowing.Count == 0) return false;
 
+        var share = source == CommandSource.Caller ? 0.5 : 0.75;
         var places = CountMax - (pending!.Count - flowing.Count);
-        if (flowing.Count + added.Count > places / 2) return true;
-        return flowing.Concat(added).Sum(send => (long)Encoding.UTF8.GetByteCount(send.Body)) > CallersBodyBytesMax;
+        if (flowing.Count >= places * share) return true;
+        return flowing.Sum(send => Encoding.UTF8.GetByteCount(send.Body)) >= BodyBytesMax * share;
     }
 
     /// <summary>The sends that have not failed, and do not wait behind one that has.</summary>
