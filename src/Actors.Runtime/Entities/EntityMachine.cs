@@ -225,7 +225,8 @@ internal sealed record EntityRequest
     /// <inheritdoc cref="CommandCall.SentAt"/>
     public DateTimeOffset? SentAt { get; init; }
 
-    public CommandSource Source { get; init; }
+    /// <summary>The kind and id of the entity whose send the command is, such as "entity/order/7"; otherwise null.</summary>
+    public string? Sender { get; init; }
 
     /// <summary>The sends that have led to the command.</summary>
     public SendChain Chain { get; init; }

@@ -9,6 +9,8 @@ namespace Actors.Tests.Sends;
 
 public sealed class SendMachineTests
 {
+    private const string Addressee = "entity/post/a";
+
     private static readonly DateTimeOffset T0 = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly EntityType Type = EntityTypeReader.Read(typeof(Post), new EntityOptions(), [])!;
     private static readonly Refusal Closed = new(ActorsErrorCode.CommandRefused, "No.") { Reason = "closed" };
@@ -171,21 +173,34 @@ public sealed class SendMachineTests
     [InlineData(750, 1, false, false)]
     [InlineData(1, 270_000, false, true)]
     [InlineData(2, 200_000, false, false)]
-    public void A_backlog_holds_back_callers_and_then_other_entities_but_not_the_entity_itself(
+    public void A_backlog_holds_back_callers_and_then_other_entities_but_not_its_own_targets(
         int count, int length, bool takesCaller, bool takesOthers)
     {
         var one = new Dispatch("a", [new Letter("x")]);
 
-        Assert.Equal(takesCaller ? null : ActorsErrorCode.Overloaded, CodeOf(CommandSource.Caller));
-        Assert.Equal(takesOthers ? null : ActorsErrorCode.Overloaded, CodeOf(CommandSource.OtherEntity));
-        Assert.Null(CodeOf(CommandSource.Itself));
+        Assert.Equal(takesCaller ? null : ActorsErrorCode.Overloaded, CodeOf(sender: null));
+        Assert.Equal(takesOthers ? null : ActorsErrorCode.Overloaded, CodeOf("entity/other/b"));
+        Assert.Null(CodeOf(Addressee));
 
-        ActorsErrorCode? CodeOf(CommandSource source)
+        ActorsErrorCode? CodeOf(string? sender)
         {
             var row = new Row("a", reloads: false);
             row.Execute(new Dispatch("a", [.. Enumerable.Repeat(new Letter(new string('x', length)), count)]));
-            return (row.Execute(one, source: source) as CommandReply.Refused)?.Refusal.Code;
+            return (row.Execute(one, sender: sender) as CommandReply.Refused)?.Refusal.Code;
         }
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void A_full_backlog_takes_one_more_send_for_a_command_from_its_own_target(int count, bool isTaken)
+    {
+        var row = new Row("a", reloads: false);
+        row.Execute(new Dispatch("a", [.. Enumerable.Repeat(new Letter("x"), SendList.CountMax)]));
+
+        var reply = row.Execute(new Dispatch("a", [.. Enumerable.Repeat(new Letter("x"), count)]), sender: Addressee);
+
+        Assert.Equal(isTaken, reply is CommandReply.Done);
     }
 
     [Theory]
@@ -270,7 +285,7 @@ public sealed class SendMachineTests
         public Task<Refusal?> SendAsync(RecordKey sender, StoredSend send, CancellationToken cancellationToken)
             => throw new NotSupportedException();
 
-        internal CommandReply Execute(object command, SendChain chain = default, bool fences = false, CommandSource source = default)
+        internal CommandReply Execute(object command, SendChain chain = default, bool fences = false, string? sender = null)
         {
             var request = new EntityRequest
             {
@@ -279,7 +294,7 @@ public sealed class SendMachineTests
                 Lifetime = default,
                 Fence = fences ? new Fence("f", ++_token) : null,
                 Chain = chain,
-                Source = chain.Hops > 0 ? CommandSource.OtherEntity : source,
+                Sender = chain.Hops > 0 ? "entity/other/b" : sender,
                 Targets = this,
             };
             return Apply(EntityMachine.Execute(Image, request, Moment));

@@ -146,16 +146,10 @@ internal sealed partial class CommandInbox(
             IfExists = call.IfExists,
             Fence = call.Fence,
             SentAt = call.SentAt,
-            Source = SourceOf(call, caller),
+            Sender = call.SentAt is null ? null : caller.Name,
             Chain = new SendChain(caller.Hops, caller.Width, caller.Path),
             Targets = targets,
         };
-    }
-
-    private CommandSource SourceOf(CommandCall call, CalledBy caller)
-    {
-        if (call.SentAt is null) return CommandSource.Caller;
-        return caller.Name == $"{key.Kind}/{key.Key}" ? CommandSource.Itself : CommandSource.OtherEntity;
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The command '{Command}' of '{Key}' failed. Nothing was changed.")]

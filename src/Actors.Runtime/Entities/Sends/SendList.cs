@@ -33,7 +33,11 @@ internal static class SendList
     {
         if (added.IsEmpty) return (sends, null);
         var count = (sends?.Count ?? 0) + added.Length;
-        if (count > CountMax) return (null, count - Flowing(sends).Count > CountMax ? RefuseCount(count) : Backlog);
+
+        // Two entities that send to each other, or one that sends to itself, can free a place only by taking one more for a moment.
+        var isMutual = request.Sender is { } sender && Heads(sends).Any(send => $"{send.Kind}/{send.Key}" == sender);
+        var places = isMutual ? CountMax + 1 : CountMax;
+        if (count > places) return (null, count - Flowing(sends).Count > CountMax ? RefuseCount(count) : Backlog);
 
         var targets = request.Targets ?? throw new InvalidOperationException("The request has no targets for sends.");
         var next = (sends ?? []).ToBuilder();
@@ -63,7 +67,8 @@ internal static class SendList
             next.Add(stored);
         }
 
-        return IsHeldBack(sends, request.Source) ? (null, Backlog) : (next.ToImmutable(), null);
+        var mayUseAllRoom = isMutual || request.Timer is not null;
+        return !mayUseAllRoom && IsHeldBack(sends, request) ? (null, Backlog) : (next.ToImmutable(), null);
     }
 
     /// <summary>The oldest send to each target. Only these are tried, which keeps the order.</summary>
@@ -94,13 +99,12 @@ internal static class SendList
     /// Keeps room for delivered commands. Those can send too, so an entity that sends to itself could not drain a full backlog. The
     /// command's own sends do not count, or small commands would starve a large one.
     /// </summary>
-    private static bool IsHeldBack(ImmutableList<StoredSend>? pending, CommandSource source)
+    private static bool IsHeldBack(ImmutableList<StoredSend>? pending, EntityRequest request)
     {
-        if (source == CommandSource.Itself) return false;
         var flowing = Flowing(pending);
         if (flowing.Count == 0) return false;
 
-        var share = source == CommandSource.Caller ? 0.5 : 0.75;
+        var share = request.Sender is null ? 0.5 : 0.75;
         var places = CountMax - (pending!.Count - flowing.Count);
         if (flowing.Count >= places * share) return true;
         return flowing.Sum(send => Encoding.UTF8.GetByteCount(send.Body)) >= BodyBytesMax * share;

@@ -131,15 +131,7 @@ internal static class TimerMachine
         }
 
         var rest = stored with { Timers = TimerList.Remove(stored.Timers, timer.Name) };
-        var request = new EntityRequest
-        {
-            Id = id,
-            Command = command,
-            Lifetime = type.Lifetime,
-            Timer = timer,
-            Source = CommandSource.Itself,
-            Targets = targets,
-        };
+        var request = new EntityRequest { Id = id, Command = command, Lifetime = type.Lifetime, Timer = timer, Targets = targets };
         var executed = EntityMachine.Handle(image with { State = rest }, live: rest, request, now);
         var refusal = (executed.Reply as CommandReply.Refused)?.Refusal;
         if (refusal is { Code: not ActorsErrorCode.CommandRefused }) return Fail(stored, timer, refusal, now.Utc);
