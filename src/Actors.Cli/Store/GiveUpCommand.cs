@@ -55,6 +55,7 @@ internal static class GiveUpCommand
         if (slots.Length > 0 || locks.Length > 0)
         {
             yield return "The store is recovered as after a restore: all leases end, and no lock or role is granted during the hold.";
+            yield return "If a silo has restarted since it granted a long lease, the hold may not outlast that. Stop its holder first.";
         }
 
         if (loss["cancelsPlan"]!.GetValue<bool>()) yield return "The running plan is cancelled.";

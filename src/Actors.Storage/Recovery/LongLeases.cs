@@ -38,10 +38,10 @@ internal sealed partial class LongLeases(RecordStoreOptions options, TimeProvide
         if (!options.IsRestoreHoldSet) await RecordAsync(member, minutes).ConfigureAwait(false);
     }
 
-    /// <summary>Records again what this silo has noted in earlier epochs, because a failover can have lost it.</summary>
+    /// <summary>Records again what this silo has noted in earlier epochs, in any database: it can be lost, or the whole database.</summary>
     internal async Task RepeatAsync(IStoreMember member)
     {
-        var earlier = _noted.Where(note => note.Key.Member == member && note.Key.Epoch < member.Epoch?.Number).ToList();
+        var earlier = _noted.Where(note => note.Key.Epoch < member.Epoch?.Number).ToList();
         var live = earlier.Where(note => time.GetElapsedTime(note.Value) < RepeatAfter + TimeSpan.FromMinutes(note.Key.Minutes));
         var minutes = live.Select(note => note.Key.Minutes).DefaultIfEmpty().Max();
         if (minutes > 0) await RecordAsync(member, minutes).ConfigureAwait(false);

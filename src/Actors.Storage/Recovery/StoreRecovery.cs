@@ -168,6 +168,9 @@ internal sealed partial class StoreRecovery(
         var length = HoldLength();
         var running = _countdown?.Epoch == first.Number ? _countdown : null;
         if (running?.Length >= length) return;
+
+        // Once it has run out, grants have begun, and a longer lease is one of them.
+        if (running is not null && time.GetElapsedTime(running.Since) >= running.Length) return;
         _countdown = new Countdown(first.Number, running?.Since ?? time.GetTimestamp(), length);
         LogHolding(Math.Ceiling(length.TotalSeconds), first.Number);
     }

@@ -46,9 +46,11 @@ public sealed class GiveUpCommandTests(SharedPostgres postgres)
         Assert.Matches($"(?s)store give-up {lost}.*{loss}.*Nothing was changed.*exit 2.*{loss}.*does not use.*exit 0", output);
         var status = (await host.Http.GetFromJsonAsync<JsonNode>("/v1/store", Cancel))!;
         Assert.Equal(["removed 0", "member 1024"], status["databases"]!.AsArray().Select(one => $"{one!["role"]} {one["lockSlotCount"]}"));
-        Assert.True(status["holdSeconds"]!.GetValue<long>() > 0);
 
-        await host.AdvanceAsync(TimeSpan.FromSeconds(70));
+        // Only the lost database had recorded the length of the first lease.
+        await Eventually.ReadAsync(
+            () => host.Http.GetFromJsonAsync<JsonNode>("/v1/store", Cancel), found => found!["holdSeconds"]!.GetValue<long>() > 500);
+        await host.AdvanceAsync(TimeSpan.FromSeconds(640));
         var after = await SendAsync(HttpMethod.Post, "locks/report/leases", """{"owner":"two","ttlSeconds":600}""");
         Assert.True(after["fencingToken"]!.GetValue<long>() > before["fencingToken"]!.GetValue<long>());
         await SendAsync(HttpMethod.Post, "subscriptions/behind/actions/resume", "{}");

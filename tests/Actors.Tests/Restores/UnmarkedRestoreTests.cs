@@ -86,6 +86,21 @@ public sealed class UnmarkedRestoreTests : IDisposable
     }
 
     [Fact]
+    public async Task A_long_lease_that_is_granted_just_after_a_hold_does_not_begin_it_again()
+    {
+        var time = new SkippingTime();
+        var database = new SqliteDatabase(new SqliteStorageOptions { Path = Live }, TimeProvider.System);
+        await using var silo = await OpenStore.OfAsync(time, database);
+        await silo.Store.RecoverAsync(hold: null, above: null, Cancel);
+        var lease = await silo.DecideAsync("a") with { LongestLease = TimeSpan.FromHours(1) };
+
+        time.SkippedSeconds = 70;
+        await silo.Store.CommitAsync(lease);
+
+        await Eventually.HoldsAsync(() => silo.Store.FirstMember.Epoch is { IsHeld: false });
+    }
+
+    [Fact]
     [SecondTier]
     public async Task A_cluster_on_Redis_notices_that_a_snapshot_of_its_server_was_started()
     {
@@ -128,5 +143,13 @@ public sealed class UnmarkedRestoreTests : IDisposable
     {
         await using var store = await OpenAsync();
         return await store.WriteAsync("a");
+    }
+
+    /// <summary>Unlike a fake clock, it fires no timer when it skips, so the store has not yet stored the end of its hold.</summary>
+    private sealed class SkippingTime : TimeProvider
+    {
+        internal long SkippedSeconds { get; set; }
+
+        public override long GetTimestamp() => base.GetTimestamp() + (SkippedSeconds * TimestampFrequency);
     }
 }
