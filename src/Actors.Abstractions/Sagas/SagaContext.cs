@@ -39,6 +39,11 @@ public class SagaContext<TInput>
     /// </summary>
     public int Refusals => _context.Refusals;
 
+    /// <summary>In a step's method: its idempotency key, and whether it is in doubt. Only this differs between attempts.</summary>
+    /// <exception cref="InvalidOperationException">It is read outside of the call of a method or a grain.</exception>
+    public StepInvocation Invocation => _context.Invocation
+        ?? throw new InvalidOperationException("Invocation is only available while a step calls a method or a grain.");
+
     private SagaContext Past => _context.IsForecast ? throw new InvalidOperationException("The saga has not started.") : _context;
 
     /// <summary>The code of the refusal after which the saga went on without an earlier step; null if it did not.</summary>
@@ -120,6 +125,9 @@ public sealed record SagaContext(string Id, string Input, ImmutableDictionary<st
 {
     /// <summary>The item that the command is for; null outside of a loop.</summary>
     internal LoopItem? Item { get; init; }
+
+    /// <summary>The attempt in progress; null unless a method or a grain is being called.</summary>
+    internal StepInvocation? Invocation { get; init; }
 
     /// <summary>How often the step of the command was refused and tried again.</summary>
     internal int Refusals { get; init; }
