@@ -11,9 +11,10 @@ namespace Actors.Participant;
 /// The table <c>actors_receipts</c>. A receipt has the status and the text of a response. A response with more than plain JSON has a second
 /// row, so the table needs no migration, and instances with an earlier package still read the first.
 /// </summary>
-internal sealed class ReceiptTable(DbConnection connection, DbTransaction? transaction, CancellationToken cancellationToken)
+internal sealed class ReceiptTable(
+    DbConnection connection, DbTransaction? transaction, CancellationToken cancellationToken, string table = ReceiptTable.Name)
 {
-    private const string Json = "application/json; charset=utf-8";
+    internal const string Name = "actors_receipts";
 
     /// <summary>This text marks the receipt of a step as undone. It is a stored format, so it must not change.</summary>
     private const string UndoneText =
@@ -36,8 +37,11 @@ internal sealed class ReceiptTable(DbConnection connection, DbTransaction? trans
 
     internal Task DeleteExpiredAsync() => ExecuteAsync("DELETE FROM actors_receipts WHERE created_at < @at", ("at", Oldest));
 
+    /// <summary>The keys of sagas are random hexadecimal digits, so one request in 16 cleans a random part of the table.</summary>
+    internal Task SweepAsync(string id) => id.EndsWith('0') ? DeleteExpiredAfterAsync(id) : Task.CompletedTask;
+
     /// <summary>Looks at the 256 rows after an id only. That needs no index of times, and is quick in a table of any size.</summary>
-    internal Task DeleteExpiredAfterAsync(string id) => ExecuteAsync(
+    private Task<int> DeleteExpiredAfterAsync(string id) => ExecuteAsync(
         """
         DELETE FROM actors_receipts WHERE created_at < @at AND id > @id
         AND id <= (SELECT max(id) FROM (SELECT id FROM actors_receipts WHERE id > @id ORDER BY id LIMIT 256) AS nearby)
@@ -103,7 +107,7 @@ internal sealed class ReceiptTable(DbConnection connection, DbTransaction? trans
     private static string DetailsId(string id) => $"{id}\n";
 
     private static Details DefaultDetails(string text)
-        => new(text.Length == 0 ? [] : new() { [HeaderNames.ContentType] = [Json] }, Bytes: null);
+        => new(text.Length == 0 ? [] : new() { [HeaderNames.ContentType] = [RecordedResponse.Json] }, Bytes: null);
 
     private Task<int> WriteAsync(string id, int status, string text) => ExecuteAsync(
         """
@@ -132,7 +136,8 @@ internal sealed class ReceiptTable(DbConnection connection, DbTransaction? trans
     private DbCommand Create(string sql, params (string Name, object Value)[] parameters)
     {
         var command = connection.CreateCommand();
-        (command.CommandText, command.Transaction) = (sql, transaction);
+        command.CommandText = sql.Replace(Name, table, StringComparison.Ordinal);
+        command.Transaction = transaction;
         foreach (var (name, value) in parameters)
         {
             var parameter = command.CreateParameter();

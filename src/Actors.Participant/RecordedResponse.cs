@@ -1,11 +1,15 @@
+using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Net.Http.Headers;
 
 namespace Actors.Participant;
 
 /// <summary>What a result has written. Only executing a result tells its status and body.</summary>
 internal sealed record RecordedResponse(int StatusCode, Dictionary<string, string?[]> Headers, byte[] Body) : IResult, IStatusCodeHttpResult
 {
+    internal const string Json = "application/json; charset=utf-8";
+
     int? IStatusCodeHttpResult.StatusCode => StatusCode;
 
     /// <summary>A 202 says that the request is still in progress.</summary>
@@ -23,6 +27,9 @@ internal sealed record RecordedResponse(int StatusCode, Dictionary<string, strin
         if (IsRefusal) response.Headers["Actors-Refused"] = "true";
         if (Body.Length > 0) await response.Body.WriteAsync(Body, httpContext.RequestAborted).ConfigureAwait(false);
     }
+
+    internal static RecordedResponse OfJson(int status, string json)
+        => new(status, new() { [HeaderNames.ContentType] = [Json] }, Encoding.UTF8.GetBytes(json));
 
     /// <summary>Executes a result without sending anything, and leaves the response as it was.</summary>
     internal static async Task<RecordedResponse> RecordAsync(HttpContext http, IResult result)

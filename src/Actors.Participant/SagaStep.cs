@@ -112,9 +112,7 @@ public static partial class SagaStep
             return await RespondAsync(http, unknown).ConfigureAwait(false);
         }
 
-        // Without a doubt, the saga's record counts: the receipt may have expired, or an operator may have done the step by hand.
-        var isNeeded = isInDoubt ? step == StepOutcome.Executed : step != StepOutcome.Undone;
-        if (!isNeeded) return await RespondAsync(http, Results.Ok()).ConfigureAwait(false);
+        if (!step.NeedsUndo(isInDoubt)) return await RespondAsync(http, Results.Ok()).ConfigureAwait(false);
 
         var execution = await RespondAsync(http, await work(transaction).ConfigureAwait(false)).ConfigureAwait(false);
         if (execution.IsKept) await receipts.MarkUndoneAsync(stepId).ConfigureAwait(false);
@@ -127,13 +125,11 @@ public static partial class SagaStep
         return new Execution(response, IsKept: response.IsSuccess);
     }
 
-    /// <summary>The keys of sagas are random hexadecimal digits, so one request in 16 cleans a random part of the table.</summary>
     private static async Task SweepAsync(HttpContext http, DbConnection connection, string id)
     {
-        if (!id.EndsWith('0')) return;
         try
         {
-            await new ReceiptTable(connection, transaction: null, http.RequestAborted).DeleteExpiredAfterAsync(id).ConfigureAwait(false);
+            await new ReceiptTable(connection, transaction: null, http.RequestAborted).SweepAsync(id).ConfigureAwait(false);
         }
         catch (DbException exception)
         {

@@ -15,3 +15,10 @@ internal enum StepOutcome
     /// <summary>The changes of an undo are committed.</summary>
     Undone,
 }
+
+internal static class StepOutcomeExtensions
+{
+    /// <summary>Without a doubt, the saga's record counts: the receipt may have expired, or an operator may have done the step by hand.</summary>
+    internal static bool NeedsUndo(this StepOutcome step, bool isInDoubt)
+        => isInDoubt ? step == StepOutcome.Executed : step != StepOutcome.Undone;
+}

@@ -76,6 +76,23 @@ internal static class DurableCommand
         IsStored = true,
     };
 
+    /// <summary>The call of a message in an application's outbox. An operator can retry it after any refusal.</summary>
+    /// <param name="command">The command's name.</param>
+    /// <param name="body">The command as it was stored.</param>
+    /// <param name="messageId">The message's id.</param>
+    /// <param name="savedAt">When the message was made.</param>
+    internal static CommandCall ForOutbox(string command, string body, Guid messageId, DateTimeOffset savedAt) => new()
+    {
+        Command = command,
+        Body = body,
+        RequestId = $"outbox/{messageId:N}",
+        ReceiptRetention = SendRetention,
+        RetriedCodes = AllCodes,
+        KnowsHandlerFailures = true,
+        IsStored = true,
+        SentAt = savedAt,
+    };
+
     /// <summary>The call of a schedule's run.</summary>
     /// <param name="command">The command's name.</param>
     /// <param name="body">The command as it was stored.</param>

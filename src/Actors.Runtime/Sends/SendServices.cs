@@ -1,3 +1,4 @@
+using Actors.Commands;
 using Actors.Entities;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -7,5 +8,9 @@ namespace Actors.Sends;
 internal static class SendServices
 {
     /// <summary>Lets the handlers of entities send commands and start sagas.</summary>
-    internal static void AddSends(this IServiceCollection services) => services.TryAddSingleton<ISendTargets, SendTargets>();
+    internal static void AddSends(this IServiceCollection services)
+    {
+        services.TryAddSingleton<ISendTargets, SendTargets>();
+        services.TryAddSingleton<ILocalTargets, LocalTargets>();
+    }
 }

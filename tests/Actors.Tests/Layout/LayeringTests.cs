@@ -31,6 +31,7 @@ public sealed partial class LayeringTests
         ["Actors.Runtime"] = ["Actors.Abstractions", "Actors.Client", "Actors.Storage"],
         ["Actors.Client"] = ["Actors.Clustering"],
         ["DistributedLock.Actors"] = ["Actors.Client"],
+        ["Actors.EntityFrameworkCore"] = ["Actors.Client", "Actors.Participant"],
         ["Actors.FusionCache"] = ["Actors.Client"],
         ["Actors.Http"] = ["Actors.Client", "Actors.Console"],
         ["Actors.Testing"] = ["Actors.Http", "Actors.Runtime", "Actors.Storage"],

@@ -27,6 +27,11 @@ internal abstract class Feature
 
     /// <summary>Called when all has settled. Reports violations, and tells the accounts which effects to expect.</summary>
     internal virtual Task CheckAsync() => Task.CompletedTask;
+
+    /// <summary>Called once, after the last node has stopped.</summary>
+    internal virtual void CleanUp()
+    {
+    }
 }
 
 /// <summary>Marks a method that takes its subject, such as a <see cref="ModelAccount"/>, and a random number.</summary>

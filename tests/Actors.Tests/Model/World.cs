@@ -75,6 +75,7 @@ internal sealed class World
             }
         }
 
+        foreach (var feature in world._features) feature.CleanUp();
         foreach (var breach in world._breaches) world.Require(false, "No invariant is broken", $"{breach}");
         return world._violations;
     }

@@ -1,0 +1,13 @@
+namespace Actors.Commands;
+
+/// <summary>
+/// The saga and entity classes of this process, if it is a silo. Each method returns why a message can never arrive, or null.
+/// </summary>
+internal interface ILocalTargets
+{
+    Refusal? CheckStart(string definition, string id, string input);
+
+    Refusal? CheckSignal(string definition, string name, string payload);
+
+    Refusal? CheckCommand(string type, string command, string body);
+}

@@ -1,0 +1,66 @@
+using Actors.EntityFrameworkCore;
+
+namespace Microsoft.EntityFrameworkCore;
+
+/// <summary>Adds the tables of Actors to a model, so that the application's own migrations create them.</summary>
+public static class ActorsModelBuilderExtensions
+{
+    internal const string ReceiptEntity = "Actors.Receipt";
+
+    /// <summary>A kind, a slash and a key.</summary>
+    private const int TargetLengthMax = 700;
+
+    /// <summary>Adds the table <c>actors_outbox</c>, which has the messages that are not delivered yet.</summary>
+    /// <example>
+    /// <code>
+    /// protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddActorsOutbox();
+    /// </code>
+    /// </example>
+    public static ModelBuilder AddActorsOutbox(this ModelBuilder modelBuilder)
+    {
+        ArgumentNullException.ThrowIfNull(modelBuilder);
+        var table = modelBuilder.Entity<OutboxMessage>().ToTable("actors_outbox");
+        table.Property(message => message.Sequence).HasColumnName("sequence").ValueGeneratedOnAdd();
+        table.Property(message => message.Id).HasColumnName("id").ValueGeneratedNever();
+        table.Property(message => message.Follows).HasColumnName("follows");
+        table.Property(message => message.Target).HasColumnName("target").HasMaxLength(TargetLengthMax);
+        table.Property(message => message.Type).HasColumnName("type").HasConversion<int>();
+        table.Property(message => message.Name).HasColumnName("name").Metadata.SetMaxLength(-1);
+        table.Property(message => message.Body).HasColumnName("body").Metadata.SetMaxLength(-1);
+        table.Property(message => message.Tags).HasColumnName("tags").Metadata.SetMaxLength(-1);
+        table.Property(message => message.TraceParent).HasColumnName("trace_parent").Metadata.SetMaxLength(-1);
+        table.Property(message => message.Since).HasColumnName("since");
+        table.Property(message => message.DueAt).HasColumnName("due_at");
+        table.Property(message => message.RetryAt).HasColumnName("retry_at");
+        table.Property(message => message.Attempts).HasColumnName("attempts");
+        table.Property(message => message.ErrorCode).HasColumnName("error_code").Metadata.SetMaxLength(-1);
+        table.Property(message => message.ErrorDetail).HasColumnName("error_detail").Metadata.SetMaxLength(-1);
+        table.HasKey(message => message.Sequence);
+        table.HasIndex(message => new { message.Target, message.Sequence });
+        table.HasIndex(message => message.DueAt);
+
+        // Not unique: an execution strategy inserts a message again if the reply to its commit was lost, and that save must not fail.
+        table.HasIndex(message => message.Id);
+        return modelBuilder;
+    }
+
+    /// <summary>
+    /// Adds the table <c>actors_receipts</c>, which <c>ExecuteOnceAsync</c> needs. Leave it out if <c>SagaStep.PrepareAsync</c> creates it.
+    /// </summary>
+    /// <example>
+    /// <code>
+    /// protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddActorsReceipts();
+    /// </code>
+    /// </example>
+    public static ModelBuilder AddActorsReceipts(this ModelBuilder modelBuilder)
+    {
+        ArgumentNullException.ThrowIfNull(modelBuilder);
+        var table = modelBuilder.SharedTypeEntity<Dictionary<string, object>>(ReceiptEntity).ToTable(Actors.Participant.ReceiptTable.Name);
+        table.IndexerProperty<string>("id").HasColumnName("id").HasColumnType("text");
+        table.IndexerProperty<int?>("status").HasColumnName("status");
+        table.IndexerProperty<string>("response").HasColumnName("response").HasColumnType("text").IsRequired(false);
+        table.IndexerProperty<long>("created_at").HasColumnName("created_at");
+        table.HasKey("id");
+        return modelBuilder;
+    }
+}

@@ -1,0 +1,30 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Storage;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>Where the tables of a context are.</summary>
+internal static class DatabaseAddress
+{
+    /// <summary>The keywords of connection strings that choose a database, as the common providers spell them.</summary>
+    private static readonly string[] Keywords =
+        ["Host", "Server", "Data Source", "DataSource", "Filename", "Port", "Database", "DB", "Initial Catalog", "Search Path", "SearchPath"];
+
+    /// <summary>The server and the database, without credentials.</summary>
+    internal static string Of(DbContext context)
+    {
+        var settings = new DbConnectionStringBuilder { ConnectionString = context.Database.GetConnectionString() };
+        return string.Join(' ', Keywords.Where(settings.ContainsKey).Select(keyword => settings[keyword]));
+    }
+
+    /// <summary>The name of a table with its schema, quoted for SQL.</summary>
+    internal static string TableOf(DbContext context, IEntityType type)
+        => context.GetService<ISqlGenerationHelper>().DelimitIdentifier(type.GetTableName()!, type.GetSchema());
+
+    /// <summary>The name of a property's column, quoted for SQL. The application's conventions can have changed it.</summary>
+    internal static string ColumnOf(DbContext context, IEntityType type, string property)
+        => context.GetService<ISqlGenerationHelper>().DelimitIdentifier(type.GetProperty(property).GetColumnName());
+}

@@ -1,0 +1,86 @@
+using System.Runtime.CompilerServices;
+using Actors;
+using Actors.Commands;
+using Actors.EntityFrameworkCore;
+using Actors.Sagas;
+
+namespace Microsoft.EntityFrameworkCore;
+
+/// <summary>
+/// Adds messages to a context, as <c>Add</c> adds rows. <c>SaveChanges</c> commits both together, and a rollback sends nothing. Each
+/// message takes effect once, and those to one target in order. Needs <c>AddActorsOutbox</c> on the services and on the model.
+/// </summary>
+public static class ActorsOutboxDbContextExtensions
+{
+    /// <summary>Starts the saga that an input names when the context is saved. The same id and input start it only once.</summary>
+    /// <param name="context">The context.</param>
+    /// <param name="id">The saga's id, unique within its definition, such as an order number.</param>
+    /// <param name="input">The input. Leave out the type argument, so that the compiler takes it from the input.</param>
+    /// <param name="tags">Tags to find the saga by.</param>
+    /// <exception cref="ActorsException">The start is invalid or too large, or the silo of this process lacks the saga.</exception>
+    [OverloadResolutionPriority(-1)]
+    public static void StartSaga<TDefinition>(
+        this DbContext context, string id, ISagaInput<TDefinition> input, IEnumerable<string>? tags = null)
+        where TDefinition : SagaDefinition
+        => context.StartSaga<TDefinition>(id, (object)input, tags);
+
+    /// <summary>Starts a saga when the context is saved. The same id and input start it only once.</summary>
+    /// <param name="context">The context.</param>
+    /// <param name="id">The saga's id, unique within its definition, such as an order number.</param>
+    /// <param name="input">The input, of the definition's input type.</param>
+    /// <param name="tags">Tags to find the saga by.</param>
+    /// <exception cref="ActorsException">The start is invalid or too large, or the silo of this process lacks the saga.</exception>
+    public static void StartSaga<TDefinition>(this DbContext context, string id, object input, IEnumerable<string>? tags = null)
+        where TDefinition : SagaDefinition
+    {
+        var message = Messages.Start(SagaDefinition.NameOf(typeof(TDefinition)), id, ActorsJson.WriteRequest(input), tags);
+        OutboxWriter.Of(context).CheckAndAdd(context, message);
+    }
+
+    /// <summary>Starts a saga whose class is not available, such as one that is defined in JSON, when the context is saved.</summary>
+    /// <param name="context">The context.</param>
+    /// <param name="definition">The definition's name.</param>
+    /// <param name="id">The saga's id, unique within its definition.</param>
+    /// <param name="input">The input as JSON text.</param>
+    /// <param name="tags">Tags to find the saga by.</param>
+    /// <exception cref="ActorsException">The start is invalid or too large.</exception>
+    public static void StartSaga(this DbContext context, string definition, string id, string input, IEnumerable<string>? tags = null)
+        => OutboxWriter.Of(context).Add(context, Messages.Start(definition, id, input, tags));
+
+    /// <summary>Sends a signal to a saga when the context is saved.</summary>
+    /// <typeparam name="TDefinition">The saga class.</typeparam>
+    /// <param name="context">The context.</param>
+    /// <param name="id">The saga's id.</param>
+    /// <param name="name">The signal's name.</param>
+    /// <param name="payload">The payload.</param>
+    /// <exception cref="ActorsException">The signal is invalid or too large, or the silo of this process lacks the saga.</exception>
+    public static void SignalSaga<TDefinition>(this DbContext context, string id, string name, object payload)
+        where TDefinition : SagaDefinition
+    {
+        var message = Messages.Signal(SagaDefinition.NameOf(typeof(TDefinition)), id, name, ActorsJson.WriteRequest(payload));
+        OutboxWriter.Of(context).CheckAndAdd(context, message);
+    }
+
+    /// <summary>Sends a signal to a saga whose class is not available when the context is saved.</summary>
+    /// <param name="context">The context.</param>
+    /// <param name="definition">The definition's name.</param>
+    /// <param name="id">The saga's id.</param>
+    /// <param name="name">The signal's name.</param>
+    /// <param name="payload">The payload as JSON text.</param>
+    /// <exception cref="ActorsException">The signal is invalid or too large.</exception>
+    public static void SignalSaga(this DbContext context, string definition, string id, string name, string payload)
+        => OutboxWriter.Of(context).Add(context, Messages.Signal(definition, id, name, payload));
+
+    /// <summary>Sends a command to an entity when the context is saved. Its reply is not returned, and a refusal fails the message.</summary>
+    /// <typeparam name="TEntity">The entity class. The compiler takes it from the command.</typeparam>
+    /// <param name="context">The context.</param>
+    /// <param name="id">The entity's id.</param>
+    /// <param name="command">The command.</param>
+    /// <exception cref="ActorsException">The command is invalid or too large, or the silo of this process lacks the entity type.</exception>
+    public static void SendCommand<TEntity>(this DbContext context, string id, ICommand<TEntity> command)
+    {
+        var body = ActorsJson.WriteRequest(command);
+        var message = Messages.Command(TargetAttribute.KindOf(typeof(TEntity)), id, WireNames.Of(command.GetType()), body);
+        OutboxWriter.Of(context).CheckAndAdd(context, message);
+    }
+}

@@ -1,0 +1,76 @@
+using System.Text.Json;
+using Actors.Entities;
+using Actors.Sagas;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>Makes messages, and refuses those that no cluster would take.</summary>
+internal static class Messages
+{
+    /// <summary>The size of an entity's state.</summary>
+    private const int CommandLengthMax = 1024 * 1024;
+
+    internal static OutboxMessage Start(string definition, string id, string input, IEnumerable<string>? tags)
+    {
+        string[] listed = [.. tags ?? []];
+        Require(SagaRules.ValidateTags(listed));
+        RequireJson("input", input, SagaRules.InputLengthMax);
+        return new OutboxMessage
+        {
+            Type = MessageType.Start,
+            Target = TargetOfSaga(definition, id),
+            Body = input,
+            Tags = listed.Length == 0 ? null : JsonSerializer.Serialize(listed),
+        };
+    }
+
+    internal static OutboxMessage Signal(string definition, string id, string name, string payload)
+    {
+        Require(Names.Validate("signal name", name));
+        RequireJson("payload", payload, SagaRules.InputLengthMax);
+        return new OutboxMessage { Type = MessageType.Signal, Target = TargetOfSaga(definition, id), Name = name, Body = payload };
+    }
+
+    internal static OutboxMessage Command(string kind, string id, string name, string body)
+    {
+        if (!kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal))
+        {
+            Require(new Refusal(
+                ActorsErrorCode.UnknownEntityType, $"'{kind}' is no entity type. Start a saga whose step calls your own grain."));
+        }
+
+        Require(Names.Validate("entity id", id));
+        RequireJson("command", body, CommandLengthMax);
+        return new OutboxMessage { Type = MessageType.Command, Target = $"{kind}/{id}", Name = name, Body = body };
+    }
+
+    internal static void Require(Refusal? refusal)
+    {
+        if (refusal is not null) throw new ActorsException(refusal);
+    }
+
+    private static string TargetOfSaga(string definition, string id)
+    {
+        Require(Names.ValidateType("saga definition", definition));
+        Require(Names.Validate("saga id", id));
+        return $"{SagaKeys.Kind(definition)}/{id}";
+    }
+
+    private static void RequireJson(string what, string json, int lengthMax)
+    {
+        ArgumentNullException.ThrowIfNull(json);
+        if (json.Length > lengthMax)
+        {
+            Require(new Refusal(ActorsErrorCode.TooLarge, $"The {what} has {json.Length} characters. Use at most {lengthMax}."));
+        }
+
+        try
+        {
+            JsonDocument.Parse(json).Dispose();
+        }
+        catch (JsonException exception)
+        {
+            throw new ActorsException(new Refusal(ActorsErrorCode.InvalidRequest, $"The {what} is not JSON. {exception.Message}"), exception);
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>Healthy if no message has failed, and none has waited for long.</summary>
+internal sealed class OutboxHealthCheck(OutboxTable table, TimeProvider time) : IHealthCheck
+{
+    internal const string Unusable = "The table actors_outbox cannot be used, so no messages are delivered. "
+        + "If it does not exist, add a migration and apply it. Otherwise check the database.";
+
+    private static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(1);
+
+    public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        var unwell = context.Registration.FailureStatus;
+        OutboxCensus census;
+        try
+        {
+            census = await table.CountAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            return new HealthCheckResult(unwell, Unusable, exception);
+        }
+
+        var age = census.AgeAt(time.GetUtcNow());
+        var data = new Dictionary<string, object> { ["pending"] = census.Pending, ["failed"] = census.Failed };
+        if (census.Failed > 0)
+        {
+            var failed = $"{census.Failed} of the outbox's messages have failed. Outbox.ListFailedAsync says why. Retry or drop them.";
+            return new HealthCheckResult(unwell, failed, data: data);
+        }
+
+        return age > AgeMax
+            ? new HealthCheckResult(unwell, $"The oldest message of the outbox has waited for {(long)age.TotalSeconds} s.", data: data)
+            : HealthCheckResult.Healthy("The outbox delivers its messages.", data);
+    }
+}

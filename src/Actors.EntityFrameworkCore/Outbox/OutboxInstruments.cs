@@ -1,0 +1,51 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>The metrics and spans of one outbox.</summary>
+internal sealed class OutboxInstruments
+{
+    internal const string Name = "Actors.EntityFrameworkCore";
+
+    private static readonly ActivitySource Source = new(Name);
+
+    private readonly Counter<long> _messages;
+    private readonly KeyValuePair<string, object?> _context;
+
+    internal OutboxInstruments(IMeterFactory meters, string context, TimeProvider time)
+    {
+        _context = new("context", context);
+        var meter = meters.Create(Name);
+        _messages = meter.CreateCounter<long>("actors.outbox.attempts", "{message}", "What this process has done with messages, by outcome.");
+        meter.CreateObservableGauge(
+            "actors.outbox.pending", () => Measure(census => census.Pending), "{message}", "Messages that are not delivered yet.");
+        meter.CreateObservableGauge(
+            "actors.outbox.failed", () => Measure(census => census.Failed), "{message}", "Messages whose last attempt has failed.");
+        meter.CreateObservableGauge(
+            "actors.outbox.age", () => Measure(census => census.AgeAt(time.GetUtcNow()).TotalSeconds), "s", "The age of the oldest message.");
+    }
+
+    /// <summary>The latest count; null if the table could not be read.</summary>
+    internal OutboxCensus? Census { get; set; }
+
+    /// <summary>Continues the trace that has saved the message. A message without one starts none.</summary>
+    internal static Activity? StartDelivery(OutboxMessage message)
+    {
+        if (!Source.HasListeners()) return null;
+        if (!ActivityContext.TryParse(message.TraceParent, traceState: null, isRemote: true, out var parent)) return null;
+        return Source.StartActivity("outbox deliver", ActivityKind.Producer, parent)
+            ?.SetTag("actors.outbox.target", message.Target)
+            .SetTag("messaging.message.id", message.Id.ToString());
+    }
+
+    /// <summary>Gives the relay's queries a parent that is not sampled. Otherwise a traced database driver starts a trace for each.</summary>
+    internal static Activity? HideQueries() => Source.HasListeners()
+        ? new Activity("outbox query").SetParentId(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom()).Start()
+        : null;
+
+    internal void Count(string outcome) => _messages.Add(1, _context, new("outcome", outcome));
+
+    private IEnumerable<Measurement<double>> Measure(Func<OutboxCensus, double> value)
+        => Census is { } census ? [new Measurement<double>(value(census), _context)] : [];
+}

@@ -1,0 +1,69 @@
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>A start, a signal or a command that was saved with the application's rows, and is not delivered yet.</summary>
+/// <remarks>The class is not sealed, so that contexts with lazy-loading proxies accept it.</remarks>
+public class OutboxMessage
+{
+    /// <summary>Identifies the message, and its request to the target.</summary>
+    public Guid Id { get; internal set; }
+
+    /// <summary>The saga or entity, such as <c>saga/place-order/o-1</c> or <c>entity/stock/apple</c>.</summary>
+    public string Target { get; internal set; } = "";
+
+    /// <summary>The name of the command or signal. Empty for a start.</summary>
+    public string Name { get; internal set; } = "";
+
+    /// <summary>How many attempts have failed.</summary>
+    public int Attempts { get; internal set; }
+
+    /// <summary>Why the last attempt failed, such as <c>unknown-saga-definition</c>. Null if none has.</summary>
+    public string? ErrorCode { get; internal set; }
+
+    /// <summary>The same as a sentence. It can quote the target's data.</summary>
+    public string? ErrorDetail { get; internal set; }
+
+    /// <summary>The key. The database counts it up, so it orders messages of which one was saved after the other.</summary>
+    internal long Sequence { get; set; }
+
+    /// <summary>The message before it, to the same target and in the same save. EF Core inserts those in any order.</summary>
+    internal Guid? Follows { get; set; }
+
+    internal MessageType Type { get; set; }
+
+    internal string Body { get; set; } = "";
+
+    /// <summary>The tags of a start, as a JSON array.</summary>
+    internal string? Tags { get; set; }
+
+    internal string? TraceParent { get; set; }
+
+    /// <summary>No attempt that the target must remember was earlier. All times are Unix milliseconds, which every database compares.</summary>
+    internal long Since { get; set; }
+
+    /// <summary>When a sweep looks at the message's target.</summary>
+    internal long DueAt { get; set; }
+
+    /// <summary>After a failure, when the next attempt is made.</summary>
+    internal long? RetryAt { get; set; }
+
+    /// <summary>What only the context that has made the message knows. It is not stored.</summary>
+    internal UnsavedMessage? Unsaved { get; set; }
+
+    internal string Kind => Target[..Target.LastIndexOf('/')];
+
+    internal string Key => Target[(Target.LastIndexOf('/') + 1)..];
+}
+
+/// <summary>The numbers are stored.</summary>
+internal enum MessageType
+{
+    Unknown = 0,
+    Start = 1,
+    Signal = 2,
+    Command = 3,
+}
+
+/// <param name="Number">Rises with each message that this process makes.</param>
+/// <param name="Transaction">The context's transaction when the message was made, or null.</param>
+/// <param name="WasTried">Whether a save has included the message.</param>
+internal sealed record UnsavedMessage(long Number, Guid? Transaction, bool WasTried = false);

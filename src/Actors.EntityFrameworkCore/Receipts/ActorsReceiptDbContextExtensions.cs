@@ -1,0 +1,60 @@
+using Actors.EntityFrameworkCore;
+using Actors.Sagas;
+using Actors.Subscriptions;
+
+namespace Microsoft.EntityFrameworkCore;
+
+/// <summary>
+/// Lets code that runs at least once write through a context once. The changes are committed in one transaction with a receipt in the
+/// table <c>actors_receipts</c>, which <c>AddActorsReceipts</c> adds to the model. Works with PostgreSQL and SQLite.
+/// </summary>
+public static class ActorsReceiptDbContextExtensions
+{
+    /// <summary>
+    /// Executes the work of a step or of its undo and saves the context, or returns the result of the first time. A step and its undo
+    /// must both use this method, on the same database: an undo in doubt does nothing unless its step has a receipt.
+    /// </summary>
+    /// <typeparam name="TResult">The step's result. It is stored as JSON.</typeparam>
+    /// <param name="context">A context without a transaction and without unsaved changes.</param>
+    /// <param name="invocation">The <c>Invocation</c> of the saga's context.</param>
+    /// <param name="work">Makes the changes. To refuse, it throws <see cref="StepRefusedException"/>. Any exception rolls back.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <exception cref="StepRefusedException">The work has refused, or the step was undone (<c>step-undone</c>).</exception>
+    /// <exception cref="InvalidOperationException">It was already called for this database in this attempt.</exception>
+    public static Task<TResult> ExecuteOnceAsync<TResult>(
+        this DbContext context, StepInvocation invocation, Func<Task<TResult>> work, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(invocation);
+        ArgumentNullException.ThrowIfNull(work);
+        return StepReceipts.ExecuteAsync(context, invocation, work, cancellationToken);
+    }
+
+    /// <inheritdoc cref="ExecuteOnceAsync{TResult}(DbContext, StepInvocation, Func{Task{TResult}}, CancellationToken)"/>
+    public static Task ExecuteOnceAsync(
+        this DbContext context, StepInvocation invocation, Func<Task> work, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        return context.ExecuteOnceAsync(invocation, WithoutResultAsync, cancellationToken);
+
+        async Task<object?> WithoutResultAsync()
+        {
+            await work().ConfigureAwait(false);
+            return null;
+        }
+    }
+
+    /// <summary>Executes the work for an event and saves the context, unless this subscription has already done so.</summary>
+    /// <param name="context">A context without a transaction and without unsaved changes.</param>
+    /// <param name="delivery">The event.</param>
+    /// <param name="work">Makes the changes. Any exception rolls back.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <exception cref="OutageException">The receipt cannot be written, so the event is not the cause.</exception>
+    /// <exception cref="InvalidOperationException">It was already called for this database in this delivery.</exception>
+    public static Task ExecuteOnceAsync(
+        this DbContext context, EventContext delivery, Func<Task> work, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(delivery);
+        ArgumentNullException.ThrowIfNull(work);
+        return EventReceipts.ExecuteAsync(context, delivery, work, cancellationToken);
+    }
+}

@@ -1,0 +1,148 @@
+using System.Data;
+using System.Data.Common;
+using System.Runtime.CompilerServices;
+using Actors.Participant;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>A transaction of a context that has locked the receipt of a request.</summary>
+internal sealed partial class ReceiptTransaction(IDbContextTransaction transaction, ReceiptTable receipts, bool isNew)
+{
+    private static readonly ConditionalWeakTable<object, HashSet<string>> DatabasesOfAttempts = [];
+
+    /// <summary>It is rolled back unless it is committed.</summary>
+    internal IDbContextTransaction Transaction => transaction;
+
+    internal ReceiptTable Receipts => receipts;
+
+    /// <summary>Whether the request had no receipt.</summary>
+    internal bool IsNew => isNew;
+
+    /// <param name="context">The context.</param>
+    /// <param name="attempt">An object that is new in each attempt of the request.</param>
+    /// <param name="id">The request's key.</param>
+    /// <param name="use">Does the work, and commits.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    internal static async Task<T> RunAsync<T>(
+        DbContext context, object attempt, string id, Func<ReceiptTransaction, Task<T>> use, CancellationToken cancellationToken)
+    {
+        RequireIdle(context);
+        var address = DatabaseAddress.Of(context);
+        var databases = DatabasesOfAttempts.GetOrCreateValue(attempt);
+        RequireFirst(databases, address);
+        try
+        {
+            return await new SingleAttempt(context).ExecuteAsync(() => InTransactionAsync(context, id, use, cancellationToken))
+                .ConfigureAwait(false);
+        }
+        catch
+        {
+            // A later save would write the changes without their receipt.
+            context.ChangeTracker.Clear();
+            lock (databases) databases.Remove(address);
+            throw;
+        }
+    }
+
+    private static async Task<T> InTransactionAsync<T>(
+        DbContext context, string id, Func<ReceiptTransaction, Task<T>> use, CancellationToken cancellationToken)
+    {
+        var type = context.Model.FindEntityType(ActorsModelBuilderExtensions.ReceiptEntity);
+        var table = type is null ? ReceiptTable.Name : DatabaseAddress.TableOf(context, type);
+        var connection = context.Database.GetDbConnection();
+        await ExplainAsync(() => OpenAsync(context, cancellationToken)).ConfigureAwait(false);
+        try
+        {
+            await SweepAsync(context, new ReceiptTable(connection, transaction: null, cancellationToken, table), id).ConfigureAwait(false);
+            await using var transaction = await ExplainAsync(
+                () => context.Database.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken)).ConfigureAwait(false);
+            var receipts = new ReceiptTable(connection, transaction.GetDbTransaction(), cancellationToken, table);
+
+            // If the same request is in progress elsewhere, this waits until that transaction has ended.
+            var isNew = await ExplainAsync(() => receipts.LockOrAddAsync(id)).ConfigureAwait(false);
+            return await use(new ReceiptTransaction(transaction, receipts, isNew)).ConfigureAwait(false);
+        }
+        finally
+        {
+            await context.Database.CloseConnectionAsync().ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<bool> OpenAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        await context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+
+    private static async Task<T> ExplainAsync<T>(Func<Task<T>> statement)
+    {
+        try
+        {
+            return await statement().ConfigureAwait(false);
+        }
+        catch (DbException exception)
+        {
+            throw new ReceiptException(exception);
+        }
+    }
+
+    private static async Task SweepAsync(DbContext context, ReceiptTable receipts, string id)
+    {
+        try
+        {
+            await receipts.SweepAsync(id).ConfigureAwait(false);
+        }
+        catch (DbException exception)
+        {
+            LogSweepFailed(context.GetService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Receipts"), exception);
+        }
+    }
+
+    private static void RequireIdle(DbContext context)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        if (context.Database.CurrentTransaction is not null || System.Transactions.Transaction.Current is not null)
+        {
+            throw new InvalidOperationException("ExecuteOnceAsync begins its own transaction. Call it outside of any other.");
+        }
+
+        if (context.ChangeTracker.HasChanges())
+        {
+            throw new InvalidOperationException("The context has unsaved changes. Make them inside the work of ExecuteOnceAsync.");
+        }
+    }
+
+    private static void RequireFirst(HashSet<string> databases, string address)
+    {
+        lock (databases)
+        {
+            if (databases.Add(address)) return;
+        }
+
+        throw new InvalidOperationException(
+            "ExecuteOnceAsync was already called for this request and database. The second call would be taken for a repeat. "
+            + "Make all changes in one call.");
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Expired rows of actors_receipts were not deleted. The request continues.")]
+    private static partial void LogSweepFailed(ILogger logger, Exception exception);
+
+    /// <summary>
+    /// Suspends the context's own strategy, which would refuse the transaction. A retry here would find the rows that the work has changed
+    /// in memory. The saga or the subscription retries with a new context.
+    /// </summary>
+    private sealed class SingleAttempt(DbContext context) : ExecutionStrategy(context, maxRetryCount: 0, TimeSpan.Zero)
+    {
+        protected override bool ShouldRetryOn(Exception exception) => false;
+    }
+}
+
+/// <summary>The database has failed before any work was done.</summary>
+internal sealed class ReceiptException(DbException cause) : InvalidOperationException(
+    $"The receipt could not be written, so nothing was done: {cause.Message} "
+    + "If the table actors_receipts does not exist, call modelBuilder.AddActorsReceipts(), add a migration and apply it.",
+    cause);

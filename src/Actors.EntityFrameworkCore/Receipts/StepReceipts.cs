@@ -1,0 +1,91 @@
+using System.Text;
+using System.Text.Json;
+using Actors.Contracts;
+using Actors.Participant;
+using Actors.Sagas;
+using Microsoft.EntityFrameworkCore;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>Commits the changes of a step or an undo with its receipt, by the rules of <see cref="SagaStep"/>.</summary>
+internal sealed class StepReceipts(
+    DbContext context, StepInvocation invocation, ReceiptTransaction locked, CancellationToken cancellationToken)
+{
+    private const string BeforeWork = "actors_before_work";
+    private const string NoResult = "null";
+
+    internal static Task<TResult> ExecuteAsync<TResult>(
+        DbContext context, StepInvocation invocation, Func<Task<TResult>> work, CancellationToken cancellationToken)
+        => ReceiptTransaction.RunAsync(
+            context,
+            invocation,
+            invocation.IdempotencyKey,
+            locked => new StepReceipts(context, invocation, locked, cancellationToken).ExecuteAsync(work),
+            cancellationToken);
+
+    private async Task<TResult> ExecuteAsync<TResult>(Func<Task<TResult>> work)
+    {
+        if (!locked.IsNew) return await ReplayAsync<TResult>().ConfigureAwait(false);
+
+        var executing = invocation.Undoes is { } step ? UndoAsync(step, work) : DoAsync(work);
+        var result = await executing.ConfigureAwait(false);
+        await CommitAsync(RecordedResponse.OfJson(200, result is null ? NoResult : ActorsJson.WriteRequest(result))).ConfigureAwait(false);
+        return result;
+    }
+
+    private async Task<TResult> ReplayAsync<TResult>()
+    {
+        var first = await locked.Receipts.ReadResponseAsync(invocation.IdempotencyKey).ConfigureAwait(false);
+        var text = Encoding.UTF8.GetString(first.Body);
+        if (first.IsSuccess) return text == NoResult ? default! : StoredJson.Default.Read<TResult>(text);
+
+        var refusal = JsonSerializer.Deserialize<Problem>(text, JsonSerializerOptions.Web)!;
+        throw new StepRefusedException(refusal.Code, refusal.Detail);
+    }
+
+    private async Task<TResult> DoAsync<TResult>(Func<Task<TResult>> work)
+    {
+        if (!invocation.IsRefusalFinal) return await SaveAsync(work).ConfigureAwait(false);
+
+        await locked.Transaction.CreateSavepointAsync(BeforeWork, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await SaveAsync(work).ConfigureAwait(false);
+        }
+        catch (StepRefusedException refusal)
+        {
+            // No undo follows, so only this receipt stops an attempt that arrives late.
+            await locked.Transaction.RollbackToSavepointAsync(BeforeWork, cancellationToken).ConfigureAwait(false);
+            var problem = JsonSerializer.Serialize(new Problem(refusal.Code, refusal.Message), JsonSerializerOptions.Web);
+            await CommitAsync(RecordedResponse.OfJson(409, problem)).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private async Task<TResult> UndoAsync<TResult>(string stepId, Func<Task<TResult>> work)
+    {
+        // This waits for the step. If it adds the receipt, that refuses the step when it arrives later.
+        await locked.Receipts.LockOrAddAsync(stepId).ConfigureAwait(false);
+        var step = await locked.Receipts.ReadOutcomeAsync(stepId).ConfigureAwait(false);
+        if (!step.NeedsUndo(invocation.IsInDoubt)) return default!;
+
+        var result = await SaveAsync(work).ConfigureAwait(false);
+        await locked.Receipts.MarkUndoneAsync(stepId).ConfigureAwait(false);
+        return result;
+    }
+
+    private async Task<TResult> SaveAsync<TResult>(Func<Task<TResult>> work)
+    {
+        var result = await work().ConfigureAwait(false);
+        await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+        return result;
+    }
+
+    private async Task CommitAsync(RecordedResponse response)
+    {
+        await locked.Receipts.StoreAsync(invocation.IdempotencyKey, response).ConfigureAwait(false);
+        await locked.Transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private sealed record Problem(string Code, string Detail);
+}

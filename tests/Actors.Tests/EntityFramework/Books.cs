@@ -1,0 +1,98 @@
+using Actors.Commands;
+using Actors.Entities;
+using Actors.Sagas;
+using Actors.Subscriptions;
+using Microsoft.EntityFrameworkCore;
+
+namespace Actors.Tests.EntityFramework;
+
+/// <summary>An application's context.</summary>
+internal class Books(DbContextOptions options) : DbContext(options)
+{
+    internal DbSet<Line> Lines => Set<Line>();
+
+    internal Task WriteAsync(string text)
+    {
+        Lines.Add(new Line { Text = text });
+        return Task.CompletedTask;
+    }
+
+    protected override void OnModelCreating(ModelBuilder modelBuilder)
+    {
+        if (Database.IsNpgsql()) modelBuilder.HasDefaultSchema("My Books");
+        modelBuilder.AddActorsOutbox().AddActorsReceipts().Entity<Line>();
+    }
+
+    protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder)
+        => configurationBuilder.Properties<string>().HaveMaxLength(50);
+}
+
+internal sealed class Line
+{
+    public long Id { get; set; }
+
+    public required string Text { get; set; }
+}
+
+[Entity("journal")]
+internal sealed class Journal : Entity<JournalState>, IHandle<Append>, IHandle<SetClosed>
+{
+    public HandlerResult Handle(Append command) => State.IsClosed
+        ? Refuse("closed", "The journal is closed.\0")
+        : Update(State with { Entries = [.. State.Entries, command.Text] }).Emit(new Appended(command.Text));
+
+    public HandlerResult Handle(SetClosed command) => Update(State with { IsClosed = command.IsClosed });
+}
+
+internal sealed record JournalState
+{
+    public string[] Entries { get; init; } = [];
+
+    public bool IsClosed { get; init; }
+}
+
+internal sealed record Append(string Text) : ICommand<Journal>;
+
+internal sealed record SetClosed(bool IsClosed) : ICommand<Journal>;
+
+internal sealed record Appended(string Text);
+
+internal sealed record Approval(string By);
+
+internal sealed record Claim(string Text) : ISagaInput<Settle>;
+
+[Saga("settle", RetentionDays = 2)]
+internal sealed class Settle : SagaDefinition<Claim>
+{
+    protected override void Build(SagaBuilder<Claim> saga) => saga
+        .WaitFor<Approval>("approved", TimeSpan.FromDays(300))
+        .Pivot("write", step => step.Do<Books>(async (books, x, cancellationToken) =>
+        {
+            await books.ExecuteOnceAsync(x.Invocation, () => books.WriteAsync(x.Input.Text), cancellationToken);
+            if (x.Input.Text.StartsWith("flaky", StringComparison.Ordinal) && !x.Invocation.IsInDoubt) throw new TimeoutException();
+        }));
+}
+
+[Saga("unregistered")]
+internal sealed class Unregistered : SagaDefinition<Approval>
+{
+    protected override void Build(SagaBuilder<Approval> saga) => saga.Delay("wait", TimeSpan.FromSeconds(1));
+}
+
+/// <summary>Copies entries that begin with "copy", and fails once after each commit.</summary>
+internal sealed class Copier(Books books) : ISubscriber
+{
+    public async Task HandleAsync(EventContext context, CancellationToken cancellationToken)
+    {
+        var text = ((Appended)context.Data).Text;
+        var isFirst = false;
+        await books.ExecuteOnceAsync(context, WriteAsync, cancellationToken);
+        if (isFirst) throw new TimeoutException();
+
+        Task WriteAsync()
+        {
+            isFirst = true;
+            return books.WriteAsync(text);
+        }
+    }
+}

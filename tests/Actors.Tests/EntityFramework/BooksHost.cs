@@ -1,0 +1,90 @@
+using Actors.Calls;
+using Actors.Entities;
+using Actors.EntityFrameworkCore;
+using Actors.Testing;
+using Actors.Tests.Storage;
+using Actors.Tests.Support;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Actors.Tests.EntityFramework;
+
+/// <summary>A silo whose application has <see cref="Books"/> with an outbox.</summary>
+public abstract class BooksHost : SharedHost
+{
+    private Action<DbContextOptionsBuilder> _useDatabase = null!;
+
+    internal Outbox<Books> Outbox => Host.Services.GetRequiredService<Outbox<Books>>();
+
+    internal Books NewContext() => Host.Services.GetRequiredService<IDbContextFactory<Books>>().CreateDbContext();
+
+    /// <summary>Another process of the application, which is no silo. It delivers nothing until it is started.</summary>
+    internal IHost NewInstance(Action<DbContextOptionsBuilder>? useDatabase = null, params IInterceptor[] interceptors)
+    {
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddSingleton(Host.Client).AddSingleton(Host.Services.GetRequiredService<GrainCalls>());
+        builder.Services.AddSingleton(Host.Services.GetRequiredService<TimeProvider>()).AddFakeLogging();
+        builder.Services.AddActorsOutbox<Books>();
+        builder.Services.AddDbContext<Books>(options => (useDatabase ?? _useDatabase)(options.AddInterceptors(interceptors)));
+        return builder.Build();
+    }
+
+    internal async Task SaveAsync(Action<Books> change)
+    {
+        await using var books = NewContext();
+        change(books);
+        await books.SaveChangesAsync();
+    }
+
+    internal async Task<string[]> EntriesAsync(string journal)
+        => (await Host.Client.Entities.Get<Journal>(journal).DescribeAsync())?.State.Entries ?? [];
+
+    internal async Task<int> CountLinesAsync(string text)
+    {
+        await using var books = NewContext();
+        return await books.Lines.CountAsync(line => line.Text == text);
+    }
+
+    internal abstract Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync();
+
+    protected override async Task<ActorsTestHost> StartAsync()
+    {
+        _useDatabase = await CreateDatabaseAsync();
+        var creating = new DbContextOptionsBuilder();
+        _useDatabase(creating);
+        await using (var books = new Books(creating.Options)) await books.Database.EnsureCreatedAsync();
+
+        return await ActorsTestHost.StartAsync(actors => actors.AddEntity<Journal>().AddSaga<Settle>().Services
+            .AddDbContextFactory<Books>(_useDatabase)
+            .AddActorsOutbox<Books>()
+            .AddSubscriber<Copier>("copier", options => options.On<Journal, Appended>().KeyPrefix = "copied"));
+    }
+}
+
+public sealed class SqliteBooks : BooksHost
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-books-");
+
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        _folder.Delete(recursive: true);
+    }
+
+    internal override Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync()
+    {
+        var connectionString = $"Data Source={Path.Combine(_folder.FullName, $"{Guid.NewGuid():N}.db")};Pooling=False";
+        return Task.FromResult<Action<DbContextOptionsBuilder>>(options => options.UseSqlite(connectionString));
+    }
+}
+
+public sealed class PostgresBooks(SharedPostgres postgres) : BooksHost
+{
+    internal override async Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync()
+    {
+        var connectionString = await postgres.CreateDatabaseAsync(CancellationToken.None);
+        return options => options.UseNpgsql(connectionString, npgsql => npgsql.EnableRetryOnFailure());
+    }
+}

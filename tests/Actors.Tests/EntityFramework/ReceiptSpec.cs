@@ -1,0 +1,139 @@
+using Actors.Sagas;
+using Actors.Tests.Support;
+using Microsoft.EntityFrameworkCore;
+
+namespace Actors.Tests.EntityFramework;
+
+/// <summary>What <c>ExecuteOnceAsync</c> promises on every database.</summary>
+public abstract class ReceiptSpec(BooksHost app)
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_step_that_fails_after_its_commit_writes_once()
+    {
+        var saga = await app.Host.Client.Sagas.StartAsync("flaky", new Claim("flaky"), cancellationToken: Cancel);
+        await saga.SignalAsync("approved", new Approval("ada"), Cancel);
+
+        await Eventually.HoldsAsync(async () => (await saga.DescribeAsync(Cancel)).Status == SagaStatus.Completed);
+        Assert.Equal(1, await app.CountLinesAsync("flaky"));
+    }
+
+    [Fact]
+    public async Task A_subscriber_that_fails_after_its_commit_writes_once()
+    {
+        var journal = app.Host.Client.Entities.Get<Journal>("copied");
+        await journal.ExecuteAsync(new Append("copy-1"), cancellationToken: Cancel);
+        await journal.ExecuteAsync(new Append("copy-2"), cancellationToken: Cancel);
+
+        await Eventually.StepAsync(async () => await app.CountLinesAsync("copy-2") > 0, () => app.Host.AdvanceAsync(TimeSpan.FromSeconds(2)));
+        Assert.Equal(1, await app.CountLinesAsync("copy-1"));
+    }
+
+    [Fact]
+    public async Task Attempts_at_the_same_time_write_once_and_get_the_same_result()
+    {
+        var results = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => Task.Run(() => WriteAsync(Step("raced0")), Cancel)));
+
+        Assert.Single(results.Distinct());
+        Assert.Equal(1, await app.CountLinesAsync("raced0"));
+    }
+
+    [Fact]
+    public async Task An_undo_that_overtakes_its_step_does_nothing_and_bars_it()
+    {
+        await WriteAsync(Undo("overtaken", isInDoubt: true));
+
+        Assert.Equal("step-undone", (await Assert.ThrowsAsync<StepRefusedException>(() => WriteAsync(Step("overtaken")))).Code);
+        Assert.Equal((0, 0), (await app.CountLinesAsync("overtaken"), await app.CountLinesAsync("overtaken/undo")));
+    }
+
+    [Fact]
+    public async Task An_undo_in_doubt_undoes_an_executed_step_once()
+    {
+        await WriteAsync(Step("undone"));
+
+        await WriteAsync(Undo("undone", isInDoubt: true));
+        await WriteAsync(Undo("undone", isInDoubt: true));
+        await WriteAsync(Undo("undone", isInDoubt: false) with { IdempotencyKey = "undone/restored" });
+
+        Assert.Equal((1, 0), (await app.CountLinesAsync("undone/undo"), await app.CountLinesAsync("undone/restored")));
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public async Task A_refusal_rolls_back_and_stops_late_attempts_only_if_it_is_final(bool isFinal, int lines)
+    {
+        var step = Step($"refused-{isFinal}") with { IsRefusalFinal = isFinal };
+        await using var books = app.NewContext();
+        await Assert.ThrowsAsync<StepRefusedException>(() => books.ExecuteOnceAsync(step, RefuseAsync, Cancel));
+        await books.SaveChangesAsync(Cancel);
+
+        var late = await Record.ExceptionAsync(() => WriteAsync(step with { }));
+
+        Assert.Equal(isFinal ? "sold-out" : null, (late as StepRefusedException)?.Code);
+        Assert.Equal(lines, await app.CountLinesAsync(step.IdempotencyKey));
+
+        async Task RefuseAsync()
+        {
+            await books.WriteAsync(step.IdempotencyKey);
+            await books.SaveChangesAsync(Cancel);
+            await books.WriteAsync(step.IdempotencyKey);
+            throw new StepRefusedException("sold-out", "Nothing is left.");
+        }
+    }
+
+    [Fact]
+    public async Task A_second_call_in_one_attempt_is_refused_instead_of_skipped()
+    {
+        var step = Step("twice");
+        await WriteAsync(step);
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => WriteAsync(step));
+
+        Assert.Contains("Make all changes in one call", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Changes_from_outside_of_the_work_are_refused()
+    {
+        await using var books = app.NewContext();
+        await books.WriteAsync("outside");
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => books.ExecuteOnceAsync(Step("outside"), () => Task.CompletedTask, Cancel));
+
+        Assert.Contains("unsaved changes", refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_missing_table_says_what_to_do()
+    {
+        var options = new DbContextOptionsBuilder();
+        (await app.CreateDatabaseAsync())(options);
+        await using var books = new Books(options.Options);
+
+        var failure = await Assert.ThrowsAnyAsync<InvalidOperationException>(
+            () => books.ExecuteOnceAsync(Step("no-table"), () => Task.CompletedTask, Cancel));
+
+        Assert.Contains("AddActorsReceipts()", failure.Message);
+    }
+
+    private static StepInvocation Step(string key) => new() { IdempotencyKey = key };
+
+    private static StepInvocation Undo(string step, bool isInDoubt)
+        => new() { IdempotencyKey = $"{step}/undo", Undoes = step, IsInDoubt = isInDoubt };
+
+    private async Task<Guid> WriteAsync(StepInvocation invocation)
+    {
+        await using var books = app.NewContext();
+        return await books.ExecuteOnceAsync(invocation, WorkAsync, Cancel);
+
+        async Task<Guid> WorkAsync()
+        {
+            await books.WriteAsync(invocation.IdempotencyKey);
+            return Guid.NewGuid();
+        }
+    }
+}
