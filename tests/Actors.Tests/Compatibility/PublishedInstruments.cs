@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Reflection;
+using Actors.EntityFrameworkCore;
 using Actors.Testing;
 using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Compatibility;
 
@@ -12,6 +14,7 @@ internal static class PublishedInstruments
     internal static async Task<List<Instrument>> FindAsync()
     {
         await using var host = await ActorsTestHost.StartAsync();
+        _ = new OutboxInstruments(host.Services.GetRequiredService<IMeterFactory>(), "any", TimeProvider.System);
 
         // Static instruments exist only after their class was used.
         var fields = Recordings.Libraries.SelectMany(library => library.GetTypes())

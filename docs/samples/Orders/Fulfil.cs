@@ -1,0 +1,15 @@
+using Actors.Sagas;
+using Microsoft.EntityFrameworkCore;
+
+namespace Orders;
+
+[Saga("fulfil")]
+public sealed class Fulfil : SagaDefinition<FulfilInput>
+{
+    protected override void Build(SagaBuilder<FulfilInput> saga) => saga
+        .WaitFor<Payment>("paid", TimeSpan.FromDays(1))
+        .Pivot("ship", step => step.Do<OrdersDb>((db, x, cancel) => db.ExecuteOnceAsync(x.Invocation, () => db.ShipAsync(x.Id), cancel)));
+}
+
+public sealed record FulfilInput(string Sku) : ISagaInput<Fulfil>;
+public sealed record Payment(string Reference);

@@ -1,0 +1,48 @@
+using Actors;
+using Actors.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore;
+using Orders;
+
+var builder = WebApplication.CreateBuilder(args);
+var connectionString = builder.Configuration.GetConnectionString("orders");
+builder.Services.AddDbContext<OrdersDb>(options => options.UseNpgsql(connectionString, npgsql => npgsql.EnableRetryOnFailure()));
+builder.AddActorsServer(actors => actors.AddSaga<Fulfil>());
+builder.Services.AddActorsOutbox<OrdersDb>();
+builder.Services.AddSubscriber<Mailer>("mail-shipped", options => options.On("saga/fulfil", "saga-completed"));
+
+var app = builder.Build();
+app.UseActorsProblems();
+app.UseDefaultFiles().UseStaticFiles();
+
+app.MapPost("/orders", async (Order order, OrdersDb db) =>
+{
+    db.Orders.Add(order);
+    db.StartSaga(order.Id, new FulfilInput(order.Sku));
+    await db.SaveChangesAsync();
+    return Results.Created();
+});
+
+app.MapPost("/orders/{id}/payment", async (string id, Payment payment, OrdersDb db) =>
+{
+    db.SignalSaga<Fulfil>(id, "paid", payment);
+    await db.SaveChangesAsync();
+    return Results.Accepted();
+});
+
+app.MapGet("/orders/{id}/status", (string id, ActorsClient actors, CancellationToken cancel)
+    => TypedResults.ServerSentEvents(actors.Sagas.Get<Fulfil>(id).ObserveAsync(cancel).Select(saga => $"{saga.Status}")));
+
+// An application puts these behind its login for operators.
+var failed = app.MapGroup("/outbox/failed");
+failed.MapGet("/", (Outbox<OrdersDb> outbox) => outbox.ListFailedAsync());
+failed.MapPost("/{id}/retry", (Guid id, Outbox<OrdersDb> outbox) => outbox.RetryAsync(id));
+failed.MapDelete("/{id}", (Guid id, Outbox<OrdersDb> outbox) => outbox.DropAsync(id));
+app.MapHealthChecks("/health");
+
+// An application applies its migrations instead.
+await using (var scope = app.Services.CreateAsyncScope())
+{
+    await scope.ServiceProvider.GetRequiredService<OrdersDb>().Database.EnsureCreatedAsync();
+}
+
+await app.RunAsync();
