@@ -114,6 +114,9 @@ public abstract class SagaBlueprint
             : $"Sagas of '{Plan.Definition}' do not wait for the signal '{signal}'. Use one of: {string.Join(", ", waits)}.");
     }
 
+    /// <summary>The service or grain that a step or its undo calls; null for other kinds of targets.</summary>
+    internal virtual MethodTarget? CalleeOf(int step, bool undo) => null;
+
     /// <summary>Makes the list of a loop. Throws what the definition's code throws.</summary>
     /// <exception cref="LoopListException">The list cannot be used.</exception>
     internal virtual ImmutableArray<LoopItem> Items(int step, SagaContext context) => throw new NotSupportedException();
@@ -155,7 +158,7 @@ public abstract class SagaBlueprint
             var keys = step.Parallelism is null ? (undo, _) => Key(i, undo, context) : ItemKeys(i, context);
             foreach (var item in KnownItems(i, context))
             {
-                if ((ValidateKey(step, undo: false, keys, item) ?? ValidateKey(step, undo: true, keys, item)) is not { } wrong) continue;
+                if ((ValidateKey(i, undo: false, keys, item) ?? ValidateKey(i, undo: true, keys, item)) is not { } wrong) continue;
                 var what = item is null ? $"the step '{step.Name}'" : $"item {item.Index} of the step '{step.Name}'";
                 return new Refusal(ActorsErrorCode.InvalidRequest, $"The input gives {what} an invalid key. {wrong.Detail}");
             }
@@ -179,12 +182,13 @@ public abstract class SagaBlueprint
         }
     }
 
-    private static Refusal? ValidateKey(SagaPlanStep step, bool undo, KeyOf keys, LoopItem? item)
+    private Refusal? ValidateKey(int step, bool undo, KeyOf keys, LoopItem? item)
     {
-        if ((undo ? step.Undo : step.Do) is not { } kind) return null;
+        if ((undo ? Plan.Steps[step].Undo : Plan.Steps[step].Do) is not { } kind) return null;
         try
         {
-            return SagaCommand.ValidateKey(kind, keys(undo, item));
+            var key = keys(undo, item);
+            return CalleeOf(step, undo) is { } callee ? callee.ValidateKey(key) : SagaCommand.ValidateKey(kind, key);
         }
         catch (Exception)
         {
@@ -211,6 +215,8 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
 
     public override SagaCommand Command(int step, bool undo, SagaContext context)
         => steps[step].Command(undo, Typed(context, step, undo), context.Item);
+
+    internal override MethodTarget? CalleeOf(int step, bool undo) => steps[step].Callee(undo);
 
     internal override ImmutableArray<LoopItem> Items(int step, SagaContext context)
         => LoopItem.ListOf(Plan.Steps[step].Name, steps[step].Loop!.List(Typed(context, step, undo: false)));

@@ -35,7 +35,7 @@ public sealed record SagaCall
     [Id(6)]
     public string? Address { get; init; }
 
-    /// <summary>The <c>Idempotency-Key</c> of an HTTP request; otherwise null.</summary>
+    /// <summary>The idempotency key of an HTTP request, or of the call of a method or a grain; otherwise null.</summary>
     [Id(7)]
     public string? IdempotencyKey { get; init; }
 
@@ -50,4 +50,12 @@ public sealed record SagaCall
     /// <summary>If the definition cannot make the call, the code of that failure, such as "definition-failed"; otherwise null.</summary>
     [Id(10)]
     public string? Fault { get; init; }
+
+    /// <summary>The name of the service or the grain interface whose method is called; otherwise null.</summary>
+    [Id(11)]
+    public string? TargetType { get; init; }
+
+    /// <summary>The key of the grain that is called; otherwise null.</summary>
+    [Id(12)]
+    public string? GrainKey { get; init; }
 }

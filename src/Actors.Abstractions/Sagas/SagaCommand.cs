@@ -5,7 +5,7 @@ namespace Actors.Sagas;
 
 /// <summary>A command that a step sends.</summary>
 /// <param name="Kind">The kind of record that it is sent to, such as "entity/stock", or one of the constants.</param>
-/// <param name="Key">The key of that record, or the address of the HTTP request.</param>
+/// <param name="Key">The key of that record or of the grain, or the address of the HTTP request.</param>
 /// <param name="Name">The command's name in kebab case, or the HTTP method.</param>
 /// <param name="Body">The command as JSON text. Empty: an HTTP request without a body.</param>
 public readonly record struct SagaCommand(string Kind, string Key, string Name, string Body)
@@ -13,7 +13,7 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
     /// <summary>The target is a service outside of the cluster.</summary>
     public const string HttpKind = "http";
 
-    /// <summary>The target is a method of the application, which runs in the silo.</summary>
+    /// <summary>The target is a method of the application: of a service in the silo, or of a grain.</summary>
     public const string MethodKind = "method";
 
     /// <summary>The step waits for a signal, whose payload is its result.</summary>
@@ -30,6 +30,15 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
 
     /// <summary>Calls the method. Returns its result as JSON text.</summary>
     public Func<IServiceProvider, CancellationToken, Task<string>>? Method { get; init; }
+
+    /// <summary>As <see cref="Method"/>, and tells the method about its attempt.</summary>
+    internal Func<IServiceProvider, StepInvocation?, CancellationToken, Task<string>>? Invoke { get; init; }
+
+    /// <summary>The attempt in which the method is called.</summary>
+    internal StepInvocation? Invocation { get; init; }
+
+    /// <summary>How many calls of the step a silo makes at once; null if the step sets no limit.</summary>
+    internal int? ConcurrencyMax { get; init; }
 
     /// <summary>The options of the HTTP request.</summary>
     internal HttpCommand? Http { get; init; }

@@ -12,6 +12,7 @@ public class SagaContext<TInput>
     private readonly SagaContext _context;
     private readonly ResultTypes _results;
     private readonly int? _undone;
+    private StepInvocation? _invocation;
 
     internal SagaContext(SagaContext context, ResultTypes results, int? undone)
     {
@@ -41,7 +42,7 @@ public class SagaContext<TInput>
 
     /// <summary>In a step's method: its idempotency key, and whether it is in doubt. Only this differs between attempts.</summary>
     /// <exception cref="InvalidOperationException">It is read outside of the call of a method or a grain.</exception>
-    public StepInvocation Invocation => _context.Invocation
+    public StepInvocation Invocation => _invocation
         ?? throw new InvalidOperationException("Invocation is only available while a step calls a method or a grain.");
 
     private SagaContext Past => _context.IsForecast ? throw new InvalidOperationException("The saga has not started.") : _context;
@@ -90,6 +91,14 @@ public class SagaContext<TInput>
     /// <summary>The reply of an earlier step, or the payload of a signal. For a loop, an array of the replies.</summary>
     /// <exception cref="InvalidOperationException">The step was not done.</exception>
     public TResult Result<TResult>(StepResult<TResult> step) => Result<TResult>(StepResult<TResult>.NameOf(step));
+
+    /// <summary>Returns a copy for one attempt, with the item if this has one. An earlier attempt may still be using its own.</summary>
+    internal SagaContext<TInput> During(StepInvocation? invocation)
+    {
+        var copy = (SagaContext<TInput>)MemberwiseClone();
+        copy._invocation = invocation;
+        return copy;
+    }
 }
 
 /// <summary>What the lambdas of a loop can use: the saga's data, and one item.</summary>
@@ -125,9 +134,6 @@ public sealed record SagaContext(string Id, string Input, ImmutableDictionary<st
 {
     /// <summary>The item that the command is for; null outside of a loop.</summary>
     internal LoopItem? Item { get; init; }
-
-    /// <summary>The attempt in progress; null unless a method or a grain is being called.</summary>
-    internal StepInvocation? Invocation { get; init; }
 
     /// <summary>How often the step of the command was refused and tried again.</summary>
     internal int Refusals { get; init; }

@@ -56,6 +56,9 @@ public static class SagaErrorCodes
     /// <summary>This build does not have the definition in the version of the saga.</summary>
     public const string DefinitionMissing = "definition-missing";
 
+    /// <summary>This build does not have the service or the grain class that the step calls. Nothing was called.</summary>
+    public const string TargetMissing = "target-missing";
+
     /// <summary>This build cannot read the input or a result of the saga, because their type has changed.</summary>
     public const string Unreadable = "unreadable";
 

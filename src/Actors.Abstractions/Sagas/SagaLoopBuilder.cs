@@ -46,6 +46,57 @@ public sealed class SagaLoopBuilder<TInput, TItem>
         where TService : notnull
         => Then(_step.Do(WithItem(method)));
 
+    /// <summary>Sets the call of a grain that is made for each item. It runs at least once, so make it idempotent.</summary>
+    /// <typeparam name="TGrain">The grain's interface.</typeparam>
+    /// <typeparam name="TResult">The result of one item.</typeparam>
+    /// <param name="key">Returns the grain's key. It must return the same key on every attempt.</param>
+    /// <param name="method">Calls the grain.</param>
+    public SagaLoopBuilder<TInput, TItem> DoGrain<TGrain, TResult>(
+        Func<SagaContext<TInput, TItem>, string> key, Func<TGrain, SagaContext<TInput, TItem>, CancellationToken, Task<TResult>> method)
+        where TGrain : IGrainWithStringKey
+        => Then(_step.DoGrain(WithItem(key), WithItem(method)));
+
+    /// <inheritdoc
+    /// cref="DoGrain{TGrain, TResult}(Func{SagaContext{TInput, TItem}, string},
+    /// Func{TGrain, SagaContext{TInput, TItem}, CancellationToken, Task{TResult}})"/>
+    public SagaLoopBuilder<TInput, TItem> DoGrain<TGrain, TResult>(
+        Func<SagaContext<TInput, TItem>, Guid> key, Func<TGrain, SagaContext<TInput, TItem>, CancellationToken, Task<TResult>> method)
+        where TGrain : IGrainWithGuidKey
+        => Then(_step.DoGrain(WithItem(key), WithItem(method)));
+
+    /// <inheritdoc
+    /// cref="DoGrain{TGrain, TResult}(Func{SagaContext{TInput, TItem}, string},
+    /// Func{TGrain, SagaContext{TInput, TItem}, CancellationToken, Task{TResult}})"/>
+    public SagaLoopBuilder<TInput, TItem> DoGrain<TGrain, TResult>(
+        Func<SagaContext<TInput, TItem>, long> key, Func<TGrain, SagaContext<TInput, TItem>, CancellationToken, Task<TResult>> method)
+        where TGrain : IGrainWithIntegerKey
+        => Then(_step.DoGrain(WithItem(key), WithItem(method)));
+
+    /// <summary>Sets the call of a grain that is made for each item. It runs at least once, so make it idempotent.</summary>
+    /// <typeparam name="TGrain">The grain's interface.</typeparam>
+    /// <param name="key">Returns the grain's key. It must return the same key on every attempt.</param>
+    /// <param name="method">Calls the grain.</param>
+    public SagaLoopBuilder<TInput, TItem> DoGrain<TGrain>(
+        Func<SagaContext<TInput, TItem>, string> key, Func<TGrain, SagaContext<TInput, TItem>, CancellationToken, Task> method)
+        where TGrain : IGrainWithStringKey
+        => Then(_step.DoGrain(WithItem(key), WithItem(method)));
+
+    /// <inheritdoc
+    /// cref="DoGrain{TGrain}(Func{SagaContext{TInput, TItem}, string},
+    /// Func{TGrain, SagaContext{TInput, TItem}, CancellationToken, Task})"/>
+    public SagaLoopBuilder<TInput, TItem> DoGrain<TGrain>(
+        Func<SagaContext<TInput, TItem>, Guid> key, Func<TGrain, SagaContext<TInput, TItem>, CancellationToken, Task> method)
+        where TGrain : IGrainWithGuidKey
+        => Then(_step.DoGrain(WithItem(key), WithItem(method)));
+
+    /// <inheritdoc
+    /// cref="DoGrain{TGrain}(Func{SagaContext{TInput, TItem}, string},
+    /// Func{TGrain, SagaContext{TInput, TItem}, CancellationToken, Task})"/>
+    public SagaLoopBuilder<TInput, TItem> DoGrain<TGrain>(
+        Func<SagaContext<TInput, TItem>, long> key, Func<TGrain, SagaContext<TInput, TItem>, CancellationToken, Task> method)
+        where TGrain : IGrainWithIntegerKey
+        => Then(_step.DoGrain(WithItem(key), WithItem(method)));
+
     /// <summary>Sets the command that undoes an item. It is sent for each item that was or may have been done.</summary>
     /// <typeparam name="TTarget">The entity class that handles the command.</typeparam>
     /// <param name="key">Returns the entity's id.</param>
@@ -65,6 +116,34 @@ public sealed class SagaLoopBuilder<TInput, TItem>
     public SagaLoopBuilder<TInput, TItem> Undo<TService>(Func<TService, SagaContext<TInput, TItem>, CancellationToken, Task> method)
         where TService : notnull
         => Then(_step.Undo(WithItem(method)));
+
+    /// <summary>Sets the call of a grain that undoes an item. It is made for each item that was or may have been done.</summary>
+    /// <typeparam name="TGrain">The grain's interface.</typeparam>
+    /// <param name="key">Returns the grain's key. It must return the same key on every attempt.</param>
+    /// <param name="method">Calls the grain.</param>
+    public SagaLoopBuilder<TInput, TItem> UndoGrain<TGrain>(
+        Func<SagaContext<TInput, TItem>, string> key, Func<TGrain, SagaContext<TInput, TItem>, CancellationToken, Task> method)
+        where TGrain : IGrainWithStringKey
+        => Then(_step.UndoGrain(WithItem(key), WithItem(method)));
+
+    /// <inheritdoc
+    /// cref="UndoGrain{TGrain}(Func{SagaContext{TInput, TItem}, string},
+    /// Func{TGrain, SagaContext{TInput, TItem}, CancellationToken, Task})"/>
+    public SagaLoopBuilder<TInput, TItem> UndoGrain<TGrain>(
+        Func<SagaContext<TInput, TItem>, Guid> key, Func<TGrain, SagaContext<TInput, TItem>, CancellationToken, Task> method)
+        where TGrain : IGrainWithGuidKey
+        => Then(_step.UndoGrain(WithItem(key), WithItem(method)));
+
+    /// <inheritdoc
+    /// cref="UndoGrain{TGrain}(Func{SagaContext{TInput, TItem}, string},
+    /// Func{TGrain, SagaContext{TInput, TItem}, CancellationToken, Task})"/>
+    public SagaLoopBuilder<TInput, TItem> UndoGrain<TGrain>(
+        Func<SagaContext<TInput, TItem>, long> key, Func<TGrain, SagaContext<TInput, TItem>, CancellationToken, Task> method)
+        where TGrain : IGrainWithIntegerKey
+        => Then(_step.UndoGrain(WithItem(key), WithItem(method)));
+
+    /// <inheritdoc cref="SagaStepBuilder{TInput}.ConcurrencyMax"/>
+    public SagaLoopBuilder<TInput, TItem> ConcurrencyMax(int calls) => Then(_step.ConcurrencyMax(calls));
 
     /// <summary>
     /// Sets how many items are done, or undone, at the same time. The next ones begin when all of these have ended. 1 to 100. Default: 10.

@@ -35,6 +35,29 @@ public sealed class SagaResultBuilder<TInput, TResult>
     public SagaStepBuilder<TInput> Do<TService>(Func<TService, SagaContext<TInput>, CancellationToken, Task<TResult>> method)
         where TService : notnull
         => _step.Do<TService, TResult>(method);
+
+    /// <summary>Sets a call of a grain as the step's command. It runs at least once, so make it idempotent.</summary>
+    /// <typeparam name="TGrain">The grain's interface.</typeparam>
+    /// <param name="key">Returns the grain's key. It must return the same key on every attempt.</param>
+    /// <param name="method">Calls the grain.</param>
+    public SagaStepBuilder<TInput> DoGrain<TGrain>(
+        Func<SagaContext<TInput>, string> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task<TResult>> method)
+        where TGrain : IGrainWithStringKey
+        => _step.DoGrain<TGrain, TResult>(key, method);
+
+    /// <inheritdoc
+    /// cref="DoGrain{TGrain}(Func{SagaContext{TInput}, string}, Func{TGrain, SagaContext{TInput}, CancellationToken, Task{TResult}})"/>
+    public SagaStepBuilder<TInput> DoGrain<TGrain>(
+        Func<SagaContext<TInput>, Guid> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task<TResult>> method)
+        where TGrain : IGrainWithGuidKey
+        => _step.DoGrain<TGrain, TResult>(key, method);
+
+    /// <inheritdoc
+    /// cref="DoGrain{TGrain}(Func{SagaContext{TInput}, string}, Func{TGrain, SagaContext{TInput}, CancellationToken, Task{TResult}})"/>
+    public SagaStepBuilder<TInput> DoGrain<TGrain>(
+        Func<SagaContext<TInput>, long> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task<TResult>> method)
+        where TGrain : IGrainWithIntegerKey
+        => _step.DoGrain<TGrain, TResult>(key, method);
 }
 
 /// <summary>Sets the command of a loop that was added with a <see cref="StepResult{TResult}"/>. Its reply must have that type.</summary>
@@ -72,4 +95,29 @@ public sealed class SagaResultBuilder<TInput, TItem, TResult>
         Func<TService, SagaContext<TInput, TItem>, CancellationToken, Task<TResult>> method)
         where TService : notnull
         => _loop.Do<TService, TResult>(method);
+
+    /// <summary>Sets the call of a grain that is made for each item. It runs at least once, so make it idempotent.</summary>
+    /// <typeparam name="TGrain">The grain's interface.</typeparam>
+    /// <param name="key">Returns the grain's key. It must return the same key on every attempt.</param>
+    /// <param name="method">Calls the grain.</param>
+    public SagaLoopBuilder<TInput, TItem> DoGrain<TGrain>(
+        Func<SagaContext<TInput, TItem>, string> key, Func<TGrain, SagaContext<TInput, TItem>, CancellationToken, Task<TResult>> method)
+        where TGrain : IGrainWithStringKey
+        => _loop.DoGrain<TGrain, TResult>(key, method);
+
+    /// <inheritdoc
+    /// cref="DoGrain{TGrain}(Func{SagaContext{TInput, TItem}, string},
+    /// Func{TGrain, SagaContext{TInput, TItem}, CancellationToken, Task{TResult}})"/>
+    public SagaLoopBuilder<TInput, TItem> DoGrain<TGrain>(
+        Func<SagaContext<TInput, TItem>, Guid> key, Func<TGrain, SagaContext<TInput, TItem>, CancellationToken, Task<TResult>> method)
+        where TGrain : IGrainWithGuidKey
+        => _loop.DoGrain<TGrain, TResult>(key, method);
+
+    /// <inheritdoc
+    /// cref="DoGrain{TGrain}(Func{SagaContext{TInput, TItem}, string},
+    /// Func{TGrain, SagaContext{TInput, TItem}, CancellationToken, Task{TResult}})"/>
+    public SagaLoopBuilder<TInput, TItem> DoGrain<TGrain>(
+        Func<SagaContext<TInput, TItem>, long> key, Func<TGrain, SagaContext<TInput, TItem>, CancellationToken, Task<TResult>> method)
+        where TGrain : IGrainWithIntegerKey
+        => _loop.DoGrain<TGrain, TResult>(key, method);
 }

@@ -11,9 +11,10 @@ public sealed class SagaStepBuilder<TInput>
     where TInput : class
 {
     private SagaPlanStep _plan;
-    private StepCommand? _do;
-    private StepCommand? _undo;
+    private StepCommand<TInput>? _do;
+    private StepCommand<TInput>? _undo;
     private Type? _signal;
+    private int? _concurrencyMax;
 
     internal SagaStepBuilder(SagaPlanStep plan) => _plan = plan;
 
@@ -54,11 +55,11 @@ public sealed class SagaStepBuilder<TInput>
     internal void Wait(Type? signal)
     {
         _signal = signal;
-        _do = StepCommand.Waiting(signal is null ? SagaCommand.DelayKind : SagaCommand.SignalKind);
+        _do = StepCommand<TInput>.Waiting(signal is null ? SagaCommand.DelayKind : SagaCommand.SignalKind);
     }
 
     internal void Decide(Func<SagaContext<TInput>, bool> condition)
-        => _do = new StepCommand(SagaCommand.ConditionKind, _ => "", context => SagaCommand.Decided(condition(context)));
+        => _do = new(SagaCommand.ConditionKind, _ => "", context => SagaCommand.Decided(condition(context)));
 
     /// <summary>Reads the payload of the step's signal, and returns it in the form in which it is stored.</summary>
     /// <exception cref="JsonException">The payload does not match its type.</exception>
@@ -81,7 +82,7 @@ public sealed class SagaStepBuilder<TInput>
     /// <param name="command">Returns the command. It must return the same command on every attempt.</param>
     public SagaStepBuilder<TInput> Do<TTarget>(Func<SagaContext<TInput>, string> key, Func<SagaContext<TInput>, ICommand<TTarget>> command)
     {
-        _do = StepCommand.Of<TTarget>(key, command);
+        _do = StepCommand<TInput>.Of<TTarget>(key, command);
         return this;
     }
 
@@ -89,7 +90,7 @@ public sealed class SagaStepBuilder<TInput>
     /// <param name="command">Returns the request. It must return the same request on every attempt.</param>
     public SagaStepBuilder<TInput> Do(Func<SagaContext<TInput>, HttpCommand> command)
     {
-        _do = StepCommand.Of(command);
+        _do = StepCommand<TInput>.Of(command);
         return this;
     }
 
@@ -103,7 +104,7 @@ public sealed class SagaStepBuilder<TInput>
     public SagaStepBuilder<TInput> Do<TService, TResult>(Func<TService, SagaContext<TInput>, CancellationToken, Task<TResult>> method)
         where TService : notnull
     {
-        _do = StepCommand.Of(method);
+        _do = StepCommand<TInput>.Of(method);
         ResultType = typeof(TResult);
         return this;
     }
@@ -114,6 +115,59 @@ public sealed class SagaStepBuilder<TInput>
         => Do<TService, object?>(WithoutResult(method));
 
     /// <summary>
+    /// Sets a call of a grain as the step's command. It runs at least once, so pass <see cref="SagaContext{TInput}.Invocation"/> to a grain
+    /// that must recognize a repeat. To refuse, the grain throws <see cref="StepRefusedException"/>.
+    /// </summary>
+    /// <typeparam name="TGrain">The grain's interface.</typeparam>
+    /// <typeparam name="TResult">The result, which later steps can read.</typeparam>
+    /// <param name="key">Returns the grain's key. It must return the same key on every attempt.</param>
+    /// <param name="method">Calls the grain.</param>
+    public SagaStepBuilder<TInput> DoGrain<TGrain, TResult>(
+        Func<SagaContext<TInput>, string> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task<TResult>> method)
+        where TGrain : IGrainWithStringKey
+        => Call(key, method);
+
+    /// <inheritdoc
+    /// cref="DoGrain{TGrain, TResult}(Func{SagaContext{TInput}, string},
+    /// Func{TGrain, SagaContext{TInput}, CancellationToken, Task{TResult}})"/>
+    public SagaStepBuilder<TInput> DoGrain<TGrain, TResult>(
+        Func<SagaContext<TInput>, Guid> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task<TResult>> method)
+        where TGrain : IGrainWithGuidKey
+        => Call(key, method);
+
+    /// <inheritdoc
+    /// cref="DoGrain{TGrain, TResult}(Func{SagaContext{TInput}, string},
+    /// Func{TGrain, SagaContext{TInput}, CancellationToken, Task{TResult}})"/>
+    public SagaStepBuilder<TInput> DoGrain<TGrain, TResult>(
+        Func<SagaContext<TInput>, long> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task<TResult>> method)
+        where TGrain : IGrainWithIntegerKey
+        => Call(key, method);
+
+    /// <summary>
+    /// Sets a call of a grain as the step's command. It runs at least once, so pass <see cref="SagaContext{TInput}.Invocation"/> to a grain
+    /// that must recognize a repeat. To refuse, the grain throws <see cref="StepRefusedException"/>.
+    /// </summary>
+    /// <typeparam name="TGrain">The grain's interface.</typeparam>
+    /// <param name="key">Returns the grain's key. It must return the same key on every attempt.</param>
+    /// <param name="method">Calls the grain.</param>
+    public SagaStepBuilder<TInput> DoGrain<TGrain>(
+        Func<SagaContext<TInput>, string> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task> method)
+        where TGrain : IGrainWithStringKey
+        => Call(key, WithoutResult(method));
+
+    /// <inheritdoc cref="DoGrain{TGrain}(Func{SagaContext{TInput}, string}, Func{TGrain, SagaContext{TInput}, CancellationToken, Task})"/>
+    public SagaStepBuilder<TInput> DoGrain<TGrain>(
+        Func<SagaContext<TInput>, Guid> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task> method)
+        where TGrain : IGrainWithGuidKey
+        => Call(key, WithoutResult(method));
+
+    /// <inheritdoc cref="DoGrain{TGrain}(Func{SagaContext{TInput}, string}, Func{TGrain, SagaContext{TInput}, CancellationToken, Task})"/>
+    public SagaStepBuilder<TInput> DoGrain<TGrain>(
+        Func<SagaContext<TInput>, long> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task> method)
+        where TGrain : IGrainWithIntegerKey
+        => Call(key, WithoutResult(method));
+
+    /// <summary>
     /// Sets the command that undoes the step. It can be sent although the step was never executed. An entity then has nothing to undo,
     /// and refuses the step's command if it arrives later. If the undo reads the step's result, a step in doubt is repeated first.
     /// </summary>
@@ -122,7 +176,7 @@ public sealed class SagaStepBuilder<TInput>
     /// <param name="command">Returns the command. It must return the same command on every attempt.</param>
     public SagaStepBuilder<TInput> Undo<TTarget>(Func<SagaContext<TInput>, string> key, Func<SagaContext<TInput>, ICommand<TTarget>> command)
     {
-        _undo = StepCommand.Of<TTarget>(key, command);
+        _undo = StepCommand<TInput>.Of<TTarget>(key, command);
         return this;
     }
 
@@ -133,7 +187,7 @@ public sealed class SagaStepBuilder<TInput>
     /// <param name="command">Returns the request. It must return the same request on every attempt.</param>
     public SagaStepBuilder<TInput> Undo(Func<SagaContext<TInput>, HttpCommand> command)
     {
-        _undo = StepCommand.Of(command);
+        _undo = StepCommand<TInput>.Of(command);
         return this;
     }
 
@@ -143,7 +197,45 @@ public sealed class SagaStepBuilder<TInput>
     public SagaStepBuilder<TInput> Undo<TService>(Func<TService, SagaContext<TInput>, CancellationToken, Task> method)
         where TService : notnull
     {
-        _undo = StepCommand.Of(WithoutResult(method));
+        _undo = StepCommand<TInput>.Of(WithoutResult(method));
+        return this;
+    }
+
+    /// <summary>
+    /// Sets the call of a grain that undoes the step. It runs at least once. If it is unknown whether the step was executed, the step's own
+    /// grain gets the undo with <see cref="StepInvocation.IsInDoubt"/>. Before the undo goes to another grain, the step is repeated.
+    /// </summary>
+    /// <typeparam name="TGrain">The grain's interface.</typeparam>
+    /// <param name="key">Returns the grain's key. It must return the same key on every attempt.</param>
+    /// <param name="method">Calls the grain.</param>
+    public SagaStepBuilder<TInput> UndoGrain<TGrain>(
+        Func<SagaContext<TInput>, string> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task> method)
+        where TGrain : IGrainWithStringKey
+        => CallToUndo(key, method);
+
+    /// <inheritdoc
+    /// cref="UndoGrain{TGrain}(Func{SagaContext{TInput}, string}, Func{TGrain, SagaContext{TInput}, CancellationToken, Task})"/>
+    public SagaStepBuilder<TInput> UndoGrain<TGrain>(
+        Func<SagaContext<TInput>, Guid> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task> method)
+        where TGrain : IGrainWithGuidKey
+        => CallToUndo(key, method);
+
+    /// <inheritdoc
+    /// cref="UndoGrain{TGrain}(Func{SagaContext{TInput}, string}, Func{TGrain, SagaContext{TInput}, CancellationToken, Task})"/>
+    public SagaStepBuilder<TInput> UndoGrain<TGrain>(
+        Func<SagaContext<TInput>, long> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task> method)
+        where TGrain : IGrainWithIntegerKey
+        => CallToUndo(key, method);
+
+    /// <summary>
+    /// Sets how many calls of this step each silo makes at once, over all sagas. Its undo has the same limit. A call that waits uses no
+    /// attempt and none of its timeout. 1 to 10,000. Default: no limit, but for HTTP <c>Actors:Sagas:ConcurrencyMax</c>.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The number is out of range.</exception>
+    public SagaStepBuilder<TInput> ConcurrencyMax(int calls)
+    {
+        _concurrencyMax = calls is >= 1 and <= HttpCommandRules.ConcurrencyMax ? calls : throw new InvalidOperationException(
+            $"The step '{_plan.Name}' has a ConcurrencyMax of {calls}. Use 1 to {HttpCommandRules.ConcurrencyMax}.");
         return this;
     }
 
@@ -218,7 +310,7 @@ public sealed class SagaStepBuilder<TInput>
     [Obsolete("The command does not implement ICommand<TTarget, TReply> for this target."), EditorBrowsable(EditorBrowsableState.Never)]
     public SagaStepBuilder<TInput> Do<TTarget>(Func<SagaContext<TInput>, string> key, Func<SagaContext<TInput>, object> command)
     {
-        _do = StepCommand.Of<TTarget>(key, command);
+        _do = StepCommand<TInput>.Of<TTarget>(key, command);
         return this;
     }
 
@@ -226,15 +318,33 @@ public sealed class SagaStepBuilder<TInput>
     [Obsolete("The command does not implement ICommand<TTarget, TReply> for this target."), EditorBrowsable(EditorBrowsableState.Never)]
     public SagaStepBuilder<TInput> Undo<TTarget>(Func<SagaContext<TInput>, string> key, Func<SagaContext<TInput>, object> command)
     {
-        _undo = StepCommand.Of<TTarget>(key, command);
+        _undo = StepCommand<TInput>.Of<TTarget>(key, command);
         return this;
     }
 
     internal SagaPlanStep ToPlan() => _plan with { Do = _do?.Target, Undo = _undo?.Target };
 
-    internal SagaCommand Command(bool undo, SagaContext<TInput> context, LoopItem? item) => Find(undo).Command(Add(context, item));
+    internal SagaCommand Command(bool undo, SagaContext<TInput> context, LoopItem? item)
+        => Find(undo).Command(Add(context, item)) with { ConcurrencyMax = _concurrencyMax };
+
+    internal MethodTarget? Callee(bool undo) => (undo ? _undo : _do)?.Callee;
 
     internal string Key(bool undo, SagaContext<TInput> context, LoopItem? item) => Find(undo).Key(Add(context, item));
+
+    private SagaStepBuilder<TInput> Call<TGrain, TKey, TResult>(
+        Func<SagaContext<TInput>, TKey> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task<TResult>> method)
+    {
+        _do = StepCommand<TInput>.OfGrain(key, method);
+        ResultType = typeof(TResult);
+        return this;
+    }
+
+    private SagaStepBuilder<TInput> CallToUndo<TGrain, TKey>(
+        Func<SagaContext<TInput>, TKey> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task> method)
+    {
+        _undo = StepCommand<TInput>.OfGrain(key, WithoutResult(method));
+        return this;
+    }
 
     private SagaContext<TInput> Add(SagaContext<TInput> context, LoopItem? item)
     {
@@ -242,7 +352,7 @@ public sealed class SagaStepBuilder<TInput>
         return Loop.WithItem(context, item ?? throw new InvalidOperationException($"The loop '{_plan.Name}' has a command for each item."));
     }
 
-    private StepCommand Find(bool undo) => (undo ? _undo : _do)
+    private StepCommand<TInput> Find(bool undo) => (undo ? _undo : _do)
         ?? throw new InvalidOperationException($"The step '{_plan.Name}' has no {(undo ? "undo" : "command")}.");
 
     private static Func<TService, SagaContext<TInput>, CancellationToken, Task<object?>> WithoutResult<TService>(
@@ -254,59 +364,5 @@ public sealed class SagaStepBuilder<TInput>
             await method(service, context, cancellationToken).ConfigureAwait(false);
             return null;
         };
-    }
-
-    private sealed record StepCommand(string Target, Func<SagaContext<TInput>, string> Key, Func<SagaContext<TInput>, SagaCommand> Command)
-    {
-        /// <summary>The application's lambda that makes the command to an entity; null for other targets.</summary>
-        internal Delegate? Make { get; private init; }
-
-        internal static StepCommand Of<TTarget>(Func<SagaContext<TInput>, string> key, Func<SagaContext<TInput>, object> command)
-        {
-            ArgumentNullException.ThrowIfNull(key);
-            ArgumentNullException.ThrowIfNull(command);
-            var target = TargetAttribute.KindOf(typeof(TTarget));
-            return new StepCommand(target, key, context =>
-            {
-                var made = command(context);
-                return new SagaCommand(target, key(context), WireNames.Of(made.GetType()), Write(made));
-            })
-            { Make = command };
-        }
-
-        internal static StepCommand Of(Func<SagaContext<TInput>, HttpCommand> command)
-        {
-            ArgumentNullException.ThrowIfNull(command);
-            return new StepCommand(SagaCommand.HttpKind, context => command(context).Address, context =>
-            {
-                var made = command(context);
-                if (HttpCommandRules.Validate(made).FirstOrDefault() is { } fault) throw new InvalidOperationException(fault);
-
-                var body = made.Body is null ? "" : Write(made.Body);
-                if (made.IsForm && !body.StartsWith('{')) throw new InvalidOperationException("The body of a form must be an object.");
-
-                return new SagaCommand(SagaCommand.HttpKind, made.Address, made.Method, body) { Headers = made.Headers, Http = made };
-            });
-        }
-
-        internal static StepCommand Of<TService, TResult>(Func<TService, SagaContext<TInput>, CancellationToken, Task<TResult>> method)
-            where TService : notnull
-        {
-            ArgumentNullException.ThrowIfNull(method);
-            return new StepCommand(SagaCommand.MethodKind, _ => "", context => new SagaCommand(SagaCommand.MethodKind, "", "", "")
-            {
-                Method = async (services, cancellationToken) =>
-                {
-                    var service = (TService?)services.GetService(typeof(TService)) ?? throw new InvalidOperationException(
-                        $"The step needs {typeof(TService).FullName}, which is not registered in the silo. Add it to the services.");
-                    return ActorsJson.Write(await method(service, context, cancellationToken).ConfigureAwait(false));
-                },
-            });
-        }
-
-        internal static StepCommand Waiting(string kind)
-            => new(kind, _ => "", _ => throw new InvalidOperationException("A step that waits has no command."));
-
-        private static string Write(object value) => JsonSerializer.Serialize(value, value.GetType(), ActorsJson.Options);
     }
 }

@@ -16,7 +16,7 @@ public sealed record StepInvocation
     [Id(1)]
     public bool IsInDoubt { get; init; }
 
-    /// <summary>For an undo, the idempotency key of its step. Otherwise null.</summary>
+    /// <summary>For the undo of a step that calls a method or a grain, the idempotency key of that step. Otherwise null.</summary>
     [Id(2)]
     public string? Undoes { get; init; }
 

@@ -1,4 +1,5 @@
 using Actors.Hosting;
+using Actors.Sagas.Checks;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
 using Microsoft.Extensions.DependencyInjection;
@@ -38,7 +39,8 @@ internal static class SagaServices
             isCreating.Value = true;
             try
             {
-                return new SagaRegistry(provider.GetServices<SagaDefinitionType>(), new SagaActivator(provider, services));
+                var classes = provider.GetServices<SagaDefinitionType>();
+                return new SagaRegistry(classes, new SagaActivator(provider, services), new MissingTargets(provider));
             }
             finally
             {

@@ -15,7 +15,7 @@ internal static class DerivedNonces
     /// <summary>Returns null if the saga gets a random number.</summary>
     internal static long? Of(SagaPlan plan, string id, string inputHash, string? secret)
     {
-        if (string.IsNullOrEmpty(secret) || !CallsServices(plan) || IsDeletedTooSoon(plan)) return null;
+        if (string.IsNullOrEmpty(secret) || !SendsKeys(plan) || IsDeletedTooSoon(plan)) return null;
 
         // A restored counter can give the id to another order.
         var hash = HMACSHA256.HashData(Encoding.UTF8.GetBytes(secret), Encoding.UTF8.GetBytes($"{plan.Definition}/{id}/{inputHash}"));
@@ -25,13 +25,16 @@ internal static class DerivedNonces
     /// <summary>Returns a warning if the secret is set, but does not apply to the plan's requests; otherwise null.</summary>
     internal static string? FindWarning(SagaPlan plan, string? secret)
     {
-        if (string.IsNullOrEmpty(secret) || !CallsServices(plan) || !IsDeletedTooSoon(plan)) return null;
+        if (string.IsNullOrEmpty(secret) || !SendsKeys(plan) || !IsDeletedTooSoon(plan)) return null;
         return $"Actors:Sagas:KeySecret does not apply to version {plan.Version} of the saga '{plan.Definition}', whose ids can be used "
             + $"again while services remember their keys. Give it a retention of {RetentionDaysMin} days or more.";
     }
 
     internal static bool CallsServices(SagaPlan plan)
         => plan.Steps.Any(step => step.Do == SagaCommand.HttpKind || step.Undo == SagaCommand.HttpKind);
+
+    private static bool SendsKeys(SagaPlan plan)
+        => plan.Steps.Any(step => SagaRecovery.IsOutside(step.Do) || SagaRecovery.IsOutside(step.Undo));
 
     private static bool IsDeletedTooSoon(SagaPlan plan) => plan.Retention?.TotalDays < RetentionDaysMin;
 }

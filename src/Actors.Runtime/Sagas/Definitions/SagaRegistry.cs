@@ -15,14 +15,16 @@ internal sealed class SagaRegistry
 
     /// <param name="definitions">The classes.</param>
     /// <param name="activator">Creates them. Null: they need no services.</param>
-    public SagaRegistry(IEnumerable<SagaDefinitionType> definitions, SagaActivator? activator = null)
+    /// <param name="missing">Checks the targets of their steps. Null: they are not checked.</param>
+    public SagaRegistry(IEnumerable<SagaDefinitionType> definitions, SagaActivator? activator = null, MissingTargets? missing = null)
     {
         var faults = ImmutableArray.CreateBuilder<string>();
         foreach (var type in definitions.Select(definition => definition.Type).Distinct()) Add(type, activator, faults);
         faults.AddRange(_superseded.Keys.Select(ExplainSuperseded).OfType<string>());
         var findings = _definitions.Values.Concat(_superseded.Values).SelectMany(entry => Check(entry.Class, entry.Blueprint)).ToList();
         Faults = [.. faults, .. findings.Where(finding => finding.IsFault).Select(finding => finding.Text)];
-        Warnings = [.. findings.Where(finding => !finding.IsFault).Select(finding => finding.Text)];
+        var absent = _definitions.Values.Concat(_superseded.Values).SelectMany(one => missing?.Explain(one.Class, one.Blueprint) ?? []);
+        Warnings = [.. findings.Where(finding => !finding.IsFault).Select(finding => finding.Text), .. absent];
         _descriptions = new(() => [.. _definitions.Values
             .OrderBy(entry => entry.Blueprint.Plan.Definition, StringComparer.Ordinal).ThenByDescending(entry => entry.Blueprint.Plan.Version)
             .Select(entry => Describe(entry.Class, entry.Blueprint))]);

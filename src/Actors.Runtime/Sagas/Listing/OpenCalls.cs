@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
 
@@ -87,7 +88,7 @@ internal static class OpenCalls
             Kind = (call.Attempt.Undo ? call.Step.Undo : call.Step.Do)!,
         };
         var target = StepTarget.Of(shown.Kind);
-        if (target is not (EntitySteps or HttpSteps)) return shown;
+        if (target is ConditionSteps) return shown;
 
         // The message of a failure can quote anything.
         if (StepCommands.Make(call, out var command) is { } failure) return shown with { Fault = failure.Code };
@@ -99,6 +100,12 @@ internal static class OpenCalls
         }
 
         var key = IdempotencyKeys.Of(call, command);
+        if (call.Callee is { } callee)
+        {
+            var grainKey = callee.IsGrain ? secrets.Value.Hide(command.Key, command) : null;
+            return shown with { TargetType = TypeNames.Of(callee.Type), GrainKey = grainKey, IdempotencyKey = key };
+        }
+
         var isOwn = command.Headers?.Keys.Any(IdempotencyHeader.Is) is true;
         return shown with
         {

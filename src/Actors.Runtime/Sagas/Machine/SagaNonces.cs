@@ -21,11 +21,11 @@ internal static class SagaNonces
 
         // A service that was not reached has stored nothing, and one that redirects may have executed the request.
         if (code == WireNames.Of(ActorsErrorCode.Unavailable) || IsRedirect(code)) return false;
-        if (saga.Direction == SagaDirection.Backward) return SagaPath.StepOf(plan, saga.Step!).Undo == SagaCommand.HttpKind;
+        if (saga.Direction == SagaDirection.Backward) return SagaRecovery.IsOutside(SagaPath.StepOf(plan, saga.Step!).Undo);
 
         // Up to the pivot, an undo may still have to name the request id of its step.
         return saga.Cursor > plan.Pivot && SagaPath.OpenSteps(saga, plan).Any(step => MayStoreRefusals(plan.Steps[step]));
     }
 
-    private static bool MayStoreRefusals(SagaPlanStep step) => step.Do == SagaCommand.HttpKind || step.ExpectsRefusals;
+    private static bool MayStoreRefusals(SagaPlanStep step) => SagaRecovery.IsOutside(step.Do) || step.ExpectsRefusals;
 }

@@ -21,7 +21,7 @@ internal sealed class EntitySteps : StepTarget
     {
         var (call, command, _) = request;
         var sent = DurableCommand.ForEntityStep(command.Name, command.Body, call.RequestId, request.Undoes, UnstoredRefusals(call));
-        return sender.SendAsync(command with { Sender = SenderOf(call) }, sent, call.Step.Timeout, stopping);
+        return sender.SendStepAsync(call, command with { Sender = SenderOf(call) }, sent, stopping);
     }
 
     internal override DoubtRemedy RemedyOf(StepCall call, SagaCommand undo)

@@ -27,27 +27,19 @@ internal sealed class HttpSteps : StepTarget
         var command = request.Command with { Headers = HeadersOf(request), Attempt = AttemptOf(call, request.Command, timeout) };
         if (sender.Limits is not { } limits) return await sender.SendAsync(command, sent, call.Step.Timeout, stopping);
 
-        sender.Queued.Add(call.Attempt);
-        var queued = sender.Time.GetTimestamp();
-        using var slot = await limits.TakeSlotAsync(command.Attempt.Destination, command.Http!.ConcurrencyMax, sender.Interrupted);
-
-        // The next attempt tells the operator that the key has expired.
-        var later = call with { Now = call.Now + sender.Time.GetElapsedTime(queued) };
-        var hasExpired = call.Attempt.InDoubt && later.HasOutlivedKey(command);
-        stopping.ThrowIfCancellationRequested();
-        if (slot is not null && !hasExpired && sender.IsWanted(call))
-        {
-            sender.Queued.Remove(call.Attempt);
-            return await sender.SendAsync(command, sent, call.Step.Timeout + TimeoutMargin, stopping);
-        }
+        var calls = command.Http!.ConcurrencyMax ?? command.ConcurrencyMax ?? limits.RequestsMax;
+        var limit = new CallLimit(command.Attempt.Destination, calls);
+        var reply = await sender.SendWithinAsync(limit, call, command, sent, call.Step.Timeout + TimeoutMargin, stopping);
+        if (reply is not null) return reply;
 
         var detail = $"Too many requests of this step to {HostOf(command)} are in progress. "
             + "If the service can take more, raise the step's limit or Actors:Sagas:ConcurrencyMax.";
-        return new CommandReply.Refused(new Refusal(ActorsErrorCode.Unavailable, detail) { Reason = SagaErrorCodes.HeldBack });
+        return StepSender.HeldBack(detail);
     }
 
     internal override DoubtRemedy RemedyOf(StepCall call, SagaCommand undo)
     {
+        if (call.CallsGrain) return DoubtRemedy.Repeat;
         if (undo.Kind != SagaCommand.HttpKind) return DoubtRemedy.Undo;
         if (StepCommands.Make(call.Undone(), out var command) is not null) return DoubtRemedy.Undo;
 
@@ -70,20 +62,7 @@ internal sealed class HttpSteps : StepTarget
         if (call.Attempt.Item is { } item) headers = headers.SetItem("Actors-Item", $"{item}");
         if (call.Attempt.Undo) headers = headers.SetItem("Actors-Undoes", IdempotencyKeys.OfUndone(call));
         if (needsReceipt) headers = headers.SetItem("Actors-In-Doubt", "true");
-        return NeedsLastingRefusal(call) ? headers.SetItem("Actors-Pivot", "true") : headers;
-    }
-
-    /// <summary>No undo follows a refusal of these requests to their service, so it must also refuse attempts that arrive later.</summary>
-    private static bool NeedsLastingRefusal(StepCall call)
-    {
-        if (call.Attempt.Undo) return false;
-
-        // This repeat decides a step in doubt before its undo.
-        if (!call.IsForward) return true;
-
-        // A late attempt of a query does no harm.
-        if (call.Step.Class == SagaStepClass.Query) return false;
-        return SagaRequests.RefusalLasts(call.Blueprint.Plan, call.Attempt);
+        return call.NeedsLastingRefusal ? headers.SetItem("Actors-Pivot", "true") : headers;
     }
 
     private static HttpAttempt AttemptOf(StepCall call, SagaCommand command, TimeSpan timeout)
@@ -94,7 +73,7 @@ internal sealed class HttpSteps : StepTarget
         return new HttpAttempt
         {
             IdempotencyKey = IdempotencyKeys.Of(call, command),
-            Destination = $"{state.Definition}/{step.Name}/{(attempt.Undo ? "undo" : "do")}/{HostOf(command)}",
+            Destination = $"{call.Destination}/{HostOf(command)}",
             Timeout = timeout,
             InDoubt = attempt.InDoubt && step.Class != SagaStepClass.Query,
             HasStableKey = state.CallerNonce is not null || IdempotencyKeys.OwnKeyOf(call, command) is not null,

@@ -68,7 +68,7 @@ internal static class RequestFingerprints
     {
         if (call.Step.Class is SagaStepClass.Wait or SagaStepClass.Query) return false;
         if (call.Step.Parallelism is not null && call.Attempt.Item is null) return false;
-        return StepTarget.Of(call.Kind) is HttpSteps or EntitySteps;
+        return StepTarget.Of(call.Kind) is HttpSteps or EntitySteps || call.CallsGrain;
     }
 
     /// <summary>Whether the write leaves the driver in its round, such as one that stores a signal for a later step.</summary>

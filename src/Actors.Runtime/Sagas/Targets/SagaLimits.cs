@@ -16,9 +16,12 @@ internal sealed class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> 
 
     private readonly ConcurrentDictionary<string, CircuitBreaker> _breakers = [];
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _largeBodies = [];
-    private readonly ConcurrentDictionary<(string Destination, int Count), SemaphoreSlim> _slots = [];
+    private readonly ConcurrentDictionary<CallLimit, SemaphoreSlim> _slots = [];
 
     internal BackgroundBudget Budget => budget;
+
+    /// <summary>The limit of an HTTP step that sets none.</summary>
+    internal int RequestsMax => options.Value.ConcurrencyMax;
 
     internal CircuitBreaker BreakerOf(string destination) => _breakers.GetOrAdd(destination, _ => new CircuitBreaker(time));
 
@@ -26,9 +29,9 @@ internal sealed class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> 
         => new(_largeBodies.GetOrAdd(destination, _ => new SemaphoreSlim(LargeBodiesMax)));
 
     /// <summary>Waits until the destination has room for a call. Returns null if that takes too long, or is interrupted.</summary>
-    internal async Task<IDisposable?> TakeSlotAsync(string destination, int? concurrencyMax, CancellationToken interrupted)
+    internal async Task<IDisposable?> TakeSlotAsync(CallLimit limit, CancellationToken interrupted)
     {
-        var slots = _slots.GetOrAdd((destination, concurrencyMax ?? options.Value.ConcurrencyMax), key => new SemaphoreSlim(key.Count));
+        var slots = _slots.GetOrAdd(limit, key => new SemaphoreSlim(key.Calls));
         try
         {
             return await slots.WaitAsync(QueueTimeMax, interrupted).ConfigureAwait(false) ? new Slot(slots) : null;
@@ -44,3 +47,6 @@ internal sealed class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> 
         public void Dispose() => slots.Release();
     }
 }
+
+/// <summary>How many calls a silo makes to a destination at once.</summary>
+internal readonly record struct CallLimit(string Destination, int Calls);

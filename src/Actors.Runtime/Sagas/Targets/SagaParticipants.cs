@@ -1,12 +1,13 @@
 using System.Text;
 using Actors.Commands;
 using Actors.Outbound;
+using Actors.Records;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Sagas.Targets;
 
-/// <summary>Sends the commands of steps whose target is not a grain: services outside of the cluster, and methods of the application.</summary>
+/// <summary>Sends the commands of steps that call services outside of the cluster, or methods of the application.</summary>
 internal sealed class SagaParticipants(
     OutboundCaller caller, SagaLimits limits, IOptions<SagaOptions> options, IServiceScopeFactory services)
 {
@@ -62,11 +63,19 @@ internal sealed class SagaParticipants(
             await using var scope = services.CreateAsyncScope();
             try
             {
-                return new CommandReply.Done(await command.Method!(scope.ServiceProvider, cancellationToken).ConfigureAwait(false), Version: 0, Replayed: false);
+                var result = await command.Invoke!(scope.ServiceProvider, command.Invocation, cancellationToken).ConfigureAwait(false);
+                return new CommandReply.Done(result, Version: 0, Replayed: false);
             }
             catch (StepRefusedException refused)
             {
                 return new CommandReply.Refused(new Refusal(ActorsErrorCode.CommandRefused, refused.Message) { Reason = refused.Code });
+            }
+            catch (Exception exception) when (exception is TimeoutException or RecordFaultException)
+            {
+                // These are about one call inside the method, such as a grain's response timeout, and not about the whole step.
+                var code = exception is TimeoutException ? SagaErrorCodes.Timeout : SagaErrorCodes.CallFailed;
+                var detail = $"It is unknown whether the method was executed. {exception.GetType().Name}: {exception.Message}";
+                return new CommandReply.Refused(new Refusal(ActorsErrorCode.OutcomeUnknown, detail) { Reason = code });
             }
         },
         cancellationToken);

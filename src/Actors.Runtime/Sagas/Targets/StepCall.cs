@@ -28,6 +28,30 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
     /// <summary>The kind of the request's target.</summary>
     internal string Kind => (Attempt.Undo ? Step.Undo : Step.Do)!;
 
+    /// <summary>The service or grain that the request calls; null for other kinds.</summary>
+    internal MethodTarget? Callee => Blueprint.CalleeOf(Attempt.Step, Attempt.Undo);
+
+    internal bool CallsGrain => Callee is { IsGrain: true };
+
+    /// <summary>The same for this step, or for its undo, in all sagas of the definition. They share its limits.</summary>
+    internal string Destination => $"{State.Definition}/{Step.Name}/{(Attempt.Undo ? "undo" : "do")}";
+
+    /// <summary>No undo follows a refusal of these requests, so their target must also refuse attempts that arrive later.</summary>
+    internal bool NeedsLastingRefusal
+    {
+        get
+        {
+            if (Attempt.Undo) return false;
+
+            // This repeat decides a step in doubt before its undo.
+            if (!IsForward) return true;
+
+            // A late attempt of a query does no harm.
+            if (Step.Class == SagaStepClass.Query) return false;
+            return SagaRequests.RefusalLasts(Blueprint.Plan, Attempt);
+        }
+    }
+
     /// <summary>Tells the request from the saga's others, such as "pin[3]" or "pin[3]/undo". It stays after a refusal.</summary>
     internal string Name => Attempt.Undo ? $"{Attempt.NameOf(Step)}{UndoSuffix}" : Attempt.NameOf(Step);
 

@@ -17,6 +17,9 @@ internal static class StepFailures
         RecordFaultException { Code: ActorsErrorCode.Fenced or ActorsErrorCode.RowHeld or ActorsErrorCode.Overloaded } fault
             => Create(FailureKind.Transient, WireNames.Of(fault.Code), fault.Message),
 
+        StepTargetException { IsMissing: true } => NeedsBuild(FailureKind.NeedsBuild, SagaErrorCodes.TargetMissing, exception.Message),
+        StepTargetException => Create(FailureKind.Transient, WireNames.Of(ActorsErrorCode.Unavailable), exception.Message),
+
         // A method reads results while it runs, and may have had an effect before.
         SagaDataException => NeedsBuild(FailureKind.NeedsBuildMidway, SagaErrorCodes.Unreadable, exception.Message),
         MissingResultException missing

@@ -26,6 +26,37 @@ internal sealed class StepSender(ISagaHost host, TimeProvider time, SagaLimits? 
     /// <summary>The attempts of the current round that have asked for a slot, and have not left.</summary>
     internal HashSet<SagaAttempt> Queued { get; } = [];
 
+    internal static CommandReply HeldBack(string detail)
+        => new CommandReply.Refused(new Refusal(ActorsErrorCode.Unavailable, detail) { Reason = SagaErrorCodes.HeldBack });
+
+    /// <summary>Sends a command with the timeout of its step, and within the step's limit if it has one.</summary>
+    internal async Task<CommandReply> SendStepAsync(StepCall step, SagaCommand command, CommandCall call, CancellationToken stopping)
+    {
+        var timeout = step.Step.Timeout;
+        if (limits is null || command.ConcurrencyMax is not { } calls) return await SendAsync(command, call, timeout, stopping);
+
+        return await SendWithinAsync(new CallLimit(step.Destination, calls), step, command, call, timeout, stopping)
+            ?? HeldBack("Too many calls of this step are in progress. If its target can take more, raise the step's ConcurrencyMax.");
+    }
+
+    /// <summary>Waits for a slot, and then sends the command. Returns null if it was not sent.</summary>
+    internal async Task<CommandReply?> SendWithinAsync(
+        CallLimit limit, StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
+    {
+        Queued.Add(step.Attempt);
+        var queued = time.GetTimestamp();
+        using var slot = await limits!.TakeSlotAsync(limit, Interrupted);
+
+        // The next attempt tells the operator that the key has expired.
+        var later = step with { Now = step.Now + time.GetElapsedTime(queued) };
+        var hasExpired = step.Attempt.InDoubt && later.HasOutlivedKey(command);
+        stopping.ThrowIfCancellationRequested();
+        if (slot is null || hasExpired || !IsWanted(step)) return null;
+
+        Queued.Remove(step.Attempt);
+        return await SendAsync(command, call, timeout, stopping);
+    }
+
     /// <exception cref="TimeoutException">There is no reply in time.</exception>
     internal async Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
     {
