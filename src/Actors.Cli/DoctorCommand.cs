@@ -24,6 +24,14 @@ internal static class DoctorCommand
             try
             {
                 var overview = await ExamineAsync(api, Add, cancellationToken).ConfigureAwait(false);
+                foreach (var silo in overview["lostSilos"]?.AsArray() ?? [])
+                {
+                    AddRow(
+                        "warning",
+                        $"The silo {silo!["address"]} on '{silo["host"]}' was lost at {silo["lostAt"]!.GetValue<DateTimeOffset>():u}.",
+                        "It crashed, was killed or stopped responding. See its log, and whether it ran out of memory.");
+                }
+
                 if (SagaHealth.FindGuesses(overview) is { } guesses) AddRow("warning", guesses.Text, guesses.Advice);
                 foreach (var refusal in SagaHealth.FindRefusedEvents(overview)) AddRow("warning", refusal.Text, refusal.Advice);
                 foreach (var name in overview["subscriptionsInLoops"]?.AsArray() ?? [])

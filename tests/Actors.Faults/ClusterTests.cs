@@ -59,5 +59,10 @@ public sealed class ClusterTests
         Assert.Equal((409, "lock-held"), ((int)held, problem.Text("code")));
         var still = await web.Http.OkAsync(HttpMethod.Put, "/v1/roles/mailer/candidates/web-1", new { ttlSeconds = 60 });
         Assert.Equal(leader.Number("term"), still.Number("term"));
+
+        // Only a real kill shows what Orleans writes into the membership table.
+        await Eventually.HoldsAsync(
+            async () => (await web.Http.OkAsync(HttpMethod.Get, "/v1/cluster")).GetProperty("lostSilos").GetArrayLength() == 1,
+            "the killed silo is shown as lost");
     }
 }

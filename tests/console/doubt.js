@@ -78,6 +78,7 @@ test('A saga shows the steps without which it went on, and a signal ends the att
   const page = await open(t, '/sagas/persist/p-1');
   await sees(page, '.steps tr', /ask.*continues on carrier-closed.*not done.*carrier-closed.*goes on without this step/s);
   await sees(page, '.steps tr', /insist.*until collected.*retrying/s);
+  await sees(page, '.details .sentence', /retrying.*Next attempt at.*unless the signal collected arrives/s);
 
   await page.getByRole('button', { name: 'Signal…' }).click();
   await page.getByLabel('Payload as JSON').fill('{"by":"Ada"}');

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { call, go, open, respond, sees, url } from './browser.js';
+import { call, go, open, output, respond, sees, url } from './browser.js';
+import { check } from './pages.js';
 
 const problem = (status, title) => ({ status, title, detail: 'Because of the test.', code: 'test', traceId: 'trace-1' });
 
@@ -82,6 +83,12 @@ test('A silo is killed while somebody looks', async t => {
   await fetch(`${url}/test/kill-silo`, { method: 'POST' });
   await silos.nth(2).waitFor({ state: 'detached' });
   assert.equal(await silos.count(), 2);
+  await sees(page, '.lost-silos tr', /lost.*node-7/s);
+  await check(page);
+  await page.screenshot({ path: `${output}/lost-silo.png` });
+  await go(page, '/');
+  await sees(page, '.problems li', /The silo .* was lost.*node-7/s);
+  await page.screenshot({ path: `${output}/lost-silo-overview.png` });
   for (const [address, text] of [['/', 'need attention'], ['/locks', 'deploy:checkout'], ['/sagas?status=stuck', 'book-carrier']]) {
     await go(page, address);
     await sees(page, 'main', text);

@@ -7,11 +7,12 @@ const at = '2026-01-01T00:00:00Z';
 const charge = { step: 'charge', item: 2, undo: false, inDoubt: true, kind: 'http', method: 'POST', url: 'https://pay.example/charges' };
 
 /** Opens a saga that is stuck in a loop before its pivot, with a call in doubt. */
-const openStuck = (t, code) => open(t, '/sagas/undecided/1', {
+const openStuck = (t, code, more = {}) => open(t, '/sagas/undecided/1', {
   before: async page => {
     await respond(page, 'sagas/undecided/1', 200, {
       definition: 'undecided', id: '1', status: 'stuck', step: 'charge', direction: 'forward', version: 7, startedAt: at, updatedAt: at,
       error: { code, detail: 'It is stuck.' }, items: { total: 3, done: 2, undone: 0, current: 2 }, inDoubt: true, calls: [charge],
+      ...more,
     });
     await respond(page, 'sagas/undecided/1/history', 200, { items: [] });
     await respond(page, 'sagas/undecided/1/actions/*', 202, {});
@@ -45,8 +46,13 @@ test('A retry ends a doubt only if that is ticked, and marking names the step an
   assert.deepEqual(await act(page, 'Mark as done'), { reason: 'Checked.', step: 'charge', item: 2 });
 });
 
-test('A restored saga can go on or compensate', async t => {
-  const page = await openStuck(t, 'restored');
+test('A restored saga shows its trace and its grain, and can go on or compensate', async t => {
+  const traceId = '4bf92f3577b34da6a3ce929d0e0e4736';
+  const calls = [{ ...charge, kind: 'method', targetType: 'ICardGrain', grainKey: 'c-17', idempotencyKey: '5e1f' }];
+  const page = await openStuck(t, 'restored', { traceId, calls });
+  await sees(page, '.origin code', traceId);
+  await sees(page, '.calls li', /The grain ICardGrain with the key c-17.*5e1f/s);
+  await page.screenshot({ path: `${output}/grain.png` });
   await sees(page, '.advice', 'in the time that was lost');
 
   assert.deepEqual(await act(page, 'Retry'), { reason: 'Checked.', afterRestore: true });

@@ -45,7 +45,8 @@ test('A saga shows its groups and branches, and is signalled and retried before 
   const page = await open(t, '/sagas/trip/t-2');
   await sees(page, '.steps .parallel.last th', 'in parallel: book');
   await sees(page, '.steps .branch td', 'skipped');
-  await sees(page, '.details .sentence', 'Deadline');
+  await sees(page, '.details .sentence', /awaits a signal.*Deadline/s);
+  await sees(page, '.list td', 'awaits a signal');
   await page.getByRole('button', { name: 'Signal…' }).click();
   await page.getByLabel('Payload as JSON').fill('{"by": "Eve"}');
   await page.getByRole('button', { name: 'Send', exact: true }).click();
@@ -53,6 +54,7 @@ test('A saga shows its groups and branches, and is signalled and retried before 
   await setClosed(false);
   await page.getByRole('button', { name: 'Retry', exact: true }).click();
   await sees(page, '.details .sentence', 'completed');
+  await sees(page, '.steps tr', /approval.*waited\s+(?!0 ms)\d/s);
 });
 
 test('A loop is one row that shows its stuck item, which is marked as done', async t => {

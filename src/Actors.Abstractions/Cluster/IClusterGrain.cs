@@ -17,7 +17,26 @@ public interface IClusterGrain : IGrainWithStringKey
 [GenerateSerializer, Immutable, Alias("Actors.Cluster.ClusterDescription")]
 public sealed record ClusterDescription(
     [property: Id(0)] string ClusterId,
-    [property: Id(1)] ImmutableArray<SiloDescription> Silos);
+    [property: Id(1)] ImmutableArray<SiloDescription> Silos)
+{
+    // A silo of an earlier release does not send it.
+    [Id(2)]
+    private readonly ImmutableArray<LostSilo> _lostSilos;
+
+    /// <summary>The silos that were lost in the last 24 hours, the latest first. At most 10.</summary>
+    public ImmutableArray<LostSilo> LostSilos
+    {
+        get => _lostSilos.IsDefault ? [] : _lostSilos;
+        init => _lostSilos = value;
+    }
+}
+
+/// <summary>A silo that did not shut down: it crashed, was killed or stopped responding, and another one declared it dead.</summary>
+/// <param name="Address">The silo's address and generation.</param>
+/// <param name="Host">The name of its machine or container.</param>
+/// <param name="LostAt">When it was declared dead.</param>
+[GenerateSerializer, Immutable, Alias("Actors.Cluster.LostSilo")]
+public sealed record LostSilo([property: Id(0)] string Address, [property: Id(1)] string? Host, [property: Id(2)] DateTimeOffset LostAt);
 
 /// <summary>A silo.</summary>
 /// <param name="Address">The silo's address and generation.</param>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Cluster;
 using Actors.Locks;
 using Actors.Sagas;
 
@@ -25,6 +26,9 @@ public sealed record ClusterOverview
 
     [Id(13)]
     private readonly ImmutableArray<StrandedSagas> _strandedSagas;
+
+    [Id(17)]
+    private readonly ImmutableArray<LostSilo> _lostSilos;
 
     /// <summary>When this was determined, by the clock of a silo. All callers within a second get the same overview, and callers of a large cluster for longer.</summary>
     [Id(0)]
@@ -117,6 +121,13 @@ public sealed record ClusterOverview
     {
         get => _subscriptionsInLoops.IsDefault ? [] : _subscriptionsInLoops;
         init => _subscriptionsInLoops = value;
+    }
+
+    /// <inheritdoc cref="ClusterDescription.LostSilos"/>
+    public ImmutableArray<LostSilo> LostSilos
+    {
+        get => _lostSilos.IsDefault ? [] : _lostSilos;
+        init => _lostSilos = value;
     }
 }
 

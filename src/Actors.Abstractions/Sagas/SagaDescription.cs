@@ -116,6 +116,18 @@ public sealed record SagaDescription
     [Id(32)]
     public string? StartedBy { get; init; }
 
+    /// <summary>What a running or compensating saga waits for; null if it executes a step, or has another status.</summary>
+    [Id(40)]
+    public SagaWaitReason? WaitsFor { get; init; }
+
+    /// <summary>The signal that the current step waits for, or that would end its attempts; null if there is none.</summary>
+    [Id(41)]
+    public string? AwaitedSignal { get; init; }
+
+    /// <summary>The W3C id of the trace that has the saga's steps; null if its start was not traced.</summary>
+    [Id(42)]
+    public string? TraceId { get; init; }
+
     /// <summary>
     /// The calls that have no result yet. Only <c>DescribeAsync</c> returns them, and only if this build has the saga's definition.
     /// </summary>
@@ -158,6 +170,22 @@ public enum SagaStatus
 
     /// <summary>An operator ended the saga without undoing anything. Final.</summary>
     Terminated = 8,
+}
+
+/// <summary>What a saga waits for before it continues by itself.</summary>
+public enum SagaWaitReason
+{
+    /// <summary>Never sent.</summary>
+    Unknown = 0,
+
+    /// <summary>A signal, at most until <see cref="SagaDescription.NextAttemptAt"/>.</summary>
+    Signal = 1,
+
+    /// <summary>The end of a delay, at <see cref="SagaDescription.NextAttemptAt"/>.</summary>
+    Timer = 2,
+
+    /// <summary>Another attempt of a step or an undo, because the last one had no result.</summary>
+    Retry = 3,
 }
 
 /// <summary>Whether a saga does its steps or undoes them.</summary>

@@ -143,6 +143,13 @@ public sealed record SagaPlanStep
     [Id(14)]
     public string? Until { get; init; }
 
+    /// <summary>
+    /// The time from when the saga reached the step until it left it, with all waits and retries. Only in the plan of a saga that has left
+    /// the step, and not for a member of a parallel group.
+    /// </summary>
+    [Id(15)]
+    public TimeSpan? Duration { get; init; }
+
     /// <summary>The signal that the step waits for, or that ends its attempts; null if there is none.</summary>
     internal string? Signal => Do == SagaCommand.SignalKind ? Name : Until;
 

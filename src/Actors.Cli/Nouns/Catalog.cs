@@ -63,7 +63,7 @@ internal static class Catalog
             new("send", "Sends a command to an entity, and prints its reply.", "POST /entities/{TYPE}/{ID}/commands/{COMMAND}", Version) { Json = "" }),
         new(
             "saga", "Sagas: steps that all complete, or are undone.", [new("DEFINITION", "definition", "/saga-definitions"), new("ID", "id", "/sagas?definition={DEFINITION}")],
-            "definition id status step error=error.code doubt=inDoubt started=startedAt updated=updatedAt",
+            "definition id status step error=error.code doubt=inDoubt started=startedAt updated=updatedAt waits=waitsFor",
             new("definitions", "Lists the definitions and their steps.", "GET /saga-definitions") { Items = "items", Columns = "definition version steps=steps.name" },
             new("define", "Adds a version of a definition in JSON.", "PUT /saga-definitions/{DEFINITION}/versions/{VERSION}")
             {

@@ -29,7 +29,8 @@ internal static class ClusterEndpoints
     private static async Task<Ok<ClusterBody>> DescribeAsync(ActorsClient actors, CancellationToken cancellationToken)
     {
         var cluster = await actors.DescribeClusterAsync(cancellationToken).ConfigureAwait(false);
-        return TypedResults.Ok(new ClusterBody(cluster.ClusterId, [.. cluster.Silos.Select(silo => new SiloBody(silo.Address, silo.Status, silo.Host, silo.Version, silo.StartedAt))]));
+        var silos = cluster.Silos.Select(silo => new SiloBody(silo.Address, silo.Status, silo.Host, silo.Version, silo.StartedAt));
+        return TypedResults.Ok(new ClusterBody(cluster.ClusterId, [.. silos], [.. cluster.LostSilos.Select(LostSiloBody.Of)]));
     }
 
     // Ready means that a silo responds, its storage works, and this process is not stopping.
@@ -55,7 +56,17 @@ internal static class ClusterEndpoints
     /// <summary>The cluster.</summary>
     /// <param name="ClusterId">Its name.</param>
     /// <param name="Silos">The silos that one of them knows.</param>
-    internal sealed record ClusterBody(string ClusterId, IReadOnlyList<SiloBody> Silos);
+    /// <param name="LostSilos">The silos that were lost in the last 24 hours, the latest first. At most 10.</param>
+    internal sealed record ClusterBody(string ClusterId, IReadOnlyList<SiloBody> Silos, IReadOnlyList<LostSiloBody> LostSilos);
+
+    /// <summary>A silo that did not shut down: it crashed, was killed or stopped responding.</summary>
+    /// <param name="Address">Its address and generation.</param>
+    /// <param name="Host">The name of its machine or container.</param>
+    /// <param name="LostAt">When another silo declared it dead.</param>
+    internal sealed record LostSiloBody(string Address, string? Host, DateTimeOffset LostAt)
+    {
+        internal static LostSiloBody Of(LostSilo silo) => new(silo.Address, silo.Host, silo.LostAt);
+    }
 
     /// <summary>A process that runs grains.</summary>
     /// <param name="Address">Its address and generation.</param>

@@ -1,3 +1,4 @@
+using Actors.Cluster;
 using Actors.Locks;
 using Actors.Sagas;
 using Actors.Security;
@@ -36,7 +37,8 @@ internal static class OverviewEndpoints
             [.. overview.StrandedSagas.Select(Of)],
             overview.SagasWithGuessedRefusal,
             overview.SubscriptionsWithRefusedEvents,
-            overview.SubscriptionsInLoops));
+            overview.SubscriptionsInLoops,
+            [.. overview.LostSilos.Select(ClusterEndpoints.LostSiloBody.Of)]));
     }
 
     private static StrandedSagasBody Of(StrandedSagas sagas)
@@ -91,6 +93,7 @@ internal static class OverviewEndpoints
     /// </param>
     /// <param name="SubscriptionsWithRefusedEvents">The first 100 subscriptions with events that sagas have refused.</param>
     /// <param name="SubscriptionsInLoops">The first 100 whose subscribers have continued a probable loop in the last 10 minutes.</param>
+    /// <param name="LostSilos">The silos that were lost in the last 24 hours, the latest first. At most 10.</param>
     internal sealed record OverviewBody(
         DateTimeOffset At,
         IReadOnlyDictionary<string, int> Silos,
@@ -108,7 +111,8 @@ internal static class OverviewEndpoints
         IReadOnlyList<StrandedSagasBody> StrandedSagas,
         long SagasWithGuessedRefusal,
         IReadOnlyList<string> SubscriptionsWithRefusedEvents,
-        IReadOnlyList<string> SubscriptionsInLoops);
+        IReadOnlyList<string> SubscriptionsInLoops,
+        IReadOnlyList<ClusterEndpoints.LostSiloBody> LostSilos);
 
     /// <summary>Sagas that have not ended, and whose steps no silo has. They cannot continue, and take no signals.</summary>
     /// <param name="Definition">The definition.</param>

@@ -9,7 +9,12 @@ using Orleans.Runtime.MembershipService.SiloMetadata;
 namespace Actors.Cluster;
 
 [StatelessWorker, GrainType(GrainTypes.Cluster)]
-internal sealed class ClusterGrain(IClusterMembershipService membership, StoreAdministration store, IOptions<ClusterOptions> options, ISiloMetadataCache metadata)
+internal sealed class ClusterGrain(
+    IClusterMembershipService membership,
+    StoreAdministration store,
+    IOptions<ClusterOptions> options,
+    ISiloMetadataCache metadata,
+    LostSiloWatch lostSilos)
     : WorkerGrain, IClusterGrain
 {
     public async Task<ClusterDescription> DescribeAsync(CancellationToken cancellationToken)
@@ -22,6 +27,7 @@ internal sealed class ClusterGrain(IClusterMembershipService membership, StoreAd
                     .Where(member => member.Status != SiloStatus.Dead)
                     .OrderBy(member => member.SiloAddress.ToString(), StringComparer.Ordinal)
                     .Select(member => SiloMetadataItems.Describe(member, metadata.GetSiloMetadata(member.SiloAddress))),
-            ]);
+            ])
+        { LostSilos = lostSilos.Recent };
     }
 }

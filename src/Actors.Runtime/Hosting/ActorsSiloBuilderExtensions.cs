@@ -1,3 +1,4 @@
+using Actors.Cluster;
 using Actors.Entities;
 using Actors.Hosting;
 using Actors.Leaders;
@@ -56,7 +57,10 @@ public static class ActorsSiloBuilderExtensions
         return silo;
     }
 
-    private static void AddOverview(this IServiceCollection services) => services.AddSingleton<OverviewReader>();
+    private static void AddOverview(this IServiceCollection services) => services
+        .AddSingleton<OverviewReader>()
+        .AddSingleton<LostSiloWatch>()
+        .AddHostedService(provider => provider.GetRequiredService<LostSiloWatch>());
 
     private static void AddRateLimits(this IServiceCollection services) => services.TryAddSingleton(_ => BucketBudget.OfProcess());
 }

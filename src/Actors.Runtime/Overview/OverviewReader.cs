@@ -17,6 +17,7 @@ internal sealed class OverviewReader(
     IGrainFactory grains,
     SiloCalls<ILockQueueService> silos,
     IClusterMembershipService membership,
+    LostSiloWatch lostSilos,
     SubscriptionMonitor subscriptions,
     SelectionCheck selections,
     SagaRegistry registry,
@@ -47,6 +48,7 @@ internal sealed class OverviewReader(
             At = time.GetUtcNow(),
             Silos = membership.CurrentSnapshot.Members.Values.Where(member => member.Status != SiloStatus.Dead)
                 .CountBy(member => WireNames.Of(member.Status)).ToImmutableSortedDictionary(StringComparer.Ordinal),
+            LostSilos = lostSilos.Recent,
             Locks = await locks,
             Roles = new RoleCounts(Sum(await roles, LeaderServices.Held), Sum(await roles, LeaderServices.Free)),
             Sagas = Enum.GetValues<SagaStatus>().Skip(1).Select(status => KeyValuePair.Create(status, Sum(sagas, WireNames.Of(status)))).ToImmutableSortedDictionary(),

@@ -42,6 +42,7 @@ public sealed class ConsoleTests
         frontEnd.MapPost("/test/kill-silo", async () =>
         {
             await cluster.KillAsync();
+            await cluster.RecordLossAsync();
             return Results.NoContent();
         });
         await frontEnd.StartAsync(Cancel);

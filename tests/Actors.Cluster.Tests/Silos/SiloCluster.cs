@@ -1,3 +1,4 @@
+using System.Net;
 using Actors.Entities;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
@@ -45,6 +46,30 @@ internal sealed class SiloCluster : IAsyncDisposable
 
     /// <summary>Ends the last silo without a word to anyone.</summary>
     internal Task KillAsync() => _cluster.KillSiloAsync(_cluster.Silos[^1]);
+
+    /// <summary>
+    /// Records a silo that another one has declared dead, and returns its address. One that <see cref="KillAsync"/> ends still declares
+    /// that itself, as in a shutdown.
+    /// </summary>
+    internal async Task<SiloAddress> RecordLossAsync()
+    {
+        var (now, cancel) = (TimeProvider.System.GetUtcNow().UtcDateTime, TestContext.Current.CancellationToken);
+        var lost = new MembershipEntry
+        {
+            SiloAddress = SiloAddress.New(IPAddress.Loopback, port: 1, generation: 1),
+            SiloName = "lost",
+            HostName = "node-7",
+            Status = SiloStatus.Dead,
+            StartTime = now,
+            IAmAliveTime = now,
+            SuspectTimes = [Tuple.Create(Silos[0], now)],
+        };
+        var table = ServicesOf(Silos[0]).GetRequiredService<IMembershipTable>();
+        var version = (await table.ReadAllAsync(cancel)).Version;
+        while (!await table.InsertRowAsync(lost, version.Next(), cancel)) version = (await table.ReadAllAsync(cancel)).Version;
+        foreach (var silo in Silos) await ServicesOf(silo).GetRequiredService<IClusterMembershipService>().Refresh(default, cancel);
+        return lost.SiloAddress;
+    }
 
     /// <summary>Stops the last silo in an orderly way.</summary>
     internal Task StopAsync() => _cluster.StopSiloAsync(_cluster.Silos[^1]);

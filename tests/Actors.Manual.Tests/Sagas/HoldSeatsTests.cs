@@ -6,22 +6,41 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Sagas;
 
-/// <summary>The loop of docs/sagas.md whose undo reads the result of its item.</summary>
+/// <summary>The sagas of docs/sagas.md that book seats.</summary>
 [SecondTier]
 public sealed class HoldSeatsTests
 {
     [Fact]
-    public async Task The_undo_of_a_loop_gets_the_result_of_its_item()
+    public async Task The_undo_of_a_loop_gets_the_result_of_its_item_and_a_grain_sells_its_seat_once()
     {
         var hall = new Hall();
         await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.AddSaga<HoldSeats>(), silo => silo.Services.AddSingleton(hall));
+            actors => actors.AddSaga<HoldSeats>().AddSaga<Ticket>(),
+            silo => silo.Services.AddSingleton(hall).AddSingleton<IPayments, Payments>());
 
         var saga = await host.Client.Sagas.StartAsync("s-1", new SeatsInput(["a1", "a2"]));
 
         Assert.Equal(SagaStatus.Compensated, (await saga.WaitAsync(Eventually.DefaultTimeout)).Status);
         Assert.Equal(["a1: hold-a1", "a2: hold-a2"], hall.Freed.Order());
         Assert.Empty(host.SagaWarnings);
+
+        Assert.Equal("card-declined", await BuyAsync("t-1", "declined"));
+        Assert.Null(await BuyAsync("t-2", "good"));
+        Assert.Equal("seat-taken", await BuyAsync("t-3", "good"));
+
+        async Task<string?> BuyAsync(string id, string card)
+        {
+            var ticket = await host.Client.Sagas.StartAsync(id, new TicketInput("a1", card));
+            var ended = await ticket.WaitAsync(Eventually.DefaultTimeout);
+            Assert.True(ended.IsFinal, $"{ended.Error}");
+            return ended.Error?.Code;
+        }
+    }
+
+    private sealed class Payments : IPayments
+    {
+        public Task ChargeAsync(string card, string idempotencyKey, CancellationToken cancellationToken)
+            => card == "good" ? Task.CompletedTask : throw new StepRefusedException("card-declined", "The card was declined.");
     }
 
     public sealed record SeatsInput(string[] Seats) : ISagaInput<HoldSeats>;

@@ -16,6 +16,8 @@ import { Status } from './status.js';
  * @property {string} [idempotencyKey]
  * @property {string} [entityId]
  * @property {string} [command]
+ * @property {string} [targetType]
+ * @property {string} [grainKey]
  * @property {string} [fault]
  */
 /**
@@ -97,9 +99,11 @@ export function CallList({ saga }) {
 }
 
 /** @param {{ call: Call }} props */
-function Target({ call: { kind, method, url, entityId, command, fault } }) {
+function Target({ call: { kind, method, url, entityId, command, targetType, grainKey, fault } }) {
   if (fault) return html`<p class="soft">The definition cannot make this call: ${fault}</p>`;
   if (kind === 'http') return url ? html`<p><code>${method} ${url}</code></p>` : null;
+  if (grainKey) return html`<p>The grain <code>${targetType}</code> with the key <code>${grainKey}</code></p>`;
+  if (targetType) return html`<p>A method of <code>${targetType}</code></p>`;
   if (kind === 'method') return html`<p class="soft">A method of the application</p>`;
   const type = kind.replace(/^entity\//, '');
   if (!command) return html`<p class="soft">A command to ${type}</p>`;

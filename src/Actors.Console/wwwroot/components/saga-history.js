@@ -29,13 +29,14 @@ function callOf(saga, step, op, history) {
 
   // The history may have dropped the entry. A saga that compensates has not reached its other steps that are not done.
   const wasPassed = outcome === 'skipped' || (!isUndo && step.status === 'not-done' && saga.direction === 'forward');
-  if (wasPassed) return passedCall(step, history, at, detail);
+  const duration = step.durationSeconds === undefined ? undefined : step.durationSeconds * 1000;
+  if (wasPassed) return { ...passedCall(step, history, at, detail), took: duration };
   if (!outcome) return !isUndo && ['to-undo', 'undone'].includes(step.status) ? { status: 'stopped', text: 'interrupted' } : null;
   const decision = step.class === 'condition' ? saga.result?.[step.name] : undefined;
   if (decision !== undefined) return { status: 'done', text: decision ? 'yes' : 'no', at };
 
-  // The results of a group are stored together, so their times say nothing about one step.
-  const took = index > 0 && (isUndo || !step.group) ? Date.parse(at) - Date.parse(history[index - 1].at) : undefined;
+  const took = isUndo ? Date.parse(at) - Date.parse(history[Math.max(0, index - 1)].at) : duration;
+  if (outcome === 'done' && !isUndo && step.class === 'wait' && took !== undefined) return { status: 'done', text: 'waited', took, at };
   return outcome === 'done'
     ? { status: isUndo ? 'undone' : 'done', text: isUndo ? 'undone' : 'done', took, attempt, at }
     : { status: 'stopped', text: outcome, took, attempt, at, code, detail, item };

@@ -62,9 +62,16 @@ const sagaStatuses = {
   terminated: 'stopped',
 };
 
-/** Returns a saga's icon and text. A running saga with an error retries its step. */
-export function sagaStatus({ status, error, inDoubt }) {
-  const isRetrying = status === 'running' && error;
-  const text = isRetrying ? 'retrying' : status;
-  return { status: isRetrying ? 'waiting' : sagaStatuses[status] ?? 'none', text: inDoubt ? `${text}, in doubt` : text };
+const waits = new Map([['signal', 'awaits a signal'], ['timer', 'awaits a timer'], ['retry', 'retrying']]);
+
+/**
+ * Returns a saga's icon and text. For a running saga, they say what it waits for.
+ * @param {{ status: string, waitsFor?: string, error?: object, inDoubt?: boolean }} saga
+ */
+export function sagaStatus({ status, waitsFor, error, inDoubt }) {
+  // A silo of an earlier release sends only the error.
+  const wait = waits.get(waitsFor ?? (status === 'running' && error ? 'retry' : ''));
+  const isWaiting = wait && status === 'running';
+  const text = [isWaiting ? wait : status, !isWaiting && wait, inDoubt && 'in doubt'].filter(Boolean).join(', ');
+  return { status: isWaiting ? 'waiting' : sagaStatuses[status] ?? 'none', text };
 }

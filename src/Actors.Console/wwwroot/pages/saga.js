@@ -1,5 +1,5 @@
 import { confirmAction } from '../components/action-dialog.js';
-import { ActionButton, ApiCall } from '../components/controls.js';
+import { ActionButton, ApiCall, CopyButton } from '../components/controls.js';
 import { Loading } from '../components/feedback.js';
 import { Json } from '../components/json.js';
 import { DetailsHeader, DetailsTable, NoDetails } from '../components/layout.js';
@@ -42,7 +42,7 @@ export function Saga({ definition, id }) {
     <${DetailsHeader} kind=${html`Saga <a href=${link('sagas', [], { definition })}>${definition}</a>`} name=${id} status=${html`
       <${Status} status=${status}><b>${statusText}</b><//>${saga.step && html` at <b>${placeOf(saga)}</b>`}
       ${' '}${isFinal ? html`after ${duration(Date.parse(saga.updatedAt) - Date.parse(saga.startedAt))}, <${Since} at=${saga.updatedAt} suffix=" ago" />` : html`for <${Since} at=${saga.updatedAt} />`}
-      ${saga.nextAttemptAt && html`. ${waitsAt(saga, plan) ? 'Waits until' : 'Next attempt at'} <${Time} at=${saga.nextAttemptAt} />`}${saga.deadlineAt && html`. Deadline: <${Time} at=${saga.deadlineAt} />`}`}>
+      ${saga.nextAttemptAt && html`. ${waitsAt(saga, plan) ? 'Waits until' : 'Next attempt at'} <${Time} at=${saga.nextAttemptAt} />`}${saga.waitsFor === 'retry' && saga.awaitedSignal && html`, unless the signal <b>${saga.awaitedSignal}</b> arrives`}${saga.deadlineAt && html`. Deadline: <${Time} at=${saga.deadlineAt} />`}`}>
       ${!isFinal && html`<${Actions} path=${path} saga=${saga} plan=${plan} />`}
       ${isFinal && !saga.purged && html`<${PurgeSaga} definition=${definition} id=${id} path=${path} />`}
     <//>
@@ -60,8 +60,9 @@ export function Saga({ definition, id }) {
     <${ApiCall} path=${path} /><${ApiCall} path=${`${path}/history`} /><${ApiCall} path=${`${path}/plan`} />`;
 }
 
-const Origin = ({ saga: { startedAt, startedBy, tags = [] } }) => html`
+const Origin = ({ saga: { startedAt, startedBy, traceId, tags = [] } }) => html`
   <p class="origin soft">Started at <${Time} at=${startedAt} />${startedBy && html` by <b>${startedBy}</b>`}</p>
+  ${traceId && html`<p class="origin soft">Trace <code>${traceId}</code> <${CopyButton} text=${traceId} label="Copy the trace id" /></p>`}
   ${tags.length > 0 && html`<p class="tags">${tags.map(tag => html`<a key=${tag} href=${link('sagas', [], { tag })}>${tag}</a>`)}</p>`}`;
 
 /** The current step, and in a loop its current item. */

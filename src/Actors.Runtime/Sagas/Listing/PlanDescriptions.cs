@@ -9,6 +9,7 @@ internal static class PlanDescriptions
         {
             Status = StatusOfStep(saga, plan, index),
             Items = OfLoop(saga, step.Name, withStatuses: true),
+            Duration = DurationOf(saga, step),
         });
         return plan with { Steps = [.. steps] };
     }
@@ -27,6 +28,25 @@ internal static class PlanDescriptions
             Current = step == saga.Step ? SagaLoops.CurrentItem(saga) : null,
             Statuses = withStatuses ? [.. statuses] : [],
         };
+    }
+
+    /// <summary>A step begins where the one before it ends. Signals, failed attempts and actions in between do not count.</summary>
+    private static TimeSpan? DurationOf(SagaState saga, SagaPlanStep step)
+    {
+        // The results of a group are stored together, so their times say nothing about one step.
+        if (step.Group is not null) return null;
+        if (saga.Direction == SagaDirection.Forward && saga.Step == step.Name) return null;
+
+        var forward = saga.History.Where(entry => entry.Op is "start" or "do").ToList();
+        var last = forward.FindLastIndex(entry => entry.Step == step.Name && entry.Op == "do");
+        if (last < 0 || forward[last].Outcome is not ("done" or "skipped" or "refused")) return null;
+
+        // A full history may have dropped the end of the step before.
+        var before = forward.Take(last).LastOrDefault(entry => entry.Op == "start" || IsEndOfEarlierStep(entry));
+        var isReliable = before?.Op == "do" || saga.History.Length < SagaHistory.EntriesMax;
+        return isReliable ? forward[last].At - before?.At : null;
+
+        bool IsEndOfEarlierStep(SagaHistoryEntry entry) => entry.Step != step.Name && entry.Outcome is "done" or "skipped";
     }
 
     private static SagaStepStatus StatusOfStep(SagaState saga, SagaPlan plan, int index)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using Actors.Erasure;
 
@@ -34,6 +35,9 @@ internal static class SagaDescriptions
         IsInDoubt = OpenCalls.IsAnyInDoubt(state, plan),
         WaitsAfterRefusal = state.Phase() == SagaPhase.Delayed && state.IsAfterRefusal(),
         StartedBy = state.History is [{ Op: "start" } start, ..] ? start.By : null,
+        WaitsFor = WaitReasonOf(state, plan),
+        AwaitedSignal = AwaitedSignalOf(state, plan),
+        TraceId = ActivityContext.TryParse(state.Trace, traceState: null, out var trace) ? trace.TraceId.ToHexString() : null,
     };
 
     /// <summary>
@@ -42,7 +46,7 @@ internal static class SagaDescriptions
     /// </summary>
     internal static SagaDescription WithoutPlan(string id, SagaState state, CallOutcome.Failed missing)
     {
-        var saga = Of(id, state);
+        var saga = Of(id, state) with { WaitsFor = null };
         if (saga.IsFinal) return saga;
 
         var error = new SagaError(state.Step, missing.Code, missing.Detail);
@@ -61,6 +65,27 @@ internal static class SagaDescriptions
     };
 
     internal static SagaError? ErrorOf(SagaState state) => ShowsCause(state) ? state.Cause : state.LastError;
+
+    /// <summary>Only the plan tells a wait for a signal from a delay.</summary>
+    private static SagaWaitReason? WaitReasonOf(SagaState state, SagaPlan? plan)
+    {
+        if (!state.Phase().IsActive()) return null;
+        if (state.LastError is not null) return SagaWaitReason.Retry;
+        if (state.Phase() != SagaPhase.Waiting || plan is null) return null;
+        return SagaPath.StepOf(plan, state.Step!).Do switch
+        {
+            SagaCommand.SignalKind => SagaWaitReason.Signal,
+            SagaCommand.DelayKind => SagaWaitReason.Timer,
+            _ => SagaWaitReason.Retry,
+        };
+    }
+
+    private static string? AwaitedSignalOf(SagaState state, SagaPlan? plan)
+    {
+        if (state.Status != SagaStatus.Running || plan is null) return null;
+        var signal = SagaPath.StepOf(plan, state.Step!).Signal;
+        return signal is not null && SagaSignals.Find(state, signal) is null ? signal : null;
+    }
 
     /// <summary>The record counts the attempts of the current request, and each refusal has ended one.</summary>
     private static int RefusalsAtStep(SagaState state) => state.Direction == SagaDirection.Forward ? state.RefusalsOf(state.Step).Count : 0;

@@ -21,21 +21,13 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
 
     public async Task<Page<SagaDescription>> ListAsync(ListSagas request, CancellationToken cancellationToken)
     {
-        var search = new SagaSearch(store, request, cancellationToken);
-        if (Validate(request, search) is { } invalid) return Refuse(invalid);
-        var order = request.Order switch
-        {
-            SagaOrder.StartedFirst => RecordOrder.OldestFirst,
-            SagaOrder.StartedLast => RecordOrder.NewestFirst,
-            _ => RecordOrder.ByKey,
-        };
-        if (!PageCursor.TryRead(search.Query, order, request.Cursor, out var after)) return Refuse(PageCursor.Invalid);
-        if (request.Order is null) return await PageAsync(await search.ByKeyAsync(after), RecordListing.ScannedMax);
-        if (IsByStart(request) && await search.ByStartAsync(order, after) is { } ordered) return await PageAsync(ordered, ScannedMax);
-        return await SortAsync(request, search, order, after);
+        HashSet<SagaVersion> unread = [];
+        var page = await FindAsync(request, unread, cancellationToken);
 
-        Task<Page<SagaDescription>> PageAsync(IAsyncEnumerable<StoredRecord> rows, int scannedMax)
-            => RecordListing.PageAsync(rows, order, request.Limit, scannedMax, row => Describe(row, search, request));
+        // Only its definition says what a saga waits for. A silo reads each one in JSON once, so a second search is rare.
+        var hasNewPlans = false;
+        foreach (var version in unread) hasNewPlans |= await catalog.FindAsync(version, cancellationToken) is not null;
+        return hasNewPlans ? await FindAsync(request, unread: [], cancellationToken) : page;
     }
 
     public async Task<Page<SagaCount>> CountAsync(ListSagas request, CancellationToken cancellationToken)
@@ -67,6 +59,25 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
     public async Task<Page<SagaDefinitionDescription>> ListDefinitionsAsync(CancellationToken cancellationToken)
         => new(await catalog.ListAsync(cancellationToken));
 
+    private async Task<Page<SagaDescription>> FindAsync(ListSagas request, HashSet<SagaVersion> unread, CancellationToken cancellationToken)
+    {
+        var search = new SagaSearch(store, request, cancellationToken);
+        if (Validate(request, search) is { } invalid) return Refuse(invalid);
+        var order = request.Order switch
+        {
+            SagaOrder.StartedFirst => RecordOrder.OldestFirst,
+            SagaOrder.StartedLast => RecordOrder.NewestFirst,
+            _ => RecordOrder.ByKey,
+        };
+        if (!PageCursor.TryRead(search.Query, order, request.Cursor, out var after)) return Refuse(PageCursor.Invalid);
+        if (request.Order is null) return await PageAsync(await search.ByKeyAsync(after), RecordListing.ScannedMax);
+        if (IsByStart(request) && await search.ByStartAsync(order, after) is { } ordered) return await PageAsync(ordered, ScannedMax);
+        return await SortAsync(request, search, order, after, unread);
+
+        Task<Page<SagaDescription>> PageAsync(IAsyncEnumerable<StoredRecord> rows, int scannedMax)
+            => RecordListing.PageAsync(rows, order, request.Limit, scannedMax, row => Describe(row, search, request, unread));
+    }
+
     private static Refusal? Validate(ListSagas request, SagaSearch search)
     {
         if (RecordListing.Validate(search.Query with { Limit = request.Limit }) is { } invalid) return invalid;
@@ -78,7 +89,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
 
     /// <summary>Reads all candidates, and keeps those of the page.</summary>
     private async Task<Page<SagaDescription>> SortAsync(
-        ListSagas request, SagaSearch search, RecordOrder order, RecordPosition? after)
+        ListSagas request, SagaSearch search, RecordOrder order, RecordPosition? after, HashSet<SagaVersion> unread)
     {
         if (await search.AllAsync(search.FiltersRows ? ScannedMax : SagaSearch.SortedMax) is not { } rows)
         {
@@ -89,7 +100,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         List<SagaDescription> first = [];
         await foreach (var row in rows)
         {
-            if (Describe(row, search, request) is not { } saga) continue;
+            if (Describe(row, search, request, unread) is not { } saga) continue;
             if (++matches > SagaSearch.SortedMax) return Refuse(TooManyToSort(request));
             if (after is null || order.Compare(PositionOf(saga), after.Value) > 0) first.Add(saga);
             if (first.Count > RecordQuery.LimitMax * 2) first = [.. Sort(first).Take(request.Limit + 1)];
@@ -108,10 +119,13 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
     private static RecordPosition PositionOf(SagaDescription saga)
         => new(StoredStarts.Of(saga.StartedAt), RecordKey.Create(SagaKeys.Kind(saga.Definition), saga.Id));
 
-    private SagaDescription? Describe(StoredRecord row, SagaSearch search, ListSagas request)
+    private SagaDescription? Describe(StoredRecord row, SagaSearch search, ListSagas request, HashSet<SagaVersion> unread)
     {
         if (search.Match(row) is not { } state) return null;
-        var saga = SagaDescriptions.Of(row.Key.Key, state, state.IsFinal() ? null : registry.PlanOf(state));
+
+        var plan = state.IsFinal() ? null : registry.PlanOf(state);
+        if (plan is null && state.Phase() == SagaPhase.Waiting) unread.Add(SagaVersion.Of(state));
+        var saga = SagaDescriptions.Of(row.Key.Key, state, plan);
         return request.IsSummary ? saga with { Input = "", Result = null } : saga;
     }
 

@@ -6,7 +6,7 @@ namespace Actors.Sagas;
 internal static class SagaHistory
 {
     // With SagaState.DataBytesMax, these keep the record well below its limit. So there is always room to be stuck, and to be cancelled.
-    private const int EntriesMax = 200;
+    internal const int EntriesMax = 200;
     private const int DetailsLengthMax = 20_000;
 
     /// <summary>Returns the saga with one more entry. A full history drops its oldest entry after the start.</summary>

@@ -117,6 +117,11 @@ internal sealed class FirstBuild : Build
                 .Parallelism(2)
                 .Retry(Slow)
                 .RetryUndo(Slow))
+            .Compensatable("seat", step => step
+                .Do<IGrainFactory>((grains, x, _) => grains.GetGrain<IOrderSeatGrain>(x.Id).ExecuteAsync(x.Invocation))
+                .Undo<IGrainFactory>((grains, x, _) => grains.GetGrain<IOrderSeatGrain>(x.Id).ExecuteAsync(x.Invocation))
+                .Retry(Slow)
+                .RetryUndo(Slow))
             .WaitFor<Approval>("approval", TimeSpan.FromDays(365))
             .Pivot("pay", step => step.Do<Account>(x => x.Input.Accounts[0], x => DepositOf($"{x.Id}-pay")).Retry(Slow));
     }

@@ -130,6 +130,12 @@ internal sealed class SecondBuild : Build
                 .Parallelism(2)
                 .Retry(Slow)
                 .RetryUndo(Slow))
+            .Compensatable("seat", step => step
+                .DoGrain<IOrderSeatGrain>(x => x.Id, (seat, x, _) => seat.ExecuteAsync(x.Invocation))
+                .UndoGrain<IOrderSeatGrain>(x => x.Id, (seat, x, _) => seat.ExecuteAsync(x.Invocation))
+                .ConcurrencyMax(1)
+                .Retry(Slow)
+                .RetryUndo(Slow))
             .WaitFor<Approval>("approval", TimeSpan.FromDays(365))
             .Pivot("pay", step => step.Do<Account>(x => x.Input.Payers[0], x => CreditOf($"{x.Id}-pay")).Retry(Slow));
     }

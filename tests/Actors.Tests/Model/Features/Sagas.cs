@@ -1,13 +1,18 @@
 using Actors.Sagas;
+using Actors.Tests.Model.Builds;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Model.Features;
 
-/// <summary>Sagas that hold on several accounts in a loop, wait for a signal, and pay.</summary>
+/// <summary>Sagas that hold on several accounts in a loop, take a seat from a grain, wait for a signal, and pay.</summary>
 internal sealed class Sagas : Feature
 {
     private const string Claim = "Each step of a saga happens once, or is undone once";
 
     private readonly List<Order> _open = [];
+    private readonly Seats _seats = new();
+
+    internal override void AddTo(ActorsBuilder actors) => actors.Services.AddSingleton(_seats);
 
     [Step(4)]
     internal async Task Start(ModelAccount account, int choice)
@@ -74,6 +79,10 @@ internal sealed class Sagas : Feature
                 account.Ask(hold, Claim).End(isHeld ? 1 : 0);
                 account.Ask(release, Claim).End(isHeld && isUndone ? 1 : 0);
             }
+
+            var seats = _seats.TakenBy(order.Id);
+            var hasRightSeats = saga.Status == SagaStatus.Terminated || seats == (isCompleted ? 1 : 0);
+            World.Require(hasRightSeats, Claim, $"{order.Id} is {saga.Status}, and has {seats} seats");
 
             var payment = order.Accounts[0].Ask($"{order.Id}-pay", Claim);
             if (saga.Status == SagaStatus.Terminated) payment.Doubt();

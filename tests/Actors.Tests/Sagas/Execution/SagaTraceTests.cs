@@ -37,7 +37,7 @@ public sealed class SagaTraceTests
             }
             else
             {
-                Assert.Contains(trace, context, StringComparison.Ordinal);
+                Assert.Equal(trace, SagaDescriptions.Of("t-1", state).TraceId);
                 var steps = Steps();
                 Assert.All(steps, step => Assert.Equal((trace, context[36..52]), (step.TraceId.ToHexString(), step.ParentSpanId.ToHexString())));
                 Assert.Equal(["step trip/flight", "step trip/hotel", "step trip/mail", "step trip/pay", "step trip/ticket"], steps.Select(step => step.OperationName).Distinct().Order(StringComparer.Ordinal));

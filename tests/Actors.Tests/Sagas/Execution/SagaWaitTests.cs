@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Actors.Sagas;
+using Actors.Sagas.Definitions;
 using Actors.Testing;
 using Actors.Tests.Requests;
 using Actors.Tests.Support;
@@ -29,14 +30,40 @@ public sealed class SagaWaitTests : IAsyncLifetime
         var saga = await StartAsync("1");
         Assert.Equal((SagaStatus.Running, "approval"), await RestAsync(saga));
         await Host.RestartAsync(crash: true);
+        await Host.AdvanceAsync(TimeSpan.FromDays(1));
+        Assert.Equal(("signal", "approval"), await ListedWaitAsync());
         Assert.Equal(202, (await SignalAsync("1", "approval", """{"payload":{"by":"Ada"}}""")).Status);
         Assert.Equal((SagaStatus.Running, "cool-off"), await RestAsync(saga));
+        Assert.Equal(("timer", null), await ListedWaitAsync());
         Assert.Equal(["reserve"], _ledger.Lines);
         await Host.AdvanceAsync(TimeSpan.FromDays(6));
         Assert.Equal((SagaStatus.Running, "cool-off"), await RestAsync(saga));
         await Host.AdvanceAsync(TimeSpan.FromDays(1.1));
         Assert.Equal(SagaStatus.Completed, (await saga.WaitAsync(Eventually.DefaultTimeout, Cancel)).Status);
         Assert.Equal("pay for Ada", _ledger.Lines[^1]);
+        Assert.Equal((null, null), await ListedWaitAsync());
+        Assert.Equal([0, 1, 7, 0], (await saga.PlanAsync(Cancel)).Steps.Select(step => step.Duration?.Days));
+
+        async Task<(string?, string?)> ListedWaitAsync()
+        {
+            var listed = (await HttpNode.SendAsync(Host, HttpMethod.Get, "/v1/sagas", null)).Body!["items"]![0]!;
+            return ((string?)listed["waitsFor"], (string?)listed["awaitedSignal"]);
+        }
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task A_list_says_what_a_saga_in_JSON_waits_for_on_a_silo_that_has_not_read_its_definition()
+    {
+        const string Definition = """{"input":{},"steps":[{"name":"go","signal":{},"timeoutSeconds":3600}]}""";
+        await HttpNode.SendAsync(Host, HttpMethod.Put, "/v1/saga-definitions/idle/versions/1", Definition);
+        await HttpNode.SendAsync(Host, HttpMethod.Put, "/v1/sagas/idle/1", """{"input":{}}""");
+        await Host.RestartAsync();
+        Host.Services.GetRequiredService<SagaRegistry>().Documents.Clear();
+
+        var listed = await Host.Client.Sagas.ListAsync(new ListSagas(), Cancel);
+
+        Assert.Equal(SagaWaitReason.Signal, Assert.Single(listed.Items).WaitsFor);
     }
 
     [Fact]
