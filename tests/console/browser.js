@@ -2,7 +2,20 @@ import assert from 'node:assert/strict';
 import { chromium } from 'playwright-core';
 
 export const [url, executablePath = '/usr/bin/chromium', output = 'out', guardedUrl, ownerToken] = process.argv.slice(2);
-export const browser = await chromium.launch({ executablePath, args: ['--disable-gpu'] });
+
+/**
+ * Returns the flag that stops Chromium from rendering the popups of its address bar for each test, which is a third of the work of a tab.
+ * Only the last such flag counts, so this one also has the features that Playwright disables.
+ * @returns {Promise<string>}
+ */
+async function disableFeatures() {
+  const probe = await chromium.launchServer({ executablePath, host: '127.0.0.1' });
+  const flag = probe.process().spawnargs.find(argument => argument.startsWith('--disable-features=')) ?? '--disable-features=';
+  await probe.close();
+  return `${flag},WebUIOmniboxPopup,WebUIOmniboxAimPopup`;
+}
+
+export const browser = await chromium.launch({ executablePath, args: ['--disable-gpu', await disableFeatures()] });
 const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'Europe/Zurich', permissions: ['clipboard-read', 'clipboard-write'] });
 context.setDefaultTimeout(60_000);
 

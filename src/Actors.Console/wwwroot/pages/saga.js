@@ -62,7 +62,8 @@ export function Saga({ definition, id }) {
 
 const Origin = ({ saga: { startedAt, startedBy, traceId, tags = [] } }) => html`
   <p class="origin soft">Started at <${Time} at=${startedAt} />${startedBy && html` by <b>${startedBy}</b>`}</p>
-  ${traceId && html`<p class="origin soft">Trace <code>${traceId}</code> <${CopyButton} text=${traceId} label="Copy the trace id" /></p>`}
+  ${traceId && html`<p class="origin trace soft">Trace <code>${traceId}</code>
+    <${CopyButton} text=${traceId} label="Copy the trace id" /></p>`}
   ${tags.length > 0 && html`<p class="tags">${tags.map(tag => html`<a key=${tag} href=${link('sagas', [], { tag })}>${tag}</a>`)}</p>`}`;
 
 /** The current step, and in a loop its current item. */

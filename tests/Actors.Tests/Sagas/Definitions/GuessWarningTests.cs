@@ -1,5 +1,6 @@
 using Actors.Sagas;
 using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Sagas;
 
@@ -96,6 +97,7 @@ public sealed class GuessWarningTests : IDisposable
         {
             if (!guesses) silo.Configuration[Setting] = "false";
             if (keySecret is not null) silo.Configuration["Actors:Sagas:KeySecret"] = keySecret;
+            silo.Services.AddSingleton<SagaRepairTests.Courier>();
             _log.AddTo(silo);
         });
         return node;
