@@ -17,8 +17,10 @@ internal sealed class Admission : SagaDefinition<Admission.Guest>
     internal sealed record Guest;
 }
 
+[Alias("tests.gate-grain")]
 internal interface IGateGrain : IGrainWithStringKey
 {
+    [Alias("Enter")]
     Task EnterAsync(StepInvocation invocation);
 }
 

@@ -21,14 +21,17 @@ public interface IPayments
     Task ChargeAsync(string card, string idempotencyKey, CancellationToken cancellationToken);
 }
 
+[Alias("manual.seat-grain")]
 public interface ISeatGrain : IGrainWithStringKey
 {
+    [Alias("Take")]
     Task TakeAsync(StepInvocation call);
 
+    [Alias("Free")]
     Task FreeAsync(StepInvocation call);
 }
 
-[GenerateSerializer]
+[GenerateSerializer, Alias("manual.seat")]
 public sealed class Seat
 {
     [Id(0)]

@@ -42,7 +42,7 @@ export function Saga({ definition, id }) {
     <${DetailsHeader} kind=${html`Saga <a href=${link('sagas', [], { definition })}>${definition}</a>`} name=${id} status=${html`
       <${Status} status=${status}><b>${statusText}</b><//>${saga.step && html` at <b>${placeOf(saga)}</b>`}
       ${' '}${isFinal ? html`after ${duration(Date.parse(saga.updatedAt) - Date.parse(saga.startedAt))}, <${Since} at=${saga.updatedAt} suffix=" ago" />` : html`for <${Since} at=${saga.updatedAt} />`}
-      ${saga.nextAttemptAt && html`. ${waitsAt(saga, plan) ? 'Waits until' : 'Next attempt at'} <${Time} at=${saga.nextAttemptAt} />`}${saga.waitsFor === 'retry' && saga.awaitedSignal && html`, unless the signal <b>${saga.awaitedSignal}</b> arrives`}${saga.deadlineAt && html`. Deadline: <${Time} at=${saga.deadlineAt} />`}`}>
+      ${saga.nextAttemptAt && html`. ${waitsAt(saga, plan) ? 'Waits until' : 'Next attempt at'} <${Time} at=${saga.nextAttemptAt} />`}${signalNote(saga)}${saga.deadlineAt && html`. Deadline: <${Time} at=${saga.deadlineAt} />`}`}>
       ${!isFinal && html`<${Actions} path=${path} saga=${saga} plan=${plan} />`}
       ${isFinal && !saga.purged && html`<${PurgeSaga} definition=${definition} id=${id} path=${path} />`}
     <//>
@@ -65,6 +65,13 @@ const Origin = ({ saga: { startedAt, startedBy, traceId, tags = [] } }) => html`
   ${traceId && html`<p class="origin trace soft">Trace <code>${traceId}</code>
     <${CopyButton} text=${traceId} label="Copy the trace id" /></p>`}
   ${tags.length > 0 && html`<p class="tags">${tags.map(tag => html`<a key=${tag} href=${link('sagas', [], { tag })}>${tag}</a>`)}</p>`}`;
+
+/**
+ * The signal that would end the retries of the current step.
+ * @param {{ waitsFor?: string, awaitedSignal?: string }} saga
+ */
+const signalNote = ({ waitsFor, awaitedSignal }) => waitsFor === 'retry' && awaitedSignal
+  && html`, unless the signal <b>${awaitedSignal}</b> arrives`;
 
 /** The current step, and in a loop its current item. */
 const placeOf = ({ step, items }) => items?.current === undefined ? step : `${step}, item ${items.current}`;

@@ -33,8 +33,10 @@ internal sealed class Seats
     }
 }
 
+[Alias("tests.order-seat-grain")]
 internal interface IOrderSeatGrain : IGrainWithStringKey
 {
+    [Alias("Execute")]
     Task ExecuteAsync(StepInvocation call);
 }
 

@@ -102,26 +102,35 @@ internal sealed class Desk
     }
 }
 
+[Alias("tests.room-grain")]
 internal interface IRoomGrain : IGrainWithStringKey
 {
+    [Alias("Call")]
     Task<string> CallAsync(string verb, StepInvocation invocation);
 
     [ResponseTimeout("00:00:00.05")]
+    [Alias("Hurry")]
     Task HurryAsync(StepInvocation invocation);
 }
 
+[Alias("tests.locker-grain")]
 internal interface ILockerGrain : IGrainWithGuidKey
 {
+    [Alias("Call")]
     Task CallAsync(string verb, StepInvocation invocation);
 }
 
+[Alias("tests.seat-grain")]
 internal interface ISeatGrain : IGrainWithIntegerKey
 {
+    [Alias("Call")]
     Task<string> CallAsync(string verb, StepInvocation invocation);
 }
 
+[Alias("tests.unbuilt-grain")]
 internal interface IUnbuiltGrain : IGrainWithStringKey
 {
+    [Alias("Call")]
     Task CallAsync();
 }
 
