@@ -29,7 +29,10 @@ internal static class SagaBodies
         saga.Calls.IsEmpty ? null : [.. saga.Calls.Select(Of)],
         saga.Tags.IsDefaultOrEmpty ? null : saga.Tags,
         saga.StartedBy,
-        saga.WaitsAfterRefusal ? true : null);
+        saga.WaitsAfterRefusal ? true : null,
+        saga.WaitsFor,
+        saga.AwaitedSignal,
+        saga.TraceId);
 
     private static SagaCallBody Of(SagaCall call) => new(
         call.Step,
@@ -42,7 +45,9 @@ internal static class SagaBodies
         call.IdempotencyKey,
         call.EntityId,
         call.Command,
-        call.Fault);
+        call.Fault,
+        call.TargetType,
+        call.GrainKey);
 
     internal static SagaHistoryEntryBody Of(SagaHistoryEntry entry)
         => new(entry.At, entry.Step, entry.Op, entry.Outcome, entry.Attempt, entry.Code, entry.Detail, entry.By, entry.Item);
@@ -65,7 +70,8 @@ internal static class SagaBodies
         Of(step.Items),
         step.Class == SagaStepClass.Wait ? null : step.ContinueOn,
         step.Until,
-        step is { Class: SagaStepClass.Wait, ContinueOn: not null } ? true : null);
+        step is { Class: SagaStepClass.Wait, ContinueOn: not null } ? true : null,
+        step.Duration?.TotalSeconds);
 
     private static SagaItemsBody? Of(SagaItems? items) => items is null
         ? null
@@ -160,6 +166,9 @@ internal static class SagaBodies
     /// <param name="Tags">The tags that it was started with. Needs the right to read it.</param>
     /// <param name="StartedBy">The caller, subscription or schedule that started it. Needs the right to read it.</param>
     /// <param name="WaitsAfterRefusal">True if it waits to send a new request after a refusal. A retry then uses an attempt.</param>
+    /// <param name="WaitsFor">What a running or compensating saga waits for. Left out while it executes a step.</param>
+    /// <param name="AwaitedSignal">The signal that the current step waits for, or that would end its attempts.</param>
+    /// <param name="TraceId">The id of the trace that has its steps. Left out if its start was not traced.</param>
     internal sealed record SagaBody(
         string Definition,
         string Id,
@@ -183,7 +192,10 @@ internal static class SagaBodies
         IReadOnlyList<SagaCallBody>? Calls = null,
         IReadOnlyList<string>? Tags = null,
         string? StartedBy = null,
-        bool? WaitsAfterRefusal = null);
+        bool? WaitsAfterRefusal = null,
+        SagaWaitReason? WaitsFor = null,
+        string? AwaitedSignal = null,
+        string? TraceId = null);
 
     /// <summary>A call that has no result yet, with '***' instead of secrets. What follows 'kind' needs the right to read it.</summary>
     /// <param name="Step">The step.</param>
@@ -193,10 +205,12 @@ internal static class SagaBodies
     /// <param name="Kind">The kind of its target, such as 'entity/stock' or 'http'.</param>
     /// <param name="Method">The method of an HTTP request.</param>
     /// <param name="Url">The address of an HTTP request.</param>
-    /// <param name="IdempotencyKey">The key of an HTTP request. Also needs the right to operate the saga.</param>
+    /// <param name="IdempotencyKey">The key of an HTTP request or of a method. Also needs the right to operate the saga.</param>
     /// <param name="EntityId">The id of the entity that gets the command.</param>
     /// <param name="Command">The name of the command to an entity.</param>
     /// <param name="Fault">If the definition cannot make the call, the code of that failure.</param>
+    /// <param name="TargetType">The service or the grain interface whose method is called.</param>
+    /// <param name="GrainKey">The key of the grain that is called.</param>
     internal sealed record SagaCallBody(
         string Step,
         int? Item,
@@ -208,7 +222,9 @@ internal static class SagaBodies
         string? IdempotencyKey = null,
         string? EntityId = null,
         string? Command = null,
-        string? Fault = null);
+        string? Fault = null,
+        string? TargetType = null,
+        string? GrainKey = null);
 
     internal sealed record SagaErrorBody(string? Step, string Code, string Detail, int? Item = null);
 
@@ -259,6 +275,7 @@ internal static class SagaBodies
     /// <param name="ContinueOn">The codes of the refusals after which the saga goes on without it.</param>
     /// <param name="Until">The signal that ends its attempts.</param>
     /// <param name="Optional">True if it waits for a signal, and the saga goes on if there is none in time.</param>
+    /// <param name="DurationSeconds">How long the saga was at the step, with waits and retries. Only once it has left the step.</param>
     internal sealed record SagaStepBody(
         string Name,
         SagaStepClass Class,
@@ -275,7 +292,8 @@ internal static class SagaBodies
         SagaItemsBody? Items = null,
         IReadOnlyList<string>? ContinueOn = null,
         string? Until = null,
-        bool? Optional = null);
+        bool? Optional = null,
+        double? DurationSeconds = null);
 
     /// <summary>How a step or its undo is retried.</summary>
     /// <param name="Attempts">The maximum number of attempts.</param>
