@@ -11,3 +11,12 @@ public interface IEntityGrain : IRecordGrain, ICommandGrain
     [Alias("Describe")]
     Task<EntityReply> DescribeAsync(CancellationToken cancellationToken);
 }
+
+/// <summary>An entity that can be observed. Silos of release 0.4.0 do not have this interface.</summary>
+[Alias("Actors.Entities.IObservedEntityGrain")]
+internal interface IObservedEntityGrain : IGrainWithStringKey
+{
+    /// <summary>Returns the entity when it differs from what the caller has seen, or null after the wait.</summary>
+    [Alias("Observe")]
+    Task<EntityReply?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken);
+}

@@ -41,6 +41,15 @@ public interface ISagaGrain : IRecordGrain
     Task<SagaPlan?> PlanAsync(CancellationToken cancellationToken);
 }
 
+/// <summary>A saga that can be observed. Silos of release 0.4.0 do not have this interface.</summary>
+[Alias("Actors.Sagas.IObservedSagaGrain")]
+internal interface IObservedSagaGrain : IGrainWithStringKey
+{
+    /// <summary>Returns the saga when it differs from what the caller has seen, or null after the wait.</summary>
+    [Alias("Observe")]
+    Task<SagaReply?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken);
+}
+
 /// <summary>Starts a saga. A repeat with the same id and input finds the saga that was started.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.StartSaga")]
 public sealed record StartSaga

@@ -25,7 +25,10 @@ public sealed class EntityClient
         _calls = calls;
         Cache = new EntityCache((type, id) => DescribeAsync(type, id, CancellationToken.None), calls.Options.ReadCacheBytesMax, time);
         Batches = new EntityBatches(calls, time);
+        Observers = new Observers<EntityDescription>(time);
     }
+
+    internal Observers<EntityDescription> Observers { get; }
 
     internal EntityCache Cache { get; }
 
@@ -70,6 +73,21 @@ public sealed class EntityClient
     /// <exception cref="EntityRefusedException">The entity type is unknown, or the id is invalid.</exception>
     public async Task<EntityDescription?> DescribeAsync(string type, string id, CancellationToken cancellationToken = default)
         => (await FindAsync(type, id, cancellationToken).ConfigureAwait(false)).Entity;
+
+    /// <summary>
+    /// Returns the entity now and after each change, until cancelled. An item is null if the entity does not exist. Versions never
+    /// decrease, and changes in quick succession may be returned as one.
+    /// </summary>
+    /// <exception cref="EntityRefusedException">
+    /// The type is unknown, the id is invalid, the entity was <see cref="ActorsErrorCode.Purged"/>, or a restore has lost a version that
+    /// was returned (<see cref="ActorsErrorCode.VersionAhead"/>).
+    /// </exception>
+    /// <exception cref="ActorsException">The service does not respond.</exception>
+    public IAsyncEnumerable<EntityDescription?> ObserveAsync(string type, string id, CancellationToken cancellationToken = default)
+    {
+        if (Validate(type, id) is { } wrong) throw new EntityRefusedException(type, id, wrong);
+        return Observer<EntityDescription>.ReadAllAsync(() => Observe(type, id, seenVersion: null), cancellationToken);
+    }
 
     /// <summary>
     /// Returns the timers of an entity and its pending sends, which can outlast it. Returns null if it does not exist and has left none.
@@ -187,6 +205,10 @@ public sealed class EntityClient
     /// <summary>Returns the entity types of a silo, with their commands and JSON schemas.</summary>
     public async Task<ImmutableArray<EntityTypeDescription>> ListTypesAsync(CancellationToken cancellationToken = default)
         => (await _calls.ListAsync(attempt => Index().ListTypesAsync(attempt), cancellationToken).ConfigureAwait(false)).Items;
+
+    internal Observer<EntityDescription> Observe(string type, string id, long? seenVersion) => Validate(type, id) is { } wrong
+        ? throw new EntityRefusedException(type, id, wrong)
+        : Observers.Join(new ObservedEntity(_calls, type, id), seenVersion);
 
     internal Task<EntityDescription?> ReadItemAsync(BatchRead item, CancellationToken cancellationToken)
         => ReadAsync(item.Type, item.Id, item.Options, cancellationToken);

@@ -65,6 +65,9 @@ public sealed class EntityHandle<TEntity> : IEntityHandle<TEntity>
 
     Task<EntityDescription?> IEntityHandle<TEntity>.ReadTextAsync(ReadOptions? options, CancellationToken cancellationToken)
         => _entities.ReadAsync(TypeName, Id, options, cancellationToken);
+
+    IAsyncEnumerable<EntityDescription?> IEntityHandle<TEntity>.ObserveTextAsync(CancellationToken cancellationToken)
+        => _entities.ObserveAsync(TypeName, Id, cancellationToken);
 }
 
 /// <summary>
@@ -79,6 +82,9 @@ public interface IEntityHandle<out TEntity>
     // Applications have implemented this interface in their tests. A linearizable read is current enough for all options.
     internal Task<EntityDescription?> ReadTextAsync(ReadOptions? options, CancellationToken cancellationToken)
         => DescribeAsync(cancellationToken);
+
+    internal IAsyncEnumerable<EntityDescription?> ObserveTextAsync(CancellationToken cancellationToken)
+        => throw new NotSupportedException("Only a handle from ActorsClient.Entities.Get can be observed. In tests, use ActorsTestHost.");
 }
 
 /// <summary>The result of a command.</summary>

@@ -44,4 +44,23 @@ public static class EntityHandleExtensions
         ArgumentNullException.ThrowIfNull(entity);
         return (await entity.ReadTextAsync(options, cancellationToken).ConfigureAwait(false))?.As<TState>();
     }
+
+    /// <inheritdoc cref="EntityClient.ObserveAsync" path="/summary|/exception"/>
+    /// <example>
+    /// <code>
+    /// await foreach (var apple in client.Entities.Get&lt;Stock&gt;("apple").ObserveAsync(cancellationToken))
+    /// {
+    ///     Console.WriteLine(apple?.State.Available ?? 0);
+    /// }
+    /// </code>
+    /// </example>
+    /// <param name="entity">The entity.</param>
+    /// <param name="cancellationToken">Stops observing.</param>
+    public static IAsyncEnumerable<EntityDescription<TState>?> ObserveAsync<TState>(
+        this IEntityHandle<Entity<TState>> entity, CancellationToken cancellationToken = default)
+        where TState : class, new()
+    {
+        ArgumentNullException.ThrowIfNull(entity);
+        return entity.ObserveTextAsync(cancellationToken).Select(found => found?.As<TState>());
+    }
 }

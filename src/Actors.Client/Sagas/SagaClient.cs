@@ -23,7 +23,10 @@ public sealed class SagaClient
     {
         _calls = calls;
         _time = time;
+        Observers = new Observers<SagaDescription>(time);
     }
+
+    internal Observers<SagaDescription> Observers { get; }
 
     /// <summary>Returns a handle for a saga. It does not call the service, and the saga need not exist.</summary>
     /// <exception cref="ActorsException">The definition's name or the id is invalid.</exception>
@@ -31,7 +34,7 @@ public sealed class SagaClient
         ? throw new ActorsException(wrongName)
         : Names.Validate("saga id", id) is { } wrongId
             ? throw new ActorsException(wrongId)
-            : new SagaHandle(_calls, _time, definition, id);
+            : new SagaHandle(_calls, _time, Observers, definition, id);
 
     /// <summary>Returns a handle for a saga. It does not call the service, and the saga need not exist.</summary>
     public SagaHandle Get<TDefinition>(string id)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Calls;
+using Actors.Records;
 
 namespace Actors.Sagas;
 
@@ -10,11 +11,13 @@ public sealed class SagaHandle
 
     private readonly GrainCalls _calls;
     private readonly TimeProvider _time;
+    private readonly Observers<SagaDescription> _observers;
 
-    internal SagaHandle(GrainCalls calls, TimeProvider time, string definition, string id)
+    internal SagaHandle(GrainCalls calls, TimeProvider time, Observers<SagaDescription> observers, string definition, string id)
     {
         _calls = calls;
         _time = time;
+        _observers = observers;
         Definition = definition;
         Id = id;
     }
@@ -61,6 +64,17 @@ public sealed class SagaHandle
             if (saga.IsFinal || slice == TimeSpan.Zero) return saga;
         }
     }
+
+    /// <summary>
+    /// Returns the saga now and after each change of its <see cref="SagaDescription.Version"/>. The last item is the saga that has ended.
+    /// Waits for a saga that has not started. Versions never decrease, and changes in quick succession may be returned as one.
+    /// </summary>
+    /// <exception cref="ActorsException">
+    /// The definition is unknown, the saga was <see cref="ActorsErrorCode.Purged"/>, a restore has lost what was returned
+    /// (<see cref="ActorsErrorCode.VersionAhead"/> or <see cref="ActorsErrorCode.NotFound"/>), or the service does not respond.
+    /// </exception>
+    public IAsyncEnumerable<SagaDescription> ObserveAsync(CancellationToken cancellationToken = default)
+        => Observer<SagaDescription>.ReadAllAsync(() => Observe(seenVersion: null), cancellationToken).OfType<SagaDescription>();
 
     /// <summary>Sends a signal to the step that waits for it, or will. Returns when the signal is durable. It can be repeated with the same payload.</summary>
     /// <param name="name">The name of the step.</param>
@@ -160,6 +174,8 @@ public sealed class SagaHandle
         return plan ?? throw new ActorsException(new Refusal(
             ActorsErrorCode.NotFound, $"The saga '{Definition}/{Id}' does not exist, or the service does not have the definition that it was started with."));
     }
+
+    internal Observer<SagaDescription> Observe(long? seenVersion) => _observers.Join(new ObservedSaga(_calls, Definition, Id), seenVersion);
 
     internal async Task<SagaReply.Done> InvokeAsync(
         Func<ISagaGrain, CancellationToken, Task<SagaReply>> call, CancellationToken cancellationToken)

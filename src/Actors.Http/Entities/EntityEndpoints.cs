@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Actors.Entities.Batches;
 using Actors.Entities.Queries;
+using Actors.Feed;
 using Actors.Requests;
 using Actors.Security;
 using Microsoft.AspNetCore.Builder;
@@ -26,6 +27,10 @@ internal static class EntityEndpoints
             .ProducesProblems(EntityFilter.Problems);
         entities.MapGet("/{id}", DescribeAsync).WithName("GetEntity").WithSummary("Returns an entity, with its version as ETag.")
             .Produces(StatusCodes.Status304NotModified).ProducesProblems(ActorsErrorCode.NotFound, VersionAhead);
+        entities.MapGet("/{id}/observe", ObserveAsync).WithName("ObserveEntity")
+            .WithSummary("Streams an entity as server-sent events: as it is now, and after each change. 'absent' says that there is none.")
+            .Produces<EntityBody>(StatusCodes.Status200OK, "text/event-stream").ProducesProblems(Purged, VersionAhead)
+            .WithMetadata(RequestLoad.Streams);
         entities.MapPost("/{id}/commands/{command}", ExecuteAsync).WithName("ExecuteCommand")
             .WithSummary("Sends a command to an entity and returns its reply. Send an 'Idempotency-Key' to make it safe to repeat.")
             .Produces<JsonElement>().ProducesProblems(EntityWrite.Problems)
@@ -55,6 +60,10 @@ internal static class EntityEndpoints
         => await actors.Entities.ReadAsync(type, id, read.Options, cancellationToken).ConfigureAwait(false) is { } entity
             ? new Versioned<EntityBody>(EntityBody.Of(entity), entity.Version, known.Tags)
             : throw new RefusedException(RefuseMissing(type, id));
+
+    private static Task<IResult> ObserveAsync(HttpContext http, ActorsClient actors, string type, string id, LastEventId last)
+        => new RecordStream<EntityDescription>(http, "entity", EntityBody.Of)
+            .OpenAsync(actors.Entities.Observe(type, id, last.ToVersion()));
 
     private static async Task<IResult> ExecuteAsync(
         HttpContext http, ActorsClient actors, string type, string id, string command, EntityWrite write, AnyBody body)

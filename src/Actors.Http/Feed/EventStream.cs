@@ -27,11 +27,15 @@ internal sealed class EventStream<T>(IAsyncEnumerable<SseItem<T?>> events) : IRe
         var json = JsonReplies.For(httpContext);
         await foreach (var item in events.WithCancellation(httpContext.RequestAborted).ConfigureAwait(false))
         {
-            if (item.Data is { } data) Write(response.BodyWriter, $"event: {item.EventType}\ndata: {JsonSerializer.Serialize(data, json)}\n");
+            if (item.Data is { } data) WriteEvent(response.BodyWriter, item.EventType, data, json);
             Write(response.BodyWriter, $"id: {item.EventId}\n\n");
             await response.BodyWriter.FlushAsync(httpContext.RequestAborted).ConfigureAwait(false);
         }
     }
+
+    // A converter of the application can write line breaks between the tokens of a state. They would end the event.
+    private static void WriteEvent(IBufferWriter<byte> writer, string type, T data, JsonSerializerOptions json)
+        => Write(writer, $"event: {type}\ndata: {JsonSerializer.Serialize(data, json).Replace('\r', ' ').Replace('\n', ' ')}\n");
 
     private static void Write(IBufferWriter<byte> writer, string text) => Encoding.UTF8.GetBytes(text, writer);
 }

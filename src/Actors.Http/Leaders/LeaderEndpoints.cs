@@ -111,9 +111,7 @@ internal static class LeaderEndpoints
 
     private static async Task<IResult> ObserveAsync(ActorsClient actors, string role, LastEventId last, CancellationToken cancellationToken)
     {
-        long? seen = last.Value is null ? null
-            : long.TryParse(last.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var version) ? version
-            : throw RequestHeaders.Refuse($"'Last-Event-ID: {last.Value}' is not valid. Send the 'id' of an event of this stream, a whole number.");
+        var seen = last.ToVersion();
 
         // The role is read once before the stream begins, so that an invalid name gets a problem and not a broken stream.
         await actors.Leaders.DescribeAsync(role, cancellationToken).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Collections.Immutable;
 using System.Reflection;
 using Microsoft.AspNetCore.Builder;
@@ -112,6 +113,14 @@ internal sealed record IfNoneMatch(EntityTags? Tags) : IRequestParameter<IfNoneM
 /// <summary>The last server-sent event that the caller has seen.</summary>
 internal sealed record LastEventId(string? Value) : IRequestParameter<LastEventId>
 {
+    /// <summary>Reads the id of a stream whose ids are versions.</summary>
+    internal long? ToVersion()
+    {
+        if (Value is null) return null;
+        if (long.TryParse(Value, NumberStyles.None, CultureInfo.InvariantCulture, out var version)) return version;
+        throw RequestHeaders.Refuse($"'Last-Event-ID: {Value}' is not valid. Send the 'id' of an event of this stream, a whole number.");
+    }
+
     public static LastEventId Read(HttpRequest request, string name) => new(request.Headers["Last-Event-ID"] switch
     {
         [] or [""] => null,

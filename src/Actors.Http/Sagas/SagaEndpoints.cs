@@ -1,4 +1,5 @@
 using Actors.Compatibility;
+using Actors.Feed;
 using Actors.Requests;
 using Actors.Security;
 using Microsoft.AspNetCore.Builder;
@@ -22,6 +23,10 @@ internal static class SagaEndpoints
             .Produces<SagaBody>(StatusCodes.Status201Created).ProducesProblems(UnknownSagaDefinition, SagaInputDiffers, Purged, TooLarge);
         sagas.MapGet("/{definition}/{id}", DescribeAsync).WithName("DescribeSaga")
             .WithSummary("Returns a saga as it is now.").ProducesProblems(ActorsErrorCode.NotFound);
+        sagas.MapGet("/{definition}/{id}/observe", ObserveAsync).WithName("ObserveSaga")
+            .WithSummary("Streams a saga as server-sent events: as it is now, and after each change until its end. 204 after the end.")
+            .Produces<SagaBody>(StatusCodes.Status200OK, "text/event-stream").Produces(StatusCodes.Status204NoContent)
+            .ProducesProblems(UnknownSagaDefinition, ActorsErrorCode.NotFound, Purged, VersionAhead).WithMetadata(RequestLoad.Streams);
         sagas.MapGet("/{definition}/{id}/history", HistoryAsync).WithName("ListSagaHistory")
             .WithSummary("Lists what has happened to a saga, oldest first.").ProducesProblems(ActorsErrorCode.NotFound);
         sagas.MapGet("/{definition}/{id}/plan", PlanAsync).WithName("GetSagaPlan")
@@ -67,6 +72,13 @@ internal static class SagaEndpoints
 
     private static async Task<Versioned<SagaBody>> DescribeAsync(ActorsClient actors, string definition, string id, CancellationToken cancellationToken)
         => Answer(await actors.Sagas.Get(definition, id).DescribeAsync(cancellationToken).ConfigureAwait(false));
+
+    private static Task<IResult> ObserveAsync(HttpContext http, ActorsClient actors, string definition, string id, LastEventId last)
+    {
+        var mayRead = Caller.Can(http, Verb.Read);
+        var stream = new RecordStream<SagaDescription>(http, "saga", saga => mayRead ? Of(saga) : SagaRights.HideContents(Of(saga)));
+        return stream.OpenAsync(actors.Sagas.Get(definition, id).Observe(last.ToVersion()));
+    }
 
     private static async Task<Ok<ListBody<SagaHistoryEntryBody>>> HistoryAsync(
         ActorsClient actors, string definition, string id, CancellationToken cancellationToken)

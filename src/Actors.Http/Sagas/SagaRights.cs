@@ -25,7 +25,7 @@ internal static class SagaRights
     }
 
     /// <summary>An operator can see and repair sagas without reading their inputs and results, which errors and calls can quote.</summary>
-    private static SagaBody HideContents(SagaBody saga) => saga with
+    internal static SagaBody HideContents(SagaBody saga) => saga with
     {
         Input = null,
         Result = null,

@@ -43,11 +43,11 @@ internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, Ca
             return;
         }
 
-        await (RequestLoad.Of(context).Waits ? WatchAsync(context, token) : next(context)).ConfigureAwait(false);
+        await (RequestLoad.Of(context).Waits ? WatchAsync(context, token, caller) : next(context)).ConfigureAwait(false);
     }
 
-    /// <summary>Ends a stream or a long poll when its caller's token or certificate has ended.</summary>
-    private async Task WatchAsync(HttpContext context, string? token)
+    /// <summary>Ends a stream or a long poll when its caller's token or certificate has ended, or the caller has lost a right.</summary>
+    private async Task WatchAsync(HttpContext context, string? token, Caller caller)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
         var handling = next(context);
@@ -56,7 +56,10 @@ internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, Ca
             try
             {
                 var check = await reader.AuthenticateAsync(context, token, ended.Token).ConfigureAwait(false);
-                if (check is not TokenCheck.Accepted) context.Abort();
+
+                // Any right counts, because others than the needed one decide what the replies show.
+                var keepsRights = check is TokenCheck.Accepted accepted && !caller.Rights.Except(accepted.Caller.Rights).Any();
+                if (!keepsRights) context.Abort();
             }
             catch (RefusedException)
             {

@@ -89,6 +89,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["DeleteDocument"] = One(Entities, Verb.Write, "type", "id"),
         ["ExecuteCommand"] = One(Entities, Verb.Write, "type", "id"),
         ["GetEntity"] = One(Entities, Verb.Read, "type", "id"),
+        ["ObserveEntity"] = One(Entities, Verb.Read, "type", "id"),
 
         // The names are in the body, so the endpoints check each item too.
         ["ReadBatch"] = _ => new Need(Entities, Verb.Read, "", IsPrefix: true) { IsForAnyName = true },
@@ -103,6 +104,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
 
         ["StartSaga"] = One(Sagas, Verb.Start, "definition", "id"),
         ["DescribeSaga"] = One(Sagas, Verb.See, "definition", "id"),
+        ["ObserveSaga"] = One(Sagas, Verb.See, "definition", "id"),
         ["GetSagaPlan"] = One(Sagas, Verb.See, "definition", "id"),
         ["GetSagaResult"] = One(Sagas, Verb.Read, "definition", "id"),
         ["ListSagaHistory"] = One(Sagas, Verb.Read, "definition", "id"),

@@ -17,7 +17,7 @@ namespace Actors.Entities;
 [Reentrant, GrainType(GrainTypes.Entity)]
 internal sealed class EntityGrain(
     IndexCatalog indexes, EntityRegistry registry, ISendTargets targets, IOptions<EntityOptions> options, ILogger<EntityGrain> logger)
-    : RecordGrain<EntityState>(EntityState.Type), IEntityGrain, IClearedGrain, ITimerGrain
+    : RecordGrain<EntityState>(EntityState.Type), IEntityGrain, IObservedEntityGrain, IClearedGrain, ITimerGrain
 {
     // Each waiting command is decided again after each delivery.
     private const int WaitingMax = 8;
@@ -72,11 +72,19 @@ internal sealed class EntityGrain(
         if (registry.Find(TypeName) is null) return new EntityReply.Refused(registry.RefuseUnknown(TypeName));
         var (image, now) = await Cell.ReadAsync(static (image, now) => (image, now));
         RetireIfSpent();
-        if (image.State is { } state && state.IsLive(now.Utc)) return new EntityReply.Found(EntityDescriptions.Of(Key, state));
-        return new EntityReply.Refused(new Refusal(ActorsErrorCode.NotFound, $"The {TypeName} '{Key.Key}' does not exist."))
-        {
-            Sends = [.. (image.State?.Sends ?? []).Select(send => send.Describe())],
-        };
+        return Describe(image.State, now);
+    }
+
+    public async Task<EntityReply?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken)
+    {
+        if (registry.Find(TypeName) is null) return new EntityReply.Refused(registry.RefuseUnknown(TypeName));
+        var change = await AwaitChangeAsync(request, ObservedVersionOf, cancellationToken);
+        RetireIfSpent();
+        if (change is not { } found) return null;
+        if (!IsPurged(found.State)) return Describe(found.State, found.Now);
+
+        var detail = $"The {TypeName} '{Key.Key}' was purged. Discard what you have of it. If it is created again, observe it again.";
+        return new EntityReply.Refused(new Refusal(ActorsErrorCode.Purged, detail));
     }
 
     public Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)
@@ -117,6 +125,24 @@ internal sealed class EntityGrain(
         {
             return CommandInbox.Refuse(exception);
         }
+    }
+
+    private static long ObservedVersionOf(EntityState? state, Moment now)
+    {
+        if (IsPurged(state)) return -1;
+        return state?.IsLive(now.Utc) is true ? state.Version : 0;
+    }
+
+    // The time of a purge is also kept when the entity is created and deleted again.
+    private static bool IsPurged(EntityState? state) => state is { State: null } && state.PurgedAt == state.UpdatedAt;
+
+    private EntityReply Describe(EntityState? state, Moment now)
+    {
+        if (state?.IsLive(now.Utc) is true) return new EntityReply.Found(EntityDescriptions.Of(Key, state));
+        return new EntityReply.Refused(new Refusal(ActorsErrorCode.NotFound, $"The {TypeName} '{Key.Key}' does not exist."))
+        {
+            Sends = [.. (state?.Sends ?? []).Select(send => send.Describe())],
+        };
     }
 
     /// <summary>Slows a caller down to the pace of the entity's sends. Returns whether its command should be decided again.</summary>

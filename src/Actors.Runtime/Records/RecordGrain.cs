@@ -23,6 +23,8 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
 
     private RecordCell<TState>? _cell;
     private IGrainTimer? _retirement;
+    private int _observers;
+    private bool _isLeaving;
 
     /// <exception cref="RecordFaultException">The record was not loaded, because the silo is short of memory.</exception>
     protected RecordCell<TState> Cell => _cell ?? throw RecordFaults.NoMemory();
@@ -94,6 +96,54 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
         if (!IsDeactivating) DelayDeactivation(duration);
     }
 
+    /// <summary>Ends the activation. Orleans waits for all calls, so observers are released.</summary>
+    private protected void Leave()
+    {
+        _isLeaving = true;
+        DeactivateOnIdle();
+        _cell?.Signal.Raise();
+    }
+
+    /// <summary>
+    /// Returns the record when it differs from what an observer has seen, or null after the wait. Waiting does not ask the store. See
+    /// Actors.Client/Records/README.md for why observers never go back.
+    /// </summary>
+    /// <param name="request">What the observer has seen.</param>
+    /// <param name="versionOf">Returns the version that callers see, 0 if they see nothing, or a negative number after a purge.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    private protected async Task<(TState? State, Moment Now)?> AwaitChangeAsync(
+        ObserveRecord request, Func<TState?, Moment, long> versionOf, CancellationToken cancellationToken)
+    {
+        if (request.SeenVersion is not { } seen) return await ReadAsync();
+
+        // An observed grain is never idle, so it could not be shed.
+        if (!await Memory.WaitForRoomAsync()) throw RecordFaults.NoMemory();
+        var started = Time.GetTimestamp();
+        while (true)
+        {
+            var state = Cell.PeekCommitted().State;
+            if (_isLeaving || SiloEnding.IsCancellationRequested) throw RecordFaults.Fenced(Key, "the activation has ended");
+
+            var now = Cell.Now;
+            var version = versionOf(state, now);
+            if (seen > 0 && version > seen) return (state, now);
+
+            // Only the store can tell a deletion, a creation or a restore from the memory of an outdated activation.
+            if (version != seen) return await ReadAsync();
+
+            var left = request.Wait - Time.GetElapsedTime(started);
+            if (left <= TimeSpan.Zero) return null;
+
+            var commit = Cell.Signal.Next;
+            _observers++;
+            await HoldAsync(commit, left, cancellationToken);
+            _observers--;
+            if (!commit.IsCompleted) return null;
+        }
+
+        Task<(TState?, Moment)> ReadAsync() => Cell.ReadAsync(static (image, now) => (image.State, now));
+    }
+
     /// <summary>Ends the activation soon if it <see cref="IsSpent"/> now and then.</summary>
     private protected void RetireIfSpent()
     {
@@ -109,7 +159,10 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     {
         _retirement?.Dispose();
         _retirement = null;
-        if (!IsLoaded || IsSpent) DeactivateOnIdle();
+
+        // The next activation would read the row again. The observer's call sets the timer again when it ends.
+        if (_observers > 0) return Task.CompletedTask;
+        if (!IsLoaded || IsSpent) Leave();
         return Task.CompletedTask;
     }
 
@@ -123,7 +176,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     private void End(Exception? cause)
     {
         if (cause is UnreachableException) LogBreach(Logger, cause, Key);
-        DeactivateOnIdle();
+        Leave();
         OnEnded();
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Actors.Entities;
+using Actors.Entities.Counters;
 using Actors.Locks;
 using Actors.Tests.Support;
 
@@ -13,6 +14,7 @@ internal sealed class Workload(ActorsClient actors)
     private const int RoundsEach = 15;
 
     private readonly long[] _added = new long[Things];
+    private readonly long[] _observed = new long[Things];
     private readonly int[] _rounds = new int[Workers];
     private readonly WatchedLock[] _locks = [.. Enumerable.Range(0, Things).Select(i => new WatchedLock($"lock-{i}"))];
     private int _repeated;
@@ -24,12 +26,18 @@ internal sealed class Workload(ActorsClient actors)
     /// <summary>Every worker makes some rounds before the event, some after it, and none is left halfway.</summary>
     internal async Task RunAsync(Func<Task> happen)
     {
+        using var ended = new CancellationTokenSource();
+        var observers = Task.WhenAll(Enumerable.Range(0, Things).Select(thing => ObserveAsync(thing, ended.Token)));
         var workers = Task.WhenAll(Enumerable.Range(0, Workers).Select(WorkAsync));
         await RoundsAsync(workers);
         await happen();
         await RoundsAsync(workers);
         _stop = true;
         await workers;
+
+        await Eventually.HoldsAsync(() => observers.IsCompleted || _observed.SequenceEqual(_added));
+        await ended.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => observers);
     }
 
     /// <summary>Each counter is at the sum of the additions that were acknowledged, and every lock is free.</summary>
@@ -40,6 +48,16 @@ internal sealed class Workload(ActorsClient actors)
             var counter = await actors.Entities.DescribeAsync("counter", $"counter-{i}", cancel);
             Assert.Equal($$"""{"value":{{_added[i].ToString(CultureInfo.InvariantCulture)}}}""", counter!.State);
             Assert.Equal(LockStatus.Free, (await actors.Locks.DescribeAsync($"lock-{i}", cancellationToken: cancel)).State);
+        }
+    }
+
+    private async Task ObserveAsync(int thing, CancellationToken ended)
+    {
+        await foreach (var counter in actors.Entities.Get<Counter>($"counter-{thing}").ObserveAsync(ended))
+        {
+            var value = counter?.State.Value ?? 0;
+            Assert.True(value >= _observed[thing], $"An observer got {value} after {_observed[thing]}.");
+            _observed[thing] = value;
         }
     }
 

@@ -38,6 +38,7 @@ public sealed class ApiCoverageTests
     private static readonly Dictionary<string, string> PagesOfMethods = new()
     {
         ["ActOnTimerAsync"] = "timers",
+        ["EntityClient.ObserveAsync"] = "observing",
         ["EntityClient.ReadAsync"] = "reads",
         ["ExecuteManyAsync"] = "reads",
         ["HandlerResult.Send"] = "sends",
@@ -45,6 +46,7 @@ public sealed class ApiCoverageTests
         ["ListTimersAsync"] = "sends",
         ["NeverExpiring"] = "timers",
         ["ReadManyAsync"] = "reads",
+        ["SagaHandle.ObserveAsync"] = "observing",
         ["Schedule"] = "timers",
         ["SignalOrStartAsync"] = "dunning",
         ["Unschedule"] = "timers",

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Actors.Security;
 using Actors.Testing;
+using Actors.Tests.Observing;
 using Actors.Tests.Requests;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Http;
@@ -91,6 +92,8 @@ public sealed class CallerTests(GuardedNode node) : IClassFixture<GuardedNode>
         Assert.Equal(200, (await node.SendAsync(token, HttpMethod.Get, "/v1/locks?prefix=orders.")).Status);
         Assert.Equal(403, (await node.SendAsync(token, HttpMethod.Get, "/v1/locks")).Status);
         Assert.Equal(200, (await node.SendAsync(token, HttpMethod.Get, "/v1/entities/stock")).Status);
+        Assert.Equal(200, await StatusAsync(token, "GET", "/v1/entities/stock/apple/observe"));
+        Assert.Equal(403, await StatusAsync(token, "GET", "/v1/entities/counter/apple/observe"));
         var (status, problem) = await node.SendAsync(token, HttpMethod.Post, "/v1/entities/stock/apple/commands/restock", """{"quantity":1}""");
         Assert.Equal((403, "not-allowed"), (status, (string?)problem!["code"]));
         Assert.Contains("'entities:write:stock/apple'", (string)problem["detail"]!, StringComparison.Ordinal);
@@ -162,23 +165,27 @@ public sealed class CallerTests(GuardedNode node) : IClassFixture<GuardedNode>
     [Fact]
     public async Task A_stream_ends_after_its_token_was_revoked()
     {
+        const string counter = "/v1/entities/counter/watched";
         var (_, created) = await node.SendAsync(GuardedNode.Owner, HttpMethod.Post, "/v1/tokens", """{"name":"reader","can":["*:read:*"]}""");
-        using var request = new HttpRequestMessage(HttpMethod.Get, "/v1/events") { Headers = { { "Authorization", $"Bearer {created!["token"]}" }, { "Accept", "text/event-stream" } } };
-        using var response = await node.Host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, TestContext.Current.CancellationToken);
-        Assert.Equal("text/event-stream", response.Content.Headers.ContentType?.MediaType);
-        var reading = response.Content.CopyToAsync(Stream.Null, TestContext.Current.CancellationToken);
-
-        await node.Host.AdvanceAsync(TimeSpan.FromSeconds(30));
-        Assert.False(reading.IsCompleted);
+        using var events = await node.Host.Http.OpenAsync("/v1/events", token: $"{created!["token"]}");
+        using var observed = await node.Host.Http.OpenAsync($"{counter}/observe", token: $"{created["token"]}");
+        Task[] readings = [DrainAsync(events), DrainAsync(observed)];
+        await using var kept = await node.Host.Http.FollowAsync($"{counter}/observe", "0", await node.TokenAsync("kept", "*:read:*"));
         Assert.Equal(204, (await node.SendAsync(GuardedNode.Owner, HttpMethod.Delete, $"/v1/tokens/{created["id"]}")).Status);
 
         // The wait for the next check can begin after a move of the clock, and then needs another. The deadline allows only three.
-        await Eventually.StepAsync(() => reading.IsCompleted, async () =>
+        var all = Task.WhenAll(readings);
+        await Eventually.StepAsync(() => all.IsCompleted, async () =>
         {
             await node.Host.AdvanceAsync(TimeSpan.FromSeconds(30));
-            await Task.WhenAny(reading, Task.Delay(Eventually.DefaultTimeout / 3, TestContext.Current.CancellationToken));
+            await Task.WhenAny(all, Task.Delay(Eventually.DefaultTimeout / 3, TestContext.Current.CancellationToken));
         });
-        Assert.True(reading.IsFaulted);
+        Assert.All(readings, reading => Assert.True(reading.IsFaulted));
+        await node.SendAsync(GuardedNode.Owner, HttpMethod.Post, $"{counter}/commands/add", """{"amount":1}""");
+        Assert.Equal("entity", (await kept.NextAsync()).EventType);
+
+        static Task DrainAsync(HttpResponseMessage stream)
+            => stream.EnsureSuccessStatusCode().Content.CopyToAsync(Stream.Null, TestContext.Current.CancellationToken);
     }
 
     /// <summary>Each of them looks the token up, and only a few may do so at once.</summary>
@@ -260,6 +267,8 @@ public sealed class CallerTests(GuardedNode node) : IClassFixture<GuardedNode>
             Assert.DoesNotContain("4242", body!.ToJsonString(), StringComparison.Ordinal);
         }
 
+        await using var observed = await node.Host.Http.FollowAsync($"{saga}/observe", token: token);
+        Assert.DoesNotContain("\"input\"", (await observed.NextAsync()).Data, StringComparison.Ordinal);
         Assert.Equal(403, (await node.SendAsync(token, HttpMethod.Get, $"{saga}/result")).Status);
         Assert.Equal(409, (await node.SendAsync(token, HttpMethod.Post, $"{saga}/actions/cancel")).Status);
         Assert.Equal(403, (await node.SendAsync(token, HttpMethod.Post, $"{saga}/actions/retry", """{"input":{}}""")).Status);

@@ -24,7 +24,7 @@ internal sealed class SagaGrain(
     ILocalSiloDetails local,
     ClusterRelease release,
     ILogger<SagaGrain> logger)
-    : RecordGrain<SagaState>(SagaState.Type), ISagaGrain, IClearedGrain, ISagaHost, IDisposable
+    : RecordGrain<SagaState>(SagaState.Type), ISagaGrain, IObservedSagaGrain, IClearedGrain, ISagaHost, IDisposable
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
@@ -132,6 +132,14 @@ internal sealed class SagaGrain(
         return await DescribeAsync(withCalls: false, cancellationToken);
     }
 
+    public async Task<SagaReply?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken)
+    {
+        var change = await AwaitChangeAsync(request, static (saga, _) => saga?.Version ?? 0, cancellationToken);
+        RetireIfSpent();
+        if (change is not { } found) return null;
+        return found.State is { } state ? new SagaReply.Done(Describe(state)) : await RefuseMissingAsync(cancellationToken);
+    }
+
     public async Task<ImmutableArray<SagaHistoryEntry>?> HistoryAsync(CancellationToken cancellationToken)
         => (await ReadAsync()).State?.History;
 
@@ -165,7 +173,7 @@ internal sealed class SagaGrain(
         }
     }
 
-    public void Deactivate() => DeactivateOnIdle();
+    public void Deactivate() => Leave();
 
     private async Task<SagaReply> StartAsync(StartSaga request, SignalSaga? signal, CancellationToken cancellationToken)
     {
@@ -218,7 +226,11 @@ internal sealed class SagaGrain(
     {
         var image = await ReadAsync();
         if (image.State is { } saga) return new SagaReply.Done(Describe(saga) with { Calls = withCalls ? CallsOf(saga) : [] });
+        return await RefuseMissingAsync(cancellationToken);
+    }
 
+    private async Task<SagaReply> RefuseMissingAsync(CancellationToken cancellationToken)
+    {
         var isDefined = await catalog.NewestAsync(Definition, cancellationToken) is not null;
         return new SagaReply.Refused(isDefined ? SagaDecisions.NotFound() : registry.RefuseUnknown(Definition));
     }

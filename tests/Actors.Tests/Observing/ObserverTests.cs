@@ -1,0 +1,163 @@
+using System.Threading.Channels;
+using Actors.Records;
+using Actors.Tests.Support;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Actors.Tests.Observing;
+
+/// <summary>The client's observers, with a grain whose replies the test writes.</summary>
+public sealed class ObserverTests
+{
+    private static readonly ActorsException Unavailable = new(new Refusal(ActorsErrorCode.Unavailable, "No response."));
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly ScriptedRecord _record = new();
+    private readonly Observers<string> _observers;
+
+    public ObserverTests() => _observers = new Observers<string>(_time);
+
+    [Fact]
+    public async Task A_slow_reader_gets_the_newest_state()
+    {
+        await using var slow = await JoinAsync(version: 1);
+        await ReplyAsync(seen: 1, version: 2);
+        await ReplyAsync(seen: 2, version: 3);
+        await _record.NextCallAsync();
+
+        Assert.Equal("v3", await slow.NextAsync());
+    }
+
+    [Fact]
+    public async Task A_reader_that_joins_during_a_read_waits_for_the_next_one()
+    {
+        await using var early = Observe();
+        var first = early.NextAsync();
+        var read = await _record.NextCallAsync();
+        await using var late = Observe();
+        var second = late.NextAsync();
+
+        read.Reply.SetResult(Version(1));
+        Assert.Equal("v1", await first);
+        await ReplyAsync(seen: null, version: 2);
+        Assert.Equal("v2", await second);
+    }
+
+    [Fact]
+    public async Task A_reader_that_joins_ends_the_wait_and_the_others_get_no_repeat()
+    {
+        await using var early = await JoinAsync(version: 1);
+        await _record.NextCallAsync();
+        await using var late = await JoinAsync(version: 1);
+        var next = early.NextAsync();
+
+        await ReplyAsync(seen: 1, version: 2);
+        Assert.Equal("v2", await next);
+    }
+
+    [Fact]
+    public async Task A_version_that_a_restore_has_lost_ends_the_reader_also_after_a_deletion()
+    {
+        await using var reader = await JoinAsync(version: 5);
+        (await _record.NextCallAsync()).Reply.SetResult(Observation<string>.Absent);
+        Assert.Null(await reader.NextAsync());
+        await ReplyAsync(seen: 0, version: 4);
+
+        Assert.Equal(ActorsErrorCode.VersionAhead, await reader.FailureAsync());
+    }
+
+    [Fact]
+    public async Task A_purge_drops_the_state_that_a_slow_reader_has_not_read()
+    {
+        await using var slow = await JoinAsync(version: 1);
+        await ReplyAsync(seen: 1, version: 2);
+        (await _record.NextCallAsync()).Reply.SetException(new ActorsException(new Refusal(ActorsErrorCode.Purged, "Purged.")));
+        await Eventually.HoldsAsync(() => _observers.Count == 0);
+
+        Assert.Equal(ActorsErrorCode.Purged, await slow.FailureAsync());
+    }
+
+    [Fact]
+    public async Task Two_failed_calls_are_hidden_and_the_third_in_a_row_ends_the_reader()
+    {
+        await using var reader = await JoinAsync(version: 1);
+        await FailAsync(times: 2);
+        await ReplyAsync(seen: null, version: 2);
+        Assert.Equal("v2", await reader.NextAsync());
+
+        await FailAsync(times: 3);
+        Assert.Equal(ActorsErrorCode.Unavailable, await reader.FailureAsync());
+    }
+
+    [Fact]
+    public async Task A_silo_that_does_not_know_observers_is_polled_and_later_asked_again()
+    {
+        await using var reader = await JoinAsync(version: 1);
+        _record.Stored = Version(2);
+        (await _record.NextCallAsync()).Reply.SetException(new ActorsException(Unavailable.Refusal, new TypeLoadException()));
+
+        var next = reader.NextAsync();
+        await AdvanceUntilAsync(next, TimeSpan.FromSeconds(1));
+        Assert.Equal("v2", await next);
+        var call = _record.NextCallAsync();
+        await AdvanceUntilAsync(call, TimeSpan.FromMinutes(1));
+        Assert.Equal(2, (await call).Seen);
+    }
+
+    private static Observation<string> Version(long version) => new($"v{version}", version);
+
+    private Follower<string?> Observe()
+        => Observer<string>.ReadAllAsync(() => _observers.Join(_record, seenVersion: null), CancellationToken.None).Follow();
+
+    private async Task<Follower<string?>> JoinAsync(long version)
+    {
+        var reader = Observe();
+        var first = reader.NextAsync();
+        await ReplyAsync(seen: null, version);
+        Assert.Equal($"v{version}", await first);
+        return reader;
+    }
+
+    private async Task ReplyAsync(long? seen, long version)
+    {
+        var call = await _record.NextCallAsync();
+        Assert.Equal(seen, call.Seen);
+        call.Reply.SetResult(Version(version));
+    }
+
+    private async Task FailAsync(int times)
+    {
+        for (var failure = 0; failure < times; failure++) (await _record.NextCallAsync()).Reply.SetException(Unavailable);
+    }
+
+    private Task AdvanceUntilAsync(Task task, TimeSpan step) => Eventually.StepAsync(() => task.IsCompleted, () =>
+    {
+        _time.Advance(step);
+        return Task.CompletedTask;
+    });
+
+    private sealed record Call(long? Seen, TaskCompletionSource<Observation<string>?> Reply);
+
+    private sealed class ScriptedRecord : IObservedRecord<string>
+    {
+        private readonly Channel<Call> _calls = Channel.CreateUnbounded<Call>();
+
+        public string Name => "scripted/1";
+
+        internal Observation<string> Stored { get; set; } = Observation<string>.Absent;
+
+        internal Task<Call> NextCallAsync() => _calls.Reader.ReadAsync().AsTask().WaitAsync(Eventually.DefaultTimeout);
+
+        public Task<Observation<string>?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken)
+        {
+            var call = new Call(request.SeenVersion, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            _calls.Writer.TryWrite(call);
+            return call.Reply.Task.WaitAsync(cancellationToken);
+        }
+
+        public Task<Observation<string>> ReadAsync(CancellationToken cancellationToken) => Task.FromResult(Stored);
+
+        public Refusal? RefuseAbsence() => null;
+
+        public ActorsException ExceptionOf(Refusal refusal) => new(refusal);
+    }
+}
