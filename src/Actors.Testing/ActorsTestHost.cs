@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Actors.Calls;
-using Actors.Entities;
 using Actors.Hosting;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
@@ -29,17 +28,14 @@ namespace Actors.Testing;
 /// </example>
 public sealed class ActorsTestHost : IAsyncDisposable
 {
-    private const int DueRecordsMax = 100;
-    private const int DirectoryCacheSize = 10_000;
-
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+    // Orleans allocates its default, a million entries, at the start.
+    internal const int DirectoryCacheSize = 10_000;
 
     private readonly Action<ActorsBuilder>? _actors;
     private readonly Action<ISiloBuilder>? _silo;
-    private readonly TestClock _clock = new();
+    private readonly TestTime _time = new();
     private readonly TestStore _store = new();
     private readonly LostCommits _lost = new();
-    private readonly ReminderTicks _reminders = new();
     private WebApplication? _node;
     private GrainCalls? _calls;
     private IGrainFactory? _grains;
@@ -123,31 +119,11 @@ public sealed class ActorsTestHost : IAsyncDisposable
     public Task AdvanceAsync(TimeSpan time) => AdvanceAsync(time, advanceDatabase: null);
 
     /// <summary>Also moves the clock of a database. Work between the two jumps would set wrong due times, so nothing waits there.</summary>
-    internal async Task AdvanceAsync(TimeSpan time, Func<TimeSpan, Task>? advanceDatabase)
-    {
-        if (Services.GetRequiredService<TimeProvider>() != _clock)
-        {
-            throw new InvalidOperationException("This host uses the TimeProvider that you have registered. Advance that one instead.");
-        }
-
-        var silo = Services.GetRequiredService<ILocalSiloDetails>().SiloAddress;
-        while (_reminders.AreRunning(silo)) await Task.Delay(Pause).ConfigureAwait(false);
-
-        // Such a jump would make a send that is under way fail, or too old to be repeated.
-        if (time >= SendMachine.Patience)
-        {
-            await Settling.UntilNoneAsync(FindSendAsync, timeout: null, CancellationToken.None).ConfigureAwait(false);
-        }
-
-        if (advanceDatabase is not null) await advanceDatabase(time).ConfigureAwait(false);
-        _clock.Advance(time);
-        var now = _clock.GetUtcNow();
-        await Settling.UntilNoneAsync(() => FindDueAsync(now), timeout: null, CancellationToken.None).ConfigureAwait(false);
-    }
+    internal Task AdvanceAsync(TimeSpan time, Func<TimeSpan, Task>? advanceDatabase) => _time.AdvanceAsync(Services, time, advanceDatabase);
 
     /// <summary>
-    /// Waits until sagas, timers, sends, schedules and subscribers have nothing to do. What needs time, a signal or an operator counts as
-    /// settled: a saga that waits or is stuck, a timer that is not due, a dead letter, and a retry that is more than 4 s away.
+    /// Waits until sagas, timers, sends, schedules, subscribers and outboxes have nothing to do. What needs time, a signal or an operator
+    /// counts as settled: a saga that waits or is stuck, a timer that is not due, a dead letter, and a retry that is more than 4 s away.
     /// </summary>
     /// <param name="timeout">How long to wait. Default: 30 s.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -172,7 +148,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await StopAsync(CancellationToken.None).ConfigureAwait(false);
-        _reminders.Dispose();
+        _time.Dispose();
     }
 
     private async Task StartAsync()
@@ -195,7 +171,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
         });
         builder.Configuration.AddInMemoryCollection(SuiteSettings);
         builder.Logging.ClearProviders();
-        builder.Services.AddSingleton<TimeProvider>(_clock);
+        builder.Services.AddSingleton<TimeProvider>(_time.Clock);
         builder.Services.AddSingleton(CreateClient);
         builder.UseOrleans(Configure);
         builder.ConfigureServer();
@@ -213,11 +189,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
         }
 
         Http = new HttpClient { BaseAddress = new Uri(_node.Urls.First()), Timeout = TimeSpan.FromSeconds(90) };
-
-        // Otherwise a test could move the clock before its schedules exist.
-        var work = new UnfinishedWork([Services]);
-        await Settling.UntilNoneAsync(() => Task.FromResult(work.FindUnstoredSchedule()), timeout: null, CancellationToken.None)
-            .ConfigureAwait(false);
+        await TestTime.AwaitSchedulesAsync(Services).ConfigureAwait(false);
     }
 
     // Handles of entities and sagas call the node that was started last. What a process holds ends with its own node.
@@ -234,27 +206,11 @@ public sealed class ActorsTestHost : IAsyncDisposable
         silo.UseLocalhostClustering(LoopbackPorts.Next(), LoopbackPorts.Next());
         silo.Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
         silo.AddActors(_actors);
-
-        // Orleans allocates its default, a million entries, at the start.
         silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = DirectoryCacheSize);
-
-        // Orleans otherwise forgets reminders until ten minutes before they are due, and skips those that a move of the clock has passed.
-        silo.Configure<ReminderOptions>(reminders => reminders.ReminderLoadingWindow = TimeSpan.FromDays(36500));
-        KeepOrleansOnTime(silo.Services);
+        TestTime.Prepare(silo.Services);
         silo.Services.AddSingleton<IEnvironmentStatisticsProvider, NoEnvironmentStatistics>();
         _silo?.Invoke(silo);
         _store.AddTo(silo.Services, _lost.Next);
-    }
-
-    // A call that is under way must not time out because the test moves the clock. Timers of grains follow it.
-    private static void KeepOrleansOnTime(IServiceCollection services)
-    {
-        string[] areas =
-        [
-            TimeProviderNames.ActivationManagement, TimeProviderNames.GrainDirectory, TimeProviderNames.Membership,
-            TimeProviderNames.Messaging, TimeProviderNames.SystemTimers,
-        ];
-        foreach (var area in areas) services.AddKeyedSingleton(area, TimeProvider.System);
     }
 
     private async Task CrashAsync()
@@ -272,28 +228,5 @@ public sealed class ActorsTestHost : IAsyncDisposable
         if (_node is not { } node) return;
         _node = null;
         await using (node.ConfigureAwait(false)) await node.StopAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    private async Task<string?> FindSendAsync()
-    {
-        var store = Services.GetRequiredService<IRecordStore>();
-        var due = await Task.WhenAll(store.ScanDue(SlotRange.All, DueRecordsMax, CancellationToken.None)).ConfigureAwait(false);
-        var keys = due.SelectMany(records => records).Select(record => record.Key);
-        foreach (var key in keys.Where(key => key.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal)))
-        {
-            if ((await store.ReadAsync(key, CancellationToken.None).ConfigureAwait(false)).Record is not { } row) continue;
-            var isSending = SendList.Heads(EntityState.Type.Read(row).Sends).Any(send => send.Failure is null);
-            if (isSending) return $"'{key}' has a send under way.";
-        }
-
-        return null;
-    }
-
-    private async Task<string?> FindDueAsync(DateTimeOffset now)
-    {
-        var scans = Services.GetRequiredService<IRecordStore>().ScanDue(SlotRange.All, 1, CancellationToken.None);
-        var due = await Task.WhenAll(scans).ConfigureAwait(false);
-        return due.SelectMany(records => records).Where(record => record.DueAt <= now)
-            .Select(record => $"'{record.Key}' is due, but could not be handled.").FirstOrDefault();
     }
 }

@@ -5,15 +5,17 @@ namespace Actors.Testing;
 /// <summary>Waits for the background work of test hosts, by the machine's own clock.</summary>
 internal static class Settling
 {
+    internal static readonly TimeSpan TimeoutDefault = TimeSpan.FromSeconds(30);
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan TimeoutDefault = TimeSpan.FromSeconds(30);
 
     /// <summary>Waits until the silos have nothing to do.</summary>
     internal static Task SettleAsync(IReadOnlyList<IServiceProvider> silos, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         if (silos.Count == 0) throw new InvalidOperationException("The cluster has no running silo in this process. Deploy it first.");
         var work = new UnfinishedWork(silos);
-        return UntilNoneAsync(() => work.FindAsync(cancellationToken), timeout, cancellationToken);
+        var pending = new PendingWork(silos, timeout, cancellationToken);
+        return UntilNoneAsync(() => pending.DrainAroundAsync(() => work.FindAsync(cancellationToken)), timeout, cancellationToken);
     }
 
     /// <summary>Waits until a function finds nothing.</summary>

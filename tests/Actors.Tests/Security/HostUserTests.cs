@@ -1,6 +1,8 @@
 using System.Net.Http.Json;
 using System.Security.Claims;
 using System.Text.Json.Nodes;
+using Actors.Testing;
+using Actors.Tests.Support;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
@@ -21,6 +23,11 @@ public sealed class HostWithLogin : IAsyncLifetime
 
     internal HttpClient Http { get; } = new(new SocketsHttpHandler { UseCookies = false });
 
+    internal TestClock Clock { get; } = new();
+
+    /// <summary>A right that the application has taken from its users.</summary>
+    internal string? Withdrawn { get; set; }
+
     public async ValueTask InitializeAsync()
     {
         await File.WriteAllTextAsync(_ownerFile, OwnerToken);
@@ -31,10 +38,11 @@ public sealed class HostWithLogin : IAsyncLifetime
         ]);
         builder.Logging.ClearProviders();
         builder.AddActorsServer();
+        TestTime.Prepare(builder.Services.AddSingleton<TimeProvider>(Clock));
         builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.AddAuthentication().AddCookie();
         builder.Services.AddCors(cors => cors.AddDefaultPolicy(policy => policy.WithOrigins(Partner)));
-        builder.Services.AddActorsUsers(user => user.FindAll("can")
+        builder.Services.AddActorsUsers(user => user.FindAll("can").Where(claim => claim.Value != Withdrawn)
             .Select(claim => claim.Value is "throw" ? throw new IOException() : claim.Value));
         _app = builder.Build();
         _app.Use((context, next) =>
@@ -159,7 +167,28 @@ public sealed class HostUserTests(HostWithLogin host) : IClassFixture<HostWithLo
 
         var (_, token) = await SendAsync(HttpMethod.Post, "/v1/tokens", new { name = "long", can, days = 3650 }, user, "Tenant: a");
 
-        Assert.InRange((DateTimeOffset)token!["expiresAt"]!, DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddHours(1));
+        var now = host.Clock.GetUtcNow();
+        Assert.InRange((DateTimeOffset)token!["expiresAt"]!, now, now.AddHours(1));
+    }
+
+    [Fact]
+    public async Task A_stream_ends_when_its_user_loses_a_right()
+    {
+        const string right = "sagas:read:*";
+        string[] user = [await SignInAsync("alice", "entities:read:*", right)];
+        using var request = Request(HttpMethod.Get, "/v1/entities/counter/watched/observe", user);
+        using var response = await host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Cancel);
+        var reading = response.EnsureSuccessStatusCode().Content.CopyToAsync(Stream.Null, Cancel);
+
+        host.Withdrawn = right;
+
+        await Eventually.StepAsync(() => reading.IsCompleted, async () =>
+        {
+            host.Clock.Advance(TimeSpan.FromSeconds(30));
+            await Task.WhenAny(reading, Task.Delay(Eventually.DefaultTimeout / 3, Cancel));
+        });
+        host.Withdrawn = null;
+        Assert.True(reading.IsFaulted);
     }
 
     [Fact]

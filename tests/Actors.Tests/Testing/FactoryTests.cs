@@ -1,0 +1,76 @@
+using Actors.Sagas;
+using Actors.Tests.Observing;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Mvc.Testing;
+
+namespace Actors.Tests.Testing;
+
+[SecondTier]
+public sealed class FactoryTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    /// <summary>The example of docs/testing.md.</summary>
+    [Fact]
+    public async Task A_test_has_the_endpoints_of_the_application_and_the_clock()
+    {
+#pragma warning disable xUnit1051 // Examples leave out the test's cancellation token.
+        await using var factory = new Application(kind: "default");
+        await using var app = factory.WithActorsTestHost();
+        using var http = app.CreateClient();
+        var meal = app.GetActorsClient().Sagas.Get<Meal>("7");
+
+        await http.PostAsync("/meals/7", content: null);
+        await app.SettleAsync();
+        Assert.Equal("cook", (await meal.DescribeAsync()).Step);
+
+        await app.AdvanceAsync(TimeSpan.FromDays(31));
+        await app.SettleAsync();
+        Assert.Equal(SagaStatus.Compensated, (await meal.DescribeAsync()).Status);
+#pragma warning restore xUnit1051
+    }
+
+    [Fact]
+    public async Task Applications_that_choose_a_store_and_a_cluster_in_code_run_in_memory_beside_each_other()
+    {
+        await using var server = new IsolatedApplication("in-code");
+        await using var ownSilo = new IsolatedApplication("own-silo");
+
+        await Task.WhenAll(Task.Run(() => CheckAsync(server), Cancel), Task.Run(() => CheckAsync(ownSilo), Cancel));
+
+        static async Task CheckAsync(WebApplicationFactory<FactoryTests> app)
+        {
+            using var http = app.CreateClient();
+            foreach (var id in (string[])["1", "2", "later"]) await http.PostAsync($"/meals/{id}", content: null, Cancel);
+            await app.SettleAsync(cancellationToken: Cancel);
+            Assert.Equal(2, await app.GetActorsClient().Sagas.CountAsync(new ListSagas(), Cancel));
+
+            await app.AdvanceAsync(TimeSpan.FromHours(1));
+            Assert.Equal(3, await app.GetActorsClient().Sagas.CountAsync(new ListSagas(), Cancel));
+        }
+    }
+
+    [Fact]
+    public async Task An_application_without_a_silo_is_refused()
+    {
+        await using var app = new IsolatedApplication("no-silo");
+
+        Assert.Contains("has no silo with Actors", Assert.Throws<InvalidOperationException>(() => app.Services).Message);
+    }
+
+    private class Application(string kind) : WebApplicationFactory<FactoryTests>
+    {
+        // Unlike an application, this suite is not in a folder beside the solution.
+        protected override void ConfigureWebHost(IWebHostBuilder builder)
+            => builder.UseContentRoot(AppContext.BaseDirectory).UseSetting(TestApplication.Kind, kind);
+    }
+
+    private sealed class IsolatedApplication(string kind) : Application(kind)
+    {
+        protected override void ConfigureWebHost(IWebHostBuilder builder)
+        {
+            base.ConfigureWebHost(builder);
+            builder.UseActorsTestHost();
+        }
+    }
+}
