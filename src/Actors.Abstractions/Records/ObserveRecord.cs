@@ -5,6 +5,6 @@ namespace Actors.Records;
 [GenerateSerializer, Immutable, Alias("Actors.Records.ObserveRecord")]
 internal sealed record ObserveRecord([property: Id(0)] long? SeenVersion)
 {
-    /// <summary>How long the grain waits for a change. It must be shorter than Orleans' response timeout.</summary>
-    internal TimeSpan Wait => SeenVersion is null ? TimeSpan.Zero : TimeSpan.FromSeconds(5);
+    /// <summary>How long a grain waits for a change. It must be shorter than Orleans' response timeout.</summary>
+    internal static readonly TimeSpan Wait = TimeSpan.FromSeconds(5);
 }

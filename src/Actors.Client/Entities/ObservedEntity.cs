@@ -10,14 +10,19 @@ internal sealed class ObservedEntity(GrainCalls calls, string type, string id) :
 
     private IObservedEntityGrain Grain => calls.Grain<IObservedEntityGrain>(EntityAttribute.KindOf(type), id);
 
-    public async Task<Observation<EntityDescription>?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken)
+    public async Task<Observation<EntityDescription>?> WaitAsync(long seenVersion, CancellationToken cancellationToken)
     {
-        var reply = await calls.ReadAsync(attempt => Grain.ObserveAsync(request, attempt), cancellationToken, request.Wait)
-            .ConfigureAwait(false);
+        var reply = await Grain.ObserveAsync(new ObserveRecord(seenVersion), cancellationToken).ConfigureAwait(false);
         return reply is null ? null : Accept(reply);
     }
 
     public async Task<Observation<EntityDescription>> ReadAsync(CancellationToken cancellationToken)
+    {
+        var request = new ObserveRecord(SeenVersion: null);
+        return Accept((await calls.ReadAsync(attempt => Grain.ObserveAsync(request, attempt), cancellationToken).ConfigureAwait(false))!);
+    }
+
+    public async Task<Observation<EntityDescription>> ReadFromEarlierSiloAsync(CancellationToken cancellationToken)
     {
         var grain = EntityClient.Grain(calls, type, id);
         return Accept(await calls.ReadAsync(grain.DescribeAsync, cancellationToken).ConfigureAwait(false));

@@ -17,11 +17,14 @@ internal interface IObservedRecord<T>
     /// <summary>Identifies the record among those of <typeparamref name="T"/>, such as "stock/apple".</summary>
     string Name { get; }
 
-    /// <summary>Returns the record when it differs from what was seen, or null after the wait.</summary>
-    Task<Observation<T>?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken);
+    /// <summary>Returns the record when it has another version, or null after the wait. It is one attempt, with any exception.</summary>
+    Task<Observation<T>?> WaitAsync(long seenVersion, CancellationToken cancellationToken);
+
+    /// <summary>A linearizable read, with retries.</summary>
+    Task<Observation<T>> ReadAsync(CancellationToken cancellationToken);
 
     /// <summary>Reads the record in a way that silos of every release understand.</summary>
-    Task<Observation<T>> ReadAsync(CancellationToken cancellationToken);
+    Task<Observation<T>> ReadFromEarlierSiloAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns why an observer that has seen a version cannot go on after the record is gone; null if it can.</summary>
     Refusal? RefuseAbsence();

@@ -5,10 +5,14 @@ namespace Actors.Records;
 /// <summary>
 /// The observers of one client. Those of a record share one loop of calls. See README.md in this folder for why none misses a change.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle.")]
 internal sealed class Observers<T>(TimeProvider time)
     where T : class
 {
+    internal const int RecoveriesMax = 32;
+
     private readonly Lock _gate = new();
+    private readonly SemaphoreSlim _recoveries = new(RecoveriesMax);
     private readonly Dictionary<string, Audience> _records = new(StringComparer.Ordinal);
 
     /// <summary>The number of records that are observed.</summary>
@@ -56,7 +60,7 @@ internal sealed class Observers<T>(TimeProvider time)
 
     private async Task RunAsync(IObservedRecord<T> record, Audience audience)
     {
-        var poller = new RecordPoller<T>(record, time);
+        var poller = new RecordPoller<T>(record, _recoveries, time);
         try
         {
             while (Begin(record.Name, audience) is { } round)

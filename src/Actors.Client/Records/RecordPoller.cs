@@ -3,20 +3,27 @@ using Orleans.Serialization;
 namespace Actors.Records;
 
 /// <summary>Asks the grain of one record for its changes, one call after the other. It hides failovers and silos of 0.4.0.</summary>
-internal sealed class RecordPoller<T>(IObservedRecord<T> record, TimeProvider time)
+/// <param name="record">The record.</param>
+/// <param name="places">Limits the reads that no caller waits for. A lost silo interrupts the waits of all its records at once.</param>
+/// <param name="time">The clock of pauses.</param>
+internal sealed class RecordPoller<T>(IObservedRecord<T> record, SemaphoreSlim places, TimeProvider time)
     where T : class
 {
-    // Each call has used up its own retries. One failure is also what a jump of the clock looks like.
-    private const int FailuresMax = 3;
+    // Each read has used up its own retries. One failure is also what a jump of the clock looks like.
+    private const int FailedReadsMax = 3;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+
+    // Orleans times out a call earlier, unless its own host has ended.
+    private static readonly TimeSpan WaitLimit = TimeSpan.FromSeconds(15);
 
     // An earlier silo logs each call that it does not know.
     private static readonly TimeSpan EarlierSiloMemory = TimeSpan.FromMinutes(1);
 
     private long? _seen;
     private long? _metEarlierSilo;
-    private int _failures;
+    private int _failedReads;
+    private bool _hasWaitFailed;
 
     private bool IsOnEarlierSilo => _metEarlierSilo is { } met && time.GetElapsedTime(met) < EarlierSiloMemory;
 
@@ -28,8 +35,8 @@ internal sealed class RecordPoller<T>(IObservedRecord<T> record, TimeProvider ti
     {
         try
         {
-            var observation = await CallAsync(reads || _failures > 0, interrupted).ConfigureAwait(false);
-            _failures = 0;
+            var observation = await (reads ? ReadAsync(interrupted) : FollowAsync(interrupted)).ConfigureAwait(false);
+            _failedReads = 0;
             _seen = observation?.Version ?? _seen;
             return observation;
         }
@@ -37,20 +44,51 @@ internal sealed class RecordPoller<T>(IObservedRecord<T> record, TimeProvider ti
         {
             return null;
         }
-        catch (ActorsException exception) when (exception.IsTransient && _seen is not null && _failures + 1 < FailuresMax)
+        catch (ActorsException exception) when (exception.IsTransient && _seen is not null && _failedReads + 1 < FailedReadsMax)
         {
-            _failures++;
+            _failedReads++;
             return null;
         }
     }
 
-    private async Task<Observation<T>?> CallAsync(bool reads, CancellationToken interrupted)
+    private async Task<Observation<T>?> FollowAsync(CancellationToken interrupted)
+    {
+        var pauses = IsOnEarlierSilo;
+        if (_failedReads == 0 && !pauses)
+        {
+            try
+            {
+                var change = await record.WaitAsync(_seen!.Value, interrupted).WaitAsync(WaitLimit, interrupted).ConfigureAwait(false);
+                _hasWaitFailed = false;
+                return change;
+            }
+            catch (Exception exception) when (exception is not ActorsException && !interrupted.IsCancellationRequested)
+            {
+                // The read below meets a lasting cause again, and reports it. A silo that is short of memory refuses every wait.
+                pauses = _hasWaitFailed;
+                _hasWaitFailed = true;
+            }
+        }
+
+        if (pauses) await Task.Delay(Pause, time, interrupted).ConfigureAwait(false);
+        await places.WaitAsync(interrupted).ConfigureAwait(false);
+        try
+        {
+            return await ReadAsync(interrupted).ConfigureAwait(false);
+        }
+        finally
+        {
+            places.Release();
+        }
+    }
+
+    private async Task<Observation<T>?> ReadAsync(CancellationToken interrupted)
     {
         if (!IsOnEarlierSilo)
         {
             try
             {
-                return await record.ObserveAsync(new ObserveRecord(reads ? null : _seen), interrupted).ConfigureAwait(false);
+                return await record.ReadAsync(interrupted).ConfigureAwait(false);
             }
             catch (ActorsException exception) when (exception.InnerException is TypeLoadException or SerializerException)
             {
@@ -58,7 +96,6 @@ internal sealed class RecordPoller<T>(IObservedRecord<T> record, TimeProvider ti
             }
         }
 
-        if (!reads) await Task.Delay(Pause, time, interrupted).ConfigureAwait(false);
-        return await record.ReadAsync(interrupted).ConfigureAwait(false);
+        return await record.ReadFromEarlierSiloAsync(interrupted).ConfigureAwait(false);
     }
 }

@@ -10,15 +10,20 @@ internal sealed class ObservedSaga(GrainCalls calls, string definition, string i
 
     private IObservedSagaGrain Grain => calls.Grain<IObservedSagaGrain>(SagaKeys.Kind(definition), id);
 
-    public async Task<Observation<SagaDescription>?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken)
+    public async Task<Observation<SagaDescription>?> WaitAsync(long seenVersion, CancellationToken cancellationToken)
     {
-        var reply = await calls.ReadAsync(attempt => Grain.ObserveAsync(request, attempt), cancellationToken, request.Wait)
-            .ConfigureAwait(false);
+        var reply = await Grain.ObserveAsync(new ObserveRecord(seenVersion), cancellationToken).ConfigureAwait(false);
         return reply is null ? null : Accept(reply);
     }
 
-    // Unlike a description, this reply has no open calls, which observers must not get.
     public async Task<Observation<SagaDescription>> ReadAsync(CancellationToken cancellationToken)
+    {
+        var request = new ObserveRecord(SeenVersion: null);
+        return Accept((await calls.ReadAsync(attempt => Grain.ObserveAsync(request, attempt), cancellationToken).ConfigureAwait(false))!);
+    }
+
+    // Unlike a description, this reply has no open calls, which observers must not get.
+    public async Task<Observation<SagaDescription>> ReadFromEarlierSiloAsync(CancellationToken cancellationToken)
     {
         var grain = calls.Grain<ISagaGrain>(SagaKeys.Kind(definition), id);
         return Accept(await calls.ReadAsync(attempt => grain.AwaitAsync(TimeSpan.Zero, attempt), cancellationToken).ConfigureAwait(false));

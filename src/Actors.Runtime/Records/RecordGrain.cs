@@ -20,6 +20,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     // Long enough for the calls that usually follow, such as the request for a saga's result.
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RefusedLinger = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan AwakeForObserver = ObserveRecord.Wait * 3;
 
     private RecordCell<TState>? _cell;
     private IGrainTimer? _retirement;
@@ -39,6 +40,9 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
 
     /// <summary>Whether the record is absent or final, so that it is not worth keeping in memory.</summary>
     protected virtual bool IsSpent => false;
+
+    /// <summary>Whether the grain has called <see cref="KeepAwake"/> for a long time, which another call would shorten.</summary>
+    protected virtual bool IsKeptAwake => false;
 
     protected virtual RecordType<TState> RecordType => type;
 
@@ -116,8 +120,9 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     {
         if (request.SeenVersion is not { } seen) return await ReadAsync();
 
-        // An observed grain is never idle, so it could not be shed.
+        // A grain that is shed between two calls would be loaded again at once. So it stays, but only while there is room.
         if (!await Memory.WaitForRoomAsync()) throw RecordFaults.NoMemory();
+        if (!IsKeptAwake) KeepAwake(AwakeForObserver);
         var started = Time.GetTimestamp();
         while (true)
         {
@@ -131,7 +136,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
             // Only the store can tell a deletion, a creation or a restore from the memory of an outdated activation.
             if (version != seen) return await ReadAsync();
 
-            var left = request.Wait - Time.GetElapsedTime(started);
+            var left = ObserveRecord.Wait - Time.GetElapsedTime(started);
             if (left <= TimeSpan.Zero) return null;
 
             var commit = Cell.Signal.Next;

@@ -11,7 +11,7 @@ public sealed class ObserverTests
     private static readonly ActorsException Unavailable = new(new Refusal(ActorsErrorCode.Unavailable, "No response."));
 
     private readonly FakeTimeProvider _time = new();
-    private readonly ScriptedRecord _record = new();
+    private readonly ScriptedRecord _record = new("scripted/1");
     private readonly Observers<string> _observers;
 
     public ObserverTests() => _observers = new Observers<string>(_time);
@@ -77,15 +77,36 @@ public sealed class ObserverTests
     }
 
     [Fact]
-    public async Task Two_failed_calls_are_hidden_and_the_third_in_a_row_ends_the_reader()
+    public async Task Two_failed_reads_are_hidden_and_the_third_in_a_row_ends_the_reader()
     {
         await using var reader = await JoinAsync(version: 1);
-        await FailAsync(times: 2);
+        await FailAsync(reads: 2);
         await ReplyAsync(seen: null, version: 2);
+        await ReplyAsync(seen: 2, version: 2);
         Assert.Equal("v2", await reader.NextAsync());
 
-        await FailAsync(times: 3);
+        await FailAsync(reads: 3);
         Assert.Equal(ActorsErrorCode.Unavailable, await reader.FailureAsync());
+    }
+
+    [Fact]
+    public async Task Records_that_have_lost_their_silo_are_read_a_few_at_a_time()
+    {
+        var records = Enumerable.Range(0, Observers<string>.RecoveriesMax + 1).Select(index => new ScriptedRecord($"{index}")).ToList();
+        List<Task<Call>> reads = [];
+        foreach (var record in records)
+        {
+            await Task.WhenAll(reads).WaitAsync(Eventually.DefaultTimeout, TestContext.Current.CancellationToken);
+            _observers.Join(record, seenVersion: null);
+            (await record.NextCallAsync()).Reply.SetResult(Version(1));
+            (await record.NextCallAsync()).Reply.SetException(new TimeoutException());
+            reads.Add(record.NextCallAsync());
+        }
+
+        await Task.Delay(TimeSpan.FromMilliseconds(50), TestContext.Current.CancellationToken);
+        Assert.False(reads[^1].IsCompleted);
+        (await reads[0]).Reply.SetResult(Version(1));
+        Assert.Null((await reads[^1]).Seen);
     }
 
     [Fact]
@@ -93,14 +114,17 @@ public sealed class ObserverTests
     {
         await using var reader = await JoinAsync(version: 1);
         _record.Stored = Version(2);
+        await FailAsync(reads: 0);
         (await _record.NextCallAsync()).Reply.SetException(new ActorsException(Unavailable.Refusal, new TypeLoadException()));
 
+        Assert.Equal("v2", await reader.NextAsync());
+        _record.Stored = Version(3);
         var next = reader.NextAsync();
         await AdvanceUntilAsync(next, TimeSpan.FromSeconds(1));
-        Assert.Equal("v2", await next);
+        Assert.Equal("v3", await next);
         var call = _record.NextCallAsync();
         await AdvanceUntilAsync(call, TimeSpan.FromMinutes(1));
-        Assert.Equal(2, (await call).Seen);
+        await call;
     }
 
     private static Observation<string> Version(long version) => new($"v{version}", version);
@@ -124,9 +148,11 @@ public sealed class ObserverTests
         call.Reply.SetResult(Version(version));
     }
 
-    private async Task FailAsync(int times)
+    /// <summary>Fails the wait, and the reads that follow it.</summary>
+    private async Task FailAsync(int reads)
     {
-        for (var failure = 0; failure < times; failure++) (await _record.NextCallAsync()).Reply.SetException(Unavailable);
+        (await _record.NextCallAsync()).Reply.SetException(new TimeoutException());
+        for (var failure = 0; failure < reads; failure++) (await _record.NextCallAsync()).Reply.SetException(Unavailable);
     }
 
     private Task AdvanceUntilAsync(Task task, TimeSpan step) => Eventually.StepAsync(() => task.IsCompleted, () =>
@@ -137,27 +163,32 @@ public sealed class ObserverTests
 
     private sealed record Call(long? Seen, TaskCompletionSource<Observation<string>?> Reply);
 
-    private sealed class ScriptedRecord : IObservedRecord<string>
+    private sealed class ScriptedRecord(string name) : IObservedRecord<string>
     {
         private readonly Channel<Call> _calls = Channel.CreateUnbounded<Call>();
 
-        public string Name => "scripted/1";
+        public string Name => name;
 
         internal Observation<string> Stored { get; set; } = Observation<string>.Absent;
 
         internal Task<Call> NextCallAsync() => _calls.Reader.ReadAsync().AsTask().WaitAsync(Eventually.DefaultTimeout);
 
-        public Task<Observation<string>?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken)
-        {
-            var call = new Call(request.SeenVersion, new(TaskCreationOptions.RunContinuationsAsynchronously));
-            _calls.Writer.TryWrite(call);
-            return call.Reply.Task.WaitAsync(cancellationToken);
-        }
+        public Task<Observation<string>?> WaitAsync(long seenVersion, CancellationToken cancellationToken)
+            => CallAsync(seenVersion).WaitAsync(cancellationToken);
 
-        public Task<Observation<string>> ReadAsync(CancellationToken cancellationToken) => Task.FromResult(Stored);
+        public async Task<Observation<string>> ReadAsync(CancellationToken cancellationToken) => (await CallAsync(seen: null))!;
+
+        public Task<Observation<string>> ReadFromEarlierSiloAsync(CancellationToken cancellationToken) => Task.FromResult(Stored);
 
         public Refusal? RefuseAbsence() => null;
 
         public ActorsException ExceptionOf(Refusal refusal) => new(refusal);
+
+        private Task<Observation<string>?> CallAsync(long? seen)
+        {
+            var call = new Call(seen, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            _calls.Writer.TryWrite(call);
+            return call.Reply.Task;
+        }
     }
 }

@@ -42,6 +42,8 @@ internal sealed class SagaGrain(
 
     protected override bool IsSpent => Cell.Image.State.Phase() is SagaPhase.Absent or SagaPhase.Ended;
 
+    protected override bool IsKeptAwake => _calls > 0;
+
     protected override RecordType<SagaState> RecordType => registry.RecordType;
 
     /// <summary>The saga's definition; null if there is no saga, or this build cannot execute it.</summary>
