@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.Tests.Testing;
 
-/// <summary>What a <c>WebApplicationFactory</c> finds in this suite's program. The stores and clusters that it names do not exist.</summary>
+/// <summary>What a <c>WebApplicationFactory</c> finds in this suite's program. Its stores and clusters do not exist.</summary>
 internal static class TestApplication
 {
     /// <summary>A factory passes it to the program.</summary>

@@ -28,7 +28,8 @@ internal sealed class Observers : Feature
 
         _open.Clear();
 
-        static bool HasReached(Observer observer, long? current) => current is null ? observer.Version is null : observer.Version >= current;
+        static bool HasReached(Observer observer, long? current)
+            => current is null ? observer.Version is null : observer.Version >= current;
     }
 
     private async Task ReadAsync(Observer observer)
