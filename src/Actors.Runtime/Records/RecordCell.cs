@@ -36,6 +36,8 @@ internal sealed class RecordCell<TState>(
     /// <summary>Since when a commit has been waiting for a user's transaction that holds the row; null if none is.</summary>
     public DateTimeOffset? BlockedSince => _commits.BlockedSince;
 
+    public CommitSignal Signal => _commits.Signal;
+
     /// <summary>The current time for a state machine.</summary>
     public Moment Now => _commits.Now;
 
@@ -150,6 +152,13 @@ internal sealed class RecordCell<TState>(
         {
             await running.Reply.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
+    }
+
+    /// <summary>Returns the last committed state without asking the store. Ends the activation if the store was restored.</summary>
+    public RecordImage<TState> PeekCommitted()
+    {
+        _commits.EndIfRecovered();
+        return _commits.Committed;
     }
 
     /// <summary>Completes when no commit is in progress.</summary>

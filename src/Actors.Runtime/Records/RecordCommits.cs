@@ -43,6 +43,8 @@ internal sealed class RecordCommits<TState>(
     /// <summary>The characters of the committed state's text.</summary>
     internal int StoredLength { get; private set; }
 
+    internal CommitSignal Signal { get; } = new();
+
     internal int WaitingCount => _waiting.Count;
 
     /// <inheritdoc cref="RecordCell{TState}.BlockedSince"/>
@@ -254,6 +256,7 @@ internal sealed class RecordCommits<TState>(
         if (result == WriteResult.Committed)
         {
             Committed = next;
+            Signal.Raise();
             _committedFacets = new Facets(write.Status, write.Tags);
             StoredLength = write.State.Length;
             foreach (var command in batch) command.Complete();
