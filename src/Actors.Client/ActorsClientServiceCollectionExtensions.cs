@@ -4,6 +4,7 @@ using Actors.Cluster;
 using Actors.Hosting;
 using Actors.RateLimits;
 using Actors.Sessions;
+using Actors.Telemetry;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
@@ -35,6 +36,9 @@ public static class ActorsClientServiceCollectionExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ISiloStoppingHandler, SessionCloser>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<IClusterClientLifecycle>, SessionCloser>());
         GlobalLimiterSetup.Register(services);
+
+        // A tracer provider that was built outside the host could not add the filter itself.
+        if (Traces.IsListened) TraceFilter.AddTo(services);
         return services;
     }
 

@@ -1,5 +1,6 @@
 using Actors.Clustering;
 using Actors.Security;
+using Actors.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -25,7 +26,7 @@ internal static class ClientMembershipExtensions
 
     internal static IClientBuilder UseMembership(this IClientBuilder client, ClusteringOptions clustering)
     {
-        if (client.Configuration.IsTraced()) client.AddActivityPropagation();
+        if (client.Configuration.IsTraced()) TraceFilter.AddTo(client.Services);
         client.Services.TryAddSingleton(TimeProvider.System);
         client.Configure<ClusterOptions>(options =>
         {

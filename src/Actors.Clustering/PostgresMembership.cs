@@ -69,7 +69,7 @@ internal sealed class PostgresMembership : IAsyncDisposable
 
     private NpgsqlDataSourceBuilder CreateBuilder()
     {
-        var builder = new NpgsqlDataSourceBuilder(_address);
+        var builder = new NpgsqlDataSourceBuilder(_address).ConfigureTracing(PostgresConnections.TraceOnlyRequests);
         var text = builder.ConnectionStringBuilder;
         text.SearchPath = null;
         text.ApplicationName = "actors-membership";

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Actors.Clustering;
 using Actors.Security;
+using Actors.Telemetry;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -20,7 +21,7 @@ internal static class SiloMembershipExtensions
 
     internal static ISiloBuilder UseMembership(this ISiloBuilder silo, ClusteringOptions clustering, IConfiguration configuration)
     {
-        if (configuration.IsTraced()) silo.AddActivityPropagation();
+        if (configuration.IsTraced()) TraceFilter.AddTo(silo.Services);
         var endpoints = new SiloEndpointOptions();
         Bind(configuration, endpoints);
         silo.Services.TryAddSingleton(TimeProvider.System);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -42,12 +43,20 @@ internal static class PostgresConnections
         var builder = new NpgsqlSlimDataSourceBuilder(connectionString).EnableTransportSecurity().EnableIntegratedSecurity();
         var text = builder.ConnectionStringBuilder;
         Adapt(text, isLongSilent);
+        builder.ConfigureTracing(TraceOnlyRequests);
 
         // Npgsql's default looks for a ticket at each connection, and writes to standard error where the library of Kerberos is missing.
         var isChosen = text.ShouldSerialize("GSS Encryption Mode") || Environment.GetEnvironmentVariable("PGGSSENCMODE") is not null;
         if (!isChosen) text.GssEncryptionMode = GssEncryptionMode.Disable;
         return TakePfx(text) is { } identify ? builder.UseSslClientAuthenticationOptionsCallback(identify) : builder;
     }
+
+    /// <summary>If the application listens to Npgsql, every poll and heartbeat would otherwise start a trace.</summary>
+    internal static void TraceOnlyRequests(NpgsqlTracingOptionsBuilder tracing) => tracing
+        .ConfigureCommandFilter(static _ => IsTraced())
+        .ConfigureBatchFilter(static _ => IsTraced())
+        .ConfigureCopyOperationFilter(static _ => IsTraced())
+        .EnablePhysicalOpenTracing(false);
 
     /// <summary>
     /// Takes a PFX file out of the address, and returns the callback that reads it for each connection; null if there is none. Npgsql
@@ -86,6 +95,8 @@ internal static class PostgresConnections
         "Check Passfile, SSL Certificate, SSL Key and SSL Password.",
         mayPass: false,
         fault);
+
+    private static bool IsTraced() => Activity.Current is { Recorded: true };
 
     private static bool IsSocket(string host) => host.StartsWith('@') || Path.IsPathRooted(host);
 }

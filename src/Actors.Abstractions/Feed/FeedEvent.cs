@@ -50,6 +50,10 @@ public sealed record FeedEvent
     [Id(6)]
     public required string Data { get; init; }
 
+    /// <summary>The W3C <c>traceparent</c> of the request that caused it; null if that was not traced.</summary>
+    [Id(10)]
+    public string? TraceParent { get; init; }
+
     /// <summary>The earlier and later names of the event's record; null if it was never renamed.</summary>
     [Id(9)]
     internal ImmutableList<string>? OtherTypes { get; init; }

@@ -1,5 +1,6 @@
 using Actors.Entities;
 using Actors.Hosting;
+using Actors.Telemetry;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -45,6 +46,7 @@ internal sealed partial class DocumentFollower(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        Traces.Leave();
         await RepeatAsync(PollAsync, PollPeriod, stoppingToken, waitsFirst: true).ConfigureAwait(false);
         ConfigurationInstruments.Forget(provider);
     }

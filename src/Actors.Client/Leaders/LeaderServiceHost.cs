@@ -1,3 +1,4 @@
+using Actors.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -14,6 +15,7 @@ internal sealed partial class LeaderServiceHost<TService>(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        Traces.Leave();
         try
         {
             while (true)

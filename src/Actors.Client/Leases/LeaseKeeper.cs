@@ -1,3 +1,5 @@
+using Actors.Telemetry;
+
 namespace Actors.Leases;
 
 /// <summary>
@@ -70,6 +72,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
 
     private async Task KeepAsync(TimeSpan period)
     {
+        Traces.Leave();
         var retryPause = period / 10 < RetryPauseMax ? period / 10 : RetryPauseMax;
         var pause = Pause();
         using var over = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, Lost);

@@ -1,4 +1,5 @@
 using Actors.Leases;
+using Actors.Telemetry;
 
 namespace Actors.Sessions;
 
@@ -78,6 +79,7 @@ internal sealed class ClientSession : IAsyncDisposable
     /// </summary>
     internal async Task RetryAsync(Func<Task<bool>> release)
     {
+        Traces.Leave();
         for (var attempts = 1; ; attempts++)
         {
             await Task.Delay(Retries.After(attempts), _time, _ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -117,6 +119,7 @@ internal sealed class ClientSession : IAsyncDisposable
 
     private async Task ListenAsync()
     {
+        Traces.Leave();
         while (ShouldListen())
         {
             try

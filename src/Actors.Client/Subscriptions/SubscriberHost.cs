@@ -1,5 +1,6 @@
 using Actors.Feed;
 using Actors.Leaders.Partitions;
+using Actors.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Subscriptions;
@@ -52,6 +53,7 @@ internal sealed partial class SubscriberHost(
     /// </summary>
     internal async Task RunAsync(CancellationToken stopping)
     {
+        Traces.Leave();
         while (!stopping.IsCancellationRequested)
         {
             try

@@ -3,6 +3,7 @@ using Actors.Calls;
 using Actors.Contracts;
 using Actors.Feed;
 using Actors.Hosting;
+using Actors.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -13,6 +14,7 @@ namespace Actors.Subscriptions;
 internal sealed class SubscriberService : BackgroundService
 {
     private readonly string _name;
+    private readonly bool _takesBatches;
     private readonly SubscriberOptions _options;
     private readonly Func<IServiceProvider, IReadOnlyList<EventContext>, CancellationToken, Task> _handle;
     private readonly GrainCalls _calls;
@@ -31,6 +33,7 @@ internal sealed class SubscriberService : BackgroundService
         IServiceProvider services)
     {
         (_name, _options, _handle) = (settings.Name, options, handle);
+        _takesBatches = settings.Batch is not null;
         _calls = services.GetRequiredService<GrainCalls>();
         _scopes = services.GetRequiredService<IServiceScopeFactory>();
         var time = services.GetRequiredService<TimeProvider>();
@@ -59,10 +62,19 @@ internal sealed class SubscriberService : BackgroundService
         }
 
         if (contexts.Count == 0) return;
-        var scope = _scopes.CreateAsyncScope();
-        await using (scope.ConfigureAwait(false))
+        using var span = DeliveryTrace.Start(_name, events, _takesBatches);
+        try
         {
-            await _handle(scope.ServiceProvider, contexts, cancellationToken).ConfigureAwait(false);
+            var scope = _scopes.CreateAsyncScope();
+            await using (scope.ConfigureAwait(false))
+            {
+                await _handle(scope.ServiceProvider, contexts, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (Exception exception) when (span is not null)
+        {
+            Traces.Fail(span, exception.GetType().Name);
+            throw;
         }
     }
 }

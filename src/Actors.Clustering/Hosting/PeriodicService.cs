@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -35,6 +36,8 @@ internal abstract partial class PeriodicService(string work, TimeProvider time, 
 
     protected async Task TryAsync(Func<CancellationToken, Task> round, CancellationToken stopping)
     {
+        // The host may have been started within a trace.
+        Activity.Current = null;
         try
         {
             await round(stopping).ConfigureAwait(false);

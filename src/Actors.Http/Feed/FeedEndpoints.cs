@@ -66,7 +66,13 @@ internal static class FeedEndpoints
     /// <param name="Data">The event itself, with '***' instead of secrets.</param>
     internal sealed record EventBody(Guid Id, string Kind, string Key, long Version, string Type, DateTimeOffset At, string? By, JsonElement Data)
     {
+        /// <summary>The W3C trace context of the request that caused it. Left out if that was not traced.</summary>
+        public string? Traceparent { get; init; }
+
         internal static EventBody Of(FeedEvent read)
-            => new(read.Id, read.Kind, read.Key, read.Version, read.Type, read.At, read.By, JsonDocument.Parse(read.Data).RootElement);
+            => new(read.Id, read.Kind, read.Key, read.Version, read.Type, read.At, read.By, JsonDocument.Parse(read.Data).RootElement)
+            {
+                Traceparent = read.TraceParent,
+            };
     }
 }

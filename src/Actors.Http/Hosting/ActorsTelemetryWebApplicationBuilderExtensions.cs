@@ -21,8 +21,7 @@ public static class ActorsTelemetryWebApplicationBuilderExtensions
     /// </summary>
     /// <remarks>
     /// An application that already configures OpenTelemetry does not need this, and cannot use it together with <c>UseOtlpExporter</c>, which the
-    /// service defaults of Aspire call. Add the meters and sources <c>Actors.*</c> there, the meter
-    /// <c>Microsoft.Orleans</c>, and the source <c>Microsoft.Orleans.Application</c>.
+    /// service defaults of Aspire call. Call <c>AddActorsInstrumentation</c> on its builders of traces and metrics instead.
     /// </remarks>
     /// <param name="builder">The web application.</param>
     /// <returns>Adds other exporters.</returns>
@@ -41,7 +40,7 @@ public static class ActorsTelemetryWebApplicationBuilderExtensions
             .ConfigureResource(resource => resource.AddService(builder.Environment.ApplicationName).AddEnvironmentVariableDetector())
             .WithMetrics(metrics =>
             {
-                metrics.AddMeter("Actors.*", "Microsoft.Orleans").AddAspNetCoreInstrumentation().AddRuntimeInstrumentation();
+                metrics.AddActorsInstrumentation().AddAspNetCoreInstrumentation().AddRuntimeInstrumentation();
                 if (metricSignal.IsExported) metrics.AddOtlpExporter(exportMetrics);
             });
         var logSignal = OtlpSignal.Logs(configuration);
@@ -55,8 +54,7 @@ public static class ActorsTelemetryWebApplicationBuilderExtensions
 
         return !traceSignal.IsExported ? telemetry : telemetry.WithTracing(traces =>
         {
-            // The source of the Orleans runtime is omitted: it has many spans, and none of them helps to understand a request.
-            traces.AddSource("Actors.*", "Microsoft.Orleans.Application");
+            traces.AddActorsInstrumentation();
             traces.AddAspNetCoreInstrumentation(http => http.Filter = context => !IsProbe(context.Request.Path));
             traces.SetSampler(RequestSampler.Create(configuration, Warn));
             traces.AddOtlpExporter(exportTraces);

@@ -6,7 +6,8 @@ using OpenTelemetry.Trace;
 namespace Actors.Hosting;
 
 /// <summary>
-/// Starts traces only for HTTP requests. Traces of background work, such as sweeps and renewals, would far outnumber them.
+/// Starts traces only for HTTP requests, and for the timers and batches that link to them. Traces of background work would far
+/// outnumber them.
 /// </summary>
 /// <param name="chosen">Chooses among the requests.</param>
 internal sealed class RequestSampler(Sampler chosen) : Sampler
@@ -35,7 +36,8 @@ internal sealed class RequestSampler(Sampler chosen) : Sampler
     public override SamplingResult ShouldSample(in SamplingParameters samplingParameters)
     {
         var isInTrace = samplingParameters.ParentContext.TraceFlags.HasFlag(ActivityTraceFlags.Recorded);
-        if (samplingParameters.Name == Request || isInTrace) return chosen.ShouldSample(samplingParameters);
+        var isLinked = samplingParameters.Links?.Any(link => link.Context.TraceFlags.HasFlag(ActivityTraceFlags.Recorded)) is true;
+        if (samplingParameters.Name == Request || isInTrace || isLinked) return chosen.ShouldSample(samplingParameters);
         return new SamplingResult(SamplingDecision.Drop);
     }
 

@@ -44,7 +44,7 @@ internal static class EntityMachine
         if (unsendable is not null) return Refuse(unsendable);
         if (result.Change == HandlerChange.Remove) return Remove(image.State, fences, sends, reply, events, now.Utc);
         if (TimerList.Validate(result.Timers, now.Utc) is { } wrong) return Refuse(wrong);
-        var timers = TimerList.Apply(live?.Timers, result.Timers, now, request.Timer);
+        var timers = TimerList.Apply(live?.Timers, result.Timers, now, request.Timer, request.Trace);
         if (timers?.Count > TimerList.CountMax) return Refuse(TimerList.RefuseCount(timers.Count));
         var changed = Next(live, result, request.Lifetime, now) with
         {
@@ -230,6 +230,9 @@ internal sealed record EntityRequest
 
     /// <summary>The sends that have led to the command.</summary>
     public SendChain Chain { get; init; }
+
+    /// <summary>The trace that the handler's sends and timers keep, or null.</summary>
+    public string? Trace { get; init; }
 
     /// <summary>What the handler can send to.</summary>
     public ISendTargets? Targets { get; init; }

@@ -2,6 +2,7 @@ using Actors.Records;
 using Actors.Sagas;
 using Actors.Security;
 using Actors.Storage;
+using Actors.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
@@ -90,6 +91,7 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
 
     private async Task<PurgeResult?> RunAsync()
     {
+        Traces.Leave();
         try
         {
             // Nothing is changed before the purge is durable.

@@ -124,16 +124,21 @@ internal sealed class FeedGrain(
     private static FeedBatch Batch(FeedRead read)
         => new([.. read.Events.Select(Event)], read.Next.ToString()) { HasMore = read.More, IsLast = read.IsLast };
 
-    private static FeedEvent Event((StoredEvent Event, FeedCursor Cursor) read) => new()
+    private static FeedEvent Event((StoredEvent Event, FeedCursor Cursor) read)
     {
-        Cursor = read.Cursor.ToString(),
-        Id = read.Event.Id,
-        Kind = read.Event.Key.Kind,
-        Key = read.Event.Key.Key,
-        Version = read.Event.Version,
-        Type = read.Event.Type,
-        At = read.Event.At,
-        By = read.Event.By.Length > 0 ? read.Event.By : null,
-        Data = read.Event.Data,
-    };
+        var (data, trace) = StoredTrace.Split(read.Event.Data);
+        return new()
+        {
+            Cursor = read.Cursor.ToString(),
+            Id = read.Event.Id,
+            Kind = read.Event.Key.Kind,
+            Key = read.Event.Key.Key,
+            Version = read.Event.Version,
+            Type = read.Event.Type,
+            At = read.Event.At,
+            By = read.Event.By.Length > 0 ? read.Event.By : null,
+            Data = data,
+            TraceParent = trace,
+        };
+    }
 }

@@ -1,3 +1,5 @@
+using Actors.Telemetry;
+
 namespace Actors.Locks;
 
 /// <summary>
@@ -36,6 +38,7 @@ internal sealed class EarlyReleases(TimeSpan lag, TimeProvider time, Func<Task> 
 
     private async Task WriteAsync()
     {
+        Traces.Leave();
         while (Leases.Count > 0)
         {
             // Releases that came after the last decision have their own time to wait.

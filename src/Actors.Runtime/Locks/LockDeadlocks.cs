@@ -1,4 +1,5 @@
 using Actors.Records;
+using Actors.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Locks;
@@ -45,6 +46,7 @@ internal sealed partial class LockDeadlocks(
 
     private async Task WatchAsync()
     {
+        Traces.Leave();
         do
         {
             await Task.Delay(Period, time);

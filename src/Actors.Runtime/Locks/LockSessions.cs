@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Records;
 using Actors.Sessions;
+using Actors.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Locks;
@@ -120,6 +121,7 @@ internal sealed partial class LockSessions(ISessionLock owner, LocalSessions loc
 
     private async Task WatchAsync(LockLease lease, Func<bool> wanted)
     {
+        Traces.Leave();
         try
         {
             while (wanted() && owner.Leases.Any(other => other.Session == lease.Session && other.SessionToken == lease.SessionToken))

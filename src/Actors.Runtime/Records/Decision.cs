@@ -71,6 +71,9 @@ internal readonly record struct RecordEvent(string Type, object Data, bool Lates
 {
     /// <summary>The id of the event, if its sender has chosen one.</summary>
     public Guid? Id { get; init; }
+
+    /// <summary>The trace that the event belongs to. Null: that of its command.</summary>
+    public string? Trace { get; init; }
 }
 
 /// <summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Security;
 using Actors.Storage;
+using Actors.Telemetry;
 
 namespace Actors.Records;
 
@@ -14,6 +15,9 @@ internal abstract class PendingCommand<TState>
 
     /// <summary>Who sent the command. Commands of several callers can share a commit.</summary>
     internal CalledBy By { get; } = CalledBy.Current;
+
+    /// <summary>The trace of the request that sent the command, or null.</summary>
+    internal string? Trace { get; } = Traces.Current;
 
     /// <summary>Whether the command only reads, so that the committed state is good enough for its reply.</summary>
     internal bool ReadsOnly { get; init; }

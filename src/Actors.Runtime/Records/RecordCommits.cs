@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Actors.Storage;
+using Actors.Telemetry;
 
 namespace Actors.Records;
 
@@ -122,6 +123,7 @@ internal sealed class RecordCommits<TState>(
 
     private async Task RunAsync()
     {
+        Traces.Leave();
         while (_waiting.Count > 0)
         {
             var batch = TakeBatch();

@@ -150,7 +150,7 @@ internal static class RecordWrites
         List<CausedEvent>? events = null;
         for (var i = 0; i < commands.Count; i++)
         {
-            if (!commands[i].Events.IsEmpty) (events ??= []).AddRange(WithCauses(commands[i].Events, commands[i].By));
+            if (!commands[i].Events.IsEmpty) (events ??= []).AddRange(WithCauses(commands[i].Events, commands[i].By, commands[i].Trace));
         }
 
         // Most commits have none.
@@ -176,21 +176,23 @@ internal static class RecordWrites
         return written.DrainToImmutable();
     }
 
-    private static IEnumerable<CausedEvent> WithCauses(ImmutableArray<RecordEvent> events, CalledBy by)
+    private static IEnumerable<CausedEvent> WithCauses(ImmutableArray<RecordEvent> events, CalledBy by, string? trace)
     {
         // A subscription gets all events of a type or none, so each of them can continue the chain.
         var siblings = by.Hops > 0 ? events.Where(one => !one.LatestOnly).CountBy(one => one.Type).ToDictionary() : null;
         foreach (var @event in events)
         {
             var chain = EventChain.Of(by).Widen(siblings?.GetValueOrDefault(@event.Type, 1) ?? 1);
-            yield return @event.IsDue ? new(@event, By: null, EventChain.None) : new(@event, by.Name, chain);
+            if (@event.IsDue) yield return new(@event, By: null, EventChain.None);
+            else yield return new(@event with { Trace = @event.Trace ?? trace }, by.Name, chain);
         }
     }
 
     private static NewEvent Serialize(CausedEvent caused)
     {
         var (@event, by, chain) = caused;
-        return new(@event.Type, StateJson.WriteWhole(@event.Data, @event.Data.GetType()), by ?? "") { Id = @event.Id ?? chain.CreateId() };
+        var data = StoredTrace.Append(StateJson.WriteWhole(@event.Data, @event.Data.GetType()), @event.Trace);
+        return new(@event.Type, data, by ?? "") { Id = @event.Id ?? chain.CreateId() };
     }
 
     private readonly record struct CausedEvent(RecordEvent Event, string? By, EventChain Chain);

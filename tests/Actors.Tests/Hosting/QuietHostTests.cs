@@ -1,7 +1,10 @@
 using System.Reflection;
 using Actors.Cluster;
 using Actors.Clustering;
+using Actors.Leaders.Partitions;
+using Actors.Subscriptions;
 using Actors.Testing;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.FileProviders;
 using Microsoft.Extensions.Hosting;
@@ -22,6 +25,26 @@ public sealed class QuietHostTests
 
         Assert.NotEmpty(types);
         Assert.DoesNotContain(types, type => loggers.CreateLogger(type).IsEnabled(LogLevel.Information));
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task The_group_of_a_subscription_logs_its_members_only_for_debugging()
+    {
+        await using var host = await ActorsTestHost.StartAsync(
+            silo: silo => silo.Services.AddFakeLogging().AddLogging(logging => logging.AddFilter("Actors.Leaders", LogLevel.Debug)));
+
+        Assert.Equal(LogLevel.Debug, await LevelOfJoinAsync($"{SubscriptionRules.GroupPrefix}notes"));
+        Assert.Equal(LogLevel.Information, await LevelOfJoinAsync("workers"));
+
+        async Task<LogLevel> LevelOfJoinAsync(string group)
+        {
+            var cancel = TestContext.Current.CancellationToken;
+            await using var member = await host.Client.Leaders.Partitions.JoinAsync(
+                group, "a", new JoinOptions { Partitions = 1 }, (_, stop) => Task.Delay(Timeout.Infinite, stop), cancel);
+            var lines = host.Services.GetFakeLogCollector().GetSnapshot();
+            return lines.First(line => line.Message.Contains($"'{group}': member-joined", StringComparison.Ordinal)).Level;
+        }
     }
 
     // A watcher covers all folders below, and Linux limits the watchers of a user. Its field is set at the first watch.

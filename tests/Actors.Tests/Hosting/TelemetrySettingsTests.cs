@@ -65,6 +65,7 @@ public sealed class TelemetrySettingsTests
         var sampler = RequestSampler.Create(Variables([$"TRACES_SAMPLER={name}", $"TRACES_SAMPLER_ARG={argument}"]), Assert.Fail);
         Assert.Equal(tracesRequests, IsSampled(sampler, Request, default));
         Assert.Equal(tracesRequests, IsSampled(sampler, "commit", Parent(ActivityTraceFlags.Recorded)));
+        Assert.Equal(tracesRequests, IsSampled(sampler, "timer", default, new ActivityLink(Parent(ActivityTraceFlags.Recorded))));
         Assert.False(IsSampled(sampler, "sweep", default));
         Assert.False(IsSampled(sampler, "commit", Parent(ActivityTraceFlags.None)));
     }
@@ -82,8 +83,8 @@ public sealed class TelemetrySettingsTests
     private static ActivityContext Parent(ActivityTraceFlags flags)
         => new(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), flags);
 
-    private static bool IsSampled(Sampler sampler, string name, ActivityContext parent)
-        => sampler.ShouldSample(new(parent, ActivityTraceId.CreateRandom(), name, ActivityKind.Server)).Decision
+    private static bool IsSampled(Sampler sampler, string name, ActivityContext parent, params ActivityLink[] links)
+        => sampler.ShouldSample(new(parent, ActivityTraceId.CreateRandom(), name, ActivityKind.Server, links: links)).Decision
             == SamplingDecision.RecordAndSample;
 
     private static IConfiguration Variables(string[] variables) => new ConfigurationBuilder()

@@ -1,8 +1,12 @@
+using System.Collections.Immutable;
 using System.Text.Json;
+using Actors.Feed;
 using Actors.Subscriptions;
 using Actors.Tests.Outbound;
 using Actors.Tests.Support;
+using Actors.Tests.Telemetry;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using static Actors.Tests.Subscriptions.DeliveryNode;
 
 namespace Actors.Tests.Subscriptions;
@@ -53,6 +57,61 @@ public sealed class WebhookTests(DeliveryNode node) : IClassFixture<DeliveryNode
         await node.UntilAsync("throttled", found => found.Lag!.Events == 0);
         Assert.Equal(1, (int)(waiting.Failed[0].RetryAt!.Value.AddMinutes(1) - waiting.Failed[0].At).TotalHours);
         Assert.Equal([10, 1, 9], receiver.Requests.Select(request => JsonElement.Parse(request.Body).GetArrayLength()));
+    }
+
+    [Fact]
+    public async Task A_webhook_gets_the_trace_of_its_event_in_a_header_and_in_the_body()
+    {
+        using var traces = new TraceLog();
+        await using var receiver = await Receiver.StartAsync();
+        receiver.Answer = (_, http) => Receiver.StatusAsync(http, receiver.Requests.Count == 1 ? 500 : 200);
+        await node.SubscribeAsync("traced", Webhook(receiver));
+
+        var trace = await traces.RunAsync(() => node.WriteAsync("traced"));
+        await node.WriteAsync("traced");
+        await Eventually.HoldsAsync(() => receiver.Requests.Count == 3);
+
+        var requests = receiver.Requests.ToArray();
+        Assert.All(requests[..2], request => Assert.Contains($"{trace}", request.Headers["traceparent"], StringComparison.Ordinal));
+        Assert.Contains($"{trace}", JsonElement.Parse(requests[0].Body).GetProperty("traceparent").GetString(), StringComparison.Ordinal);
+        Assert.Equal(requests[0].Body, requests[1].Body);
+        Assert.False(requests[2].Headers.ContainsKey("traceparent"));
+        Assert.DoesNotContain("traceparent", requests[2].Body, StringComparison.Ordinal);
+        Assert.Equal("http-500", traces.Spans.First(span => span.DisplayName == "deliver traced").GetTagItem("error.type"));
+    }
+
+    [Fact]
+    public async Task Events_that_share_a_commit_keep_their_own_traces_and_a_batch_has_the_same_id_without_them()
+    {
+        using var traces = new TraceLog();
+        var note = node.Host.Client.Entities.Get<Note>("sharing");
+        var causes = await Task.WhenAll(
+            Enumerable.Range(0, 20).Select(number => traces.RunAsync(() => note.ExecuteAsync(new Write(number), cancellationToken: Cancel))));
+
+        var events = await EventsOfAsync("sharing", count: 20);
+        Assert.Equal(
+            causes.Select((trace, number) => $"{trace} {{\"number\":{number}}}").Order(),
+            events.Select(one => $"{one.TraceParent?.Split('-')[1]} {one.Data}").Order());
+
+        await using var receiver = await Receiver.StartAsync();
+        var sender = node.Host.Services.GetRequiredService<IWebhookSender>();
+        var to = new Destination { Webhook = $"{receiver.Address}", Batch = new BatchLimits(20, TimeSpan.Zero) };
+        await sender.SendAsync("sharing", to, events, Cancel);
+        await sender.SendAsync("sharing", to, [.. events.Select(one => one with { TraceParent = null })], Cancel);
+        Assert.Equal(receiver.Requests.First().Headers["Idempotency-Key"], receiver.Requests.Last().Headers["Idempotency-Key"]);
+    }
+
+    [Fact]
+    public async Task The_command_of_a_subscription_is_in_the_trace_of_its_event()
+    {
+        using var traces = new TraceLog();
+        await node.SubscribeAsync("relayed", new { command = new { type = "copy", name = "append" } });
+
+        var trace = await traces.RunAsync(() => node.WriteAsync("relayed"));
+
+        await Eventually.HoldsAsync(() => traces.Spans.Any(span => span.DisplayName == "deliver relayed"));
+        var commit = Assert.Single(traces.Spans, span => span.DisplayName == "commit" && span.GetTagItem("actors.record.kind") is "entity/copy");
+        Assert.Equal(trace, commit.TraceId);
     }
 
     [Fact]
@@ -133,5 +192,11 @@ public sealed class WebhookTests(DeliveryNode node) : IClassFixture<DeliveryNode
         var problem = await node.PutAsync("wrong", new { events = Notes("wrong"), to }, succeeds: false);
 
         Assert.Contains($"'{name}'", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
+    }
+
+    private async Task<ImmutableArray<FeedEvent>> EventsOfAsync(string key, int count)
+    {
+        var all = new ReadFeed { After = "", Prefix = key };
+        return (await Eventually.ReadAsync(() => node.Host.Client.Events.ReadAsync(all, Cancel), read => read.Events.Length == count)).Events;
     }
 }

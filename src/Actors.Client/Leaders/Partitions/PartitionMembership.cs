@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Telemetry;
 
 namespace Actors.Leaders.Partitions;
 
@@ -57,6 +58,7 @@ public sealed class PartitionMembership : IAsyncDisposable
 
     private async Task RunAsync(CancellationToken leaving)
     {
+        Traces.Leave();
         while (true)
         {
             await _stay.RunAsync(leaving).ConfigureAwait(false);

@@ -2,6 +2,7 @@ using Actors.Commands;
 using Actors.Records;
 using Actors.Security;
 using Actors.Storage;
+using Actors.Telemetry;
 using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 
@@ -148,6 +149,7 @@ internal sealed partial class CommandInbox(
             SentAt = call.SentAt,
             Sender = call.SentAt is null ? null : caller.Name,
             Chain = new SendChain(caller.Hops, caller.Width, caller.Path),
+            Trace = Traces.Current,
             Targets = targets,
         };
     }

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using Actors.Records;
 using Actors.Storage;
+using Actors.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Entities;
@@ -41,6 +43,7 @@ internal sealed partial class EntitySends(
 
     private async Task DeliverAsync(string target)
     {
+        Traces.Leave();
         try
         {
             if (!await AttemptAsync(target)) _resting.Add(target);
@@ -82,18 +85,28 @@ internal sealed partial class EntitySends(
 
     private async Task<Refusal?> SendAsync(StoredSend send)
     {
+        using var span = StartSpan(send);
         try
         {
-            return await targets.SendAsync(key, send, siloEnding);
+            var refusal = await targets.SendAsync(key, send, siloEnding);
+            if (refusal is not null) Traces.Fail(span, WireNames.Of(refusal.Code));
+            return refusal;
         }
         catch (Exception exception) when (!siloEnding.IsCancellationRequested)
         {
+            Traces.Fail(span, exception.GetType().Name);
             LogUnanswered(exception, send.Name, key, send.Target);
             return exception is RecordFaultException fault
                 ? new Refusal(fault.Code, fault.Message)
                 : new Refusal(ActorsErrorCode.OutcomeUnknown, FailureText.WithoutMessage(exception));
         }
     }
+
+    private static Activity? StartSpan(StoredSend send)
+        => Traces.Continue(send.Trace, "send", send.Kind, ActivityKind.Producer)?
+            .SetTag("actors.record.kind", send.Kind)
+            .SetTag("actors.record.key", send.Key)
+            .SetTag("actors.command", send.Command);
 
     private async Task<TimerOutcome> RecordAsync(string name, Refusal? refusal)
     {

@@ -55,6 +55,7 @@ internal static class SendList
                 Command = command,
                 Body = JsonSerializer.Serialize(send.Message, send.Message.GetType(), ActorsJson.Options),
                 Chain = chain,
+                Trace = request.Trace,
                 DueAt = now.Utc,
                 MadeAt = now.Lag > TimeSpan.Zero ? now.Latest : null,
                 TriedSince = now.Utc,

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using Actors.Records;
 using Actors.Storage;
+using Actors.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Entities;
@@ -25,11 +27,15 @@ internal sealed partial class EntityTimers(
 
     private async Task FireAsync(string name)
     {
+        // The request that has found the timer due did not cause it.
+        Traces.Leave();
+        using var span = StartSpan(name);
+        var trace = Traces.Current;
         TimerOutcome outcome;
         try
         {
             outcome = await cell.ExecuteAsync((image, now) => registry.Find(TypeName) is { } type
-                ? TimerMachine.Fire(image, type, key.Key, name, now, targets)
+                ? TimerMachine.Fire(image, type, key.Key, name, now, targets, trace)
                 : TimerMachine.Fail(image, name, registry.RefuseUnknown(TypeName), now));
         }
         catch (Exception exception) when (exception is not RecordFaultException)
@@ -39,7 +45,21 @@ internal sealed partial class EntityTimers(
         }
 
         if (outcome.Name is not null) EntityInstruments.TimerFired(TypeName, outcome.Name, outcome.Delay);
-        if (outcome.Failure is { } failure) LogFailed(outcome.Exception, name, key, failure.Code, failure.Attempts);
+        if (outcome.Failure is not { } failure) return;
+
+        Traces.Fail(span, failure.Code);
+        LogFailed(outcome.Exception, name, key, failure.Code, failure.Attempts);
+    }
+
+    private Activity? StartSpan(string name)
+    {
+        if (!Traces.IsListened) return null;
+        if (TimerList.Find(cell.Image.State?.Timers, name) is not { Trace: not null } timer) return null;
+
+        return Traces.Link([timer.Trace], "timer", $"{key.Kind}/{timer.Command}", ActivityKind.Internal)?
+            .SetTag("actors.record.kind", key.Kind)
+            .SetTag("actors.record.key", key.Key)
+            .SetTag("actors.timer", name);
     }
 
     [LoggerMessage(

@@ -18,6 +18,9 @@ internal record StoredTimer
 
     public TimerFailure? Failure { get; init; }
 
+    /// <summary>The trace of the command whose handler has made it, or null.</summary>
+    public string? Trace { get; init; }
+
     /// <summary>When the timer fires next.</summary>
     internal DateTimeOffset NextAt => Failure?.RetryAt ?? DueAt;
 

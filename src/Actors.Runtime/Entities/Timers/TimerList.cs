@@ -35,11 +35,11 @@ internal static class TimerList
 
     /// <summary>Sets and cancels timers, in order.</summary>
     internal static ImmutableList<StoredTimer>? Apply(
-        ImmutableList<StoredTimer>? timers, ImmutableArray<HandlerTimer> changes, Moment now, StoredTimer? fired = null)
+        ImmutableList<StoredTimer>? timers, ImmutableArray<HandlerTimer> changes, Moment now, StoredTimer? fired = null, string? trace = null)
     {
         foreach (var change in changes)
         {
-            timers = change.Command is { } command ? Set(timers, Create(change, command, now, fired)) : Remove(timers, change.Name);
+            timers = change.Command is { } command ? Set(timers, Create(change, command, now, fired, trace)) : Remove(timers, change.Name);
         }
 
         return timers;
@@ -71,12 +71,13 @@ internal static class TimerList
         return timers.ToDictionary(timer => timer.Name, timer => timer.DueAt);
     }
 
-    private static StoredTimer Create(HandlerTimer timer, object command, Moment now, StoredTimer? fired) => new()
+    private static StoredTimer Create(HandlerTimer timer, object command, Moment now, StoredTimer? fired, string? trace) => new()
     {
         Name = timer.Name,
         Command = WireNames.Of(command.GetType()),
         Body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options),
         DueAt = DueTimeOf(timer, now, fired),
+        Trace = trace,
     };
 
     /// <summary>

@@ -26,12 +26,18 @@ internal static class TimerMachine
 
     /// <summary>Fires a timer if it is still due. Its removal and its command's effect are one write, so it takes effect once.</summary>
     internal static Decision<EntityState, TimerOutcome> Fire(
-        RecordImage<EntityState> image, EntityType type, string id, string name, Moment now, ISendTargets? targets = null)
+        RecordImage<EntityState> image,
+        EntityType type,
+        string id,
+        string name,
+        Moment now,
+        ISendTargets? targets = null,
+        string? trace = null)
     {
         if (FindDue(image.State, name, now.Utc) is not { } timer) return Decide.Keep<EntityState, TimerOutcome>(TimerOutcome.None);
         try
         {
-            return Execute(image, type, id, timer, targets, now);
+            return Execute(image, type, id, timer, targets, trace, now);
         }
         catch (Exception exception)
         {
@@ -122,7 +128,7 @@ internal static class TimerMachine
     }
 
     private static Decision<EntityState, TimerOutcome> Execute(
-        RecordImage<EntityState> image, EntityType type, string id, StoredTimer timer, ISendTargets? targets, Moment now)
+        RecordImage<EntityState> image, EntityType type, string id, StoredTimer timer, ISendTargets? targets, string? trace, Moment now)
     {
         var stored = image.State!;
         if (type.Read(timer.Command, timer.Body, out var unread, isStored: true) is not { } command)
@@ -131,7 +137,15 @@ internal static class TimerMachine
         }
 
         var rest = stored with { Timers = TimerList.Remove(stored.Timers, timer.Name) };
-        var request = new EntityRequest { Id = id, Command = command, Lifetime = type.Lifetime, Timer = timer, Targets = targets };
+        var request = new EntityRequest
+        {
+            Id = id,
+            Command = command,
+            Lifetime = type.Lifetime,
+            Timer = timer,
+            Trace = trace,
+            Targets = targets,
+        };
         var executed = EntityMachine.Handle(image with { State = rest }, live: rest, request, now);
         var refusal = (executed.Reply as CommandReply.Refused)?.Refusal;
         if (refusal is { Code: not ActorsErrorCode.CommandRefused }) return Fail(stored, timer, refusal, now.Utc);

@@ -1,6 +1,7 @@
 using Actors.Records;
 using Actors.Security;
 using Actors.Storage;
+using Actors.Subscriptions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
@@ -81,16 +82,24 @@ internal sealed partial class PartitionGrain(IOptions<PartitionOptions> options,
         foreach (var happened in decision.Events)
         {
             PartitionInstruments.Happened(happened.Type, happened.Data);
-            if (happened.Data is MemberEventData member) LogMember(Key.Key, happened.Type, member.Member, member.Membership);
-            else if (happened.Data is PlanEventData plan) LogPlan(Key.Key, happened.Type, plan.Partitions.Count);
+            var level = LevelOf(happened.Type);
+            if (happened.Data is MemberEventData member) LogMember(level, Key.Key, happened.Type, member.Member, member.Membership);
+            else if (happened.Data is PlanEventData plan) LogPlan(level, Key.Key, happened.Type, plan.Partitions.Count);
         }
 
         return reply;
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Partition group '{Group}': {Event}, member '{Member}', membership {Membership}.")]
-    private partial void LogMember(string group, string @event, string member, long membership);
+    /// <summary>The groups of subscriptions are ours. Their users only need to know of a process that was lost.</summary>
+    private LogLevel LevelOf(string @event)
+    {
+        var isOfSubscription = Key.Key.StartsWith(SubscriptionRules.GroupPrefix, StringComparison.Ordinal);
+        return isOfSubscription && @event != PartitionEvents.MemberExpired ? LogLevel.Debug : LogLevel.Information;
+    }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Partition group '{Group}': {Event}, {Count} partitions.")]
-    private partial void LogPlan(string group, string @event, int count);
+    [LoggerMessage(Message = "Partition group '{Group}': {Event}, member '{Member}', membership {Membership}.")]
+    private partial void LogMember(LogLevel level, string group, string @event, string member, long membership);
+
+    [LoggerMessage(Message = "Partition group '{Group}': {Event}, {Count} partitions.")]
+    private partial void LogPlan(LogLevel level, string group, string @event, int count);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Actors.Telemetry;
 
 namespace Actors.Sagas;
 
@@ -9,17 +10,25 @@ namespace Actors.Sagas;
 internal static class SagaTrace
 {
     private static readonly ActivitySource Source = new(SagaInstruments.MeterName);
+    private static readonly AsyncLocal<Activity?> Cause = new();
 
     /// <summary>The trace context of the current request; null if it is not traced.</summary>
     internal static string? Current => Activity.Current is { Recorded: true, IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null;
+
+    /// <summary>Takes a driver out of the trace of the request that has set it going. Its steps link to that request.</summary>
+    internal static void Leave()
+    {
+        Cause.Value = Activity.Current;
+        Traces.Leave();
+    }
 
     /// <summary>Starts the span of an attempt; null if the start of the saga was not traced or there is no listener.</summary>
     internal static Activity? StartStep(string id, SagaState state, string step, SagaAttempt attempt)
     {
         if (state.Trace is null || !Source.HasListeners() || !ActivityContext.TryParse(state.Trace, null, isRemote: true, out var start)) return null;
 
-        // Another request may have caused the attempt, such as an operator's retry or a sweeper's call.
-        var cause = Activity.Current is { Recorded: true } current && current.TraceId != start.TraceId ? current : null;
+        // Another request may have caused the attempt, such as an operator's retry or a signal.
+        var cause = Cause.Value is { Recorded: true } current && current.TraceId != start.TraceId ? current : null;
         var activity = Source.StartActivity(
             $"{(attempt.Undo ? "undo" : "step")} {state.Definition}/{step}",
             ActivityKind.Internal,

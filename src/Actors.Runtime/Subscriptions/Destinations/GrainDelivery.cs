@@ -4,6 +4,7 @@ using Actors.Entities;
 using Actors.Feed;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Telemetry;
 using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 
@@ -35,13 +36,24 @@ internal sealed partial class GrainDelivery(
         }
 
         EventContext.EnterAs(subscription, chain);
+        using var span = DeliveryTrace.Start(subscription, delivery.Events, isBatch: false);
         var delivering = _to switch
         {
             { Command: { } command } => SendAsync(received, command, cancellationToken),
             { Signal: { } signal } => SignalAsync(received, signal, cancellationToken),
             _ => StartAsync(received, cancellationToken),
         };
-        return await delivering.ConfigureAwait(false);
+        try
+        {
+            var outcome = await delivering.ConfigureAwait(false);
+            if (outcome is DeliveryOutcome.Failed) Traces.Fail(span, "refused");
+            return outcome;
+        }
+        catch (Exception exception) when (span is not null)
+        {
+            Traces.Fail(span, exception.GetType().Name);
+            throw;
+        }
     }
 
     private async Task<DeliveryOutcome> SendAsync(FeedEvent received, CommandDestination command, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using Actors.Feed;
 using Actors.Outbound;
+using Actors.Telemetry;
 
 namespace Actors.Subscriptions;
 
@@ -28,7 +29,10 @@ internal sealed class WebhookDelivery(string subscription, Destination to, IWebh
         var mustWait = _requested.Enter(out var entered, yields: delivery.Kind == DeliveryKind.Retry) is not null;
         if (mustWait && delivery.Kind != DeliveryKind.OperatorRetry) return new DeliveryOutcome.Postponed();
 
+        // HttpClient sends the span as the header "traceparent".
+        using var span = DeliveryTrace.Start(subscription, delivery.Events, isBatch: to.Batch is not null);
         var reply = await sender.SendAsync(subscription, to, delivery.Events, cancellationToken).ConfigureAwait(false);
+        if (span is not null && !reply.IsSuccess) Traces.Fail(span, reply.Status == 0 ? "no-answer" : $"http-{reply.Status}");
         var retryAfter = reply.IsOutage && reply.RetryAfter >= RetryAfterMin ? reply.RetryAfter : null;
         if (retryAfter > RetryAfterMax) retryAfter = RetryAfterMax;
         Count(reply, retryAfter, entered, delivery.IsRetry);

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Actors.Feed;
 using Actors.Outbound;
 
@@ -15,11 +16,10 @@ internal sealed class WebhookSender(OutboundCaller caller, SigningKeys keys) : I
     public async Task<OutboundReply> SendAsync(string subscription, Destination to, IReadOnlyList<FeedEvent> events, CancellationToken cancellationToken)
     {
         if (keys.Missing is { } missing) return new OutboundReply(0, missing.Detail) { IsOutage = true };
-        var all = events.Select(one => new CloudEvent("1.0", $"{one.Id}", one.Kind, one.Type, one.Key, one.At, "application/json", one.By, JsonElement.Parse(SecretJson.Hide(one.Data)))).ToList();
+        var all = events.Select(CloudEventOf).ToList();
         var body = to.Batch is null ? ActorsJson.Write(all[0]) : ActorsJson.Write(all);
 
-        // A batch with other events must not be taken for a repeat.
-        var id = all is [var only] ? only.Id : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(body)).AsSpan(0, 16));
+        var id = all is [var only] ? only.Id : IdOf(all, body);
         using var content = new StringContent(body, Encoding.UTF8, to.Batch is null ? "application/cloudevents+json" : "application/cloudevents-batch+json");
         using var request = new HttpRequestMessage(HttpMethod.Post, to.Webhook) { Content = content };
         request.Headers.Add("Idempotency-Key", id);
@@ -31,7 +31,25 @@ internal sealed class WebhookSender(OutboundCaller caller, SigningKeys keys) : I
     /// <summary>Names the receiver from which a signing key is derived.</summary>
     internal static string ReceiverOf(string subscription, string? salt) => salt is null ? subscription : $"{subscription}/{salt}";
 
-    /// <summary>The members have the names of the specification, except "by", which is an extension.</summary>
+    private static CloudEvent CloudEventOf(FeedEvent one)
+    {
+        var data = JsonElement.Parse(SecretJson.Hide(one.Data));
+        return new("1.0", $"{one.Id}", one.Kind, one.Type, one.Key, one.At, "application/json", one.By, data) { Traceparent = one.TraceParent };
+    }
+
+    /// <summary>A batch with other events must not be taken for a repeat. Traces do not count, because a repeat can lack them.</summary>
+    private static string IdOf(List<CloudEvent> batch, string body)
+    {
+        var isTraced = batch.Exists(static one => one.Traceparent is not null);
+        var untraced = isTraced ? ActorsJson.Write(batch.ConvertAll(static one => one with { Traceparent = null })) : body;
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(untraced)).AsSpan(0, 16));
+    }
+
+    /// <summary>The members have the names of the specification. "by" and "traceparent" are extensions.</summary>
     private sealed record CloudEvent(
-        string Specversion, string Id, string Source, string Type, string Subject, DateTimeOffset Time, string Datacontenttype, string? By, JsonElement Data);
+        string Specversion, string Id, string Source, string Type, string Subject, DateTimeOffset Time, string Datacontenttype, string? By, JsonElement Data)
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? Traceparent { get; init; }
+    }
 }

@@ -70,8 +70,8 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     internal Task StartAndHandOverAsync() => Turn(async () =>
     {
         var start = new StartSaga { Input = ActorsJson.Write(SagaWorld.Input) };
-        await _cell.ExecuteAsync(
-            (image, now) => SagaMachine.Start(image, _world.Plan, start, "", SagaWorld.Options, Process, now, new SagaOrigin(Nonce: 1)));
+        var origin = new SagaOrigin(Nonce: 1, SagaTrace.Current);
+        await _cell.ExecuteAsync((image, now) => SagaMachine.Start(image, _world.Plan, start, "", SagaWorld.Options, Process, now, origin));
         await _cell.ExecuteAsync((image, _) => SagaMachine.HandOver(image, mayHaveCalled: false));
     });
 

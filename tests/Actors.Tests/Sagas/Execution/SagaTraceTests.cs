@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Actors.Sagas;
+using Actors.Tests.Telemetry;
 
 namespace Actors.Tests.Sagas;
 
@@ -55,6 +56,20 @@ public sealed class SagaTraceTests
     {
         await using var world = new SagaWorld(CrashMode.Crash, -1);
         Assert.Null((await world.RunAsync()).Trace);
+    }
+
+    [Fact]
+    public async Task Steps_link_to_a_later_request_that_has_set_the_saga_going()
+    {
+        using var traces = new TraceLog();
+        await using var world = new SagaWorld(CrashMode.Crash, -1);
+        var node = await world.StartAsync();
+        var start = await traces.RunAsync(node.StartAndHandOverAsync);
+
+        var later = await traces.RunAsync(node.DriveAsync);
+
+        var step = traces.Spans.First(span => span.OperationName == "step trip/flight");
+        Assert.Equal((start, later), (step.TraceId, Assert.Single(step.Links).Context.TraceId));
     }
 
     private List<Activity> Steps() => [.. _spans.Where(span => span.Source.Name == "Actors.Sagas" && span.GetTagItem("actors.saga.id") is "t-1")];

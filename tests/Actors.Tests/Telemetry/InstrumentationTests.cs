@@ -1,0 +1,212 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Actors.Erasure;
+using Actors.Feed;
+using Actors.Locks;
+using Actors.Records;
+using Actors.Storage;
+using Actors.Subscriptions;
+using Actors.Telemetry;
+using Actors.Testing;
+using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+using OpenTelemetry;
+using OpenTelemetry.Metrics;
+using OpenTelemetry.Trace;
+using Orleans.TestingHost;
+using static Actors.Tests.Telemetry.Parcels;
+
+namespace Actors.Tests.Telemetry;
+
+/// <summary>A listener hears the whole process, so no other test runs beside these.</summary>
+[CollectionDefinition(nameof(InstrumentationTests), DisableParallelization = true), Collection(nameof(InstrumentationTests))]
+public sealed class InstrumentationTests
+{
+    private const string RequestSource = "Tests.Requests";
+
+    private static readonly string[] Deliveries = ["p-box stamped", "p-box saga-completed", "p-box batch", "p reminded"];
+
+    private readonly Parcels _parcels = new();
+    private readonly Exporter _exported = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [SecondTier]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_request_is_one_trace_over_a_client_and_two_silos_and_background_work_has_none(bool addsPropagation)
+    {
+        var calls = new CallCounts();
+        await using var cluster = CreateCluster(addsPropagation, calls);
+        await cluster.DeployAsync(Cancel);
+        var actors = cluster.Client.GetActorsClient();
+        using var requests = new ActivitySource(RequestSource);
+
+        var request = requests.StartActivity("request")!;
+        await actors.Entities.Get<Parcel>("p").ExecuteAsync(new Post(TimeSpan.Zero), cancellationToken: Cancel);
+        var brief = new LockRequest { Ttl = TimeSpan.FromSeconds(3) };
+        await using var held = await actors.Locks.AcquireAsync("held", brief, cancellationToken: Cancel);
+        request.Dispose();
+        await Eventually.HoldsAsync(() => Deliveries.All(key => _parcels.Handled.GetValueOrDefault(key) is { IsStopped: true }));
+        await Eventually.HoldsAsync(() => calls.Of("Renew") >= 2 && calls.Of("Sweep") >= 2, "background work has run");
+
+        var (timer, batch) = (SpanOf("timer entity/traced-parcel/remind"), SpanOf("deliver batch"));
+        Assert.Equal(request.TraceId, _parcels.Handled["p-box stamped"]!.TraceId);
+        Assert.Equal(request.TraceId, _parcels.Handled["p-box saga-completed"]!.TraceId);
+        Assert.Equal(timer.TraceId, _parcels.Handled["p reminded"]!.TraceId);
+        Assert.All([timer, batch], root => Assert.Equal(request.TraceId, Assert.Single(root.Links).Context.TraceId));
+        Assert.Equal(request.TraceId, SpanOf("send entity/traced-parcel").TraceId);
+        Assert.Equal(request.TraceId, SpanOf("step traced-ship/stamp").TraceId);
+
+        ActivityTraceId[] traces = [request.TraceId, timer.TraceId, batch.TraceId];
+        Assert.Equal(3, traces.Distinct().Count());
+        Assert.Empty(_exported.Spans.Where(span => !traces.Contains(span.TraceId)).Select(span => span.DisplayName));
+        Assert.DoesNotContain(_exported.Spans, span => span.DisplayName.Contains("Renew", StringComparison.Ordinal));
+
+        var sent = Assert.Single(ChildrenOf(SpanOf("send entity/traced-parcel")));
+        var received = Assert.Single(ChildrenOf(sent));
+        Assert.Equal((ActivityKind.Client, ActivityKind.Server), (sent.Kind, received.Kind));
+        Assert.DoesNotContain(ChildrenOf(received), span => span.Kind == ActivityKind.Server);
+    }
+
+    [Fact]
+    public void Only_a_process_that_traces_filters_its_calls()
+    {
+        var services = new ServiceCollection().AddActorsClient();
+        Assert.Equal(0, CountFilters());
+
+        services.AddOpenTelemetry().WithTracing(tracing => tracing.AddActorsInstrumentation().AddActorsInstrumentation());
+        Assert.Equal(1, CountFilters());
+
+        using var outsideHost = Sdk.CreateTracerProviderBuilder().AddActorsInstrumentation().Build();
+        services = new ServiceCollection().AddActorsClient();
+        Assert.Equal(1, CountFilters());
+
+        int CountFilters() => services.Count(service => service.ServiceType == typeof(IOutgoingGrainCallFilter));
+    }
+
+    [Fact]
+    public void Without_a_listener_nothing_is_allocated()
+    {
+        const string Trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+        var json = $"\"{new string('a', 500)}\"";
+        FeedEvent[] events =
+            [new() { Cursor = "", Id = default, Kind = "", Key = "", Type = "", Version = 1, At = default, Data = json, TraceParent = Trace }];
+        Pass();
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Pass();
+
+        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+
+        void Pass()
+        {
+            Traces.Leave();
+            StoredTrace.Split(StoredTrace.Append(json, Traces.Current));
+            Traces.Continue(Trace, "send", "entity/note", ActivityKind.Producer)?.Dispose();
+            DeliveryTrace.Start("notes", events, isBatch: false)?.Dispose();
+            DeliveryTrace.Start("notes", events, isBatch: true)?.Dispose();
+        }
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task A_test_host_stores_traces_only_while_somebody_listens_until_a_purge_and_has_metrics()
+    {
+        var metrics = new MeterNames();
+        await using var host = await ActorsTestHost.StartAsync(AddTo);
+        using var meters = Sdk.CreateMeterProviderBuilder().AddActorsInstrumentation().AddReader(new BaseExportingMetricReader(metrics)).Build();
+
+        // ASP.NET Core makes such a span from a caller's header, also without a listener.
+        using var request = new Activity("request") { ActivityTraceFlags = ActivityTraceFlags.Recorded }.Start();
+        Assert.Equal((false, false), await StoresAsync("unheard"));
+
+        using var tracer = Sdk.CreateTracerProviderBuilder().AddActorsInstrumentation().Build();
+        Assert.Equal((true, true), await StoresAsync("heard"));
+
+        await host.Client.Entities.Get<Parcel>("heard").PurgeAsync(cancellationToken: Cancel);
+        var left = await host.Client.Events.ReadAsync(new ReadFeed { After = "", Prefix = "heard" }, Cancel);
+        Assert.All(left.Events.Where(one => one.Key == "heard"), one => Assert.Equal((FeedEvent.PurgedType, null), (one.Type, one.TraceParent)));
+
+        meters.ForceFlush();
+        Assert.Contains("Actors.Entities", metrics.Names);
+
+        async Task<(bool OfTimer, bool OfEvent)> StoresAsync(string key)
+        {
+            var parcel = host.Client.Entities.Get<Parcel>(key);
+            await parcel.ExecuteAsync(new Post(TimeSpan.FromDays(1)), cancellationToken: Cancel);
+            await parcel.ExecuteAsync(new Stamp(), cancellationToken: Cancel);
+            var row = await host.Services.GetRequiredService<IRecordStore>().ReadAsync(RecordKey.Create("entity/traced-parcel", key), Cancel);
+            var read = await host.Client.Events.ReadAsync(new ReadFeed { After = "", Prefix = key }, Cancel);
+            var hasTimerTrace = row.Record!.State.Contains("\"trace\"", StringComparison.Ordinal);
+            return (hasTimerTrace, read.Events.First(one => one.Key == key).TraceParent is not null);
+        }
+    }
+
+    private Activity SpanOf(string name) => _exported.Spans.First(span => span.DisplayName == name);
+
+    private List<Activity> ChildrenOf(Activity parent) => [.. _exported.Spans.Where(span => span.ParentSpanId == parent.SpanId)];
+
+    private InProcessTestCluster CreateCluster(bool addsPropagation, CallCounts calls)
+    {
+        var builder = new InProcessTestClusterBuilder(2).AddActors(AddTo);
+        var hasExporter = false;
+        builder.ConfigureSilo((_, silo) =>
+        {
+            // Each provider hears all hosts of the process, so only one exports.
+            var exports = !hasExporter;
+            hasExporter = true;
+            silo.Services.AddOpenTelemetry().WithTracing(tracing =>
+            {
+                tracing.AddActorsInstrumentation().AddSource(RequestSource).SetSampler(new AlwaysOnSampler());
+                if (exports) tracing.AddProcessor(new SimpleActivityExportProcessor(_exported));
+            });
+            if (addsPropagation) silo.AddActivityPropagation();
+            silo.AddIncomingGrainCallFilter(calls.CountAsync);
+            silo.Configuration["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
+        });
+        builder.ConfigureClient(client =>
+        {
+            if (addsPropagation) client.AddActivityPropagation();
+            client.Services.AddOpenTelemetry().WithTracing(tracing => tracing.AddActorsInstrumentation());
+            _parcels.AddSubscribers(client.Services);
+        });
+        return builder.Build();
+    }
+
+    private sealed class CallCounts
+    {
+        private readonly ConcurrentQueue<string> _methods = [];
+
+        internal int Of(string prefix) => _methods.Count(method => method.StartsWith(prefix, StringComparison.Ordinal));
+
+        internal Task CountAsync(IIncomingGrainCallContext call)
+        {
+            _methods.Enqueue(call.MethodName);
+            return call.Invoke();
+        }
+    }
+
+    private sealed class Exporter : BaseExporter<Activity>
+    {
+        internal ConcurrentQueue<Activity> Spans { get; } = [];
+
+        public override ExportResult Export(in Batch<Activity> batch)
+        {
+            foreach (var span in batch) Spans.Enqueue(span);
+            return ExportResult.Success;
+        }
+    }
+
+    private sealed class MeterNames : BaseExporter<Metric>
+    {
+        internal HashSet<string> Names { get; } = [];
+
+        public override ExportResult Export(in Batch<Metric> batch)
+        {
+            foreach (var metric in batch) Names.Add(metric.MeterName);
+            return ExportResult.Success;
+        }
+    }
+}
