@@ -39,7 +39,8 @@ internal static class Traces
     }
 
     /// <summary>Marks a span as failed. It gets no message, because that can quote a secret.</summary>
-    internal static void Fail(Activity? span, string errorType) => span?.SetTag("error.type", errorType).SetStatus(ActivityStatusCode.Error);
+    internal static void Fail(Activity? span, string errorType)
+        => span?.SetTag("error.type", errorType).SetStatus(ActivityStatusCode.Error);
 
     private static bool TryParse(string? trace, out ActivityContext context)
         => ActivityContext.TryParse(trace, traceState: null, isRemote: true, out context);

@@ -10,8 +10,8 @@ public static class ActorsInstrumentationExtensions
     private const string OwnNames = "Actors.*";
 
     /// <summary>
-    /// Continues the traces of requests through grain calls, commits, sagas, sends, events, subscribers and webhooks. Background work starts
-    /// no trace. Call it in every process: silos, front ends and clients. The sampler and the exporters stay yours.
+    /// Continues the traces of requests through grain calls, commits, sagas, sends, events, subscribers and webhooks. Background work
+    /// starts no trace. Call it in every process: silos, front ends and clients. The sampler and the exporters stay yours.
     /// </summary>
     /// <remarks>If you use <c>Sdk.CreateTracerProviderBuilder</c>, build the provider before you add Actors to the host.</remarks>
     /// <param name="tracing">The builder.</param>

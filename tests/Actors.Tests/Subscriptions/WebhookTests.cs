@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Text.Json;
-using Actors.Feed;
 using Actors.Subscriptions;
 using Actors.Tests.Outbound;
 using Actors.Tests.Support;
@@ -60,6 +58,7 @@ public sealed class WebhookTests(DeliveryNode node) : IClassFixture<DeliveryNode
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_webhook_gets_the_trace_of_its_event_in_a_header_and_in_the_body()
     {
         using var traces = new TraceLog();
@@ -85,10 +84,11 @@ public sealed class WebhookTests(DeliveryNode node) : IClassFixture<DeliveryNode
     {
         using var traces = new TraceLog();
         var note = node.Host.Client.Entities.Get<Note>("sharing");
-        var causes = await Task.WhenAll(
-            Enumerable.Range(0, 20).Select(number => traces.RunAsync(() => note.ExecuteAsync(new Write(number), cancellationToken: Cancel))));
+        var causes = await Task.WhenAll(Enumerable.Range(0, 20).Select(
+            number => traces.RunAsync(() => note.ExecuteAsync(new Write(number), cancellationToken: Cancel))));
 
-        var events = await EventsOfAsync("sharing", count: 20);
+        var feed = node.Host.Client.Events.FollowAsync("", prefix: "sharing", cancellationToken: Cancel);
+        var events = await feed.Take(20).ToListAsync(Cancel).AsTask().WaitAsync(Eventually.DefaultTimeout, Cancel);
         Assert.Equal(
             causes.Select((trace, number) => $"{trace} {{\"number\":{number}}}").Order(),
             events.Select(one => $"{one.TraceParent?.Split('-')[1]} {one.Data}").Order());
@@ -110,7 +110,8 @@ public sealed class WebhookTests(DeliveryNode node) : IClassFixture<DeliveryNode
         var trace = await traces.RunAsync(() => node.WriteAsync("relayed"));
 
         await Eventually.HoldsAsync(() => traces.Spans.Any(span => span.DisplayName == "deliver relayed"));
-        var commit = Assert.Single(traces.Spans, span => span.DisplayName == "commit" && span.GetTagItem("actors.record.kind") is "entity/copy");
+        var commits = traces.Spans.Where(span => span.DisplayName == "commit");
+        var commit = Assert.Single(commits, span => span.GetTagItem("actors.record.kind") is "entity/copy");
         Assert.Equal(trace, commit.TraceId);
     }
 
@@ -192,11 +193,5 @@ public sealed class WebhookTests(DeliveryNode node) : IClassFixture<DeliveryNode
         var problem = await node.PutAsync("wrong", new { events = Notes("wrong"), to }, succeeds: false);
 
         Assert.Contains($"'{name}'", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
-    }
-
-    private async Task<ImmutableArray<FeedEvent>> EventsOfAsync(string key, int count)
-    {
-        var all = new ReadFeed { After = "", Prefix = key };
-        return (await Eventually.ReadAsync(() => node.Host.Client.Events.ReadAsync(all, Cancel), read => read.Events.Length == count)).Events;
     }
 }

@@ -48,8 +48,9 @@ public sealed class InstrumentationTests
         var brief = new LockRequest { Ttl = TimeSpan.FromSeconds(3) };
         await using var held = await actors.Locks.AcquireAsync("held", brief, cancellationToken: Cancel);
         request.Dispose();
+        calls.Clear();
         await Eventually.HoldsAsync(() => Deliveries.All(key => _parcels.Handled.GetValueOrDefault(key) is { IsStopped: true }));
-        await Eventually.HoldsAsync(() => calls.Of("Renew") >= 2 && calls.Of("Sweep") >= 2, "background work has run");
+        await Eventually.HoldsAsync(() => calls.Of("Renew") > 0 && calls.Of("Sweep") > 0, "background work has run");
 
         var (timer, batch) = (SpanOf("timer entity/traced-parcel/remind"), SpanOf("deliver batch"));
         Assert.Equal(request.TraceId, _parcels.Handled["p-box stamped"]!.TraceId);
@@ -91,8 +92,8 @@ public sealed class InstrumentationTests
     {
         const string Trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
         var json = $"\"{new string('a', 500)}\"";
-        FeedEvent[] events =
-            [new() { Cursor = "", Id = default, Kind = "", Key = "", Type = "", Version = 1, At = default, Data = json, TraceParent = Trace }];
+        var plain = new FeedEvent { Cursor = "", Id = default, Kind = "", Key = "", Type = "", Version = 1, At = default, Data = json };
+        FeedEvent[] events = [plain with { TraceParent = Trace }];
         Pass();
 
         var before = GC.GetAllocatedBytesForCurrentThread();
@@ -115,8 +116,10 @@ public sealed class InstrumentationTests
     public async Task A_test_host_stores_traces_only_while_somebody_listens_until_a_purge_and_has_metrics()
     {
         var metrics = new MeterNames();
+        var all = new ReadFeed { After = "", Kind = "entity/traced-parcel" };
         await using var host = await ActorsTestHost.StartAsync(AddTo);
-        using var meters = Sdk.CreateMeterProviderBuilder().AddActorsInstrumentation().AddReader(new BaseExportingMetricReader(metrics)).Build();
+        using var reader = new BaseExportingMetricReader(metrics);
+        using var meters = Sdk.CreateMeterProviderBuilder().AddActorsInstrumentation().AddReader(reader).Build();
 
         // ASP.NET Core makes such a span from a caller's header, also without a listener.
         using var request = new Activity("request") { ActivityTraceFlags = ActivityTraceFlags.Recorded }.Start();
@@ -126,8 +129,7 @@ public sealed class InstrumentationTests
         Assert.Equal((true, true), await StoresAsync("heard"));
 
         await host.Client.Entities.Get<Parcel>("heard").PurgeAsync(cancellationToken: Cancel);
-        var left = await host.Client.Events.ReadAsync(new ReadFeed { After = "", Prefix = "heard" }, Cancel);
-        Assert.All(left.Events.Where(one => one.Key == "heard"), one => Assert.Equal((FeedEvent.PurgedType, null), (one.Type, one.TraceParent)));
+        Assert.All(await EventsOfAsync("heard"), one => Assert.Equal((FeedEvent.PurgedType, null), (one.Type, one.TraceParent)));
 
         meters.ForceFlush();
         Assert.Contains("Actors.Entities", metrics.Names);
@@ -137,11 +139,15 @@ public sealed class InstrumentationTests
             var parcel = host.Client.Entities.Get<Parcel>(key);
             await parcel.ExecuteAsync(new Post(TimeSpan.FromDays(1)), cancellationToken: Cancel);
             await parcel.ExecuteAsync(new Stamp(), cancellationToken: Cancel);
-            var row = await host.Services.GetRequiredService<IRecordStore>().ReadAsync(RecordKey.Create("entity/traced-parcel", key), Cancel);
-            var read = await host.Client.Events.ReadAsync(new ReadFeed { After = "", Prefix = key }, Cancel);
+            var store = host.Services.GetRequiredService<IRecordStore>();
+            var row = await store.ReadAsync(RecordKey.Create("entity/traced-parcel", key), Cancel);
             var hasTimerTrace = row.Record!.State.Contains("\"trace\"", StringComparison.Ordinal);
-            return (hasTimerTrace, read.Events.First(one => one.Key == key).TraceParent is not null);
+            return (hasTimerTrace, (await EventsOfAsync(key))[0].TraceParent is not null);
         }
+
+        Task<List<FeedEvent>> EventsOfAsync(string key) => Eventually.ReadAsync(
+            async () => (await host.Client.Events.ReadAsync(all, Cancel)).Events.Where(one => one.Key == key).ToList(),
+            events => events.Count > 0);
     }
 
     private Activity SpanOf(string name) => _exported.Spans.First(span => span.DisplayName == name);
@@ -165,6 +171,7 @@ public sealed class InstrumentationTests
             if (addsPropagation) silo.AddActivityPropagation();
             silo.AddIncomingGrainCallFilter(calls.CountAsync);
             silo.Configuration["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
+            silo.Configuration["Actors:Sweeping:Period"] = "00:00:00.2";
         });
         builder.ConfigureClient(client =>
         {
@@ -178,6 +185,8 @@ public sealed class InstrumentationTests
     private sealed class CallCounts
     {
         private readonly ConcurrentQueue<string> _methods = [];
+
+        internal void Clear() => _methods.Clear();
 
         internal int Of(string prefix) => _methods.Count(method => method.StartsWith(prefix, StringComparison.Ordinal));
 

@@ -38,7 +38,8 @@ internal sealed class Parcels
     [Saga("traced-ship")]
     internal sealed class Ship : SagaDefinition<Shipment>
     {
-        protected override void Build(SagaBuilder<Shipment> saga) => saga.Pivot("stamp", step => step.Do<Parcel>(x => x.Id, _ => new Stamp()));
+        protected override void Build(SagaBuilder<Shipment> saga)
+            => saga.Pivot("stamp", step => step.Do<Parcel>(x => x.Id, _ => new Stamp()));
     }
 
     internal sealed record ParcelState;

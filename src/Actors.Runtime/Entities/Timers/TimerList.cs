@@ -35,7 +35,11 @@ internal static class TimerList
 
     /// <summary>Sets and cancels timers, in order.</summary>
     internal static ImmutableList<StoredTimer>? Apply(
-        ImmutableList<StoredTimer>? timers, ImmutableArray<HandlerTimer> changes, Moment now, StoredTimer? fired = null, string? trace = null)
+        ImmutableList<StoredTimer>? timers,
+        ImmutableArray<HandlerTimer> changes,
+        Moment now,
+        StoredTimer? fired = null,
+        string? trace = null)
     {
         foreach (var change in changes)
         {

@@ -34,7 +34,10 @@ internal sealed class WebhookSender(OutboundCaller caller, SigningKeys keys) : I
     private static CloudEvent CloudEventOf(FeedEvent one)
     {
         var data = JsonElement.Parse(SecretJson.Hide(one.Data));
-        return new("1.0", $"{one.Id}", one.Kind, one.Type, one.Key, one.At, "application/json", one.By, data) { Traceparent = one.TraceParent };
+        return new("1.0", $"{one.Id}", one.Kind, one.Type, one.Key, one.At, "application/json", one.By, data)
+        {
+            Traceparent = one.TraceParent,
+        };
     }
 
     /// <summary>A batch with other events must not be taken for a repeat. Traces do not count, because a repeat can lack them.</summary>
@@ -47,7 +50,15 @@ internal sealed class WebhookSender(OutboundCaller caller, SigningKeys keys) : I
 
     /// <summary>The members have the names of the specification. "by" and "traceparent" are extensions.</summary>
     private sealed record CloudEvent(
-        string Specversion, string Id, string Source, string Type, string Subject, DateTimeOffset Time, string Datacontenttype, string? By, JsonElement Data)
+        string Specversion,
+        string Id,
+        string Source,
+        string Type,
+        string Subject,
+        DateTimeOffset Time,
+        string Datacontenttype,
+        string? By,
+        JsonElement Data)
     {
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? Traceparent { get; init; }
