@@ -4,7 +4,6 @@ using Actors.Clustering;
 using Actors.Leaders.Partitions;
 using Actors.Subscriptions;
 using Actors.Testing;
-using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.FileProviders;
 using Microsoft.Extensions.Hosting;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Actors.Erasure;
 using Actors.Feed;
 using Actors.Locks;
 using Actors.Records;
@@ -27,7 +26,7 @@ public sealed class InstrumentationTests
     private static readonly string[] Deliveries = ["p-box stamped", "p-box saga-completed", "p-box batch", "p reminded"];
 
     private readonly Parcels _parcels = new();
-    private readonly Exporter _exported = new();
+    private readonly ConcurrentQueue<Activity> _exported = [];
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -62,8 +61,8 @@ public sealed class InstrumentationTests
 
         ActivityTraceId[] traces = [request.TraceId, timer.TraceId, batch.TraceId];
         Assert.Equal(3, traces.Distinct().Count());
-        Assert.Empty(_exported.Spans.Where(span => !traces.Contains(span.TraceId)).Select(span => span.DisplayName));
-        Assert.DoesNotContain(_exported.Spans, span => span.DisplayName.Contains("Renew", StringComparison.Ordinal));
+        Assert.Empty(_exported.Where(span => !traces.Contains(span.TraceId)).Select(span => span.DisplayName));
+        Assert.DoesNotContain(_exported, span => span.DisplayName.Contains("Renew", StringComparison.Ordinal));
 
         var sent = Assert.Single(ChildrenOf(SpanOf("send entity/traced-parcel")));
         var received = Assert.Single(ChildrenOf(sent));
@@ -150,9 +149,9 @@ public sealed class InstrumentationTests
             events => events.Count > 0);
     }
 
-    private Activity SpanOf(string name) => _exported.Spans.First(span => span.DisplayName == name);
+    private Activity SpanOf(string name) => _exported.First(span => span.DisplayName == name);
 
-    private List<Activity> ChildrenOf(Activity parent) => [.. _exported.Spans.Where(span => span.ParentSpanId == parent.SpanId)];
+    private List<Activity> ChildrenOf(Activity parent) => [.. _exported.Where(span => span.ParentSpanId == parent.SpanId)];
 
     private InProcessTestCluster CreateCluster(bool addsPropagation, CallCounts calls)
     {
@@ -166,7 +165,7 @@ public sealed class InstrumentationTests
             silo.Services.AddOpenTelemetry().WithTracing(tracing =>
             {
                 tracing.AddActorsInstrumentation().AddSource(RequestSource).SetSampler(new AlwaysOnSampler());
-                if (exports) tracing.AddProcessor(new SimpleActivityExportProcessor(_exported));
+                if (exports) tracing.AddProcessor(new SimpleActivityExportProcessor(new Exporter(_exported)));
             });
             if (addsPropagation) silo.AddActivityPropagation();
             silo.AddIncomingGrainCallFilter(calls.CountAsync);
@@ -197,13 +196,11 @@ public sealed class InstrumentationTests
         }
     }
 
-    private sealed class Exporter : BaseExporter<Activity>
+    private sealed class Exporter(ConcurrentQueue<Activity> spans) : BaseExporter<Activity>
     {
-        internal ConcurrentQueue<Activity> Spans { get; } = [];
-
         public override ExportResult Export(in Batch<Activity> batch)
         {
-            foreach (var span in batch) Spans.Enqueue(span);
+            foreach (var span in batch) spans.Enqueue(span);
             return ExportResult.Success;
         }
     }
