@@ -4,6 +4,7 @@ using Actors.Calls;
 using Actors.Hosting;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
+using Actors.Telemetry;
 using Actors.Testing.Storage;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
@@ -209,6 +210,9 @@ public sealed class ActorsTestHost : IAsyncDisposable
         silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = DirectoryCacheSize);
         TestTime.Prepare(silo.Services);
         silo.Services.AddSingleton<IEnvironmentStatisticsProvider, NoEnvironmentStatistics>();
+
+        // A test may start to listen after the host has started.
+        TraceFilter.AddTo(silo.Services);
         _silo?.Invoke(silo);
         _store.AddTo(silo.Services, _lost.Next);
     }

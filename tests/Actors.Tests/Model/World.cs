@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Actors.Testing;
 using Actors.Tests.Model.Builds;
 using Actors.Tests.Support;
+using Actors.Tests.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -158,10 +159,14 @@ internal sealed class World
     {
         CheckedAt = Now;
         foreach (var feature in _features) await feature.StartAsync();
+        using var traces = new TraceLog();
         foreach (var (method, account, choice) in history)
         {
             var feature = _features.Single(method.DeclaringType!.IsInstanceOfType);
-            await (Task)method.Invoke(feature, [Customers[account], choice])!;
+            Task StepAsync() => (Task)method.Invoke(feature, [Customers[account], choice])!;
+
+            // A trace must change no promise.
+            await (choice % 2 == 0 ? traces.RunAsync(StepAsync) : StepAsync());
         }
 
         // Every timer is due by then.

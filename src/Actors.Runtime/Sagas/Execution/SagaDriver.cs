@@ -166,6 +166,7 @@ internal sealed partial class SagaDriver(
     {
         // The caller who has started or retried the saga does not cause its progress.
         default(CalledBy).Enter();
+        SagaTrace.Leave();
         try
         {
             do

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Records;
 using Actors.Storage;
+using Actors.Telemetry;
 using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
@@ -62,6 +63,7 @@ internal sealed partial class SagaCensusGrain(StoreListings store, TimeProvider 
 
     private async Task IndexAsync(CancellationToken deactivating)
     {
+        Traces.Leave();
         try
         {
             await StoredStarts.CatchUpAsync(store, SagaSearch.Everything, IndexingReadsMax, deactivating);

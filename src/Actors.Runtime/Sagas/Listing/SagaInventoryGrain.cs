@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
+using Actors.Telemetry;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 
@@ -125,6 +126,7 @@ internal sealed partial class SagaInventoryGrain(
 
     private async Task CountAsync(SagaInventory inventory, CancellationToken obsolete)
     {
+        Traces.Leave();
         try
         {
             await inventory.CountAsync(_classes, obsolete);
