@@ -82,4 +82,7 @@ public static class SagaErrorCodes
 
     [Obsolete("Use DefinitionMissing."), EditorBrowsable(EditorBrowsableState.Never)]
     public const string HandlerMissing = DefinitionMissing;
+
+    /// <summary>The code with which the target of an undo says that it cannot know whether the step was executed.</summary>
+    internal const string NoReceipt = "no-receipt";
 }

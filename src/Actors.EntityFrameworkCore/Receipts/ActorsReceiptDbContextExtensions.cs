@@ -11,8 +11,8 @@ namespace Microsoft.EntityFrameworkCore;
 public static class ActorsReceiptDbContextExtensions
 {
     /// <summary>
-    /// Executes the work of a step or of its undo and saves the context, or returns the result of the first time. A step and its undo
-    /// must both use this method, on the same database: an undo in doubt does nothing unless its step has a receipt.
+    /// Executes the work of a step or of its undo and saves the context, or returns the result of the first time. If an undo finds
+    /// no receipt of a step in doubt, the saga first repeats that step.
     /// </summary>
     /// <typeparam name="TResult">The step's result. It is stored as JSON.</typeparam>
     /// <param name="context">A context without a transaction and without unsaved changes.</param>

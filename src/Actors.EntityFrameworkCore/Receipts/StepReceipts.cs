@@ -64,9 +64,16 @@ internal sealed class StepReceipts(
 
     private async Task<TResult> UndoAsync<TResult>(string stepId, Func<Task<TResult>> work)
     {
-        // This waits for the step. If it adds the receipt, that refuses the step when it arrives later.
+        // This waits for an attempt of the step that is in progress.
         await locked.Receipts.LockOrAddAsync(stepId).ConfigureAwait(false);
         var step = await locked.Receipts.ReadOutcomeAsync(stepId).ConfigureAwait(false);
+
+        // The step may have had effects outside of this database, or may keep no receipts at all. So the saga decides it by a repeat.
+        if (invocation.IsInDoubt && step == StepOutcome.Barred)
+        {
+            throw new StepRefusedException(SagaErrorCodes.NoReceipt, "This database has no receipt of the step, which is in doubt.");
+        }
+
         if (!step.NeedsUndo(invocation.IsInDoubt)) return default!;
 
         var result = await SaveAsync(work).ConfigureAwait(false);

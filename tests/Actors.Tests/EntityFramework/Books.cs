@@ -73,6 +73,18 @@ internal sealed class Settle : SagaDefinition<Claim>
         }));
 }
 
+/// <summary>Its step calls a provider, whose first reply is lost, and keeps no receipt.</summary>
+[Saga("charge")]
+internal sealed class Charge : SagaDefinition<Approval>
+{
+    protected override void Build(SagaBuilder<Approval> saga) => saga.Compensatable("charge", step => step
+        .Do<Books>((_, x, _) => x.Invocation.IsInDoubt ? Answer(x.Id) : throw new TimeoutException())
+        .Undo<Books>((books, x, cancel) => books.ExecuteOnceAsync(x.Invocation, () => books.WriteAsync($"refund {x.Id}"), cancel))
+        .Retry(new SagaRetry { Attempts = 1 }));
+
+    private static Task Answer(string outcome) => outcome == "charged" ? Task.CompletedTask : throw new StepRefusedException(outcome, "No.");
+}
+
 [Saga("unregistered")]
 internal sealed class Unregistered : SagaDefinition<Approval>
 {

@@ -56,7 +56,7 @@ public abstract class BooksHost : SharedHost
         _useDatabase(creating);
         await using (var books = new Books(creating.Options)) await books.Database.EnsureCreatedAsync();
 
-        return await ActorsTestHost.StartAsync(actors => actors.AddEntity<Journal>().AddSaga<Settle>().Services
+        return await ActorsTestHost.StartAsync(actors => actors.AddEntity<Journal>().AddSaga<Settle>().AddSaga<Charge>().Services
             .AddDbContextFactory<Books>(_useDatabase)
             .AddActorsOutbox<Books>()
             .AddSubscriber<Copier>("copier", options => options.On<Journal, Appended>().KeyPrefix = "copied"));

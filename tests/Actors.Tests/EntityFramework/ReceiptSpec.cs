@@ -40,12 +40,23 @@ public abstract class ReceiptSpec(BooksHost app)
     }
 
     [Fact]
-    public async Task An_undo_that_overtakes_its_step_does_nothing_and_bars_it()
+    public async Task A_step_that_arrives_after_its_undo_is_refused()
     {
-        await WriteAsync(Undo("overtaken", isInDoubt: true));
+        await WriteAsync(Step("late"));
+        await WriteAsync(Undo("late", isInDoubt: false));
 
-        Assert.Equal("step-undone", (await Assert.ThrowsAsync<StepRefusedException>(() => WriteAsync(Step("overtaken")))).Code);
-        Assert.Equal((0, 0), (await app.CountLinesAsync("overtaken"), await app.CountLinesAsync("overtaken/undo")));
+        Assert.Equal("step-undone", (await Assert.ThrowsAsync<StepRefusedException>(() => WriteAsync(Step("late")))).Code);
+    }
+
+    [Theory]
+    [InlineData("charged", 1)]
+    [InlineData("declined", 0)]
+    public async Task A_step_in_doubt_without_a_receipt_is_decided_before_its_undo(string outcome, int refunds)
+    {
+        var saga = await app.Host.Client.Sagas.StartAsync<Charge>(outcome, new Approval(outcome), cancellationToken: Cancel);
+
+        await Eventually.HoldsAsync(async () => (await saga.DescribeAsync(Cancel)).Status == SagaStatus.Compensated);
+        Assert.Equal(refunds, await app.CountLinesAsync($"refund {outcome}"));
     }
 
     [Fact]

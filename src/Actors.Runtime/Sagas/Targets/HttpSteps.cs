@@ -7,9 +7,6 @@ namespace Actors.Sagas.Targets;
 /// <summary>Steps that send a request to a service. docs/sagas-over-http.md has the contract.</summary>
 internal sealed class HttpSteps : StepTarget
 {
-    /// <summary>The code with which a service says that it cannot know whether another host has executed a step.</summary>
-    internal const string NoReceipt = "no-receipt";
-
     /// <summary>An HTTP call ends by its own timeout, because only it knows whether the request has left.</summary>
     private static readonly TimeSpan TimeoutMargin = TimeSpan.FromSeconds(1);
 

@@ -17,11 +17,11 @@ internal sealed class MethodSteps : StepTarget
     internal override DoubtRemedy RemedyOf(StepCall call, SagaCommand undo)
     {
         var step = call.Undone();
-        if (!step.CallsGrain && !call.CallsGrain) return DoubtRemedy.Undo;
+        if (!step.CallsGrain && !call.CallsGrain) return DoubtRemedy.AskMethod;
         if (step.Callee != call.Callee) return DoubtRemedy.Repeat;
 
         var isSameGrain = StepCommands.Make(step, out var command) is null && command.Key == undo.Key;
-        return isSameGrain ? DoubtRemedy.Undo : DoubtRemedy.Repeat;
+        return isSameGrain ? DoubtRemedy.AskMethod : DoubtRemedy.Repeat;
     }
 
     private static StepInvocation InvocationOf(StepCall call, SagaCommand command)

@@ -81,16 +81,17 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         => StepTarget.Of(call.Step.Do!).RemedyOf(call, undo) switch
         {
             DoubtRemedy.Undo => SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping),
-            DoubtRemedy.AskOtherHost => AskOtherHostAsync(call, undo, stopping),
+            DoubtRemedy.AskOtherHost => AskUndoAsync(call, HttpSteps.ToOtherHost(undo), stopping),
+            DoubtRemedy.AskMethod => AskUndoAsync(call, undo, stopping),
             DoubtRemedy.Repeat => DecideStepAsync(call, stopping),
             DoubtRemedy.RepeatAndUndo => RepeatAndUndoAsync(call, undo, stopping),
             _ => throw new UnreachableException("The target has no remedy for a doubt."),
         };
 
-    private async Task<CallOutcome> AskOtherHostAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
+    private async Task<CallOutcome> AskUndoAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
     {
-        var asked = await SendAsync(new StepRequest(call, HttpSteps.ToOtherHost(undo), NeedsReceipt: true), stopping);
-        return asked is CallOutcome.Failed { Code: HttpSteps.NoReceipt } ? await DecideStepAsync(call, stopping) : asked;
+        var asked = await SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping);
+        return asked is CallOutcome.Failed { Code: SagaErrorCodes.NoReceipt } ? await DecideStepAsync(call, stopping) : asked;
     }
 
     /// <summary>Repeats the step instead of its undo. Its result is stored, and the next round undoes it like any other.</summary>
