@@ -11,7 +11,10 @@ internal static class DatabaseAddress
 {
     /// <summary>The keywords of connection strings that choose a database, as the common providers spell them.</summary>
     private static readonly string[] Keywords =
-        ["Host", "Server", "Data Source", "DataSource", "Filename", "Port", "Database", "DB", "Initial Catalog", "Search Path", "SearchPath"];
+    [
+        "Host", "Server", "Data Source", "DataSource", "Filename", "Port",
+        "Database", "DB", "Initial Catalog", "Search Path", "SearchPath",
+    ];
 
     /// <summary>The server and the database, without credentials.</summary>
     internal static string Of(DbContext context)

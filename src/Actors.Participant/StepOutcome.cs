@@ -18,7 +18,9 @@ internal enum StepOutcome
 
 internal static class StepOutcomeExtensions
 {
-    /// <summary>Without a doubt, the saga's record counts: the receipt may have expired, or an operator may have done the step by hand.</summary>
+    /// <summary>
+    /// Without a doubt, the saga's record counts: the receipt may have expired, or an operator may have done the step by hand.
+    /// </summary>
     internal static bool NeedsUndo(this StepOutcome step, bool isInDoubt)
         => isInDoubt ? step == StepOutcome.Executed : step != StepOutcome.Undone;
 }

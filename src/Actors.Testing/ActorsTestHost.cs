@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Actors.Calls;
-using Actors.Hosting;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Actors.Telemetry;

@@ -1,5 +1,4 @@
 using Actors.Clustering;
-using Actors.Hosting;
 using Actors.Storage;
 using Actors.Sweeping;
 using Actors.Testing.Storage;

@@ -2,7 +2,6 @@ using Actors.Entities;
 using Actors.Hosting;
 using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
-using Orleans.Configuration;
 
 namespace Actors.Testing;
 

@@ -71,12 +71,16 @@ public static class ActorsOutboxDbContextExtensions
     public static void SignalSaga(this DbContext context, string definition, string id, string name, string payload)
         => OutboxWriter.Of(context).Add(context, Messages.Signal(definition, id, name, payload));
 
-    /// <summary>Sends a command to an entity when the context is saved. Its reply is not returned, and a refusal fails the message.</summary>
+    /// <summary>
+    /// Sends a command to an entity when the context is saved. Its reply is not returned, and a refusal fails the message.
+    /// </summary>
     /// <typeparam name="TEntity">The entity class. The compiler takes it from the command.</typeparam>
     /// <param name="context">The context.</param>
     /// <param name="id">The entity's id.</param>
     /// <param name="command">The command.</param>
-    /// <exception cref="ActorsException">The command is invalid or too large, or the silo of this process lacks the entity type.</exception>
+    /// <exception cref="ActorsException">
+    /// The command is invalid or too large, or the silo of this process lacks the entity type.
+    /// </exception>
     public static void SendCommand<TEntity>(this DbContext context, string id, ICommand<TEntity> command)
     {
         var body = ActorsJson.WriteRequest(command);

@@ -92,7 +92,8 @@ internal sealed record Failure(string Code, string Detail)
 
     internal static Failure TooOld { get; } = new(
         "message-too-old",
-        "The target may have forgotten an earlier attempt, so no more are made. Drop the message if it has taken effect, or else retry it.");
+        "The target may have forgotten an earlier attempt, so no more are made. "
+        + "Drop the message if it has taken effect, or else retry it.");
 
     internal static Failure Of(Refusal refusal)
         => new(Storable(refusal.Reason ?? WireNames.Of(refusal.Code)), Storable(refusal.Explanation));

@@ -70,7 +70,8 @@ internal static class Messages
         }
         catch (JsonException exception)
         {
-            throw new ActorsException(new Refusal(ActorsErrorCode.InvalidRequest, $"The {what} is not JSON. {exception.Message}"), exception);
+            var refusal = new Refusal(ActorsErrorCode.InvalidRequest, $"The {what} is not JSON. {exception.Message}");
+            throw new ActorsException(refusal, exception);
         }
     }
 }

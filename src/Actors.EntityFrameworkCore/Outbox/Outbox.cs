@@ -50,7 +50,9 @@ public sealed partial class Outbox<TContext>
         return true;
     }
 
-    /// <summary>Deletes a failed message, so that the next one to its target is delivered. An attempt in progress can still take effect.</summary>
+    /// <summary>
+    /// Deletes a failed message, so that the next one to its target is delivered. An attempt in progress can still take effect.
+    /// </summary>
     /// <returns>False if no failed message has this id, such as one that was delivered meanwhile.</returns>
     public async Task<bool> DropAsync(Guid id, CancellationToken cancellationToken = default)
     {

@@ -17,13 +17,14 @@ internal sealed class OutboxInstruments
     {
         _context = new("context", context);
         var meter = meters.Create(Name);
-        _messages = meter.CreateCounter<long>("actors.outbox.attempts", "{message}", "What this process has done with messages, by outcome.");
+        _messages = meter.CreateCounter<long>(
+            "actors.outbox.attempts", "{message}", "What this process has done with messages, by outcome.");
         meter.CreateObservableGauge(
             "actors.outbox.pending", () => Measure(census => census.Pending), "{message}", "Messages that are not delivered yet.");
         meter.CreateObservableGauge(
             "actors.outbox.failed", () => Measure(census => census.Failed), "{message}", "Messages whose last attempt has failed.");
         meter.CreateObservableGauge(
-            "actors.outbox.age", () => Measure(census => census.AgeAt(time.GetUtcNow()).TotalSeconds), "s", "The age of the oldest message.");
+            "actors.outbox.age", () => Measure(census => census.AgeAt(time.GetUtcNow()).TotalSeconds), "s", "Age of the oldest message.");
     }
 
     /// <summary>The latest count; null if the table could not be read.</summary>
@@ -39,7 +40,9 @@ internal sealed class OutboxInstruments
             .SetTag("messaging.message.id", message.Id.ToString());
     }
 
-    /// <summary>Gives the relay's queries a parent that is not sampled. Otherwise a traced database driver starts a trace for each.</summary>
+    /// <summary>
+    /// Gives the relay's queries a parent that is not sampled. Otherwise a traced database driver starts a trace for each.
+    /// </summary>
     internal static Activity? HideQueries() => Source.HasListeners()
         ? new Activity("outbox query").SetParentId(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom()).Start()
         : null;

@@ -37,7 +37,9 @@ public class OutboxMessage
 
     internal string? TraceParent { get; set; }
 
-    /// <summary>No attempt that the target must remember was earlier. All times are Unix milliseconds, which every database compares.</summary>
+    /// <summary>
+    /// No attempt that the target must remember was earlier. All times are Unix milliseconds, which every database compares.
+    /// </summary>
     internal long Since { get; set; }
 
     /// <summary>When a sweep looks at the message's target.</summary>

@@ -54,7 +54,9 @@ internal sealed partial class OutboxRelay(
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>A host can be disposed without a stop, or be stopped after that. The source has no timer, so it needs no disposal.</summary>
+    /// <summary>
+    /// A host can be disposed without a stop, or be stopped after that. The source has no timer, so it needs no disposal.
+    /// </summary>
     public void Dispose() => _stopping.Cancel();
 
     public async Task<bool> DrainAsync(CancellationToken cancellationToken)

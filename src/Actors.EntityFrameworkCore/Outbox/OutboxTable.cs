@@ -22,7 +22,8 @@ internal sealed class OutboxTable(IServiceScopeFactory scopes, Func<IServiceProv
 
     internal static IEntityType RequireInModel(DbContext context) => context.Model.FindEntityType(typeof(OutboxMessage))
         ?? throw new ActorsSetupException(
-            $"The model of {context.GetType().Name} has no outbox. Call modelBuilder.AddActorsOutbox() in OnModelCreating, and add a migration.");
+            $"The model of {context.GetType().Name} has no outbox. "
+            + "Call modelBuilder.AddActorsOutbox() in OnModelCreating, and add a migration.");
 
     /// <summary>Checks what needs no connection.</summary>
     internal void RequireUsable()
@@ -55,7 +56,9 @@ internal sealed class OutboxTable(IServiceScopeFactory scopes, Func<IServiceProv
             + "Use a context type of its own for each database.");
     }
 
-    /// <summary>EF Core logs each of its commands. An idle application asks this every few seconds, so it is sent without EF Core.</summary>
+    /// <summary>
+    /// EF Core logs each of its commands. An idle application asks this every few seconds, so it is sent without EF Core.
+    /// </summary>
     internal Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken) => UseAsync(
         async (context, _) =>
         {

@@ -51,7 +51,7 @@ public sealed class OrdersTests(OrdersTests.Postgres postgres) : IClassFixture<O
         await app.AdvanceAsync(TimeSpan.FromMinutes(1));
 
         var request = Assert.Single(spans.Ended, span => span.DisplayName == "POST /orders");
-        Assert.Contains(spans.Ended, span => $"{span.GetTagItem("db.query.text")}".Contains("INSERT INTO \"Mails\"", StringComparison.Ordinal));
+        Assert.Contains("INSERT INTO \"Mails\"", string.Concat(spans.Ended.Select(span => span.GetTagItem("db.query.text"))));
         Assert.Empty(spans.Ended.Where(span => span.TraceId != request.TraceId).Select(span => span.DisplayName));
 
         await PostAsync(http, "/orders", new Order("o-2", "pear"));

@@ -82,7 +82,8 @@ internal sealed class Charge : SagaDefinition<Approval>
         .Undo<Books>((books, x, cancel) => books.ExecuteOnceAsync(x.Invocation, () => books.WriteAsync($"refund {x.Id}"), cancel))
         .Retry(new SagaRetry { Attempts = 1 }));
 
-    private static Task Answer(string outcome) => outcome == "charged" ? Task.CompletedTask : throw new StepRefusedException(outcome, "No.");
+    private static Task Answer(string outcome)
+        => outcome == "charged" ? Task.CompletedTask : throw new StepRefusedException(outcome, "No.");
 }
 
 [Saga("unregistered")]

@@ -1,5 +1,4 @@
 using Actors.Calls;
-using Actors.Entities;
 using Actors.EntityFrameworkCore;
 using Actors.Testing;
 using Actors.Tests.Storage;

@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Actors.EntityFrameworkCore;
-using Actors.Erasure;
 using Actors.Sagas;
 using Actors.Tests.Support;
 using Microsoft.EntityFrameworkCore;
@@ -103,10 +102,12 @@ public abstract class OutboxSpec(BooksHost app)
         foreach (var (turn, pair) in texts.Chunk(2).Index())
         {
             if (turn % 4 == 0) app.Host.LoseReply("raced");
-            await SaveAsync(turn % 2 == 0 ? second : third, books => Array.ForEach(pair, text => books.SendCommand("raced", new Append(text))));
+            var instance = turn % 2 == 0 ? second : third;
+            await SaveAsync(instance, books => Array.ForEach(pair, text => books.SendCommand("raced", new Append(text))));
         }
 
-        await Eventually.StepAsync(async () => await CountMessagesAsync("raced") == 0, () => app.Host.SettleAsync(cancellationToken: Cancel));
+        await Eventually.StepAsync(
+            async () => await CountMessagesAsync("raced") == 0, () => app.Host.SettleAsync(cancellationToken: Cancel));
         await second.StopAsync(Cancel);
         await third.StopAsync(Cancel);
 
@@ -165,7 +166,8 @@ public abstract class OutboxSpec(BooksHost app)
 
         await app.SaveAsync(books => books.StartSaga("early", new Claim("early")));
 
-        await Eventually.StepAsync(async () => await app.CountLinesAsync("early") == 1, () => app.Host.AdvanceAsync(TimeSpan.FromMinutes(5)));
+        await Eventually.StepAsync(
+            async () => await app.CountLinesAsync("early") == 1, () => app.Host.AdvanceAsync(TimeSpan.FromMinutes(5)));
     }
 
     [Theory]
@@ -221,7 +223,8 @@ public abstract class OutboxSpec(BooksHost app)
         await unmigrated.StartAsync(Cancel);
 
         var log = unmigrated.Services.GetFakeLogCollector();
-        await Eventually.HoldsAsync(() => log.GetSnapshot().Any(line => line.Level == LogLevel.Error && line.Message.Contains("migration")));
+        await Eventually.HoldsAsync(
+            () => log.GetSnapshot().Any(line => line.Level == LogLevel.Error && line.Message.Contains("migration")));
         var health = await HealthOfAsync(unmigrated.Services);
         await unmigrated.StopAsync(Cancel);
 

@@ -26,7 +26,8 @@ public abstract class ReceiptSpec(BooksHost app)
         await journal.ExecuteAsync(new Append("copy-1"), cancellationToken: Cancel);
         await journal.ExecuteAsync(new Append("copy-2"), cancellationToken: Cancel);
 
-        await Eventually.StepAsync(async () => await app.CountLinesAsync("copy-2") > 0, () => app.Host.AdvanceAsync(TimeSpan.FromSeconds(2)));
+        await Eventually.StepAsync(
+            async () => await app.CountLinesAsync("copy-2") > 0, () => app.Host.AdvanceAsync(TimeSpan.FromSeconds(2)));
         Assert.Equal(1, await app.CountLinesAsync("copy-1"));
     }
 

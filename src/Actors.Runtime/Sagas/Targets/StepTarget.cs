@@ -54,6 +54,8 @@ internal enum DoubtRemedy
     /// <summary>Repeat the step until it is decided, and then send the undo in any case.</summary>
     RepeatAndUndo = 4,
 
-    /// <summary>Call the undo's method. If it refuses because it has no receipt of the step, continue as for <see cref="Repeat"/>.</summary>
+    /// <summary>
+    /// Call the undo's method. If it refuses because it has no receipt of the step, continue as for <see cref="Repeat"/>.
+    /// </summary>
     AskMethod = 5,
 }

@@ -6,7 +6,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Model.Features;
 
-/// <summary>An application that deposits through its outbox. It keeps the first build's command, which the second one has renamed.</summary>
+/// <summary>
+/// An application that deposits through its outbox. It keeps the first build's command, which the second one has renamed.
+/// </summary>
 internal sealed class Outboxes : Feature
 {
     private readonly List<(ModelAccount Account, string Token, Effect Effect)> _saved = [];
