@@ -6,6 +6,7 @@ using Actors.RateLimits;
 using Actors.Sessions;
 using Actors.Telemetry;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 
@@ -59,6 +60,8 @@ public static class ActorsClientServiceCollectionExtensions
             throw new ActorsSetupException("The silo does not have Actors. Add it: builder.UseOrleans(silo => silo.AddActors(actors => actors.UsePostgres(connectionString))).");
         }
 
-        return ActivatorUtilities.CreateInstance<GrainCalls>(provider);
+        var calls = ActivatorUtilities.CreateInstance<GrainCalls>(provider);
+        calls.Stopping = provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None;
+        return calls;
     }
 }

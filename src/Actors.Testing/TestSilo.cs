@@ -5,6 +5,7 @@ using Actors.Testing.Storage;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Statistics;
 
@@ -45,6 +46,11 @@ internal sealed class TestSilo(IServiceCollection services, IConfiguration confi
     {
         services.RemoveAll<IRecordDatabase>();
         new TestStore().AddTo(services);
+
+        // These are about the application's own store. The options of a server are in an assembly that a test need not have.
+        services.PostConfigure<RecordStoreOptions>(store => store.ExpectedId = null);
+        Remove(service => service.ServiceType.GenericTypeArguments is [{ FullName: "Actors.Hosting.StorageOptions" }]
+            && service.ServiceType.GetGenericTypeDefinition() == typeof(IValidateOptions<>));
 
         // A store of the application can have its own connections.
         services.RemoveAll<IRecordStore>();

@@ -40,6 +40,9 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
     /// <summary>How many calls of the step a silo makes at once; null if the step sets no limit.</summary>
     internal int? ConcurrencyMax { get; init; }
 
+    /// <summary>How long the target remembers the key, as the request or else its step declares it; null if neither does.</summary>
+    internal TimeSpan? KeyLifetime { get => Http?.KeyLifetime ?? field; init; }
+
     /// <summary>The options of the HTTP request.</summary>
     internal HttpCommand? Http { get; init; }
 

@@ -145,6 +145,9 @@ public sealed class SagaLoopBuilder<TInput, TItem>
     /// <inheritdoc cref="SagaStepBuilder{TInput}.ConcurrencyMax"/>
     public SagaLoopBuilder<TInput, TItem> ConcurrencyMax(int calls) => Then(_step.ConcurrencyMax(calls));
 
+    /// <inheritdoc cref="SagaStepBuilder{TInput}.KeyLifetime"/>
+    public SagaLoopBuilder<TInput, TItem> KeyLifetime(TimeSpan lifetime) => Then(_step.KeyLifetime(lifetime));
+
     /// <summary>
     /// Sets how many items are done, or undone, at the same time. The next ones begin when all of these have ended. 1 to 100. Default: 10.
     /// </summary>

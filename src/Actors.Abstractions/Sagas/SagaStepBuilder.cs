@@ -15,6 +15,7 @@ public sealed class SagaStepBuilder<TInput>
     private StepCommand<TInput>? _undo;
     private Type? _signal;
     private int? _concurrencyMax;
+    private TimeSpan? _keyLifetime;
 
     internal SagaStepBuilder(SagaPlanStep plan) => _plan = plan;
 
@@ -240,6 +241,19 @@ public sealed class SagaStepBuilder<TInput>
     }
 
     /// <summary>
+    /// Sets how long the target of the step and of its undo remembers an idempotency key, such as 24 hours for a payment provider. A call
+    /// in doubt is not repeated after that: the saga is stuck with <c>doubt-expired</c>. 1 s to 3,650 days. Default: 89 days.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The time is out of range.</exception>
+    public SagaStepBuilder<TInput> KeyLifetime(TimeSpan lifetime)
+    {
+        var isInRange = lifetime >= SagaRules.WaitMin && lifetime <= HttpCommandRules.KeyLifetimeMax;
+        _keyLifetime = isInRange ? lifetime : throw new InvalidOperationException(
+            $"The step '{_plan.Name}' has a KeyLifetime of {lifetime}. Use 1 s to {HttpCommandRules.KeyLifetimeMax.Days} days.");
+        return this;
+    }
+
+    /// <summary>
     /// Sets how long one attempt of the command or the undo may take. After that its outcome is unknown. 10 ms to 1 h. Default: 10 s.
     /// </summary>
     public SagaStepBuilder<TInput> Timeout(TimeSpan timeout)
@@ -325,7 +339,7 @@ public sealed class SagaStepBuilder<TInput>
     internal SagaPlanStep ToPlan() => _plan with { Do = _do?.Target, Undo = _undo?.Target };
 
     internal SagaCommand Command(bool undo, SagaContext<TInput> context, LoopItem? item)
-        => Find(undo).Command(Add(context, item)) with { ConcurrencyMax = _concurrencyMax };
+        => Find(undo).Command(Add(context, item)) with { ConcurrencyMax = _concurrencyMax, KeyLifetime = _keyLifetime };
 
     internal MethodTarget? Callee(bool undo) => (undo ? _undo : _do)?.Callee;
 

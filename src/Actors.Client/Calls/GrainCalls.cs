@@ -36,6 +36,11 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     /// <summary>The factory of the grains. Test hosts have another one after each restart.</summary>
     internal Func<IGrainFactory> Grains { get; init; } = () => grains;
 
+    /// <summary>
+    /// Is cancelled when the application begins to stop. A web server then waits for its requests, also for endless ones.
+    /// </summary>
+    internal CancellationToken Stopping { get; set; }
+
     internal TimeSpan AttemptTimeout => _options.AttemptTimeout;
 
     internal TimeSpan SessionTtl => _options.SessionTtl;

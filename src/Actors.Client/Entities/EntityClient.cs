@@ -86,7 +86,7 @@ public sealed class EntityClient
     public IAsyncEnumerable<EntityDescription?> ObserveAsync(string type, string id, CancellationToken cancellationToken = default)
     {
         if (Validate(type, id) is { } wrong) throw new EntityRefusedException(type, id, wrong);
-        return Observer<EntityDescription>.ReadAllAsync(() => Observe(type, id, seenVersion: null), cancellationToken);
+        return Observer<EntityDescription>.ReadAllAsync(() => Observe(type, id, seenVersion: null), _calls.Stopping, cancellationToken);
     }
 
     /// <summary>

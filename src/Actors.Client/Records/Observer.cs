@@ -18,12 +18,13 @@ internal sealed class Observer<T>(IObservedRecord<T> record, long? seenVersion, 
 
     /// <summary>Returns the states until the last one, and then leaves. Each enumeration has its own observer.</summary>
     internal static async IAsyncEnumerable<T?> ReadAllAsync(
-        Func<Observer<T>> join, [EnumeratorCancellation] CancellationToken cancellationToken)
+        Func<Observer<T>> join, CancellationToken stopping, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, cancellationToken);
         using var observer = join();
         while (true)
         {
-            var (observation, isNew) = await observer.NextAsync(cancellationToken).ConfigureAwait(false);
+            var (observation, isNew) = await observer.NextAsync(ended.Token).ConfigureAwait(false);
             if (isNew) yield return observation.Value;
             if (observation.IsLast) yield break;
         }

@@ -74,7 +74,8 @@ public sealed class SagaHandle
     /// (<see cref="ActorsErrorCode.VersionAhead"/> or <see cref="ActorsErrorCode.NotFound"/>), or the service does not respond.
     /// </exception>
     public IAsyncEnumerable<SagaDescription> ObserveAsync(CancellationToken cancellationToken = default)
-        => Observer<SagaDescription>.ReadAllAsync(() => Observe(seenVersion: null), cancellationToken).OfType<SagaDescription>();
+        => Observer<SagaDescription>.ReadAllAsync(() => Observe(seenVersion: null), _calls.Stopping, cancellationToken)
+            .OfType<SagaDescription>();
 
     /// <summary>Sends a signal to the step that waits for it, or will. Returns when the signal is durable. It can be repeated with the same payload.</summary>
     /// <param name="name">The name of the step.</param>

@@ -38,8 +38,8 @@ public static class ActorsOutboxServiceCollectionExtensions
         services.AddMetrics();
         services.AddScoped<ContextOwner<TContext>>();
         services.AddKeyedSingleton<TargetQueue>(key);
-        services.AddKeyedSingleton(key, (provider, _) => new OutboxTable(
-            provider.GetRequiredService<IServiceScopeFactory>(), scope => scope.GetRequiredService<ContextOwner<TContext>>().Context));
+        services.AddKeyedSingleton(key, (provider, _) => new OutboxTable(provider.GetRequiredService<IServiceScopeFactory>(), ContextOf));
+        services.AddKeyedSingleton(key, (provider, _) => new RelayDatabase(provider.GetRequiredService<IServiceScopeFactory>(), ContextOf));
         services.AddKeyedSingleton(key, (provider, _) => new OutboxInstruments(
             provider.GetRequiredService<IMeterFactory>(), key.Name, provider.GetRequiredService<TimeProvider>()));
         services.AddKeyedSingleton(key, (provider, _) => new Parts(provider, key).CreateInterceptor());
@@ -52,6 +52,8 @@ public static class ActorsOutboxServiceCollectionExtensions
         services.AddHealthChecks().Add(new HealthCheckRegistration(
             $"actors-outbox-{key.Name}", provider => new Parts(provider, key).CreateHealthCheck(), HealthStatus.Degraded, tags: null));
         return services;
+
+        static DbContext ContextOf(IServiceProvider scope) => scope.GetRequiredService<ContextOwner<TContext>>().Context;
     }
 
     /// <summary>Creates the parts of one outbox from those that they share.</summary>
@@ -67,7 +69,11 @@ public static class ActorsOutboxServiceCollectionExtensions
 
         private ILogger Logger => provider.GetRequiredService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Outbox");
 
-        internal OutboxInterceptor CreateInterceptor() => new(new OutboxWriter(Table, Time, provider.GetService<ILocalTargets>), Queue);
+        internal OutboxInterceptor CreateInterceptor()
+        {
+            var database = provider.GetRequiredKeyedService<RelayDatabase>(key);
+            return new OutboxInterceptor(new OutboxWriter(database, Time, provider.GetService<ILocalTargets>), Queue);
+        }
 
         internal OutboxHealthCheck CreateHealthCheck() => new(Table, Time);
 

@@ -9,28 +9,28 @@ internal sealed partial class OutboxCourier(
 {
     private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5));
 
-    /// <summary>Returns whether it has made an attempt, so that the target may have more to do.</summary>
-    internal async Task<bool> DeliverNextAsync(string target, CancellationToken cancellationToken)
+    internal async Task<Delivery> DeliverNextAsync(string target, CancellationToken cancellationToken)
     {
-        if (await table.ReadHeadAsync(target, cancellationToken).ConfigureAwait(false) is not { } message) return false;
+        if (await table.ReadHeadAsync(target, cancellationToken).ConfigureAwait(false) is not { } message) return Delivery.NoneDue;
         if (message.RetryAt is { } retryAt && !DueRange.At(time.GetUtcNow()).Contains(retryAt))
         {
             await table.SetDueAsync(target, retryAt, cancellationToken).ConfigureAwait(false);
-            return false;
+            return Delivery.NoneDue;
         }
 
         if (await SendAsync(message, cancellationToken).ConfigureAwait(false) is not { } failure)
         {
             await table.DeleteAsync(message.Id, cancellationToken).ConfigureAwait(false);
             instruments.Count("delivered");
-            return true;
+            return Delivery.Succeeded;
         }
 
         instruments.Count("failed");
         if (failure.Code != message.ErrorCode) LogFailed(logger, message.Id, message.Target, failure.Code);
         var next = time.GetUtcNow() + Retries.After(message.Attempts + 1, Random.Shared.NextDouble());
         await table.FailAsync(message, failure, next.ToUnixTimeMilliseconds(), cancellationToken).ConfigureAwait(false);
-        return true;
+        await table.SetDueAsync(target, next.ToUnixTimeMilliseconds(), cancellationToken).ConfigureAwait(false);
+        return Delivery.Failed;
     }
 
     private async Task<Failure?> SendAsync(OutboxMessage message, CancellationToken cancellationToken)
@@ -45,4 +45,13 @@ internal sealed partial class OutboxCourier(
         Level = LogLevel.Warning,
         Message = "The outbox message {MessageId} to {Target} has failed with '{Code}'. Later messages to that target wait for it.")]
     private static partial void LogFailed(ILogger logger, Guid messageId, string target, string code);
+}
+
+/// <summary>What became of a target's next message.</summary>
+internal enum Delivery
+{
+    Unknown = 0,
+    NoneDue = 1,
+    Succeeded = 2,
+    Failed = 3,
 }

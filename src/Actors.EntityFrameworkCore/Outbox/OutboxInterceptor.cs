@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -11,15 +10,11 @@ namespace Actors.EntityFrameworkCore;
 /// </summary>
 internal sealed class OutboxInterceptor(OutboxWriter writer, TargetQueue queue) : SaveChangesInterceptor, IDbTransactionInterceptor
 {
-    private readonly ConditionalWeakTable<DbContext, HashSet<string>> _uncommitted = [];
-
     internal OutboxWriter Writer => writer;
 
     public override InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
-        var context = eventData.Context!;
-        var targets = writer.PrepareSave(context);
-        if (targets.Count > 0) _uncommitted.GetOrCreateValue(context).UnionWith(targets);
+        writer.BeginSave(eventData.Context!);
         return result;
     }
 
@@ -30,8 +25,8 @@ internal sealed class OutboxInterceptor(OutboxWriter writer, TargetQueue queue) 
     public override int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
         var context = eventData.Context!;
-        OutboxWriter.ForgetSaved(context);
-        if (context.Database.CurrentTransaction is not null || !_uncommitted.Remove(context, out var targets)) return result;
+        EndSave(eventData);
+        if (context.Database.CurrentTransaction is not null || TakeTargets(context) is not [_, ..] targets) return result;
 
         if (Transaction.Current is { } ambient) ambient.TransactionCompleted += (_, _) => queue.Add(targets);
         else queue.Add(targets);
@@ -42,9 +37,35 @@ internal sealed class OutboxInterceptor(OutboxWriter writer, TargetQueue queue) 
         SaveChangesCompletedEventData eventData, int result, CancellationToken cancellationToken = default)
         => new(SavedChanges(eventData, result));
 
+    public override void SaveChangesFailed(DbContextErrorEventData eventData) => EndSave(eventData);
+
+    public override Task SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken = default)
+    {
+        EndSave(eventData);
+        return Task.CompletedTask;
+    }
+
+    public override void SaveChangesCanceled(DbContextEventData eventData) => EndSave(eventData);
+
+    public override Task SaveChangesCanceledAsync(DbContextEventData eventData, CancellationToken cancellationToken = default)
+    {
+        EndSave(eventData);
+        return Task.CompletedTask;
+    }
+
+    public override InterceptionResult ThrowingConcurrencyException(ConcurrencyExceptionEventData eventData, InterceptionResult result)
+    {
+        EndSave(eventData);
+        return result;
+    }
+
+    public override ValueTask<InterceptionResult> ThrowingConcurrencyExceptionAsync(
+        ConcurrencyExceptionEventData eventData, InterceptionResult result, CancellationToken cancellationToken = default)
+        => new(ThrowingConcurrencyException(eventData, result));
+
     public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData)
     {
-        if (eventData.Context is { } context && _uncommitted.Remove(context, out var targets)) queue.Add(targets);
+        if (eventData.Context is { } context) queue.Add(TakeTargets(context));
     }
 
     public Task TransactionCommittedAsync(
@@ -52,5 +73,15 @@ internal sealed class OutboxInterceptor(OutboxWriter writer, TargetQueue queue) 
     {
         TransactionCommitted(transaction, eventData);
         return Task.CompletedTask;
+    }
+
+    private void EndSave(DbContextEventData eventData) => writer.UnsavedOf(eventData.Context!).EndSave();
+
+    private string[] TakeTargets(DbContext context)
+    {
+        var unsaved = writer.UnsavedOf(context);
+        string[] targets = [.. unsaved.Targets];
+        unsaved.Targets.Clear();
+        return targets;
     }
 }

@@ -48,9 +48,6 @@ public class OutboxMessage
     /// <summary>After a failure, when the next attempt is made.</summary>
     internal long? RetryAt { get; set; }
 
-    /// <summary>What only the context that has made the message knows. It is not stored.</summary>
-    internal UnsavedMessage? Unsaved { get; set; }
-
     internal string Kind => Target[..Target.LastIndexOf('/')];
 
     internal string Key => Target[(Target.LastIndexOf('/') + 1)..];
@@ -64,8 +61,3 @@ internal enum MessageType
     Signal = 2,
     Command = 3,
 }
-
-/// <param name="Number">Rises with each message that this process makes.</param>
-/// <param name="Transaction">The context's transaction when the message was made, or null.</param>
-/// <param name="WasTried">Whether a save has included the message.</param>
-internal sealed record UnsavedMessage(long Number, Guid? Transaction, bool WasTried = false);

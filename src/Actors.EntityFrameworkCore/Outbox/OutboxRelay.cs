@@ -12,8 +12,12 @@ internal sealed partial class OutboxRelay(
     internal static readonly TimeSpan SweepPeriod = TimeSpan.FromSeconds(2);
 
     private const int Workers = 32;
-    private const int TargetsPerSweep = 500;
+    private const int MessagesPerTurn = 100;
 
+    /// <summary>Few, so that the target of a new commit does not queue behind thousands that keep failing.</summary>
+    private const int TargetsPerSweep = 64;
+
+    private static readonly TimeSpan QueuePause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan ClaimTime = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan CensusPeriod = TimeSpan.FromSeconds(10);
 
@@ -64,7 +68,7 @@ internal sealed partial class OutboxRelay(
         var hasWorked = false;
         foreach (var target in await table.ListTargetsAsync(cancellationToken).ConfigureAwait(false))
         {
-            while (await courier.DeliverNextAsync(target, cancellationToken).ConfigureAwait(false)) hasWorked = true;
+            while (await courier.DeliverNextAsync(target, cancellationToken).ConfigureAwait(false) != Delivery.NoneDue) hasWorked = true;
         }
 
         return hasWorked;
@@ -75,9 +79,20 @@ internal sealed partial class OutboxRelay(
         while (true)
         {
             var target = await queue.TakeAsync(stopping).ConfigureAwait(false);
-            var hasMore = await TryAsync(() => courier.DeliverNextAsync(target, stopping), stopping).ConfigureAwait(false);
+            var hasMore = await TryAsync(() => DeliverAsync(target, stopping), stopping).ConfigureAwait(false);
             queue.Release(target, hasMore);
         }
+    }
+
+    /// <summary>Returns whether the target may have more.</summary>
+    private async Task<bool> DeliverAsync(string target, CancellationToken stopping)
+    {
+        for (var sent = 0; sent < MessagesPerTurn; sent++)
+        {
+            if (await courier.DeliverNextAsync(target, stopping).ConfigureAwait(false) != Delivery.Succeeded) return false;
+        }
+
+        return true;
     }
 
     private async Task SweepAsync(CancellationToken stopping)
@@ -99,8 +114,12 @@ internal sealed partial class OutboxRelay(
     /// <summary>Returns whether more may be due.</summary>
     private async Task<bool> QueueDueAsync(CancellationToken stopping)
     {
-        // A claim would run out in the queue.
-        if (queue.Count >= 2 * TargetsPerSweep) return false;
+        // New commits go first, but cannot keep the sweep out.
+        var began = time.GetTimestamp();
+        while (queue.Count >= Workers && time.GetElapsedTime(began) < SweepPeriod)
+        {
+            await Task.Delay(QueuePause, time, stopping).ConfigureAwait(false);
+        }
 
         var now = time.GetUtcNow();
         var due = DueRange.At(now);

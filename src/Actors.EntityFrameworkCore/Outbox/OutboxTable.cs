@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Actors.Hosting;
 using Microsoft.EntityFrameworkCore;
@@ -16,7 +15,6 @@ internal sealed class OutboxTable(IServiceScopeFactory scopes, Func<IServiceProv
     private const int ConnectionsMax = 4;
 
     private readonly SemaphoreSlim _connections = new(ConnectionsMax);
-    private string? _address;
 
     public void Dispose() => _connections.Dispose();
 
@@ -40,38 +38,12 @@ internal sealed class OutboxTable(IServiceScopeFactory scopes, Func<IServiceProv
             + "is committed. Configure the context with a connection string. In a test, use SQLite with a temporary file.");
     }
 
-    /// <summary>A context can choose its database by the request, as for tenants. The relay would never find those messages.</summary>
-    internal void RequireSameDatabase(DbContext context)
+    internal async Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken)
     {
-        var address = AddressOf(context);
-        if (address == _address) return;
-
-        // The settings may have changed.
-        using var scope = scopes.CreateScope();
-        _address = AddressOf(contextOf(scope.ServiceProvider));
-        if (address == _address) return;
-
-        throw new ActorsSetupException(
-            $"This {context.GetType().Name} saves its messages in {address}, but they are delivered from {_address}. Nothing was saved. "
-            + "Use a context type of its own for each database.");
+        const string DueAt = nameof(OutboxMessage.DueAt);
+        var times = await AggregateAsync([("MIN", DueAt), ("MAX", DueAt)], cancellationToken).ConfigureAwait(false);
+        return times.OfType<long>().Any(due.Contains);
     }
-
-    /// <summary>
-    /// EF Core logs each of its commands. An idle application asks this every few seconds, so it is sent without EF Core.
-    /// </summary>
-    internal Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken) => UseAsync(
-        async (context, _) =>
-        {
-            var type = RequireInModel(context);
-            var column = DatabaseAddress.ColumnOf(context, type, nameof(OutboxMessage.DueAt));
-            await context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-            await using var command = context.Database.GetDbConnection().CreateCommand();
-            command.CommandText = $"SELECT MIN({column}), MAX({column}) FROM {DatabaseAddress.TableOf(context, type)}";
-            await using var row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-            await row.ReadAsync(cancellationToken).ConfigureAwait(false);
-            return !row.IsDBNull(0) && (due.Contains(Number(row[0])) || due.Contains(Number(row[1])));
-        },
-        cancellationToken);
 
     internal Task<List<string>> ListDueTargetsAsync(DueRange due, int limit, CancellationToken cancellationToken) => UseAsync(
         (_, rows) => Due(rows, due).OrderBy(row => row.DueAt).Select(row => row.Target).Take(limit).ToListAsync(cancellationToken),
@@ -132,22 +104,13 @@ internal sealed class OutboxTable(IServiceScopeFactory scopes, Func<IServiceProv
             set => set.SetProperty(row => row.RetryAt, (long?)null).SetProperty(row => row.Since, since), cancellationToken),
         cancellationToken);
 
-    internal Task<OutboxCensus> CountAsync(CancellationToken cancellationToken) => UseAsync(
-        async (context, _) =>
-        {
-            var type = RequireInModel(context);
-            var error = DatabaseAddress.ColumnOf(context, type, nameof(OutboxMessage.ErrorCode));
-            var since = DatabaseAddress.ColumnOf(context, type, nameof(OutboxMessage.Since));
-            await context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-            await using var command = context.Database.GetDbConnection().CreateCommand();
-            command.CommandText = $"SELECT COUNT(*), COUNT({error}), MIN({since}) FROM {DatabaseAddress.TableOf(context, type)}";
-            await using var row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-            await row.ReadAsync(cancellationToken).ConfigureAwait(false);
-            return new OutboxCensus(Number(row[0]), Number(row[1]), row.IsDBNull(2) ? null : Number(row[2]));
-        },
-        cancellationToken);
-
-    private static long Number(object value) => Convert.ToInt64(value, CultureInfo.InvariantCulture);
+    internal async Task<OutboxCensus> CountAsync(CancellationToken cancellationToken)
+    {
+        (string, string)[] aggregates =
+            [("COUNT", nameof(OutboxMessage.Sequence)), ("COUNT", nameof(OutboxMessage.ErrorCode)), ("MIN", nameof(OutboxMessage.Since))];
+        var values = await AggregateAsync(aggregates, cancellationToken).ConfigureAwait(false);
+        return new OutboxCensus(Pending: values[0]!.Value, Failed: values[1]!.Value, OldestSince: values[2]);
+    }
 
     private static IQueryable<OutboxMessage> Failed(IQueryable<OutboxMessage> rows) => rows.Where(row => row.ErrorCode != null);
 
@@ -157,15 +120,37 @@ internal sealed class OutboxTable(IServiceScopeFactory scopes, Func<IServiceProv
     private static bool SharesConnection(DbContext one, DbContext other)
         => one.Database.GetDbConnection() == other.Database.GetDbConnection();
 
-    private static string AddressOf(DbContext context)
-        => $"{DatabaseAddress.TableOf(context, RequireInModel(context))} of '{DatabaseAddress.Of(context)}'";
+    private static long? NumberOf(object value) => value is DBNull ? null : Convert.ToInt64(value, CultureInfo.InvariantCulture);
+
+    /// <summary>EF Core logs each of its commands. An idle application sends these every few seconds, so they bypass it.</summary>
+    private Task<long?[]> AggregateAsync((string Function, string Property)[] aggregates, CancellationToken cancellationToken) => UseAsync(
+        async (context, _) =>
+        {
+            var type = RequireInModel(context);
+            var columns = aggregates.Select(one => $"{one.Function}({DatabaseAddress.ColumnOf(context, type, one.Property)})");
+            await context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await using var command = context.Database.GetDbConnection().CreateCommand();
+                command.CommandText = $"SELECT {string.Join(", ", columns)} FROM {DatabaseAddress.TableOf(context, type)}";
+                await using var row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+                await row.ReadAsync(cancellationToken).ConfigureAwait(false);
+                return Enumerable.Range(0, aggregates.Length).Select(index => NumberOf(row[index])).ToArray();
+            }
+            finally
+            {
+                // A pooled context would keep its connection open for the application's next request.
+                await context.Database.CloseConnectionAsync().ConfigureAwait(false);
+            }
+        },
+        cancellationToken);
 
     private async Task<T> UseAsync<T>(Func<DbContext, IQueryable<OutboxMessage>, Task<T>> use, CancellationToken cancellationToken)
     {
         await _connections.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            using Activity? untraced = OutboxInstruments.HideQueries();
+            using var untraced = OutboxInstruments.HideQueries();
             await using var scope = scopes.CreateAsyncScope();
             var context = contextOf(scope.ServiceProvider);
             return await use(context, context.Set<OutboxMessage>().IgnoreQueryFilters().AsNoTracking()).ConfigureAwait(false);

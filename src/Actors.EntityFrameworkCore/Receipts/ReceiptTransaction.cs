@@ -31,7 +31,7 @@ internal sealed partial class ReceiptTransaction(IDbContextTransaction transacti
         DbContext context, object attempt, string id, Func<ReceiptTransaction, Task<T>> use, CancellationToken cancellationToken)
     {
         RequireIdle(context);
-        var address = DatabaseAddress.Of(context);
+        var address = $"{DatabaseAddress.Of(context)} {TableOf(context)}";
         var databases = DatabasesOfAttempts.GetOrCreateValue(attempt);
         RequireFirst(databases, address);
         try
@@ -51,8 +51,7 @@ internal sealed partial class ReceiptTransaction(IDbContextTransaction transacti
     private static async Task<T> InTransactionAsync<T>(
         DbContext context, string id, Func<ReceiptTransaction, Task<T>> use, CancellationToken cancellationToken)
     {
-        var type = context.Model.FindEntityType(ActorsModelBuilderExtensions.ReceiptEntity);
-        var table = type is null ? ReceiptTable.Name : DatabaseAddress.TableOf(context, type);
+        var table = TableOf(context);
         var connection = context.Database.GetDbConnection();
         await ExplainAsync(() => OpenAsync(context, cancellationToken)).ConfigureAwait(false);
         try
@@ -70,6 +69,12 @@ internal sealed partial class ReceiptTransaction(IDbContextTransaction transacti
         {
             await context.Database.CloseConnectionAsync().ConfigureAwait(false);
         }
+    }
+
+    private static string TableOf(DbContext context)
+    {
+        var type = context.Model.FindEntityType(ActorsModelBuilderExtensions.ReceiptEntity);
+        return type is null ? ReceiptTable.Name : DatabaseAddress.TableOf(context, type);
     }
 
     private static async Task<bool> OpenAsync(DbContext context, CancellationToken cancellationToken)

@@ -1,9 +1,12 @@
+using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json;
 using Actors.Contracts;
 using Actors.Participant;
+using Actors.Records;
 using Actors.Sagas;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 
 namespace Actors.EntityFrameworkCore;
 
@@ -14,14 +17,35 @@ internal sealed class StepReceipts(
     private const string BeforeWork = "actors_before_work";
     private const string NoResult = "null";
 
+    private static readonly ConcurrentDictionary<Type, string?> Faults = [];
+
     internal static Task<TResult> ExecuteAsync<TResult>(
         DbContext context, StepInvocation invocation, Func<Task<TResult>> work, CancellationToken cancellationToken)
-        => ReceiptTransaction.RunAsync(
+    {
+        if (Faults.GetOrAdd(typeof(TResult), ExplainLoss) is { } loss) throw new InvalidOperationException(loss);
+        return ReceiptTransaction.RunAsync(
             context,
             invocation,
             invocation.IdempotencyKey,
             locked => new StepReceipts(context, invocation, locked, cancellationToken).ExecuteAsync(work),
             cancellationToken);
+    }
+
+    /// <summary>A result that JSON does not keep would be wrong only after a fault, where no test looks.</summary>
+    private static string? ExplainLoss(Type result)
+    {
+        if (result == typeof(object)) return null;
+        if (result.IsAssignableTo(typeof(EntityEntry)))
+        {
+            return "The work of ExecuteOnceAsync returns what Add has returned. Give its lambda a body in braces, so that it has no result.";
+        }
+
+        return JsonRoundTrip.Explain(result, ActorsJson.Stored) is [var loss, ..]
+            ? $"The result of ExecuteOnceAsync cannot be stored as JSON, so nothing was done: {loss}. Return an id or a record."
+            : null;
+    }
+
+    private static TResult Read<TResult>(string json) => json == NoResult ? default! : StoredJson.Default.Read<TResult>(json);
 
     private async Task<TResult> ExecuteAsync<TResult>(Func<Task<TResult>> work)
     {
@@ -29,15 +53,19 @@ internal sealed class StepReceipts(
 
         var executing = invocation.Undoes is { } step ? UndoAsync(step, work) : DoAsync(work);
         var result = await executing.ConfigureAwait(false);
-        await CommitAsync(RecordedResponse.OfJson(200, result is null ? NoResult : ActorsJson.WriteRequest(result))).ConfigureAwait(false);
-        return result;
+        var json = result is null ? NoResult : ActorsJson.WriteRequest(result);
+
+        // The first attempt gets what a repeat would get.
+        var stored = Read<TResult>(json);
+        await CommitAsync(RecordedResponse.OfJson(200, json)).ConfigureAwait(false);
+        return stored;
     }
 
     private async Task<TResult> ReplayAsync<TResult>()
     {
         var first = await locked.Receipts.ReadResponseAsync(invocation.IdempotencyKey).ConfigureAwait(false);
         var text = Encoding.UTF8.GetString(first.Body);
-        if (first.IsSuccess) return text == NoResult ? default! : StoredJson.Default.Read<TResult>(text);
+        if (first.IsSuccess) return Read<TResult>(text);
 
         var refusal = JsonSerializer.Deserialize<Problem>(text, JsonSerializerOptions.Web)!;
         throw new StepRefusedException(refusal.Code, refusal.Detail);

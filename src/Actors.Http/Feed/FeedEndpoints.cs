@@ -2,6 +2,7 @@ using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Actors.Requests;
+using Actors.Telemetry;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -46,8 +47,15 @@ internal static class FeedEndpoints
             if (!batch.HasMore && (isBehind || batch.Events.IsEmpty)) yield return new SseItem<EventBody?>(null) { EventId = batch.Next };
             isBehind = batch.HasMore;
             var next = request with { After = batch.Next, Wait = isBehind ? TimeSpan.Zero : Slice };
-            batch = await actors.Events.ReadAsync(next, cancellationToken).ConfigureAwait(false);
+            batch = await PollAsync(actors, next, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>A quiet stream would add spans to its request's trace for as long as it is open.</summary>
+    private static async Task<FeedBatch> PollAsync(ActorsClient actors, ReadFeed request, CancellationToken cancellationToken)
+    {
+        Traces.Leave();
+        return await actors.Events.ReadAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
     private static SseItem<EventBody?> Item(FeedEvent read) => new(EventBody.Of(read), read.Type) { EventId = read.Cursor };

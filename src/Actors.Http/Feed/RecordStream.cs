@@ -25,12 +25,21 @@ internal sealed class RecordStream<T>(HttpContext http, string eventType, Func<T
     internal async Task<IResult> OpenAsync(Observer<T> observer)
     {
         http.Response.RegisterForDispose(observer);
-        var (first, isNew) = await observer.NextAsync(http.RequestAborted).ConfigureAwait(false);
+        Step start;
+        try
+        {
+            var (first, isNew) = await observer.NextAsync(http.RequestAborted).ConfigureAwait(false);
 
-        // An EventSource reconnects whenever a stream ends. This status stops it.
-        if (first.IsLast && !isNew) return TypedResults.NoContent();
+            // An EventSource reconnects whenever a stream ends. This status stops it.
+            if (first.IsLast && !isNew) return TypedResults.NoContent();
+            start = isNew ? StepOf(first) : Heartbeat;
+        }
+        catch (ActorsException exception) when (!exception.IsTransient && EventSourceRetry.IsNeeded(http))
+        {
+            start = ProblemOf(exception);
+        }
 
-        return new EventStream<object>(StreamAsync(observer, isNew ? StepOf(first) : Heartbeat, http.RequestAborted));
+        return new EventStream<object>(StreamAsync(observer, start, http.RequestAborted));
     }
 
     private async IAsyncEnumerable<SseItem<object?>> StreamAsync(
@@ -38,7 +47,7 @@ internal sealed class RecordStream<T>(HttpContext http, string eventType, Func<T
     {
         while (true)
         {
-            var id = observer.SeenVersion!.Value.ToString(CultureInfo.InvariantCulture);
+            var id = (observer.SeenVersion ?? 0).ToString(CultureInfo.InvariantCulture);
             yield return new SseItem<object?>(next.Data, next.Type) { EventId = id };
             if (next.IsLast) yield break;
             next = await WaitAsync(observer, cancellationToken).ConfigureAwait(false);
@@ -63,10 +72,12 @@ internal sealed class RecordStream<T>(HttpContext http, string eventType, Func<T
         }
         catch (ActorsException exception) when (!exception.IsTransient)
         {
-            // An EventSource shows neither the status nor the body of a refusal, so its page would not learn why the stream has ended.
-            return new Step("problem", Problems.BodyOf(http, exception.Refusal, status: null), IsLast: true);
+            return ProblemOf(exception);
         }
     }
+
+    /// <summary>An EventSource shows neither the status nor the body of a refusal, so its page needs it as an event.</summary>
+    private Step ProblemOf(ActorsException exception) => new("problem", Problems.BodyOf(http, exception.Refusal), IsLast: true);
 
     private Step StepOf(Observation<T> observation) => observation.Value is { } value
         ? new Step(eventType, bodyOf(value), observation.IsLast)

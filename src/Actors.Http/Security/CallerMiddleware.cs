@@ -58,7 +58,8 @@ internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, Ca
                 var check = await reader.AuthenticateAsync(context, token, ended.Token).ConfigureAwait(false);
 
                 // Any right counts, because others than the needed one decide what the replies show.
-                var keepsRights = check is TokenCheck.Accepted accepted && !caller.Rights.Except(accepted.Caller.Rights).Any();
+                var keepsRights = check is TokenCheck.Accepted accepted
+                    && caller.Rights.All(earlier => accepted.Caller.Rights.Any(right => right.Covers(earlier)));
                 if (!keepsRights) context.Abort();
             }
             catch (RefusedException)

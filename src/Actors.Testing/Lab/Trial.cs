@@ -121,7 +121,7 @@ internal sealed partial class Trial(LabNode node, Fault fault, Trial? first)
             node.Clock.MoveTo(next);
             Timers.FireOne();
         }
-        else if (_late is { } late && _dueAt - _lateSince >= (late.Command.Http?.KeyLifetime ?? StepCall.DoubtMax))
+        else if (_late is { } late && _dueAt - _lateSince >= (late.Command.KeyLifetime ?? StepCall.DoubtMax))
         {
             // No network holds a call for longer than its key or its receipt lasts.
             _late = null;

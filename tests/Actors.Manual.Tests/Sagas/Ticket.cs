@@ -13,6 +13,7 @@ public sealed class Ticket : SagaDefinition<TicketInput>
             .UndoGrain<ISeatGrain>(x => x.Input.Seat, (seat, x, _) => seat.FreeAsync(x.Invocation)))
         .Pivot("charge", step => step
             .Do<IPayments>((payments, x, token) => payments.ChargeAsync(x.Input.Card, x.Invocation.IdempotencyKey, token))
+            .KeyLifetime(TimeSpan.FromHours(24))
             .ConcurrencyMax(20));
 }
 

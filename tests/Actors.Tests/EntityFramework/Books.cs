@@ -7,7 +7,7 @@ using Microsoft.EntityFrameworkCore;
 namespace Actors.Tests.EntityFramework;
 
 /// <summary>An application's context.</summary>
-internal class Books(DbContextOptions options) : DbContext(options)
+internal sealed class Books(DbContextOptions options) : DbContext(options)
 {
     internal DbSet<Line> Lines => Set<Line>();
 

@@ -56,7 +56,7 @@ public abstract class BooksHost : SharedHost
         await using (var books = new Books(creating.Options)) await books.Database.EnsureCreatedAsync();
 
         return await ActorsTestHost.StartAsync(actors => actors.AddEntity<Journal>().AddSaga<Settle>().AddSaga<Charge>().Services
-            .AddDbContextFactory<Books>(_useDatabase)
+            .AddPooledDbContextFactory<Books>(_useDatabase)
             .AddActorsOutbox<Books>()
             .AddSubscriber<Copier>("copier", options => options.On<Journal, Appended>().KeyPrefix = "copied"));
     }
@@ -74,9 +74,12 @@ public sealed class SqliteBooks : BooksHost
 
     internal override Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync()
     {
-        var connectionString = $"Data Source={Path.Combine(_folder.FullName, $"{Guid.NewGuid():N}.db")};Pooling=False";
-        return Task.FromResult<Action<DbContextOptionsBuilder>>(options => options.UseSqlite(connectionString));
+        var name = $"{Guid.NewGuid():N}";
+        return Task.FromResult<Action<DbContextOptionsBuilder>>(options => Use(options, name));
     }
+
+    internal void Use(DbContextOptionsBuilder options, string database)
+        => options.UseSqlite($"Data Source={Path.Combine(_folder.FullName, database)};Pooling=False");
 }
 
 public sealed class PostgresBooks(SharedPostgres postgres) : BooksHost

@@ -80,9 +80,10 @@ public abstract class OutboxSpec(BooksHost app)
         await SaveAsync(lost, books =>
         {
             foreach (var text in (string[])["a", "b", "c"]) books.SendCommand("renumbered", new Append(text));
-            foreach (var entry in books.ChangeTracker.Entries<OutboxMessage>().ToList())
+            var sequence = -1000;
+            foreach (var entry in books.ChangeTracker.Entries<OutboxMessage>().OrderBy(entry => entry.Entity.Body).ToList())
             {
-                entry.Property(message => message.Sequence).CurrentValue = -1000 - entry.Entity.Unsaved!.Number;
+                entry.Property(message => message.Sequence).CurrentValue = sequence--;
                 entry.Property(message => message.Sequence).IsTemporary = false;
             }
         });

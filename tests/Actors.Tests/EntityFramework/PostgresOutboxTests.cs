@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Transactions;
 using Actors.EntityFrameworkCore;
+using Actors.Hosting;
 using Actors.Tests.Support;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -52,6 +53,45 @@ public sealed class PostgresOutboxTests(PostgresBooks app) : OutboxSpec(app)
         });
 
         Assert.Equal(["quick", "slow"], await Eventually.ReadAsync(() => _app.EntriesAsync("overtaken"), entries => entries.Length == 2));
+    }
+
+    [Fact]
+    public async Task A_command_that_the_retry_of_a_strategy_adds_again_is_refused()
+    {
+        await using var books = _app.NewContext();
+        var runs = 0;
+
+        var repeating = books.Database.CreateExecutionStrategy().ExecuteAsync(() =>
+        {
+            books.SendCommand("strategy", new Append("a"));
+            return ++runs == 1 ? throw new TimeoutException() : books.SaveChangesAsync(Cancel);
+        });
+
+        Assert.Contains("would be sent twice", (await Assert.ThrowsAsync<InvalidOperationException>(() => repeating)).Message);
+    }
+
+    [Fact]
+    public async Task A_connection_that_an_interceptor_sends_to_another_database_saves_nothing()
+    {
+        var tenants = new Tenants();
+        using var instance = _app.NewInstance(interceptors: tenants);
+        await SaveAsync(instance, books => books.SendCommand("intercepted", new Append("a")));
+
+        tenants.Database.Value = "postgres";
+
+        await Assert.ThrowsAsync<ActorsSetupException>(() => SaveAsync(instance, books => books.StartSaga("id", new Claim("a"))));
+    }
+
+    private sealed class Tenants : DbConnectionInterceptor
+    {
+        internal AsyncLocal<string> Database { get; } = new();
+
+        public override InterceptionResult ConnectionOpening(
+            DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
+        {
+            if (Database.Value is { } database) connection.ConnectionString += $";Database={database}";
+            return result;
+        }
     }
 
     private sealed class LostCommitReply : DbTransactionInterceptor

@@ -120,6 +120,17 @@ public abstract class ReceiptSpec(BooksHost app)
     }
 
     [Fact]
+    public async Task A_result_that_a_repeat_would_lose_is_refused()
+    {
+        await using var books = app.NewContext();
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => books.ExecuteOnceAsync(Step("tuple"), () => Task.FromResult((Id: 7, Cents: 500)), Cancel));
+
+        Assert.Contains("Return an id or a record", refusal.Message);
+    }
+
+    [Fact]
     public async Task A_missing_table_says_what_to_do()
     {
         var options = new DbContextOptionsBuilder();

@@ -1,7 +1,11 @@
+using System.Data;
+using Actors.EntityFrameworkCore;
 using Actors.Hosting;
 using Actors.Sagas;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.EntityFramework;
 
@@ -42,16 +46,15 @@ public sealed class SqliteOutboxTests(SqliteBooks app) : OutboxSpec(app)
     public async Task Work_that_is_repeated_in_the_context_of_a_failed_save_is_refused()
     {
         await using var books = _app.NewContext();
-        var line = books.Lines.Add(new Line { Text = null! }).Entity;
+        books.Lines.Add(new Line { Text = null! });
         books.SendCommand("repeated", new Append("a"));
         await Assert.ThrowsAsync<DbUpdateException>(() => books.SaveChangesAsync(Cancel));
-        line.Text = "mended";
 
-        books.SendCommand("repeated", new Append("a"));
+        var refusal = Assert.Throws<InvalidOperationException>(() => books.SendCommand("repeated", new Append("a")));
 
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => books.SaveChangesAsync(Cancel));
         Assert.Contains("ChangeTracker.Clear()", refusal.Message);
-        await Assert.ThrowsAsync<InvalidOperationException>(() => books.SaveChangesAsync(Cancel));
+        books.ChangeTracker.Clear();
+        books.SendCommand("repeated", new Append("a"));
     }
 
     [Fact]
@@ -79,16 +82,33 @@ public sealed class SqliteOutboxTests(SqliteBooks app) : OutboxSpec(app)
         Assert.Contains("AddActorsOutbox<Books>()", refusal.Message);
     }
 
-    [Fact]
-    public async Task A_context_in_another_database_than_the_relay_saves_nothing()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_context_in_the_database_of_an_ambient_tenant_saves_nothing(bool isAddedByInterceptor)
     {
-        await using var books = _app.NewContext();
-        books.Database.SetConnectionString("Data Source=tenant;Mode=Memory");
-        books.StartSaga("id", new Claim("a"));
+        var tenant = new AsyncLocal<string> { Value = "tenant" };
+        using var instance = _app.NewInstance(
+            options => _app.Use(options, tenant.Value ?? "none"), new DomainEvents(isAddedByInterceptor));
 
-        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => books.SaveChangesAsync(Cancel));
+        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => SaveAsync(instance, books =>
+        {
+            if (!isAddedByInterceptor) books.StartSaga("id", new Claim("a"));
+        }));
 
-        Assert.Contains("'tenant'", refusal.Message);
+        Assert.Contains("Use a context type of its own", refusal.Message);
+    }
+
+    [Fact]
+    public async Task The_relay_gives_a_pooled_context_back_with_a_closed_connection()
+    {
+        await _app.Host.Services.GetRequiredKeyedService<OutboxTable>(typeof(Books)).CountAsync(Cancel);
+        Books[] pooled = [.. Enumerable.Range(0, 8).Select(_ => _app.NewContext())];
+
+        foreach (var books in pooled) await books.Lines.AnyAsync(Cancel);
+
+        Assert.All(pooled, books => Assert.Equal(ConnectionState.Closed, books.Database.GetDbConnection().State));
+        foreach (var books in pooled) await books.DisposeAsync();
     }
 
     [Fact]
@@ -100,6 +120,16 @@ public sealed class SqliteOutboxTests(SqliteBooks app) : OutboxSpec(app)
         var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => instance.StartAsync(Cancel));
 
         Assert.Contains("connections of its own", refusal.Message);
+    }
+
+    private sealed class DomainEvents(bool hasOne) : SaveChangesInterceptor
+    {
+        public override ValueTask<InterceptionResult<int>> SavingChangesAsync(
+            DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
+        {
+            if (hasOne) eventData.Context!.StartSaga("id", new Claim("a"));
+            return new(result);
+        }
     }
 }
 

@@ -177,6 +177,12 @@ public sealed class ObserveTests(ObservedNode node) : IClassFixture<ObservedNode
 
         using var refused = await node.Host.Http.OpenAsync(path, problem.EventId);
         Assert.Equal(410, (int)refused.StatusCode);
+
+        using var browser = new HttpClient { BaseAddress = node.Host.Http.BaseAddress };
+        browser.DefaultRequestHeaders.Add("Accept", "text/event-stream");
+        browser.DefaultRequestHeaders.Add("Cache-Control", "no-cache");
+        await using var reconnected = await browser.FollowAsync(path, problem.EventId);
+        Assert.Contains("\"code\":\"purged\"", (await reconnected.NextAsync()).Data, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -130,7 +130,7 @@ public sealed class ObserverTests
     private static Observation<string> Version(long version) => new($"v{version}", version);
 
     private Follower<string?> Observe()
-        => Observer<string>.ReadAllAsync(() => _observers.Join(_record, seenVersion: null), CancellationToken.None).Follow();
+        => Observer<string>.ReadAllAsync(() => _observers.Join(_record, seenVersion: null), default, CancellationToken.None).Follow();
 
     private async Task<Follower<string?>> JoinAsync(long version)
     {

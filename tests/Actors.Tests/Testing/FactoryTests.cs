@@ -2,6 +2,8 @@ using Actors.Sagas;
 using Actors.Tests.Observing;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Actors.Tests.Testing;
 
@@ -48,6 +50,19 @@ public sealed class FactoryTests
             await app.AdvanceAsync(TimeSpan.FromHours(1));
             Assert.Equal(3, await app.GetActorsClient().Sagas.CountAsync(new ListSagas(), Cancel));
         }
+    }
+
+    [Fact]
+    public async Task Settings_of_the_real_store_do_not_matter_and_observers_end_when_the_application_stops()
+    {
+        await using var app = new IsolatedApplication("late-settings");
+        await using var observer = app.GetActorsClient().Entities.Get<Basket>("open").ObserveAsync(Cancel).Follow();
+        await observer.NextAsync();
+        var waiting = observer.MoveAsync();
+
+        app.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
     }
 
     [Fact]

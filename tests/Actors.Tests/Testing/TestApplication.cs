@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Actors.Hosting;
 using Actors.Tests.Observing;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -49,6 +50,11 @@ internal static class TestApplication
                 builder.Services.AddActorsClient();
                 break;
             case "no-silo":
+                break;
+            case "late-settings":
+                builder.Configuration["Actors:Storage:ExpectedId"] = $"{Guid.Empty}";
+                builder.Configuration.AddInMemoryCollection([new("Actors:Storage:Provider", "Postgres")]);
+                builder.AddActorsServer(AddTypes);
                 break;
             default:
                 builder.AddActorsServer(AddTypes);

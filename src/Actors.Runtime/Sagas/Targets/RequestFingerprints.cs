@@ -26,7 +26,12 @@ internal static class RequestFingerprints
     }
 
     /// <summary>Whether the command differs from the one that may have been sent. Rows of earlier releases do not tell.</summary>
-    internal static bool HasChanged(StepCall call, SagaCommand command) => Find(call) is { } stored && stored != Of(call, command);
+    internal static bool HasChanged(StepCall call, SagaCommand command)
+    {
+        // A service has no address to compare with that of the grain which an earlier build has called.
+        if (call.Kind == SagaCommand.MethodKind && !call.CallsGrain) return false;
+        return Find(call) is { } stored && stored != Of(call, command);
+    }
 
     internal static string? Find(StepCall call) => call.State.Fingerprints?.GetValueOrDefault(call.Name);
 

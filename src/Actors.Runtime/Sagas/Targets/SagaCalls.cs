@@ -28,14 +28,14 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
     private static CallOutcome.Failed Expired(StepCall call, bool undoesDoubt)
     {
         var isMade = StepCommands.Make(undoesDoubt ? call.Undone() : call, out var command) is null;
-        return StepFailures.Expired(call.Step, call.Attempt, undoesDoubt, isMade ? command.Http?.KeyLifetime : null);
+        return StepFailures.Expired(call.Step, call.Attempt, undoesDoubt, isMade ? command.KeyLifetime : null);
     }
 
     /// <summary>Returns why a request that may have been executed must not be sent again, or null.</summary>
     private static CallOutcome.Failed? CheckRepeat(StepCall call, SagaCommand command, bool undoesDoubt)
     {
         var attempt = call.Attempt with { Undo = !call.IsForward };
-        if (call.HasOutlivedKey(command)) return StepFailures.Expired(call.Step, attempt, undoesDoubt, command.Http!.KeyLifetime);
+        if (call.HasOutlivedKey(command)) return StepFailures.Expired(call.Step, attempt, undoesDoubt, command.KeyLifetime);
         return RequestFingerprints.HasChanged(call, command) ? StepFailures.Changed(call.Step, attempt, undoesDoubt) : null;
     }
 

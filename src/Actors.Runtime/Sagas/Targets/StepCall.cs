@@ -81,7 +81,7 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
 
     /// <summary>Whether the service may have forgotten the request's key. A tenth of its lifetime is the margin for late calls.</summary>
     internal bool HasOutlivedKey(SagaCommand command)
-        => Step.Class != SagaStepClass.Query && Now - State.CallSince > command.Http?.KeyLifetime * 0.9;
+        => Step.Class != SagaStepClass.Query && Now - State.CallSince > command.KeyLifetime * 0.9;
 
     /// <summary>The same for all attempts of the request.</summary>
     internal string RequestId

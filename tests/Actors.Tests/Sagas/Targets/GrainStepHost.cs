@@ -16,7 +16,7 @@ public sealed class GrainStepHost : SharedHost
     internal Desk Desk { get; set; } = new();
 
     protected override Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(
-        actors => actors.AddSaga<Visit>().AddSaga<Limited>().AddSaga<Lacking>().AddSaga<Hasty>(),
+        actors => actors.AddSaga<Visit>().AddSaga<Limited>().AddSaga<Lacking>().AddSaga<Hasty>().AddSaga<Forgetful>(),
         silo => silo.Services.AddSingleton(this).AddTransient(_ => Desk.IsBroken ? throw new IOException("No desk.") : Desk));
 
     internal sealed record Guest(string Name = "ada", string? UndoAt = null, string? Calls = null);
@@ -66,6 +66,15 @@ public sealed class GrainStepHost : SharedHost
                 .Do<IFormatProvider>((_, _, _) => Task.CompletedTask)
                 .Undo<IRoomGrain>((_, _, _) => Task.CompletedTask)))
             .Pivot("call", step => step.DoGrain<IUnbuiltGrain>(x => x.Id, (grain, _, _) => grain.CallAsync()));
+    }
+
+    [Saga("forgetful")]
+    internal sealed class Forgetful : SagaDefinition<Guest>
+    {
+        protected override void Build(SagaBuilder<Guest> saga) => saga.Pivot("room", step => step
+            .DoGrain<IRoomGrain>(x => x.Id, (room, x, _) => room.CallAsync("book", x.Invocation))
+            .KeyLifetime(TimeSpan.FromHours(1))
+            .Retry(new SagaRetry { Attempts = 1 }));
     }
 
     [Saga("hasty")]

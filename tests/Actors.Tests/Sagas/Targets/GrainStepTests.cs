@@ -117,6 +117,20 @@ public sealed class GrainStepTests(GrainStepHost node) : IClassFixture<GrainStep
     }
 
     [Fact]
+    public async Task A_call_in_doubt_is_not_repeated_after_the_lifetime_of_its_key()
+    {
+        _desk.Answer = (_, _) => Lose();
+        var handle = await StartAsync<Forgetful>();
+        await ReachesAsync(handle, SagaStatus.Stuck);
+        await node.Host.AdvanceAsync(TimeSpan.FromHours(1));
+
+        await handle.RetryAsync(cancellationToken: Cancel);
+
+        Assert.Equal(SagaErrorCodes.DoubtExpired, (await ReachesAsync(handle, SagaStatus.Stuck)).Error?.Code);
+        Assert.Single(_desk.Names);
+    }
+
+    [Fact]
     public async Task A_call_above_the_limit_waits_and_is_not_in_doubt()
     {
         var gate = new TaskCompletionSource();
@@ -175,7 +189,8 @@ public sealed class GrainStepTests(GrainStepHost node) : IClassFixture<GrainStep
         gate.SetResult();
 
         Assert.Equal((SagaErrorCodes.Timeout, true), (saga.Error?.Code, saga.IsInDoubt));
-        Assert.DoesNotContain("300 s", saga.Error!.Detail, StringComparison.Ordinal);
+        Assert.Contains("[ResponseTimeout]", saga.Error!.Detail, StringComparison.Ordinal);
+        Assert.DoesNotContain(saga.Id, saga.Error.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
