@@ -9,19 +9,16 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>Where the tables of a context are.</summary>
 internal static class DatabaseAddress
 {
-    /// <summary>The keywords of connection strings that choose a database, as the common providers spell them.</summary>
-    private static readonly string[] Keywords =
-    [
-        "Host", "Server", "Data Source", "DataSource", "Filename", "Port",
-        "Database", "DB", "Initial Catalog", "Search Path", "SearchPath",
-    ];
+    /// <summary>The keywords of connection strings that choose a server or a file, as the common providers spell them.</summary>
+    private static readonly string[] ServerKeywords = ["Host", "Server", "Data Source", "DataSource", "Filename", "Port"];
+
+    private static readonly string[] Keywords = [.. ServerKeywords, "Database", "DB", "Initial Catalog", "Search Path", "SearchPath"];
 
     /// <summary>The server and the database, without credentials.</summary>
-    internal static string Of(DbContext context)
-    {
-        var settings = new DbConnectionStringBuilder { ConnectionString = context.Database.GetConnectionString() };
-        return string.Join(' ', Keywords.Where(settings.ContainsKey).Select(keyword => settings[keyword]));
-    }
+    internal static string Of(DbContext context) => Extract(context.Database.GetConnectionString(), Keywords);
+
+    /// <summary>All hosts that the connection could have chosen, so that it is the same for each.</summary>
+    internal static string ServerOf(DbConnection connection) => Extract(connection.ConnectionString, ServerKeywords);
 
     /// <summary>The name of a table with its schema, quoted for SQL.</summary>
     internal static string TableOf(DbContext context, IEntityType type)
@@ -30,4 +27,10 @@ internal static class DatabaseAddress
     /// <summary>The name of a property's column, quoted for SQL. The application's conventions can have changed it.</summary>
     internal static string ColumnOf(DbContext context, IEntityType type, string property)
         => context.GetService<ISqlGenerationHelper>().DelimitIdentifier(type.GetProperty(property).GetColumnName());
+
+    private static string Extract(string? connectionString, string[] keywords)
+    {
+        var settings = new DbConnectionStringBuilder { ConnectionString = connectionString };
+        return string.Join(' ', keywords.Where(settings.ContainsKey).Select(keyword => settings[keyword]));
+    }
 }

@@ -196,9 +196,16 @@ public sealed class ActorsTestHost : IAsyncDisposable
     private ActorsClient CreateClient(IServiceProvider node)
     {
         var (time, held) = (node.GetRequiredService<TimeProvider>(), node.GetRequiredService<GrainCalls>());
-        _grains = node.GetRequiredService<IGrainFactory>();
-        _calls ??= new GrainCalls(_grains, node.GetRequiredService<IOptions<ActorsClientOptions>>(), time) { Grains = () => _grains };
+        var own = node.GetRequiredService<IGrainFactory>();
+        _calls ??= new GrainCalls(own, node.GetRequiredService<IOptions<ActorsClientOptions>>(), time) { Grains = () => _grains ?? own };
         return new ActorsClient(_calls, held, time);
+    }
+
+    // An observer keeps calling during a restart. Before this stage, Orleans fails a call with a NullReferenceException.
+    private Task SwitchGrainsAsync(IServiceProvider node, CancellationToken cancellationToken)
+    {
+        _grains = node.GetRequiredService<IGrainFactory>();
+        return Task.CompletedTask;
     }
 
     private void Configure(ISiloBuilder silo)
@@ -206,6 +213,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
         silo.UseLocalhostClustering(LoopbackPorts.Next(), LoopbackPorts.Next());
         silo.Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
         silo.AddActors(_actors);
+        silo.AddStartupTask(SwitchGrainsAsync, ServiceLifecycleStage.RuntimeServices);
         silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = DirectoryCacheSize);
         TestTime.Prepare(silo.Services);
         silo.Services.AddSingleton<IEnvironmentStatisticsProvider, NoEnvironmentStatistics>();

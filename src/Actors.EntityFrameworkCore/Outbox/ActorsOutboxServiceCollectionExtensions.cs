@@ -5,6 +5,7 @@ using Actors.Commands;
 using Actors.EntityFrameworkCore;
 using Actors.Hosting;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -39,16 +40,16 @@ public static class ActorsOutboxServiceCollectionExtensions
         services.AddScoped<ContextOwner<TContext>>();
         services.AddKeyedSingleton<TargetQueue>(key);
         services.AddKeyedSingleton(key, (provider, _) => new OutboxTable(provider.GetRequiredService<IServiceScopeFactory>(), ContextOf));
-        services.AddKeyedSingleton(key, (provider, _) => new RelayDatabase(provider.GetRequiredService<IServiceScopeFactory>(), ContextOf));
+        services.AddKeyedSingleton(key, (provider, _) => new RelayDatabase(provider.GetRequiredKeyedService<OutboxTable>(key)));
         services.AddKeyedSingleton(key, (provider, _) => new OutboxInstruments(
             provider.GetRequiredService<IMeterFactory>(), key.Name, provider.GetRequiredService<TimeProvider>()));
-        services.AddKeyedSingleton(key, (provider, _) => new Parts(provider, key).CreateInterceptor());
+        services.AddKeyedSingleton(key, (provider, _) => new Parts(provider, key).CreateInterceptors());
         services.AddKeyedSingleton(key, (provider, _) => new Parts(provider, key).CreateRelay());
         services.AddSingleton(provider => new Parts(provider, key).CreateOutbox<TContext>());
         services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<OutboxRelay>(key));
         services.AddSingleton<IPendingWork>(provider => provider.GetRequiredKeyedService<OutboxRelay>(key));
         services.ConfigureDbContext<TContext>(
-            (provider, options) => options.AddInterceptors(provider.GetRequiredKeyedService<OutboxInterceptor>(key)));
+            (provider, options) => options.AddInterceptors(provider.GetRequiredKeyedService<IInterceptor[]>(key)));
         services.AddHealthChecks().Add(new HealthCheckRegistration(
             $"actors-outbox-{key.Name}", provider => new Parts(provider, key).CreateHealthCheck(), HealthStatus.Degraded, tags: null));
         return services;
@@ -61,6 +62,8 @@ public static class ActorsOutboxServiceCollectionExtensions
     {
         private OutboxTable Table => provider.GetRequiredKeyedService<OutboxTable>(key);
 
+        private RelayDatabase Database => provider.GetRequiredKeyedService<RelayDatabase>(key);
+
         private TargetQueue Queue => provider.GetRequiredKeyedService<TargetQueue>(key);
 
         private OutboxInstruments Instruments => provider.GetRequiredKeyedService<OutboxInstruments>(key);
@@ -69,10 +72,10 @@ public static class ActorsOutboxServiceCollectionExtensions
 
         private ILogger Logger => provider.GetRequiredService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Outbox");
 
-        internal OutboxInterceptor CreateInterceptor()
+        internal IInterceptor[] CreateInterceptors()
         {
-            var database = provider.GetRequiredKeyedService<RelayDatabase>(key);
-            return new OutboxInterceptor(new OutboxWriter(database, Time, provider.GetService<ILocalTargets>), Queue);
+            var writer = new OutboxWriter(Time, provider.GetService<ILocalTargets>);
+            return [new OutboxInterceptor(writer, Queue), new DatabaseGuard(writer, Database)];
         }
 
         internal OutboxHealthCheck CreateHealthCheck() => new(Table, Time);
@@ -86,7 +89,8 @@ public static class ActorsOutboxServiceCollectionExtensions
             var client = provider.GetService<ActorsClient>() ?? throw new ActorsSetupException(
                 $"The outbox of {key.Name} needs ActorsClient. Call builder.AddActorsServer() or builder.AddActorsClient().");
             var sender = new MessageSender(provider.GetRequiredService<GrainCalls>(), client.Sagas, Time);
-            return new OutboxRelay(Table, Queue, new OutboxCourier(Table, sender, Instruments, Time, Logger), Instruments, Time, Logger);
+            var courier = new OutboxCourier(Table, sender, Instruments, Time, Logger);
+            return new OutboxRelay(Table, Database, Queue, courier, Instruments, Time, Logger);
         }
     }
 }

@@ -10,17 +10,10 @@ namespace Actors.EntityFrameworkCore;
 /// </summary>
 internal sealed class OutboxInterceptor(OutboxWriter writer, TargetQueue queue) : SaveChangesInterceptor, IDbTransactionInterceptor
 {
+    /// <summary>Sweeps find the others. Otherwise a bulk would hold up the commits after it.</summary>
+    private const int TargetsPerCommit = 100;
+
     internal OutboxWriter Writer => writer;
-
-    public override InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
-    {
-        writer.BeginSave(eventData.Context!);
-        return result;
-    }
-
-    public override ValueTask<InterceptionResult<int>> SavingChangesAsync(
-        DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
-        => new(SavingChanges(eventData, result));
 
     public override int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
@@ -80,7 +73,7 @@ internal sealed class OutboxInterceptor(OutboxWriter writer, TargetQueue queue) 
     private string[] TakeTargets(DbContext context)
     {
         var unsaved = writer.UnsavedOf(context);
-        string[] targets = [.. unsaved.Targets];
+        string[] targets = [.. unsaved.Targets.Take(TargetsPerCommit)];
         unsaved.Targets.Clear();
         return targets;
     }

@@ -6,7 +6,13 @@ namespace Actors.EntityFrameworkCore;
 
 /// <summary>Works through the targets that commits have named, and sweeps the table for those that nobody works on.</summary>
 internal sealed partial class OutboxRelay(
-    OutboxTable table, TargetQueue queue, OutboxCourier courier, OutboxInstruments instruments, TimeProvider time, ILogger logger)
+    OutboxTable table,
+    RelayDatabase database,
+    TargetQueue queue,
+    OutboxCourier courier,
+    OutboxInstruments instruments,
+    TimeProvider time,
+    ILogger logger)
     : IHostedLifecycleService, IPendingWork, IDisposable
 {
     internal static readonly TimeSpan SweepPeriod = TimeSpan.FromSeconds(2);
@@ -135,6 +141,7 @@ internal sealed partial class OutboxRelay(
     private async Task<bool> MeasureAsync(CancellationToken stopping)
     {
         instruments.Census = null;
+        await database.PlaceAsync().WaitAsync(stopping).ConfigureAwait(false);
         instruments.Census = await table.CountAsync(stopping).ConfigureAwait(false);
         _lastError = null;
         return true;

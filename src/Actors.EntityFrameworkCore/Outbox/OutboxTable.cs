@@ -112,6 +112,23 @@ internal sealed class OutboxTable(IServiceScopeFactory scopes, Func<IServiceProv
         return new OutboxCensus(Pending: values[0]!.Value, Failed: values[1]!.Value, OldestSince: values[2]);
     }
 
+    /// <summary>For commands that bypass EF Core.</summary>
+    internal Task<T> UseOpenAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken) => UseAsync(
+        async (context, _) =>
+        {
+            await context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+            try
+            {
+                return await use(context).ConfigureAwait(false);
+            }
+            finally
+            {
+                // A pooled context would keep its connection open for the application's next request.
+                await context.Database.CloseConnectionAsync().ConfigureAwait(false);
+            }
+        },
+        cancellationToken);
+
     private static IQueryable<OutboxMessage> Failed(IQueryable<OutboxMessage> rows) => rows.Where(row => row.ErrorCode != null);
 
     private static IQueryable<OutboxMessage> Due(IQueryable<OutboxMessage> rows, DueRange due)
@@ -123,27 +140,21 @@ internal sealed class OutboxTable(IServiceScopeFactory scopes, Func<IServiceProv
     private static long? NumberOf(object value) => value is DBNull ? null : Convert.ToInt64(value, CultureInfo.InvariantCulture);
 
     /// <summary>EF Core logs each of its commands. An idle application sends these every few seconds, so they bypass it.</summary>
-    private Task<long?[]> AggregateAsync((string Function, string Property)[] aggregates, CancellationToken cancellationToken) => UseAsync(
-        async (context, _) =>
+    private Task<long?[]> AggregateAsync((string Function, string Property)[] aggregates, CancellationToken cancellationToken)
+    {
+        return UseOpenAsync(ReadAsync, cancellationToken);
+
+        async Task<long?[]> ReadAsync(DbContext context)
         {
             var type = RequireInModel(context);
             var columns = aggregates.Select(one => $"{one.Function}({DatabaseAddress.ColumnOf(context, type, one.Property)})");
-            await context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-            try
-            {
-                await using var command = context.Database.GetDbConnection().CreateCommand();
-                command.CommandText = $"SELECT {string.Join(", ", columns)} FROM {DatabaseAddress.TableOf(context, type)}";
-                await using var row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-                await row.ReadAsync(cancellationToken).ConfigureAwait(false);
-                return Enumerable.Range(0, aggregates.Length).Select(index => NumberOf(row[index])).ToArray();
-            }
-            finally
-            {
-                // A pooled context would keep its connection open for the application's next request.
-                await context.Database.CloseConnectionAsync().ConfigureAwait(false);
-            }
-        },
-        cancellationToken);
+            await using var command = context.Database.GetDbConnection().CreateCommand();
+            command.CommandText = $"SELECT {string.Join(", ", columns)} FROM {DatabaseAddress.TableOf(context, type)}";
+            await using var row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+            await row.ReadAsync(cancellationToken).ConfigureAwait(false);
+            return [.. Enumerable.Range(0, aggregates.Length).Select(index => NumberOf(row[index]))];
+        }
+    }
 
     private async Task<T> UseAsync<T>(Func<DbContext, IQueryable<OutboxMessage>, Task<T>> use, CancellationToken cancellationToken)
     {

@@ -10,10 +10,9 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Adds messages to the contexts of one type.</summary>
-/// <param name="database">The database that the relay reads.</param>
 /// <param name="time">The clock.</param>
 /// <param name="silo">Returns the targets of this process; null if it is no silo.</param>
-internal sealed class OutboxWriter(RelayDatabase database, TimeProvider time, Func<ILocalTargets?> silo)
+internal sealed class OutboxWriter(TimeProvider time, Func<ILocalTargets?> silo)
 {
     private readonly ConditionalWeakTable<DbContext, UnsavedMessages> _unsaved = [];
 
@@ -44,11 +43,7 @@ internal sealed class OutboxWriter(RelayDatabase database, TimeProvider time, Fu
         message.Since = now.ToUnixTimeMilliseconds();
         message.DueAt = (now + OutboxRelay.SweepPeriod).ToUnixTimeMilliseconds();
         message.TraceParent = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null;
-
-        // A later interceptor of the application adds it, after the check of the save.
-        var unsaved = UnsavedOf(context);
-        if (unsaved.IsSaving && !unsaved.HasAny) database.RequireSame(context);
-        unsaved.Add(message);
+        UnsavedOf(context).Add(message);
 
         var entry = context.Add(message);
         if (entry.Property(added => added.Sequence).IsTemporary) return;
@@ -60,13 +55,6 @@ internal sealed class OutboxWriter(RelayDatabase database, TimeProvider time, Fu
     }
 
     internal UnsavedMessages UnsavedOf(DbContext context) => _unsaved.GetValue(context, static owner => new UnsavedMessages(owner));
-
-    internal void BeginSave(DbContext context)
-    {
-        var unsaved = UnsavedOf(context);
-        if (unsaved.HasAny) database.RequireSame(context);
-        unsaved.BeginSave();
-    }
 
     private static Refusal? Check(ILocalTargets targets, OutboxMessage message) => message.Type switch
     {

@@ -1,97 +1,91 @@
+using System.Data.Common;
 using Actors.Hosting;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Diagnostics;
-using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>
-/// The database that the relay reads. A context can choose another one by the request, as for tenants, and the relay would never find
-/// its messages.
+/// The table that the relay reads. A context can choose another one by the request, as for tenants, and the relay would never find its
+/// messages. Interceptors and statements can make that choice too, so only an open connection tells.
 /// </summary>
-/// <param name="scopes">The application's services.</param>
-/// <param name="contextOf">Returns a context that its scope disposes.</param>
-internal sealed class RelayDatabase(IServiceScopeFactory scopes, Func<IServiceProvider, DbContext> contextOf)
+internal sealed class RelayDatabase(OutboxTable table)
 {
     private const string PostgresProvider = "Npgsql.EntityFrameworkCore.PostgreSQL";
 
-    private string? _settings;
-    private string? _place;
+    private readonly Lock _gate = new();
+    private Task<string>? _place;
 
+    /// <summary>Finds the relay's table before a save needs it. That save would hold one connection while it waits for another.</summary>
+    internal Task<string> PlaceAsync() => AskRelayAsync(outdated: null);
+
+    /// <summary>Call it while the context's connection is open.</summary>
     /// <exception cref="ActorsSetupException">The context saves its messages somewhere else.</exception>
     internal void RequireSame(DbContext context)
     {
-        if (!InterceptsConnections(context) && SettingsOf(context) == (_settings ??= AskRelay(SettingsOf))) return;
-
-        // Other settings can mean the same table. The relay's can have changed too.
-        var place = PlaceOf(context);
-        if (place == _place) return;
-
-        _settings = null;
-        _place = AskRelay(PlaceOf);
-        if (place == _place) return;
-
-        throw new ActorsSetupException(
-            $"This {context.GetType().Name} saves its messages in {place}, but they are delivered from {_place}. Nothing was saved. "
-            + "Use a context type of its own for each database.");
+        using var query = CreateQuery(context);
+        RequireAsync(context, Describe(context, query?.ExecuteScalar())).GetAwaiter().GetResult();
     }
 
-    /// <summary>Such an interceptor can change the connection string or the search path.</summary>
-    private static bool InterceptsConnections(DbContext context)
-        => context.GetService<IInterceptors>().Aggregate<IDbConnectionInterceptor>() is not null;
+    /// <inheritdoc cref="RequireSame"/>
+    internal async Task RequireSameAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        var place = await PlaceOfAsync(context, cancellationToken).ConfigureAwait(false);
+        await RequireAsync(context, place).WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task<string> PlaceOfAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        using var query = CreateQuery(context);
+        return Describe(context, query is null ? null : await query.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false));
+    }
 
     private static string TableOf(DbContext context) => DatabaseAddress.TableOf(context, OutboxTable.RequireInModel(context));
 
-    private static string SettingsOf(DbContext context) => $"{TableOf(context)} {context.Database.GetConnectionString()}";
-
-    /// <summary>Asks an open connection where the table is.</summary>
-    private static string PlaceOf(DbContext context) => context.Database.CreateExecutionStrategy().Execute(() =>
+    private static string Describe(DbContext context, object? resolvedTable)
     {
-        context.Database.OpenConnection();
-        try
-        {
-            var connection = context.Database.GetDbConnection();
-            return $"{ResolveTable(context)} of '{connection.Database}' at '{connection.DataSource}'";
-        }
-        finally
-        {
-            context.Database.CloseConnection();
-        }
-    });
-
-    /// <summary>In PostgreSQL, the search path of the session decides which table a name means.</summary>
-    private static string ResolveTable(DbContext context)
-    {
-        var table = TableOf(context);
-        if (context.Database.ProviderName != PostgresProvider) return table;
-
-        using var command = context.Database.GetDbConnection().CreateCommand();
-        command.Transaction = context.Database.CurrentTransaction?.GetDbTransaction();
-        command.CommandText = "SELECT relnamespace::regnamespace || '.' || relname FROM pg_class WHERE oid = to_regclass(@name)";
-        var name = command.CreateParameter();
-        name.ParameterName = "name";
-        name.Value = table;
-        command.Parameters.Add(name);
-        return command.ExecuteScalar() as string ?? table;
+        var connection = context.Database.GetDbConnection();
+        return $"{resolvedTable as string ?? TableOf(context)} of '{connection.Database}' at '{DatabaseAddress.ServerOf(connection)}'";
     }
 
-    /// <summary>The relay runs in no request. Its context must not see the caller's ambient values, such as the tenant.</summary>
-    private string AskRelay(Func<DbContext, string> ask)
+    /// <summary>In PostgreSQL, the search path of the session decides which table a name means. Other databases need no query.</summary>
+    private static DbCommand? CreateQuery(DbContext context)
     {
-        Task<string> asking;
-        using (ExecutionContext.SuppressFlow())
-        {
-            asking = Task.Factory.StartNew(Ask, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        }
+        if (context.Database.ProviderName != PostgresProvider) return null;
 
-        return asking.GetAwaiter().GetResult();
+        var query = context.Database.GetDbConnection().CreateCommand();
+        query.Transaction = context.Database.CurrentTransaction?.GetDbTransaction();
+        query.CommandText = "SELECT relnamespace::regnamespace || '.' || relname FROM pg_class WHERE oid = to_regclass(@name)";
+        var name = query.CreateParameter();
+        name.ParameterName = "name";
+        name.Value = TableOf(context);
+        query.Parameters.Add(name);
+        return query;
+    }
 
-        string Ask()
+    private async Task RequireAsync(DbContext context, string place)
+    {
+        var known = AskRelayAsync(outdated: null);
+        if (place == await known.ConfigureAwait(false)) return;
+
+        // The settings can have changed, or the table can be new.
+        var current = await AskRelayAsync(outdated: known).ConfigureAwait(false);
+        if (place == current) return;
+
+        throw new ActorsSetupException(
+            $"This {context.GetType().Name} saves its messages in {place}, but they are delivered from {current}. Nothing was saved. "
+            + "Use a context type of its own for each database, or put the outbox into a schema that all tenants share.");
+    }
+
+    private Task<string> AskRelayAsync(Task<string>? outdated)
+    {
+        lock (_gate)
         {
-            using var scope = scopes.CreateScope();
-            return ask(contextOf(scope.ServiceProvider));
+            if (_place is { IsFaulted: false, IsCanceled: false } && _place != outdated) return _place;
+
+            // The relay runs in no request. Its context must not see the caller's ambient values, such as the tenant.
+            using var unshared = ExecutionContext.SuppressFlow();
+            return _place = Task.Run(() => table.UseOpenAsync(context => PlaceOfAsync(context, default), default));
         }
     }
 }

@@ -13,10 +13,11 @@ internal sealed class UnsavedMessages(DbContext context)
     private readonly List<OutboxMessage> _all = [];
     private readonly Dictionary<string, OutboxMessage> _lastOfTargets = [];
     private readonly Dictionary<(string Target, string Name), (OutboxMessage Message, Run Run)> _lastCommands = [];
-    private int _saves;
+    private int _endedSaves;
+    private int? _countAtSave;
 
-    /// <summary>Whether a save has begun, and not ended.</summary>
-    internal bool IsSaving { get; private set; }
+    /// <summary>Whether the save in progress writes to the relay's table.</summary>
+    internal bool IsDatabaseChecked { get; set; }
 
     /// <summary>The application can have cleared the context.</summary>
     internal bool HasAny => _all.Exists(IsUnsaved);
@@ -30,6 +31,10 @@ internal sealed class UnsavedMessages(DbContext context)
     {
         if (message.Type == MessageType.Command) RequireNoRepeat(message);
         _all.Add(message);
+
+        // This event comes before all interceptors. A pool removes its handlers.
+        context.SavingChanges -= BeginSave;
+        context.SavingChanges += BeginSave;
         Targets.Add(message.Target);
 
         // The relay takes starts first, so they need no place in the order.
@@ -39,16 +44,12 @@ internal sealed class UnsavedMessages(DbContext context)
         _lastOfTargets[message.Target] = message;
     }
 
-    internal void BeginSave()
-    {
-        _saves++;
-        IsSaving = true;
-    }
-
     /// <summary>The relay deletes saved messages, so a context that lives on must not keep them.</summary>
     internal void EndSave()
     {
-        IsSaving = false;
+        _endedSaves++;
+        _countAtSave = null;
+        IsDatabaseChecked = false;
         if (HasAny) return;
 
         foreach (var message in _all) context.Entry(message).State = EntityState.Detached;
@@ -56,6 +57,9 @@ internal sealed class UnsavedMessages(DbContext context)
         _lastOfTargets.Clear();
         _lastCommands.Clear();
     }
+
+    private static bool AreEqual(OutboxMessage one, OutboxMessage other)
+        => (one.Target, one.Name, one.Body) == (other.Target, other.Name, other.Body);
 
     // A protected member. No event of a context says that its strategy runs the application's code again.
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_ExceptionsEncountered")]
@@ -68,9 +72,10 @@ internal sealed class UnsavedMessages(DbContext context)
     private void RequireNoRepeat(OutboxMessage command)
     {
         var retries = ExecutionStrategy.Current is { } strategy ? FailuresOf(strategy).Count : (int?)null;
-        var run = new Run(IsSaving ? _saves : _saves + 1, context.Database.CurrentTransaction?.TransactionId, retries);
+        var run = new Run(_endedSaves, context.Database.CurrentTransaction?.TransactionId, retries);
         var key = (command.Target, command.Name);
-        if (_lastCommands.TryGetValue(key, out var earlier) && IsUnsaved(earlier.Message) && earlier.Run.HasEndedBefore(run))
+        var hasEarlier = _lastCommands.TryGetValue(key, out var earlier) && IsUnsaved(earlier.Message);
+        if (hasEarlier && (earlier.Run.HasEndedBefore(run) || RepeatsAbandonedSave(command)))
         {
             throw new InvalidOperationException(
                 $"The context still has the command '{command.Name}' to {command.Target} from work that has failed, so it would be sent "
@@ -80,10 +85,18 @@ internal sealed class UnsavedMessages(DbContext context)
         _lastCommands[key] = (command, run);
     }
 
+    /// <summary>
+    /// Nothing reports the end of a save whose interceptor throws. An interceptor may add commands, but hardly one that the save has.
+    /// </summary>
+    private bool RepeatsAbandonedSave(OutboxMessage command)
+        => _all.Take(_countAtSave ?? 0).Any(earlier => AreEqual(earlier, command) && IsUnsaved(earlier));
+
+    private void BeginSave(object? sender, SavingChangesEventArgs arguments) => _countAtSave = _all.Count;
+
     private bool IsUnsaved(OutboxMessage message) => context.Entry(message).State == EntityState.Added;
 
     /// <summary>The circumstances in which a message was made.</summary>
-    /// <param name="Save">The number of the save that is to store it.</param>
+    /// <param name="Save">How many saves had ended.</param>
     /// <param name="Transaction">The context's transaction, or null.</param>
     /// <param name="Retries">How often the current execution strategy has run its code again; null outside of one.</param>
     private sealed record Run(int Save, Guid? Transaction, int? Retries)

@@ -37,7 +37,7 @@ internal sealed class StepReceipts(
         if (result == typeof(object)) return null;
         if (result.IsAssignableTo(typeof(EntityEntry)))
         {
-            return "The work of ExecuteOnceAsync returns what Add has returned. Give its lambda a body in braces, so that it has no result.";
+            return "The work of ExecuteOnceAsync returns the result of Add. Give its lambda a body in braces, so that it has no result.";
         }
 
         return JsonRoundTrip.Explain(result, ActorsJson.Stored) is [var loss, ..]

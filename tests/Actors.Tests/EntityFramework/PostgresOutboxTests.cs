@@ -71,7 +71,7 @@ public sealed class PostgresOutboxTests(PostgresBooks app) : OutboxSpec(app)
     }
 
     [Fact]
-    public async Task A_connection_that_an_interceptor_sends_to_another_database_saves_nothing()
+    public async Task A_session_that_an_interceptor_sends_to_another_database_saves_nothing()
     {
         var tenants = new Tenants();
         using var instance = _app.NewInstance(interceptors: tenants);
@@ -79,18 +79,20 @@ public sealed class PostgresOutboxTests(PostgresBooks app) : OutboxSpec(app)
 
         tenants.Database.Value = "postgres";
 
-        await Assert.ThrowsAsync<ActorsSetupException>(() => SaveAsync(instance, books => books.StartSaga("id", new Claim("a"))));
+        var refusal = await Assert.ThrowsAsync<DbUpdateException>(
+            () => SaveAsync(instance, books => books.StartSaga("id", new Claim("a"))));
+        Assert.IsType<ActorsSetupException>(refusal.InnerException);
     }
 
     private sealed class Tenants : DbConnectionInterceptor
     {
         internal AsyncLocal<string> Database { get; } = new();
 
-        public override InterceptionResult ConnectionOpening(
-            DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
+        public override ValueTask<InterceptionResult> ConnectionOpeningAsync(
+            DbConnection connection, ConnectionEventData eventData, InterceptionResult result, CancellationToken cancellationToken)
         {
             if (Database.Value is { } database) connection.ConnectionString += $";Database={database}";
-            return result;
+            return new(result);
         }
     }
 

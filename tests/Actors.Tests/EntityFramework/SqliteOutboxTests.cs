@@ -58,6 +58,17 @@ public sealed class SqliteOutboxTests(SqliteBooks app) : OutboxSpec(app)
     }
 
     [Fact]
+    public void Work_that_is_repeated_after_a_validation_has_stopped_the_save_is_refused()
+    {
+        using var books = _app.NewContext();
+        books.SendCommand("validated", new Append("a"));
+        books.SavingChanges += (_, _) => throw new FormatException();
+        Assert.Throws<FormatException>(() => books.SaveChanges());
+
+        Assert.Throws<InvalidOperationException>(() => books.SendCommand("validated", new Append("a")));
+    }
+
+    [Fact]
     public async Task A_failed_save_keeps_its_messages_for_the_next_one()
     {
         await using var books = _app.NewContext();
@@ -91,12 +102,12 @@ public sealed class SqliteOutboxTests(SqliteBooks app) : OutboxSpec(app)
         using var instance = _app.NewInstance(
             options => _app.Use(options, tenant.Value ?? "none"), new DomainEvents(isAddedByInterceptor));
 
-        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => SaveAsync(instance, books =>
+        var refusal = await Assert.ThrowsAsync<DbUpdateException>(() => SaveAsync(instance, books =>
         {
             if (!isAddedByInterceptor) books.StartSaga("id", new Claim("a"));
         }));
 
-        Assert.Contains("Use a context type of its own", refusal.Message);
+        Assert.Contains("Use a context type of its own", refusal.InnerException!.Message);
     }
 
     [Fact]

@@ -1,0 +1,38 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>Checks before the commands of a save with messages that the relay reads the same table.</summary>
+internal sealed class DatabaseGuard(OutboxWriter writer, RelayDatabase database) : DbCommandInterceptor
+{
+    public override InterceptionResult<DbDataReader> ReaderExecuting(
+        DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result)
+    {
+        if (FindUnchecked(eventData) is not { } context) return result;
+
+        database.RequireSame(context);
+        writer.UnsavedOf(context).IsDatabaseChecked = true;
+        return result;
+    }
+
+    public override async ValueTask<InterceptionResult<DbDataReader>> ReaderExecutingAsync(
+        DbCommand command,
+        CommandEventData eventData,
+        InterceptionResult<DbDataReader> result,
+        CancellationToken cancellationToken = default)
+    {
+        if (FindUnchecked(eventData) is not { } context) return result;
+
+        await database.RequireSameAsync(context, cancellationToken).ConfigureAwait(false);
+        writer.UnsavedOf(context).IsDatabaseChecked = true;
+        return result;
+    }
+
+    private DbContext? FindUnchecked(CommandEventData command)
+    {
+        if (command is not { CommandSource: CommandSource.SaveChanges, Context: { } context }) return null;
+        return writer.UnsavedOf(context) is { IsDatabaseChecked: false, HasAny: true } ? context : null;
+    }
+}
