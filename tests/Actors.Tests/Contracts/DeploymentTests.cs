@@ -32,6 +32,7 @@ public sealed class DeploymentTests : IAsyncLifetime
     {
         if (_build == Build.First) actors.AddEntity<FirstBuild.Account>().AddSaga<FirstBuild.Order>();
         else actors.AddEntity<SecondBuild.Account>().AddSaga<SecondBuild.Order>();
+        actors.Services.AddSingleton<Seats>();
         actors.Services.AddSingleton(this).AddSubscriber<Rewarder>("reward", options => options.On("entity/counter").FromOldest());
 
         // It reads all types, because of the locks, and knows only the first name.

@@ -156,12 +156,11 @@ public sealed class InstrumentationTests
     private InProcessTestCluster CreateCluster(bool addsPropagation, CallCounts calls)
     {
         var builder = new InProcessTestClusterBuilder(2).AddActors(AddTo);
-        var hasExporter = false;
+        var silos = 0;
         builder.ConfigureSilo((_, silo) =>
         {
-            // Each provider hears all hosts of the process, so only one exports.
-            var exports = !hasExporter;
-            hasExporter = true;
+            // Each provider hears all hosts of the process, so only one exports. The silos are configured in parallel.
+            var exports = Interlocked.Increment(ref silos) == 1;
             silo.Services.AddOpenTelemetry().WithTracing(tracing =>
             {
                 tracing.AddActorsInstrumentation().AddSource(RequestSource).SetSampler(new AlwaysOnSampler());

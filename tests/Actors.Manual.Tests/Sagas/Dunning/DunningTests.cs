@@ -151,7 +151,7 @@ public sealed class DunningTests : IAsyncLifetime
         {
             await using var host = await StartAsync(language);
             var plan = await (await CollectAsync(host, "plan")).PlanAsync();
-            return JsonSerializer.Serialize(plan with { Hash = "" });
+            return JsonSerializer.Serialize(plan with { Hash = "", Steps = [.. plan.Steps.Select(step => step with { Duration = null })] });
         }
     }
 
