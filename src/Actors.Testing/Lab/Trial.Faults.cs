@@ -82,7 +82,8 @@ internal sealed partial class Trial
     /// <summary>Notes that the saga waits. Returns whether the fault is a cancellation during this wait.</summary>
     private bool CancelsWait(SagaDescription saga)
     {
-        if (saga.Status != SagaStatus.Running) return false;
+        // On a busy machine, a saga can look at rest before it has taken a reply. Other runs would not reach such a wait.
+        if (saga is not { Status: SagaStatus.Running, NextAttemptAt: not null }) return false;
 
         var point = $"the wait at '{saga.Step}' after {_since.Call}";
         _waits.Add(point);
