@@ -25,6 +25,9 @@ internal sealed record RecordType<TState>
     /// <summary>Whether a state can begin with <c>"format":3</c>, which release 0.3.0 refuses to read.</summary>
     internal bool KnowsThirdFormat { get; init; }
 
+    /// <summary>Whether a state can begin with <c>"format":4</c>, which release 0.4.0 refuses to read.</summary>
+    internal bool KnowsFourthFormat { get; init; }
+
     /// <summary>Rewrites JSON of an earlier release that could not be deserialized otherwise.</summary>
     internal Func<string, string> UpgradeJson { get; init; } = json => json;
 
@@ -39,7 +42,10 @@ internal sealed record RecordType<TState>
 
     /// <summary>Reads a row that any release has written. A reader that never writes it back can leave out the database's clock.</summary>
     internal TState Read(StoredRecord row, DateTimeOffset? now = null)
-        => Upgrade(StateJson.Read<TState>(UpgradeJson(RowFormats.Unwrap(row, KnowsThirdFormat))), row, now ?? row.UpdatedAt);
+    {
+        var json = UpgradeJson(RowFormats.Unwrap(row, KnowsThirdFormat, KnowsFourthFormat));
+        return Upgrade(StateJson.Read<TState>(json), row, now ?? row.UpdatedAt);
+    }
 
     /// <summary>Returns the text of a row, in the lowest format that keeps all of the state.</summary>
     internal string Write(TState state) => NeedsSecondFormat(state) ? RowFormats.Wrap(StateJson.Write(state)) : StateJson.Write(state);

@@ -49,6 +49,9 @@ internal sealed record ClusterFeature(Version Since)
     /// <summary>A silo tells the others which saga classes it has.</summary>
     internal static ClusterFeature SagaBuilds { get; } = new(new Version(0, 5));
 
+    /// <summary>Sagas start children and hold locks, and handlers signal sagas.</summary>
+    internal static ClusterFeature SagaComposition { get; } = new(new Version(0, 5));
+
     /// <summary>A silo tells the others which store it uses.</summary>
     internal static ClusterFeature StoreIds { get; } = new(new Version(0, 3));
 

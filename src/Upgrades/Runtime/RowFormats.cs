@@ -16,12 +16,13 @@ internal static partial class RowFormats
 
     /// <summary>Returns the JSON of a row's state, whichever format the row has.</summary>
     /// <exception cref="RecordFaultException">A later release has written the row in a format that this one does not know.</exception>
-    internal static string Unwrap(StoredRecord row, bool knowsThirdFormat = false)
+    internal static string Unwrap(StoredRecord row, bool knowsThirdFormat = false, bool knowsFourthFormat = false)
     {
         var json = row.State.StartsWith(Start, StringComparison.Ordinal) ? row.State[Start.Length..^1] : row.State;
         var format = Format().Match(json).Groups[1];
         if (!format.Success || format.Value == "1") return json;
         if (knowsThirdFormat && format.Value == "3") return json;
+        if (knowsFourthFormat && format.Value == "4") return json;
         throw new RecordFaultException(
             ActorsErrorCode.Unavailable,
             $"'{row.Key}' has the format {format.Value}, which this silo cannot read. Nothing was changed. "
