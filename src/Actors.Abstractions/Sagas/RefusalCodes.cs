@@ -10,7 +10,8 @@ internal static class RefusalCodes
     /// <param name="kind">The kind of the step's target.</param>
     internal static string? Validate(string code, string? kind)
     {
-        if (kind != SagaCommand.HttpKind) return Names.ValidateType("code", code)?.Detail;
+        // A child passes on the code of its service.
+        if (kind != SagaCommand.HttpKind && !SagaCommand.IsChild(kind)) return Names.ValidateType("code", code)?.Detail;
         return IsOfService(code) ? null : $"Spell the code as the service does, with 1 to {LengthMax} printable ASCII characters.";
     }
 

@@ -231,7 +231,18 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
         => ActorsJson.Write((TInput)ActorsJson.ReadSent(json, typeof(TInput)));
 
     private protected override string NormalizeSignal(string signal, string json)
-        => steps.First(step => step.ToPlan().Signal == signal).ReadSignal(json);
+    {
+        var type = SignalTypes.First(known => known.Name == signal).Payload;
+        try
+        {
+            return JsonSerializer.Serialize(ActorsJson.ReadSent(json, type), type, ActorsJson.Options);
+        }
+        catch (JsonException exception)
+        {
+            // The serializer's own sentence names .NET types.
+            throw new JsonException(JsonErrors.ExplainSent(type, "payload", json, exception), exception);
+        }
+    }
 
     private protected override string Explain(string what, string json, JsonException exception)
         => JsonErrors.ExplainSent(typeof(TInput), what, json, exception);

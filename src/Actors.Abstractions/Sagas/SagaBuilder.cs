@@ -11,6 +11,7 @@ public sealed class SagaBuilder<TInput>
     private readonly List<SagaStepBuilder<TInput>> _steps = [];
     private TimeSpan? _deadline;
     private string? _group;
+    private string? _hold;
     private (string? When, bool IsOtherwise) _branch;
 
     internal SagaBuilder()
@@ -189,6 +190,24 @@ public sealed class SagaBuilder<TInput>
     }
 
     /// <summary>
+    /// Adds steps that run, and are undone, only while the saga holds a lock. It waits for the lock in order, for as long as it takes, and
+    /// releases it after the last of these steps or at its end. <see cref="SagaContext{TInput}.FencingToken"/> has the token.
+    /// </summary>
+    /// <param name="name">The name of the step that takes the lock.</param>
+    /// <param name="lockName">Returns the lock's name. Processes that acquire this name exclude the saga, and it excludes them.</param>
+    /// <param name="steps">Adds the steps.</param>
+    public SagaBuilder<TInput> Hold(string name, Func<SagaContext<TInput>, string> lockName, Action<SagaBuilder<TInput>> steps)
+        => AddHold(name, lockName, permits: null, steps);
+
+    /// <summary>Adds steps that run, and are undone, only while the saga holds a permit of a semaphore.</summary>
+    /// <param name="name">The name of the step that takes the permit.</param>
+    /// <param name="lockName">Returns the semaphore's name.</param>
+    /// <param name="permits">How many sagas and processes can hold it at once. 1 to 1,000.</param>
+    /// <param name="steps">Adds the steps.</param>
+    public SagaBuilder<TInput> Hold(string name, Func<SagaContext<TInput>, string> lockName, int permits, Action<SagaBuilder<TInput>> steps)
+        => AddHold(name, lockName, permits, steps);
+
+    /// <summary>
     /// Sets how long after its start the saga must have reached its pivot, or its end if it has none. Otherwise it compensates. 1 s to 365 days.
     /// Default: no limit.
     /// </summary>
@@ -211,6 +230,19 @@ public sealed class SagaBuilder<TInput>
         return new SagaBlueprint<TInput>(attribute, _deadline, [.. _steps]);
     }
 
+    private SagaBuilder<TInput> AddHold(
+        string name, Func<SagaContext<TInput>, string> lockName, int? permits, Action<SagaBuilder<TInput>> steps)
+    {
+        ArgumentNullException.ThrowIfNull(lockName);
+        ArgumentNullException.ThrowIfNull(steps);
+        Add(name, SagaStepClass.Hold, step => step.Take(lockName, permits));
+        var outer = _hold;
+        _hold = name;
+        steps(this);
+        _hold = outer;
+        return this;
+    }
+
     private SagaBuilder<TInput> Add<TResult>(
         StepResult<TResult> result, SagaStepClass stepClass, Action<SagaResultBuilder<TInput, TResult>> configure)
         where TResult : notnull
@@ -222,7 +254,14 @@ public sealed class SagaBuilder<TInput>
     private SagaBuilder<TInput> Add(string name, SagaStepClass stepClass, Action<SagaStepBuilder<TInput>> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
-        var step = new SagaStepBuilder<TInput>(SagaPlanStep.Create(name, stepClass) with { Group = _group, When = _branch.When, IsOtherwise = _branch.IsOtherwise });
+        var plan = SagaPlanStep.Create(name, stepClass) with
+        {
+            Group = _group,
+            When = _branch.When,
+            IsOtherwise = _branch.IsOtherwise,
+            Hold = _hold,
+        };
+        var step = new SagaStepBuilder<TInput>(plan);
         configure(step);
         _steps.Add(step);
         return this;

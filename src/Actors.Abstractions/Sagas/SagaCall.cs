@@ -23,7 +23,7 @@ public sealed record SagaCall
     [Id(3)]
     public bool IsInDoubt { get; init; }
 
-    /// <summary>The kind of its target: "http", "method", or an entity type such as "entity/stock".</summary>
+    /// <summary>The kind of its target: "http", "method", or a kind of record such as "entity/stock" or "saga/refund".</summary>
     [Id(4)]
     public required string Kind { get; init; }
 
@@ -58,4 +58,8 @@ public sealed record SagaCall
     /// <summary>The key of the grain that is called; otherwise null.</summary>
     [Id(12)]
     public string? GrainKey { get; init; }
+
+    /// <summary>The id of the child that the call starts; otherwise null. <see cref="Kind"/> has its definition.</summary>
+    [Id(13)]
+    public string? ChildId { get; init; }
 }

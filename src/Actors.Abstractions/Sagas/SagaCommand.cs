@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Commands;
 using Actors.Security;
 
 namespace Actors.Sagas;
@@ -25,6 +26,9 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
     /// <summary>The step decides a condition. The body is the decision, "true" or "false".</summary>
     public const string ConditionKind = "condition";
 
+    /// <summary>The step takes a lock, whose name is the key.</summary>
+    internal const string LockKind = "lock";
+
     /// <summary>The headers of the HTTP request.</summary>
     public ImmutableDictionary<string, string>? Headers { get; init; }
 
@@ -49,8 +53,14 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
     /// <summary>The attempt in which the HTTP request is sent.</summary>
     internal HttpAttempt? Attempt { get; init; }
 
-    /// <summary>Who sends the command to an entity.</summary>
+    /// <summary>Who sends the command to an entity or a child.</summary>
     internal CalledBy Sender { get; init; }
+
+    /// <summary>Calls a child or a lock. Neither takes commands, because only sagas may make these calls.</summary>
+    internal Func<IGrainFactory, CancellationToken, Task<CommandReply>>? Send { get; init; }
+
+    /// <summary>Whether a kind is that of a saga, which the step starts as its child.</summary>
+    internal static bool IsChild(string? kind) => kind?.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal) is true;
 
     internal static SagaCommand Decided(bool isTrue) => new(ConditionKind, "", "", ActorsJson.Write(isTrue));
 

@@ -92,6 +92,14 @@ public class SagaContext<TInput>
     /// <exception cref="InvalidOperationException">The step was not done.</exception>
     public TResult Result<TResult>(StepResult<TResult> step) => Result<TResult>(StepResult<TResult>.NameOf(step));
 
+    /// <summary>
+    /// The fencing token of the lock that a <c>Hold</c> has taken. It is a new one if the saga had to take the lock again: to undo a step,
+    /// after a break, or after a restore.
+    /// </summary>
+    /// <param name="hold">The name of the step that takes the lock.</param>
+    /// <exception cref="InvalidOperationException">The saga has not passed such a step.</exception>
+    public long FencingToken(string hold) => Result<HoldResult>(hold).FencingToken;
+
     /// <summary>Returns a copy for one attempt, with the item if this has one. An earlier attempt may still be using its own.</summary>
     internal SagaContext<TInput> During(StepInvocation? invocation)
     {
@@ -124,6 +132,9 @@ public sealed class SagaContext<TInput, TItem> : SagaContext<TInput>
     /// <exception cref="InvalidOperationException">The item has no result.</exception>
     public TResult ItemResult<TResult>(StepResult<TResult[]> loop) => Result<TResult>(StepResult<TResult[]>.NameOf(loop));
 }
+
+/// <summary>The result of a step that takes a lock.</summary>
+internal sealed record HoldResult(string Lock, long FencingToken);
 
 /// <summary>The data that the commands of a saga are made from, as JSON text.</summary>
 /// <param name="Id">The saga's id.</param>

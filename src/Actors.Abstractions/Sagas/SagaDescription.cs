@@ -11,6 +11,9 @@ public sealed record SagaDescription
     [Id(33)]
     private readonly ImmutableArray<SagaCall> _calls = [];
 
+    [Id(52)]
+    private readonly ImmutableArray<SagaLock> _locks = [];
+
     /// <summary>The definition's name.</summary>
     [Id(0)]
     public required string Definition { get; init; }
@@ -128,6 +131,21 @@ public sealed record SagaDescription
     [Id(42)]
     public string? TraceId { get; init; }
 
+    /// <summary>The saga whose step has started this one; null if it is no child.</summary>
+    [Id(50)]
+    public SagaParent? Parent { get; init; }
+
+    /// <summary>The tag that all children of this saga have, so that a list finds them; null if it has started none.</summary>
+    [Id(51)]
+    public string? ChildTag { get; init; }
+
+    /// <summary>The locks that the saga holds or waits for.</summary>
+    public ImmutableArray<SagaLock> Locks
+    {
+        get => _locks.IsDefault ? [] : _locks;
+        init => _locks = value;
+    }
+
     /// <summary>
     /// The calls that have no result yet. Only <c>DescribeAsync</c> returns them, and only if this build has the saga's definition.
     /// </summary>
@@ -186,6 +204,12 @@ public enum SagaWaitReason
 
     /// <summary>Another attempt of a step or an undo, because the last one had no result.</summary>
     Retry = 3,
+
+    /// <summary>The end of a child. <see cref="SagaDescription.Calls"/> has its id.</summary>
+    Child = 4,
+
+    /// <summary>A lock. <see cref="SagaDescription.Locks"/> has its name.</summary>
+    Lock = 5,
 }
 
 /// <summary>Whether a saga does its steps or undoes them.</summary>

@@ -77,6 +77,27 @@ public static class SagaErrorCodes
     /// <summary>The list of a loop is null or not an array, or one of its items is null. None of them was started.</summary>
     public const string InvalidItems = "invalid-items";
 
+    /// <summary>The saga waits for a child that is stuck. It continues by itself when that child has ended.</summary>
+    public const string ChildStuck = "child-stuck";
+
+    /// <summary>An operator has terminated the step's child, so the step is neither done nor undone.</summary>
+    public const string ChildTerminated = "child-terminated";
+
+    /// <summary>Another saga has the id of the step's child. The child was not started.</summary>
+    public const string SagaIdTaken = "saga-id-taken";
+
+    /// <summary>The step's child would have more than 8 ancestors. It was not started.</summary>
+    public const string TooDeep = "too-deep";
+
+    /// <summary>The numbers of children of the saga and its ancestors multiply to more than 10,000. The child was not started.</summary>
+    public const string TooManyChildren = "too-many-children";
+
+    /// <summary>The saga waited for a lock whose holder waited for the saga.</summary>
+    public const string Deadlock = "deadlock";
+
+    /// <summary>An operator has broken a lock that the saga held.</summary>
+    public const string LockBroken = "lock-broken";
+
     [Obsolete("Use DefinitionFailed."), EditorBrowsable(EditorBrowsableState.Never)]
     public const string HandlerFailed = DefinitionFailed;
 

@@ -97,6 +97,18 @@ public sealed class SagaLoopBuilder<TInput, TItem>
         where TGrain : IGrainWithIntegerKey
         => Then(_step.DoGrain(WithItem(key), WithItem(method)));
 
+    /// <inheritdoc cref="SagaStepBuilder{TInput}.DoSaga"/>
+    public SagaLoopBuilder<TInput, TItem> DoSaga<TSaga>(
+        Func<SagaContext<TInput, TItem>, string> id, Func<SagaContext<TInput, TItem>, ISagaInput<TSaga>> input)
+        where TSaga : SagaDefinition
+        => Then(_step.DoSaga(WithItem(id), WithItem(input)));
+
+    /// <inheritdoc cref="SagaStepBuilder{TInput}.UndoSaga"/>
+    public SagaLoopBuilder<TInput, TItem> UndoSaga<TSaga>(
+        Func<SagaContext<TInput, TItem>, string> id, Func<SagaContext<TInput, TItem>, ISagaInput<TSaga>> input)
+        where TSaga : SagaDefinition
+        => Then(_step.UndoSaga(WithItem(id), WithItem(input)));
+
     /// <summary>Sets the command that undoes an item. It is sent for each item that was or may have been done.</summary>
     /// <typeparam name="TTarget">The entity class that handles the command.</typeparam>
     /// <param name="key">Returns the entity's id.</param>

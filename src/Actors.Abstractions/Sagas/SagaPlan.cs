@@ -18,8 +18,8 @@ public sealed record SagaPlan
     public required int Version { get; init; }
 
     /// <summary>
-    /// The hash of the steps: their order, names, classes, targets, groups, branches, loops, and the ways to go on without a result.
-    /// A change of these needs a new version. Timeouts, retries and the parallelism of a loop can change without one.
+    /// The hash of the steps: their order, names, classes, targets, groups, branches, loops, holds, and the ways to go on without a
+    /// result. A change of these needs a new version. Timeouts, retries, permits and the parallelism of a loop can change without one.
     /// </summary>
     [Id(2)]
     public required string Hash { get; init; }
@@ -50,6 +50,10 @@ public sealed record SagaPlan
         }
     }
 
+    /// <summary>Whether the saga can start a child or take a lock.</summary>
+    internal bool Composes
+        => Steps.Any(step => step.Class == SagaStepClass.Hold || SagaCommand.IsChild(step.Do) || SagaCommand.IsChild(step.Undo));
+
     /// <summary>The names of the signals that the saga takes.</summary>
     internal IEnumerable<string> Signals => Steps.Select(step => step.Signal).OfType<string>().Distinct();
 
@@ -72,6 +76,7 @@ public sealed record SagaPlan
             if ((step.Group ?? step.When) is not null) text.Append(CultureInfo.InvariantCulture, $"in {step.Group} {step.When} {step.IsOtherwise}\n");
             if (step.Parallelism is not null) text.Append("for each\n");
             if (step.ContinueOn is not null) text.Append("continues\n");
+            if (step.Hold is not null) text.Append(CultureInfo.InvariantCulture, $"under {step.Hold}\n");
             if (step.Until is not null) text.Append(CultureInfo.InvariantCulture, $"until {step.Until}\n");
         }
 
@@ -91,7 +96,10 @@ public sealed record SagaPlanStep
     [Id(1)]
     public required SagaStepClass Class { get; init; }
 
-    /// <summary>The kind of record that the command is sent to, or "http", "method", "signal", "delay" or "condition"; null if the step has only an undo.</summary>
+    /// <summary>
+    /// The kind of record that the command is sent to, such as "entity/stock" or "saga/refund" for a child. Or "http", "method", "signal",
+    /// "delay", "condition" or "lock". Null if the step has only an undo.
+    /// </summary>
     [Id(2)]
     public string? Do { get; init; }
 
@@ -149,6 +157,14 @@ public sealed record SagaPlanStep
     /// </summary>
     [Id(15)]
     public TimeSpan? Duration { get; init; }
+
+    /// <summary>The name of the innermost step whose lock the saga holds during this one; null if there is none.</summary>
+    [Id(16)]
+    public string? Hold { get; init; }
+
+    /// <summary>If the step takes a permit of a semaphore, the number of its permits; otherwise null.</summary>
+    [Id(17)]
+    public int? Permits { get; init; }
 
     /// <summary>The signal that the step waits for, or that ends its attempts; null if there is none.</summary>
     internal string? Signal => Do == SagaCommand.SignalKind ? Name : Until;
@@ -223,4 +239,7 @@ public enum SagaStepClass
 
     /// <summary>Only reads, so there is nothing to undo.</summary>
     Query = 7,
+
+    /// <summary>Takes a lock, which the saga holds during the steps that name this one as their <see cref="SagaPlanStep.Hold"/>.</summary>
+    Hold = 8,
 }

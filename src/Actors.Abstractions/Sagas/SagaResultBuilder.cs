@@ -29,6 +29,11 @@ public sealed class SagaResultBuilder<TInput, TResult>
     /// <param name="command">Returns the request. It must return the same request on every attempt.</param>
     public SagaStepBuilder<TInput> Do(Func<SagaContext<TInput>, HttpCommand> command) => _step.Do(command);
 
+    /// <inheritdoc cref="SagaStepBuilder{TInput}.DoSaga"/>
+    public SagaStepBuilder<TInput> DoSaga<TSaga>(Func<SagaContext<TInput>, string> id, Func<SagaContext<TInput>, ISagaInput<TSaga>> input)
+        where TSaga : SagaDefinition
+        => _step.DoSaga(id, input);
+
     /// <summary>Sets a method of the application as the step's command. It runs at least once, so make it idempotent.</summary>
     /// <typeparam name="TService">The registered service that has the method.</typeparam>
     /// <param name="method">Calls the method.</param>
@@ -87,6 +92,12 @@ public sealed class SagaResultBuilder<TInput, TItem, TResult>
     /// <summary>Sets the HTTP request that is sent for each item.</summary>
     /// <param name="command">Returns the request. It must return the same request on every attempt.</param>
     public SagaLoopBuilder<TInput, TItem> Do(Func<SagaContext<TInput, TItem>, HttpCommand> command) => _loop.Do(command);
+
+    /// <inheritdoc cref="SagaStepBuilder{TInput}.DoSaga"/>
+    public SagaLoopBuilder<TInput, TItem> DoSaga<TSaga>(
+        Func<SagaContext<TInput, TItem>, string> id, Func<SagaContext<TInput, TItem>, ISagaInput<TSaga>> input)
+        where TSaga : SagaDefinition
+        => _loop.DoSaga(id, input);
 
     /// <summary>Sets the method that is called for each item. It runs at least once, so make it idempotent.</summary>
     /// <typeparam name="TService">The registered service that has the method.</typeparam>

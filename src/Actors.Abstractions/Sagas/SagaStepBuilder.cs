@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Actors.Commands;
 
 namespace Actors.Sagas;
@@ -62,19 +61,10 @@ public sealed class SagaStepBuilder<TInput>
     internal void Decide(Func<SagaContext<TInput>, bool> condition)
         => _do = new(SagaCommand.ConditionKind, _ => "", context => SagaCommand.Decided(condition(context)));
 
-    /// <summary>Reads the payload of the step's signal, and returns it in the form in which it is stored.</summary>
-    /// <exception cref="JsonException">The payload does not match its type.</exception>
-    internal string ReadSignal(string json)
+    internal void Take(Func<SagaContext<TInput>, string> lockName, int? permits)
     {
-        try
-        {
-            return JsonSerializer.Serialize(ActorsJson.ReadSent(json, _signal!), _signal!, ActorsJson.Options);
-        }
-        catch (JsonException exception)
-        {
-            // The serializer's own sentence names .NET types.
-            throw new JsonException(JsonErrors.ExplainSent(_signal!, "payload", json, exception), exception);
-        }
+        _plan = _plan with { Permits = permits };
+        _do = StepCommand<TInput>.OfLock(lockName);
     }
 
     /// <summary>Sets the step's command.</summary>
@@ -113,7 +103,7 @@ public sealed class SagaStepBuilder<TInput>
     /// <inheritdoc cref="Do{TService, TResult}(Func{TService, SagaContext{TInput}, CancellationToken, Task{TResult}})"/>
     public SagaStepBuilder<TInput> Do<TService>(Func<TService, SagaContext<TInput>, CancellationToken, Task> method)
         where TService : notnull
-        => Do<TService, object?>(WithoutResult(method));
+        => Do<TService, object?>(StepCommand<TInput>.WithoutResult(method));
 
     /// <summary>
     /// Sets a call of a grain as the step's command. It runs at least once, so pass <see cref="SagaContext{TInput}.Invocation"/> to a grain
@@ -154,19 +144,42 @@ public sealed class SagaStepBuilder<TInput>
     public SagaStepBuilder<TInput> DoGrain<TGrain>(
         Func<SagaContext<TInput>, string> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task> method)
         where TGrain : IGrainWithStringKey
-        => Call(key, WithoutResult(method));
+        => Call(key, StepCommand<TInput>.WithoutResult(method));
 
     /// <inheritdoc cref="DoGrain{TGrain}(Func{SagaContext{TInput}, string}, Func{TGrain, SagaContext{TInput}, CancellationToken, Task})"/>
     public SagaStepBuilder<TInput> DoGrain<TGrain>(
         Func<SagaContext<TInput>, Guid> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task> method)
         where TGrain : IGrainWithGuidKey
-        => Call(key, WithoutResult(method));
+        => Call(key, StepCommand<TInput>.WithoutResult(method));
 
     /// <inheritdoc cref="DoGrain{TGrain}(Func{SagaContext{TInput}, string}, Func{TGrain, SagaContext{TInput}, CancellationToken, Task})"/>
     public SagaStepBuilder<TInput> DoGrain<TGrain>(
         Func<SagaContext<TInput>, long> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task> method)
         where TGrain : IGrainWithIntegerKey
-        => Call(key, WithoutResult(method));
+        => Call(key, StepCommand<TInput>.WithoutResult(method));
+
+    /// <summary>
+    /// Sets a child saga as the step's command. The step is done when the child completes, with a <see cref="ChildResult"/>. If the child
+    /// is compensated, its code is the step's refusal. Undoing the step cancels a child that runs, and sends the undo if it has completed.
+    /// </summary>
+    /// <typeparam name="TSaga">The child's class.</typeparam>
+    /// <param name="id">Returns the child's id, which no other saga of its definition may have.</param>
+    /// <param name="input">Returns the child's input.</param>
+    public SagaStepBuilder<TInput> DoSaga<TSaga>(Func<SagaContext<TInput>, string> id, Func<SagaContext<TInput>, ISagaInput<TSaga>> input)
+        where TSaga : SagaDefinition
+    {
+        _do = StepCommand<TInput>.OfChild(id, input);
+        return this;
+    }
+
+    /// <summary>Sets a child saga that undoes the step. If the child does not complete, this saga is stuck.</summary>
+    /// <inheritdoc cref="DoSaga" path="/typeparam|/param"/>
+    public SagaStepBuilder<TInput> UndoSaga<TSaga>(Func<SagaContext<TInput>, string> id, Func<SagaContext<TInput>, ISagaInput<TSaga>> input)
+        where TSaga : SagaDefinition
+    {
+        _undo = StepCommand<TInput>.OfChild(id, input);
+        return this;
+    }
 
     /// <summary>
     /// Sets the command that undoes the step. It can be sent although the step was never executed. An entity then has nothing to undo,
@@ -198,7 +211,7 @@ public sealed class SagaStepBuilder<TInput>
     public SagaStepBuilder<TInput> Undo<TService>(Func<TService, SagaContext<TInput>, CancellationToken, Task> method)
         where TService : notnull
     {
-        _undo = StepCommand<TInput>.Of(WithoutResult(method));
+        _undo = StepCommand<TInput>.Of(StepCommand<TInput>.WithoutResult(method));
         return this;
     }
 
@@ -356,7 +369,7 @@ public sealed class SagaStepBuilder<TInput>
     private SagaStepBuilder<TInput> CallToUndo<TGrain, TKey>(
         Func<SagaContext<TInput>, TKey> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task> method)
     {
-        _undo = StepCommand<TInput>.OfGrain(key, WithoutResult(method));
+        _undo = StepCommand<TInput>.OfGrain(key, StepCommand<TInput>.WithoutResult(method));
         return this;
     }
 
@@ -368,15 +381,4 @@ public sealed class SagaStepBuilder<TInput>
 
     private StepCommand<TInput> Find(bool undo) => (undo ? _undo : _do)
         ?? throw new InvalidOperationException($"The step '{_plan.Name}' has no {(undo ? "undo" : "command")}.");
-
-    private static Func<TService, SagaContext<TInput>, CancellationToken, Task<object?>> WithoutResult<TService>(
-        Func<TService, SagaContext<TInput>, CancellationToken, Task> method)
-    {
-        ArgumentNullException.ThrowIfNull(method);
-        return async (service, context, cancellationToken) =>
-        {
-            await method(service, context, cancellationToken).ConfigureAwait(false);
-            return null;
-        };
-    }
 }

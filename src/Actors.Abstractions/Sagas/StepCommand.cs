@@ -57,6 +57,30 @@ internal sealed record StepCommand<TInput>(
         return Calling(grain, context => Convert.ToString(key(context), CultureInfo.InvariantCulture) ?? "", method);
     }
 
+    internal static StepCommand<TInput> OfChild<TSaga>(
+        Func<SagaContext<TInput>, string> id, Func<SagaContext<TInput>, ISagaInput<TSaga>> input)
+        where TSaga : SagaDefinition
+    {
+        ArgumentNullException.ThrowIfNull(id);
+        ArgumentNullException.ThrowIfNull(input);
+        var kind = SagaKeys.Kind(SagaDefinition.NameOf(typeof(TSaga)));
+        return new StepCommand<TInput>(kind, id, context => new SagaCommand(kind, id(context), "start", Write(input(context))));
+    }
+
+    internal static StepCommand<TInput> OfLock(Func<SagaContext<TInput>, string> name)
+        => new(SagaCommand.LockKind, name, context => new SagaCommand(SagaCommand.LockKind, name(context), "claim", ""));
+
+    internal static Func<TService, SagaContext<TInput>, CancellationToken, Task<object?>> WithoutResult<TService>(
+        Func<TService, SagaContext<TInput>, CancellationToken, Task> method)
+    {
+        ArgumentNullException.ThrowIfNull(method);
+        return async (service, context, cancellationToken) =>
+        {
+            await method(service, context, cancellationToken).ConfigureAwait(false);
+            return null;
+        };
+    }
+
     internal static StepCommand<TInput> Waiting(string kind)
         => new(kind, _ => "", _ => throw new InvalidOperationException("A step that waits has no command."));
 

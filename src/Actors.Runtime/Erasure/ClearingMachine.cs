@@ -43,7 +43,7 @@ internal static class ClearingMachine
     internal static Decision<SagaState, Clearing> Clear(RecordImage<SagaState> image, Moment now, bool skipsPurged, string id, string? by)
     {
         if (image.State is not { } saga || (skipsPurged && IsPurged(saga))) return Decide.Keep<SagaState, Clearing>(new Clearing());
-        if (!saga.IsFinal()) return Decide.Keep<SagaState, Clearing>(new Clearing { IsUnfinished = true });
+        if (!saga.IsFinal() || SagaDuties.Any(saga)) return Decide.Keep<SagaState, Clearing>(new Clearing { IsUnfinished = true });
 
         var empty = new SagaState
         {
@@ -57,6 +57,7 @@ internal static class ClearingMachine
             Status = saga.Status,
             Direction = saga.Direction,
             Cursor = saga.Cursor,
+            HasChildren = saga.HasChildren,
             CallSince = saga.UpdatedAt,
             StartedAt = saga.StartedAt,
             UpdatedAt = saga.UpdatedAt,
@@ -70,6 +71,7 @@ internal static class ClearingMachine
             Version = image.VersionAfter(),
             Existed = true,
             Steps = [.. StepMarksOf(saga, id)],
+            ChildTag = saga.HasChildren ? SagaFamily.ChildTagOf(saga.Definition, id) : null,
         };
         return Decide.Write(empty.AddHistory(now, "purge", "accepted", by: by), clearing);
     }

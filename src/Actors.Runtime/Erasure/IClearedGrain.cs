@@ -60,7 +60,11 @@ internal sealed record Clearing
     [Id(2)]
     public ImmutableArray<string> Steps { get; init; } = [];
 
-    /// <summary>Whether it is a saga that has not ended.</summary>
+    /// <summary>Whether it is a saga that has not ended, or the child of one.</summary>
     [Id(3)]
     public bool IsUnfinished { get; init; }
+
+    /// <summary>The tag of a saga's children, which are purged with it; null if it has none.</summary>
+    [Id(4)]
+    public string? ChildTag { get; init; }
 }

@@ -97,9 +97,11 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
             // Nothing is changed before the purge is durable.
             await Cell.GateAsync();
             new CalledBy(Cell.Image.State!.By).Enter();
-            while (Cell.Image.State is { } state && (state.Remaining is not null || !state.Batch.IsEmpty))
+            while (Cell.Image.State is { } state && state is not { Remaining: null, Children: null, Batch.IsEmpty: true })
             {
-                await (state.Batch.IsEmpty ? ChooseAsync(state) : EraseAsync(state));
+                if (!state.Batch.IsEmpty) await EraseAsync(state);
+                else if (state.Children is [.., var children]) await ChooseChildrenAsync(state, children);
+                else await ChooseAsync(state);
             }
 
             // Last, so that a saga which was deleted under the purge has left its traces.
@@ -123,10 +125,7 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
 
     private async Task ChooseAsync(PurgeState state)
     {
-        var index = GrainFactory.GetRecordGrain<ISagaIndexGrain>(GrainTypes.SagaIndex, "0");
-        var page = await index.ListAsync(state.Remaining! with { Limit = BatchSize, IsSummary = true }, SiloEnding);
-        if (page.Refusal is { } refusal) throw new ActorsException(refusal);
-
+        var page = await ListAsync(state.Remaining!);
         var ended = page.Items.Where(saga => saga.IsFinal).ToList();
         var next = state with
         {
@@ -135,6 +134,29 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
             Result = state.Result with { Unfinished = state.Result.Unfinished + page.Items.Length - ended.Count },
         };
         await Cell.ExecuteAsync((_, _) => Decide.Write(next, true));
+    }
+
+    private async Task ChooseChildrenAsync(PurgeState state, ChildPage children)
+    {
+        var page = await ListAsync(new ListSagas { Tag = children.Tag, Cursor = children.Cursor });
+
+        // Any caller can give its saga the tag.
+        var own = page.Items.Where(saga => saga.Parent is { } parent && SagaFamily.ChildTagOf(parent.Definition, parent.Id) == children.Tag);
+        var rest = state.Children!.Value.Remove(children);
+        if (page.NextCursor is { } cursor) rest = rest.Add(children with { Cursor = cursor });
+        var next = state with
+        {
+            Children = rest.IsEmpty ? null : rest,
+            Batch = [.. own.Select(saga => new PurgeTarget(SagaKeys.Kind(saga.Definition), saga.Id))],
+        };
+        await Cell.ExecuteAsync((_, _) => Decide.Write(next, true));
+    }
+
+    private async Task<Page<SagaDescription>> ListAsync(ListSagas filter)
+    {
+        var index = GrainFactory.GetRecordGrain<ISagaIndexGrain>(GrainTypes.SagaIndex, "0");
+        var page = await index.ListAsync(filter with { Limit = BatchSize, IsSummary = true }, SiloEnding);
+        return page.Refusal is { } refusal ? throw new ActorsException(refusal) : page;
     }
 
     private async Task EraseAsync(PurgeState state)
@@ -146,7 +168,10 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
             state.Result.Purged + clearings.Values.Count(clearing => clearing.Existed),
             state.Result.Unfinished + clearings.Values.Count(clearing => clearing.IsUnfinished));
         var audit = new RecordEvent(StoreEraser.CompletedType, new PurgeCompleted([.. cleared], state.Reason));
-        await Cell.ExecuteAsync((_, _) => Decide.Write(state with { Batch = [], Result = result }, true, cleared.Count > 0 ? [audit] : []));
+        var tags = clearings.Values.Select(clearing => clearing.ChildTag).OfType<string>();
+        var children = (state.Children ?? []).AddRange(tags.Select(tag => new ChildPage(tag)));
+        var next = state with { Batch = [], Result = result, Children = children.IsEmpty ? null : children };
+        await Cell.ExecuteAsync((_, _) => Decide.Write(next, true, cleared.Count > 0 ? [audit] : []));
         PurgeInstruments.Purged(cleared.Count);
     }
 

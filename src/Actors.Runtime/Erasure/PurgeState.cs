@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Actors.Records;
 using Actors.Sagas;
 
@@ -7,7 +8,11 @@ namespace Actors.Erasure;
 /// <summary>The record of a purge that is under way.</summary>
 internal sealed record PurgeState
 {
-    internal static RecordType<PurgeState> Type { get; } = new();
+    internal static RecordType<PurgeState> Type { get; } = new() { KnowsFourthFormat = true };
+
+    /// <summary>Release 0.4.0 would drop the children. It must be the first member of the row.</summary>
+    [JsonPropertyOrder(-1)]
+    public int? Format => Children is null ? null : 4;
 
     public required DateTimeOffset StartedAt { get; init; }
 
@@ -29,9 +34,15 @@ internal sealed record PurgeState
     /// <summary>The records that are being purged.</summary>
     public ImmutableArray<PurgeTarget> Batch { get; init; } = [];
 
+    /// <summary>The children of purged sagas that are still to be chosen, the last ones first; null if there are none.</summary>
+    public ImmutableArray<ChildPage>? Children { get; init; }
+
     /// <summary>The result of the earlier batches.</summary>
     public PurgeResult Result { get; init; } = new(0, 0);
 }
+
+/// <summary>The children of one saga, from a cursor on.</summary>
+internal sealed record ChildPage(string Tag, string? Cursor = null);
 
 /// <summary>The data of the event "purge-completed". It has names, and no content.</summary>
 /// <param name="Records">What was purged, such as "entity/customer/ada".</param>

@@ -64,11 +64,12 @@ internal sealed class DefinitionReader
             }
 
             var step = ReadStep(part, name, place.Group is null ? after : before);
-            Add(part, step with { Plan = step.Plan with { Group = place.Group, When = place.When, IsOtherwise = place.IsOtherwise } });
+            Add(part, step with { Plan = place.Of(step.Plan) });
             if (step.Plan.Do is not null) after = after.After(step);
+            if (step.Plan.Class == SagaStepClass.Hold) after = ReadSteps(part.Require("steps"), after, place with { Hold = name });
             if (step.Plan.Class != SagaStepClass.Condition) continue;
-            ReadSteps(part.Require("then"), after.InBranch(), new Place(Group: null, name, IsOtherwise: false));
-            if (part["otherwise"] is { } otherwise) ReadSteps(otherwise, after.InBranch(), new Place(Group: null, name, IsOtherwise: true));
+            ReadSteps(part.Require("then"), after.InBranch(), place with { When = name, IsOtherwise = false });
+            if (part["otherwise"] is { } otherwise) ReadSteps(otherwise, after.InBranch(), place with { When = name, IsOtherwise = true });
         }
 
         return after;
@@ -102,6 +103,14 @@ internal sealed class DefinitionReader
             return new JsonStep(SagaPlanStep.Create(name, SagaStepClass.Condition) with { Do = SagaCommand.ConditionKind }, new ConditionCall(condition, scope));
         }
 
+        if (part["hold"] is { } lockName)
+        {
+            AllowDescribed(part, "name", "hold", "permits", "steps");
+            var permits = part["permits"]?.Integer(1, CompositionRules.PermitsMax);
+            var hold = SagaPlanStep.Create(name, SagaStepClass.Hold) with { Do = SagaCommand.LockKind, Permits = permits };
+            return new JsonStep(hold, new LockCall(lockName, scope));
+        }
+
         if (part["signal"] is { } signal)
         {
             AllowDescribed(part, "name", "signal", "timeoutSeconds", "optional");
@@ -119,7 +128,7 @@ internal sealed class DefinitionReader
 
     private static JsonStep ReadCalls(DefinitionPart part, string name, PlaceholderScope scope)
     {
-        if ((part["do"] ?? part["undo"]) is null) throw part.Fault("The step does nothing. Add one of: do, parallel, when, signal, delaySeconds.");
+        if ((part["do"] ?? part["undo"]) is null) throw part.Fault("The step does nothing. Add one of: do, parallel, when, hold, signal, delaySeconds.");
         AllowDescribed(
             part, "name", "class", "do", "undo", "timeoutSeconds", "retry", "undoRetry", "forEach", "parallelism", "continueOn", "until");
         var until = part["until"];
@@ -148,7 +157,7 @@ internal sealed class DefinitionReader
 
     private static string ReadCode(DefinitionPart part, JsonCall? command)
     {
-        if (command is not HttpCall) return part.Name("code");
+        if (command is not (HttpCall or ChildCall)) return part.Name("code");
         return RefusalCodes.Validate(part.Text, command.Kind) is { } wrong ? throw part.Fault(wrong) : part.Text;
     }
 
@@ -174,5 +183,8 @@ internal sealed class DefinitionReader
         };
     }
 
-    private readonly record struct Place(string? Group, string? When, bool IsOtherwise);
+    private readonly record struct Place(string? Group, string? When, bool IsOtherwise, string? Hold)
+    {
+        internal SagaPlanStep Of(SagaPlanStep step) => step with { Group = Group, When = When, IsOtherwise = IsOtherwise, Hold = Hold };
+    }
 }

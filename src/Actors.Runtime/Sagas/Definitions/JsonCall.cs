@@ -18,9 +18,13 @@ internal abstract class JsonCall(PlaceholderScope scope)
     /// <summary>Returns the id of the entity, or the address.</summary>
     internal Func<SagaValues, string> Key { get; private protected init; } = _ => "";
 
-    internal static JsonCall Read(DefinitionPart part, PlaceholderScope scope) => part["url"] is not null ? new HttpCall(part, scope)
-        : part["entity"] is not null ? new EntityCall(part, scope)
-        : throw part.Fault("The target is missing. Add 'url' for an HTTP request, or 'entity' for a command.");
+    internal static JsonCall Read(DefinitionPart part, PlaceholderScope scope)
+    {
+        if (part["url"] is not null) return new HttpCall(part, scope);
+        if (part["entity"] is not null) return new EntityCall(part, scope);
+        if (part["saga"] is not null) return new ChildCall(part, scope);
+        throw part.Fault("The target is missing. Add 'url' for an HTTP request, 'entity' for a command, or 'saga' for a child.");
+    }
 
     /// <exception cref="DefinitionException">A value is missing or cannot be used.</exception>
     internal abstract SagaCommand Make(SagaValues values);

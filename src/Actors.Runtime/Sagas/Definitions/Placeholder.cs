@@ -176,7 +176,7 @@ internal enum PlaceholderUse
 /// <param name="Results">The steps that are always done before, with the members of their results if these are declared.</param>
 internal sealed record PlaceholderScope(DeclaredMembers Input, ImmutableDictionary<string, DeclaredMembers?> Results)
 {
-    /// <summary>The steps whose results are responses of services.</summary>
+    /// <summary>The steps whose results are responses of services or results of children.</summary>
     internal ImmutableHashSet<string> Responses { get; private init; } = [];
 
     /// <summary>The list of the loop that the step is in, or null.</summary>
@@ -203,7 +203,7 @@ internal sealed record PlaceholderScope(DeclaredMembers Input, ImmutableDictiona
     internal PlaceholderScope With(string step, JsonCall? call, DeclaredMembers? members = null) => this with
     {
         Results = Results.SetItem(step, members),
-        Responses = call is HttpCall ? Responses.Add(step) : Responses,
+        Responses = call is HttpCall or ChildCall ? Responses.Add(step) : Responses,
     };
 }
 

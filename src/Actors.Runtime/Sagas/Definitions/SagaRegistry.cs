@@ -24,7 +24,7 @@ internal sealed class SagaRegistry
         var findings = _definitions.Values.Concat(_superseded.Values).SelectMany(entry => Check(entry.Class, entry.Blueprint)).ToList();
         Faults = [.. faults, .. findings.Where(finding => finding.IsFault).Select(finding => finding.Text)];
         var absent = _definitions.Values.Concat(_superseded.Values).SelectMany(one => missing?.Explain(one.Class, one.Blueprint) ?? []);
-        Warnings = [.. findings.Where(finding => !finding.IsFault).Select(finding => finding.Text), .. absent];
+        Warnings = [.. findings.Where(finding => !finding.IsFault).Select(finding => finding.Text), .. absent, .. ExplainMissingChildren()];
         _descriptions = new(() => [.. _definitions.Values
             .OrderBy(entry => entry.Blueprint.Plan.Definition, StringComparer.Ordinal).ThenByDescending(entry => entry.Blueprint.Plan.Version)
             .Select(entry => Describe(entry.Class, entry.Blueprint))]);
@@ -147,6 +147,16 @@ internal sealed class SagaRegistry
             return [new ResultFinding($"{saga} was not checked for the results that it reads. {exception.Message}", IsFault: false)];
         }
     }
+
+    /// <summary>That is no fault: another silo can have the child's class, or the store a definition of its name.</summary>
+    private IEnumerable<string> ExplainMissingChildren()
+        => from entry in Plans
+           from step in entry.Plan.Steps
+           from kind in new[] { step.Do, step.Undo }.Where(SagaCommand.IsChild).Distinct()
+           let child = kind[SagaKeys.KindPrefix.Length..]
+           where Newest(child) is null
+           select $"The saga class {TypeNames.Full(entry.Class)} has a mistake. The step '{step.Name}' starts '{child}', which is not "
+               + "registered. Add it with AddSaga. Until a silo has it, sagas wait there with 'unknown-saga-definition'.";
 
     private string? ExplainSuperseded(SagaVersion version)
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using Actors.Records;
 using Actors.Sagas.Targets;
 using Actors.Storage;
@@ -37,6 +38,9 @@ internal sealed partial class RoundRunner(
     internal async Task<MachineReply> RunAsync(SagaBlueprint blueprint, SagaState saga, SagaAttempt first, CancellationToken stopping)
     {
         var call = new StepCall(key.Key, blueprint, saga, first, cell.Now.Utc);
+        if (SagaHolds.FindMissing(saga, blueprint.Plan, cell.Image.Epoch) is { } hold) return await AcquireAsync(call, hold, stopping);
+        if (call.Step.Class == SagaStepClass.Hold) return await AcquireAsync(call, call.Step, stopping);
+
         var needsList = call.Step.Parallelism is not null && first.Item is null;
         if (needsList) return await StartLoopAsync(call);
 
@@ -68,6 +72,33 @@ internal sealed partial class RoundRunner(
         // Another silo may have the build that can execute the saga, and the next activation may be there.
         if (reply.Image.State.Phase() == SagaPhase.AwaitingBuild) host.Deactivate();
         return reply;
+    }
+
+    /// <summary>Takes one step towards a lock that the round needs: stores the claim, or sends it.</summary>
+    private async Task<MachineReply> AcquireAsync(StepCall call, SagaPlanStep step, CancellationToken stopping)
+    {
+        var (plan, first) = (call.Blueprint.Plan, call.Attempt);
+        var declaring = call with { Attempt = new SagaAttempt(SagaPath.IndexOf(plan, step.Name), Undo: false, first.Number, InDoubt: false) };
+        if (SagaHolds.Find(call.State, step.Name)?.Claim is not { } claim)
+        {
+            if (StepCommands.Make(declaring, out var command) is { } invalid) return await FailRoundAsync(call, invalid);
+            return await DecideAsync(plan, first, (image, now) => SagaHoldMachine.Claim(new(image, plan, now), first, step, key, command.Key));
+        }
+
+        var outcome = await LockClaims.AttemptAsync(declaring, claim, sender, stopping);
+        stopping.ThrowIfCancellationRequested();
+        if (outcome is CallOutcome.Failed failure) return await FailRoundAsync(call, failure);
+
+        var token = long.Parse(((CallOutcome.Done)outcome).Result, CultureInfo.InvariantCulture);
+        return await DecideAsync(plan, first, (image, now) => SagaHoldMachine.Grant(new(image, plan, now), first, step, claim.Id, token));
+    }
+
+    /// <summary>None of the round's requests was sent, for one reason.</summary>
+    private Task<MachineReply> FailRoundAsync(StepCall call, CallOutcome.Failed failure)
+    {
+        var plan = call.Blueprint.Plan;
+        var attempts = SagaRounds.AttemptsOf(call.State, plan, call.Attempt);
+        return StoreAsync(plan, [.. attempts.Select(attempt => new FinishedAttempt(attempt, failure, Span: null))], batch: null);
     }
 
     private Task<MachineReply> StartLoopAsync(StepCall call)
@@ -122,7 +153,7 @@ internal sealed partial class RoundRunner(
 
         SagaTrace.End(span, outcome);
         SagaInstruments.Called(saga.Definition, outcome, time.GetElapsedTime(started));
-        var isPostponed = outcome is CallOutcome.Failed failed && !failed.Kind.IsFinal();
+        var isPostponed = outcome is CallOutcome.Failed { Notifier: null } failed && !failed.Kind.IsFinal();
         if (isPostponed) SagaInstruments.Postponed(saga.Definition, cell.Now.Utc - saga.UpdatedAt);
         var attempt = outcome is CallOutcome.Done { IsOfStep: true } ? call.Undone().Attempt : call.Attempt;
         if (batch is not null && outcome is CallOutcome.Done done) outcome = batch.Add(attempt, done);
@@ -212,6 +243,7 @@ internal sealed partial class RoundRunner(
     {
         // These get the warning that the saga waits.
         if (failure.Kind is FailureKind.NeedsBuild or FailureKind.NeedsBuildMidway) return;
+        if (failure.Notifier is not null) return;
         LogAttemptFailed(key, attempt.NameOf(plan.Steps[attempt.Step]), attempt.Undo, attempt.Number, failure.Code, failure.Detail);
     }
 

@@ -23,7 +23,8 @@ internal sealed partial class SagaDriver(
     TimeProvider time,
     ILogger logger,
     LegacyStepReceipts legacyReceipts = default,
-    SagaLimits? limits = null)
+    SagaLimits? limits = null,
+    DutyRunner? duties = null)
     : IDisposable
 {
     private readonly SagaWrites _writes = new(key.Key, registry);
@@ -65,6 +66,7 @@ internal sealed partial class SagaDriver(
         _delay?.Cancel();
         _rounds.Interrupt();
         CompleteIfEnded(cell.Image.State);
+        _ = duties?.RunAsync();
         if (_run.IsCompleted && !_stopping.IsCancellationRequested) _run = RunAsync();
     }
 
@@ -73,6 +75,29 @@ internal sealed partial class SagaDriver(
     {
         if (cell.Image.State is not { Direction: SagaDirection.Forward, Step: not null } saga) return;
         if (registry.PlanOf(saga)?.Steps[saga.Cursor].Until == name) _rounds.Interrupt();
+    }
+
+    /// <summary>The saga is stuck because its lock was broken. Requests that wait for their turn or their delay are not sent.</summary>
+    internal void OnLockLost()
+    {
+        _delay?.Cancel();
+        _rounds.Interrupt();
+        if (_run.IsCompleted) OnStopped(cell.Image.State!);
+    }
+
+    /// <summary>A child or a lock has news. Returns when the saga is sure to ask for it.</summary>
+    internal async Task NotifyAsync()
+    {
+        var (writes, wasAsleep) = (false, false);
+        await cell.ExecuteAsync(Opening((image, now) =>
+        {
+            var decision = SagaNews.Notify(image, registry.PlanOf(image.State), options, host.Process, now);
+            writes = decision.Writes;
+            wasAsleep = image.State is { } saga && SagaNews.IsAwaited(saga);
+            return decision;
+        }));
+        if (!writes) await cell.ConfirmAsync();
+        else if (wasAsleep) Drive();
     }
 
     /// <summary>The saga is due: continues it, or moves its due time if this activation already executes it.</summary>
@@ -121,7 +146,8 @@ internal sealed partial class SagaDriver(
     private static StepSender SenderOf(RecordCell<SagaState> cell, ISagaHost host, TimeProvider time, SagaLimits? limits)
         => new(host, time, limits)
         {
-            IsWanted = call => SagaRounds.IsWanted(cell.Image.State, call.Blueprint.Plan, call.Attempt with { Undo = !call.IsForward }),
+            IsWanted = call => SagaRounds.IsWanted(cell.Image.State, call.Blueprint.Plan, call.Attempt with { Undo = !call.IsForward })
+                && SagaHolds.FindMissing(cell.Image.State!, call.Blueprint.Plan, cell.Image.Epoch) is null,
         };
 
     private SagaDecision HandOver(RecordImage<SagaState> image)
@@ -134,6 +160,13 @@ internal sealed partial class SagaDriver(
 
     private async Task ExpireAsync(SagaState saga)
     {
+        if (SagaDuties.Any(saga)) return;
+        if (duties is not null && await duties.IsNeededByParentAsync(_stopping.Token))
+        {
+            await cell.ExecuteAsync((image, _) => SagaMachine.KeepForParent(image));
+            return;
+        }
+
         // If the saga's own steps are gone, the nearest version tells the retention.
         var blueprint = registry.BlueprintOf(saga)
             ?? registry.Find(saga.Definition, saga.DefinitionVersion)
@@ -158,6 +191,7 @@ internal sealed partial class SagaDriver(
         if (driverEnded) SagaInstruments.TakenOver(before.Definition);
 
         var phase = reply.Image.State.Phase();
+        _ = duties?.RunAsync();
         if (phase == SagaPhase.Stuck) OnStopped(reply.Image.State!);
         else if (reply.Action is not SagaAction.None || phase == SagaPhase.Ended) Drive(isBackground: true);
     }
@@ -224,6 +258,7 @@ internal sealed partial class SagaDriver(
                 SagaAction.Delay delay => await DelayAsync(plan, current, delay),
                 _ => throw new UnreachableException($"Unknown action {reply.Action}."),
             };
+            _ = duties?.RunAsync();
         }
 
         if (reply.Image.State is { } saga) OnStopped(saga);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Erasure;
+using Actors.Leases;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
@@ -24,7 +25,8 @@ internal sealed class SagaGrain(
     ILocalSiloDetails local,
     ClusterRelease release,
     ILogger<SagaGrain> logger)
-    : RecordGrain<SagaState>(SagaState.Type), ISagaGrain, IObservedSagaGrain, IClearedGrain, ISagaHost, IDisposable
+    : RecordGrain<SagaState>(SagaState.Type), ISagaGrain, IObservedSagaGrain, IRelatedSagaGrain, IClaimantGrain, IClearedGrain, ISagaHost,
+        IDisposable
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
@@ -34,6 +36,7 @@ internal sealed class SagaGrain(
 
     private readonly SagaOptions _options = options.Value;
     private SagaDriver? _driver;
+    private DutyRunner? _duties;
     private int _calls;
 
     public string Process { get; } = local.SiloAddress.ToParsableString();
@@ -51,6 +54,8 @@ internal sealed class SagaGrain(
 
     private SagaDriver Driver => _driver ?? throw RecordFaults.NoMemory();
 
+    private DutyRunner Duties => _duties ?? throw RecordFaults.NoMemory();
+
     private string Definition => Key.Kind[SagaKeys.KindPrefix.Length..];
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
@@ -59,7 +64,9 @@ internal sealed class SagaGrain(
         if (!IsLoaded) return;
         if (Cell.Image.State is { } saga && Blueprint is null) await catalog.FindAsync(SagaVersion.Of(saga), cancellationToken);
         var receipts = LegacyStepReceipts.From(ServiceProvider);
-        _driver = new SagaDriver(Key, Cell, registry, this, _options, transport.TimeOf(Key), logger, receipts, transport.LimitsOf(Key));
+        _duties = new DutyRunner(Key, Cell, registry, GrainFactory, logger);
+        _driver = new SagaDriver(
+            Key, Cell, registry, this, _options, transport.TimeOf(Key), logger, receipts, transport.LimitsOf(Key), _duties);
         RetireIfSpent();
         _ = RetireWhenEndedAsync();
     }
@@ -77,14 +84,14 @@ internal sealed class SagaGrain(
 
     public void Dispose() => _driver?.Dispose();
 
-    public override Task WakeAsync(CancellationToken cancellationToken) => Driver.WakeAsync();
+    public override Task WakeAsync(CancellationToken cancellationToken) => Task.WhenAll(Duties.RunAsync(), Driver.WakeAsync());
 
     public Task<SagaReply> StartAsync(StartSaga request, CancellationToken cancellationToken)
-        => StartAsync(request, signal: null, cancellationToken);
+        => StartAsync(request, signal: null, child: null, cancellationToken);
 
     public async Task<SagaReply> SignalOrStartAsync(SignalSaga signal, StartSaga start, CancellationToken cancellationToken)
     {
-        var started = await StartAsync(start, signal, cancellationToken);
+        var started = await StartAsync(start, signal, child: null, cancellationToken);
         return started switch
         {
             SagaReply.Done { Created: false } => await SignalAsync(signal, remark: null),
@@ -152,10 +159,48 @@ internal sealed class SagaGrain(
         return registry.PlanOf(saga) is { } plan ? PlanDescriptions.Of(saga, plan) : null;
     }
 
-    public Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)
+    public Task<CommandReply> AskChildAsync(ChildRequest request, CancellationToken cancellationToken)
+    {
+        var host = new ChildHost(
+            Key,
+            Cell,
+            registry,
+            catalog,
+            child => StartAsync(child.Start!, signal: null, child, cancellationToken),
+            action => ActAsync(action, cancellationToken));
+        return host.AskAsync(request, cancellationToken);
+    }
+
+    public Task AskAgainAsync(CancellationToken cancellationToken) => Driver.NotifyAsync();
+
+    public async Task<SagaWaits?> FindWaitsAsync(CancellationToken cancellationToken) => SagaWaits.Of((await ReadAsync()).State);
+
+    public async Task<bool> NotifyAsync(string claimId, CancellationToken cancellationToken)
+    {
+        var image = await ReadAsync();
+        if (image.State is not { } saga || SagaHolds.Live(saga).FirstOrDefault(one => one.Claim.Id == claimId) is not { } hold) return false;
+        if (!hold.IsGranted(image.Epoch)) await Driver.NotifyAsync();
+        return true;
+    }
+
+    public async Task LoseAsync(string claimId, string reason, CancellationToken cancellationToken)
     {
         var by = CalledBy.Current.Name;
-        return request.CommitAsync(Cell, (image, now) => ClearingMachine.Clear(image, now, request.SkipsPurged, Key.Key, by));
+        var hadClaim = SagaWaits.Of(Cell.Image.State)?.Claims.Contains(claimId) is true;
+        await Cell.ExecuteAsync(Driver.Opening((image, now) => SagaHoldMachine.Lose(image, claimId, reason, now, by)));
+
+        // The lock ends the lease as broken, before the saga's withdrawal could end it as released.
+        if (hadClaim) Driver.OnLockLost();
+        else await Cell.ConfirmAsync();
+    }
+
+    public async Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)
+    {
+        var by = CalledBy.Current.Name;
+        if (await Duties.IsNeededByParentAsync(cancellationToken)) return new Clearing { IsUnfinished = true };
+
+        await Duties.RunAsync();
+        return await request.CommitAsync(Cell, (image, now) => ClearingMachine.Clear(image, now, request.SkipsPurged, Key.Key, by));
     }
 
     public bool HasEnded(string process)
@@ -177,13 +222,13 @@ internal sealed class SagaGrain(
 
     public void Deactivate() => Leave();
 
-    private async Task<SagaReply> StartAsync(StartSaga request, SignalSaga? signal, CancellationToken cancellationToken)
+    private async Task<SagaReply> StartAsync(StartSaga request, SignalSaga? signal, ChildRequest? child, CancellationToken cancellationToken)
     {
         var blueprint = await catalog.NewestAsync(Definition, cancellationToken) ?? await OwnBlueprintAsync();
         if (blueprint is null) return new SagaReply.Refused(registry.RefuseUnknown(Definition));
-        if (SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
+        if (child is null && SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
 
-        var start = new StartReader(Key.Key, blueprint, registry, release, _options).Read(request, signal, Cell.Image.State);
+        var start = new StartReader(Key.Key, blueprint, registry, release, _options).Read(request, signal, Cell.Image.State, child);
         var reply = await Cell.ExecuteAsync(Driver.Opening((image, now) => start.Refusal is null || image.Exists
             ? SagaMachine.Start(image, blueprint.Plan, start.Request, start.InputHash, _options, Process, now, start.Origin)
             : SagaDecisions.Refuse(image, start.Refusal)));

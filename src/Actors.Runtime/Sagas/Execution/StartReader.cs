@@ -10,10 +10,14 @@ namespace Actors.Sagas;
 internal readonly struct StartReader(
     string id, SagaBlueprint blueprint, SagaRegistry registry, ClusterRelease release, SagaOptions options)
 {
+    private static readonly Refusal NeedsUpgrade = new(
+        ActorsErrorCode.Unavailable, "The saga has children or locks, which need release 0.5.0. Start it when all silos are upgraded.");
+
     /// <param name="request">The start.</param>
     /// <param name="signal">The signal that comes with it, or null.</param>
     /// <param name="existing">The saga with this id, or null.</param>
-    internal ReadStart Read(StartSaga request, SignalSaga? signal, SagaState? existing)
+    /// <param name="child">The parent's request, if the saga is a child; otherwise null.</param>
+    internal ReadStart Read(StartSaga request, SignalSaga? signal, SagaState? existing, ChildRequest? child = null)
     {
         var sent = request.IsEvent ? blueprint.InputOfEvent(request.Input) : request.Input;
         var (input, refusal) = blueprint.ReadInput(id, sent);
@@ -26,6 +30,9 @@ internal readonly struct StartReader(
             OwnKeys = CanHaveOwnKeys(),
             Chain = SagaChain.Of(CalledBy.Current),
         };
+        if (child is not null) origin = AsChild(origin, child);
+        if (blueprint.Plan.Composes && release.IsKnownToLack(ClusterFeature.SagaComposition)) refusal ??= NeedsUpgrade;
+
         var sendsOwnKeys = origin.OwnKeys || blueprint is JsonBlueprint;
         if (existing is null && sendsOwnKeys) refusal ??= SharedKeys.CheckStart(id, blueprint, input);
         if (signal is not null && refusal is null)
@@ -37,13 +44,21 @@ internal readonly struct StartReader(
         return new ReadStart(request with { Input = input }, hash, origin, refusal);
     }
 
+    private static SagaOrigin AsChild(SagaOrigin origin, ChildRequest child) => origin with
+    {
+        DerivedNonce = SagaNonces.OfChild(child.Parent),
+        Parent = child.Parent,
+        Recovery = child.Lost is { } lost
+            ? new SagaRecovery(lost.Epoch, Cursor: 0, lost.Since, Refusals: 0) { IsReviewed = lost.IsReviewed }
+            : null,
+    };
+
     private static long RandomBits() => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
 
     private bool CanHaveOwnKeys()
     {
         // A definition in JSON always uses its own keys.
         if (blueprint is JsonBlueprint) return false;
-
 
         // A silo of an earlier release could take the saga over, and would send another key.
         return DerivedNonces.CallsServices(blueprint.Plan) && !release.IsKnownToLack(ClusterFeature.OwnKeys);

@@ -52,14 +52,19 @@ internal static class OpenCalls
         => StepCommands.Make(call, out var command) is null && command.Http is not null ? IdempotencyKeys.Of(call, command) : null;
 
     private static bool IsInDoubt(SagaPlan plan, SagaAttempt attempt)
-        => attempt.InDoubt && (attempt.Undo || plan.Steps[attempt.Step].Class != SagaStepClass.Query);
+    {
+        // A child's own row says what it has done.
+        var step = plan.Steps[attempt.Step];
+        if (SagaCommand.IsChild(attempt.Undo ? step.Undo : step.Do)) return false;
+        return attempt.InDoubt && (attempt.Undo || step.Class != SagaStepClass.Query);
+    }
 
     private static IEnumerable<SagaAttempt> AttemptsOf(SagaState state, SagaPlan plan)
     {
         if (state.Direction == SagaDirection.Forward)
         {
             return SagaPath.OpenSteps(state, plan)
-                .Where(step => plan.Steps[step].Class is not (SagaStepClass.Wait or SagaStepClass.Condition))
+                .Where(step => plan.Steps[step].Class is not (SagaStepClass.Wait or SagaStepClass.Condition or SagaStepClass.Hold))
                 .SelectMany(AttemptsOfStep);
         }
 
@@ -92,6 +97,8 @@ internal static class OpenCalls
 
         // The message of a failure can quote anything.
         if (StepCommands.Make(call, out var command) is { } failure) return shown with { Fault = failure.Code };
+
+        if (target is ChildSteps) return shown with { ChildId = secrets.Value.Hide(command.Key, command) };
 
         // The request id of a command stays hidden. With it, another caller could leave a receipt that answers the step.
         if (target is EntitySteps)

@@ -29,7 +29,7 @@ internal static class SagaDescriptions
         UpdatedAt = state.UpdatedAt,
         Tags = state.Tags,
         Attempts = state.IsFinal() ? 0 : state.Attempts + RefusalsAtStep(state),
-        NextAttemptAt = state.RetryAt,
+        NextAttemptAt = SagaNews.IsAwaited(state) ? null : state.RetryAt,
         DeadlineAt = state.DeadlineAt,
         Items = PlanDescriptions.OfLoop(state, state.Step, withStatuses: false),
         IsInDoubt = OpenCalls.IsAnyInDoubt(state, plan),
@@ -37,6 +37,9 @@ internal static class SagaDescriptions
         StartedBy = state.History is [{ Op: "start" } start, ..] ? start.By : null,
         WaitsFor = WaitReasonOf(state, plan),
         AwaitedSignal = AwaitedSignalOf(state, plan),
+        Parent = state.Parent?.Saga,
+        ChildTag = state.HasChildren ? SagaFamily.ChildTagOf(state.Definition, id) : null,
+        Locks = [.. SagaHolds.Live(state).Select(hold => new SagaLock(hold.Step, hold.Claim.Lock, hold.Token))],
         TraceId = ActivityContext.TryParse(state.Trace, traceState: null, out var trace) ? trace.TraceId.ToHexString() : null,
     };
 
@@ -70,6 +73,7 @@ internal static class SagaDescriptions
     private static SagaWaitReason? WaitReasonOf(SagaState state, SagaPlan? plan)
     {
         if (!state.Phase().IsActive()) return null;
+        if (SagaNews.IsAwaited(state)) return state.AwaitedNews;
         if (state.LastError is not null) return SagaWaitReason.Retry;
         if (state.Phase() != SagaPhase.Waiting || plan is null) return null;
         return SagaPath.StepOf(plan, state.Step!).Do switch
@@ -92,7 +96,7 @@ internal static class SagaDescriptions
 
     private static bool ShowsCause(SagaState state) => state.Status is SagaStatus.Compensating or SagaStatus.Compensated;
 
-    private static string Results(SagaState state)
+    internal static string Results(SagaState state)
     {
         // Step names need no escaping, and the values are already JSON.
         var text = new StringBuilder("{");

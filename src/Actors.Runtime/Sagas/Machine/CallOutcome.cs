@@ -36,6 +36,9 @@ internal abstract record CallOutcome
         /// <summary>How long the target asks not to be called again.</summary>
         public TimeSpan RetryAfter { get; init; }
 
+        /// <summary>Who notifies the saga when it should ask again; null if the saga must ask by itself.</summary>
+        public SagaWaitReason? Notifier { get; init; }
+
         /// <summary>Whether the refusal can come from something in front of the target, such as a gateway.</summary>
         public bool IsUndeclared { get; init; }
 

@@ -21,6 +21,10 @@ internal static class SagaDecisions
     public static SagaDecision Write(
         RecordImage<SagaState> image, SagaState next, SagaAction action, DueChange due, string? eventType = null)
     {
+        // A saga that is ready has a lease as its due time, and its driver starts the duties.
+        next = SagaFamily.NoteReport(next);
+        if (SagaDuties.Any(next) && !next.Phase().IsReady()) due = DueChange.In(TimeSpan.Zero);
+
         var reply = new MachineReply(image.After(next), action);
         return Decide.Write(next, reply, eventType is null ? [] : [EventOf(eventType, next)], due);
     }
@@ -31,9 +35,12 @@ internal static class SagaDecisions
     /// <summary>Ends the saga with a final status. Its event is named after the status, such as "saga-completed".</summary>
     public static SagaDecision End(RecordImage<SagaState> image, SagaState saga, SagaStatus status, SagaPlan? plan)
     {
-        var ended = SagaLoops.DropLists(saga) with
+        var ended = SagaHolds.Release(SagaLoops.DropLists(saga), _ => true) with
         {
             Status = status,
+            Children = status == SagaStatus.Terminated ? saga.Children : null,
+            AwaitedNews = null,
+            HasNews = false,
             DeadlineAt = null,
             Fingerprints = null,
             KeyOwners = null,
@@ -44,6 +51,9 @@ internal static class SagaDecisions
 
     public static SagaDecision Stuck(RecordImage<SagaState> image, SagaState saga, SagaError error, Moment now)
     {
+        // It keeps its locks, but must not get another one that it cannot use.
+        saga = SagaHolds.Release(saga, hold => hold.Token is null);
+
         var op = saga.Direction == SagaDirection.Forward ? "do" : "undo";
         var stuck = saga.AddHistory(now, op, "stuck", error.Step, saga.Attempts, error.Code, error.Detail, item: error.Item) with
         {

@@ -14,12 +14,26 @@ internal static class SagaInvariants
     public static string? FindViolation(Transition<SagaState> change, SagaPlan? plan)
     {
         if (change.Before.State is not { } before) return null;
-        if (change.After.State is not { } after) return before.IsFinal() ? null : "a saga is deleted before its end";
+        if (change.After.State is not { } after) return OfDeletion(before);
+        if (OfHolds(before, after) is { } holds) return holds;
         if (before.IsFinal()) return after.Status == before.Status ? null : "a saga continues after its end";
         if (OfPast(before, after) is { } past) return past;
         if (OfRequestIds(before, after) is { } ids) return ids;
         if (after.Status == SagaStatus.Compensated && OfCompensated(after) is { } end) return end;
         return plan is null ? null : OfPlan(before, after, plan);
+    }
+
+    private static string? OfDeletion(SagaState saga)
+    {
+        if (!saga.IsFinal()) return "a saga is deleted before its end";
+        return SagaDuties.Any(saga) ? "a saga is deleted before its duties are done" : null;
+    }
+
+    private static string? OfHolds(SagaState before, SagaState after)
+    {
+        if (after.IsFinal() && SagaHolds.Live(after).Any()) return "a saga keeps a lock after its end";
+        var isForgotten = SagaHolds.Live(before).Any(hold => after.Holds?.Any(kept => kept.Claim.Id == hold.Claim.Id) is not true);
+        return isForgotten ? "a claim is forgotten before it is withdrawn" : null;
     }
 
     private static string? OfPast(SagaState before, SagaState after)

@@ -50,6 +50,8 @@ internal static class SagaMachine
             Tags = request.Tags,
             OwnKeys = origin.OwnKeys,
             Chain = origin.Chain,
+            Parent = origin.Parent,
+            Recovery = origin.Recovery,
         };
         if (saga.CheckSize(origin.Signal?.Payload ?? "") is { } full) return SagaDecisions.Refuse(image, full);
 
@@ -63,6 +65,38 @@ internal static class SagaMachine
 
         var arrived = SagaProgress.Arrive(new SagaTurn(image, plan, now), saga, DueChange.In(options.Lease));
         return arrived with { Reply = arrived.Reply with { Created = true }, Events = [.. events, .. arrived.Events] };
+    }
+
+    /// <summary>Takes the id of a child that its parent no longer wants, so that a start which arrives late finds it ended.</summary>
+    public static SagaDecision Forestall(
+        RecordImage<SagaState> image, SagaPlan plan, ParentLink parent, SagaStatus status, Moment now, string? by)
+    {
+        if (image.Exists) return SagaDecisions.Keep(image);
+
+        const string Detail = "The parent no longer wanted this saga when it was about to start it.";
+        var isCancelled = status == SagaStatus.Compensated;
+        var error = new SagaError(Step: null, isCancelled ? SagaErrorCodes.Cancelled : SagaErrorCodes.Terminated, Detail);
+        var saga = new SagaState
+        {
+            Definition = plan.Definition,
+            DefinitionVersion = plan.Version,
+            PlanHash = plan.Hash,
+            Start = SagaNonces.OfChild(parent),
+            Input = new JsonText("{}"),
+            InputHash = SagaState.HashOf("{}"),
+            Status = status,
+            Direction = isCancelled ? SagaDirection.Backward : SagaDirection.Forward,
+            Cursor = 0,
+            Cause = isCancelled ? error : null,
+            LastError = isCancelled ? null : error,
+            CallSince = now.Utc,
+            StartedAt = now.Utc,
+            UpdatedAt = now.Utc,
+            Version = image.VersionAfter(),
+            Tags = [SagaFamily.ChildTagOf(parent.Saga.Definition, parent.Saga.Id)],
+            Parent = parent with { Report = ChildReport.Ended },
+        };
+        return SagaDecisions.End(image, saga.AddHistory(now, "start", "skipped", detail: Detail, by: by), status, plan);
     }
 
     /// <summary>The saga is due but already executed by this activation: moves its due time.</summary>
@@ -89,7 +123,8 @@ internal static class SagaMachine
         if (!phase.ContinuesByItself()) return SagaDecisions.Keep(image);
 
         var saga = image.State!;
-        var isEarly = saga.RetryAt > now.Utc && !saga.IsLate(now);
+        var isNotified = SagaNews.IsAwaited(saga) && saga.HasNews;
+        var isEarly = saga.RetryAt > now.Utc && !saga.IsLate(now) && !isNotified;
         if (isEarly) return SagaDecisions.Write(image, saga, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(saga, now));
 
         var turn = new SagaTurn(image, plan, now);
@@ -104,6 +139,7 @@ internal static class SagaMachine
             Driver = process,
             TakeOvers = driverEnded ? saga.TakeOvers + 1 : saga.TakeOvers,
             RetryAt = null,
+            HasNews = saga.HasNews && !isNotified,
             LastError = isErrorOver ? null : saga.LastError,
         };
         if (taken.IsLate(now)) return SagaCompensation.MissDeadline(turn, taken, lease);
@@ -163,7 +199,7 @@ internal static class SagaMachine
     /// <param name="now">The current time.</param>
     public static Decision<SagaState, bool> Expire(RecordImage<SagaState> image, SagaPlan? plan, Moment now)
     {
-        if (image.State.Phase() != SagaPhase.Ended) return Decide.Keep<SagaState, bool>(false);
+        if (image.State.Phase() != SagaPhase.Ended || SagaDuties.Any(image.State)) return Decide.Keep<SagaState, bool>(false);
 
         var saga = image.State!;
         if (plan?.Retention is not { } retention) return Decide.Write(saga, false, due: SagaDecisions.DueAfterEnd(plan));
@@ -171,6 +207,11 @@ internal static class SagaMachine
         var left = saga.UpdatedAt + retention - now.Utc;
         return left <= TimeSpan.Zero ? Decide.Remove<SagaState, bool>(true) : Decide.Write(saga, false, due: DueChange.In(left));
     }
+
+    /// <summary>The retention of a child is over, but its parent has not ended.</summary>
+    public static SagaDecision KeepForParent(RecordImage<SagaState> image) => image.State is { } saga
+        ? SagaDecisions.Write(image, saga, SagaAction.None.Instance, SagaDecisions.DueAfterEnd(plan: null))
+        : SagaDecisions.Keep(image);
 
     private static SagaState Release(SagaState saga, bool mayHaveCalled)
         => mayHaveCalled ? SagaRequests.Interrupt(saga) : saga with { Driver = null };
@@ -206,4 +247,10 @@ internal sealed record SagaOrigin(long Nonce, string? Trace = null, string? By =
 
     /// <inheritdoc cref="SagaState.Chain"/>
     public SagaChain? Chain { get; init; }
+
+    /// <inheritdoc cref="SagaState.Parent"/>
+    public ParentLink? Parent { get; init; }
+
+    /// <summary>For a child that may have run in the lost time of a restore: that restore. Otherwise null.</summary>
+    public SagaRecovery? Recovery { get; init; }
 }

@@ -1,3 +1,7 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+
 namespace Actors.Sagas;
 
 /// <summary>The random number in the request ids of a saga, and when it may change. The README has the safety argument.</summary>
@@ -7,6 +11,10 @@ internal static class SagaNonces
     private const long Min = 1L << 62;
 
     internal static long From(long randomBits) => Min | (randomBits & long.MaxValue);
+
+    /// <summary>A child that a restore has lost gets the same number again, so its services know its keys.</summary>
+    internal static long OfChild(ParentLink parent)
+        => From(BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(parent.Request))));
 
     internal static bool IsRedirect(string code) => code.StartsWith("http-3", StringComparison.Ordinal);
 

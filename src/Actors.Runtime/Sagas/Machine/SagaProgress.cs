@@ -22,7 +22,8 @@ internal static class SagaProgress
         if (saga.Cursor > plan.Pivot) saga = SagaLoops.DropLists(saga);
 
         var step = plan.Steps[saga.Cursor];
-        if (step.Class != SagaStepClass.Wait) return turn.Continue(saga, due);
+        var needsLock = SagaHolds.FindMissing(saga, plan, turn.Image.Epoch) is not null;
+        if (step.Class != SagaStepClass.Wait || needsLock) return turn.Continue(saga, due);
         return turn.Sleep(saga with { Chain = null }, until: saga.CallSince + step.Timeout);
     }
 

@@ -36,7 +36,8 @@ internal sealed record SagaRecovery(long Epoch, int Cursor, DateTimeOffset Since
         return image with { State = saga with { Recovery = recovery } };
     }
 
-    internal static bool IsOutside(string? kind) => kind is SagaCommand.HttpKind or SagaCommand.MethodKind;
+    /// <summary>A child can call services, and a restore can lose it with all that it knew.</summary>
+    internal static bool IsOutside(string? kind) => kind is SagaCommand.HttpKind or SagaCommand.MethodKind || SagaCommand.IsChild(kind);
 
     internal static bool CallsOutside(SagaPlanStep step) => IsOutside(step.Do) && step.Class != SagaStepClass.Query;
 

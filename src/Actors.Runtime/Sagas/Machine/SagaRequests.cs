@@ -124,7 +124,8 @@ internal static class SagaRequests
     public static bool RefusalLasts(SagaPlan plan, SagaAttempt attempt)
     {
         if (attempt.Undo) return false;
-        return attempt.Step == plan.Pivot || plan.Steps[attempt.Step].ExpectsRefusals;
+        var step = plan.Steps[attempt.Step];
+        return attempt.Step == plan.Pivot || step.ExpectsRefusals || SagaCommand.IsChild(step.Do);
     }
 
     /// <summary>A step without a result is in the list of steps to undo only if it was in doubt when that list was made.</summary>

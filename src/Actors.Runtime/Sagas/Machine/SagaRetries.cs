@@ -13,7 +13,10 @@ internal static class SagaRetries
     public static SagaDecision Repeat(SagaTurn turn, SagaState saga, List<FailedAttempt> round, double jitter)
     {
         var plan = turn.Plan;
-        var shown = round.Find(failed => !failed.Failure.Kind.IsPending()) ?? round[0];
+        var polled = round.FindAll(failed => failed.Failure.Notifier is null);
+        if (polled.Count == 0) return SagaNews.Await(turn, saga, round);
+
+        var shown = polled.Find(failed => !failed.Failure.Kind.IsPending()) ?? polled[0];
         var step = plan.Steps[shown.Attempt.Step];
         var noted = SagaRequests.NoteDoubts(saga, plan, round);
         var counted = shown.Attempt with
@@ -22,11 +25,11 @@ internal static class SagaRetries
             InDoubt = noted.InDoubt,
         };
 
-        var delay = round.Max(failed => SagaDelays.BeforeRepeat(plan, failed, waited: turn.Now.Utc - saga.CallSince, jitter));
+        var delay = polled.Max(failed => SagaDelays.BeforeRepeat(plan, failed, waited: turn.Now.Utc - saga.CallSince, jitter));
         var isStored = SagaDelays.IsStored(delay, step);
         var wait = new SagaAction.Delay(delay, Then: counted with { Number = counted.Number + 1 });
 
-        var inProgressSince = NoteInProgress(turn, saga.InProgressSince, round);
+        var inProgressSince = NoteInProgress(turn, saga.InProgressSince, polled);
         var isNoteworthy = isStored || IsNoteworthy(saga, shown) || inProgressSince != saga.InProgressSince;
 
         // A driver that stops relies on the row for its doubts.

@@ -79,7 +79,9 @@ internal static class SagaSignalMachine
         var step = plan.Steps[saga.Cursor];
         if (step.Signal != name) return false;
 
+        // Only an operator can tell what has happened without the lock.
         var phase = saga.Phase();
+        if (phase == SagaPhase.Stuck && saga.LastError?.Code == SagaErrorCodes.LockBroken) return false;
         if (step.Class == SagaStepClass.Wait) return phase.IsActive() || phase == SagaPhase.Stuck;
 
         // A doubt must be decided first. The next attempt does that at once, but a stuck saga has none left.

@@ -23,14 +23,23 @@ internal sealed record SagaState
         SortKey = saga => StoredStarts.Of(saga.StartedAt),
         Upgrade = LegacySagas.Upgrade,
         KnowsThirdFormat = true,
+        KnowsFourthFormat = true,
 
         // After these ends nothing depends on the loops. Of a terminated saga, they tell which items were left done.
         NeedsSecondFormat = saga => saga is { Loops: not null, Status: not (SagaStatus.Completed or SagaStatus.Compensated) },
     };
 
-    /// <summary>Release 0.3.0 would drop the refusals, which are part of request ids. It must be the first member of the row.</summary>
+    /// <summary>
+    /// Release 0.4.0 would drop parents, children and holds, and 0.3.0 the refusals, which are part of request ids. It must be the first
+    /// member of the row.
+    /// </summary>
     [JsonPropertyOrder(-1)]
-    public int? Format => Refusals is null || IsFinal() ? null : 3;
+    public int? Format => this switch
+    {
+        { Parent: not null } or { HasChildren: true } or { Holds: not null } => 4,
+        { Refusals: not null } when !IsFinal() => 3,
+        _ => null,
+    };
 
     public required string Definition { get; init; }
 
@@ -85,6 +94,26 @@ internal sealed record SagaState
 
     /// <summary>The chain of sends that has started the saga; null if none has, or a wait or an operator has ended it.</summary>
     public SagaChain? Chain { get; init; }
+
+    /// <summary>The step that has started this saga; null if it is no child.</summary>
+    public ParentLink? Parent { get; init; }
+
+    /// <summary>The children that may be running, by the names of their requests; null if there are none.</summary>
+    public ImmutableSortedDictionary<string, ChildLink>? Children { get; init; }
+
+    /// <summary>Whether the saga may ever have started a child.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasChildren { get; init; }
+
+    /// <summary>The saga's claims for locks; null if there are none.</summary>
+    public ImmutableArray<SagaHold>? Holds { get; init; }
+
+    /// <summary>Who has promised to notify the saga about the current round; null if nobody has.</summary>
+    public SagaWaitReason? AwaitedNews { get; init; }
+
+    /// <summary>Whether a notice has arrived that the replies to the current round may not reflect.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasNews { get; init; }
 
     /// <summary>The loops that have stored their list, by step; null if there are none.</summary>
     public ImmutableDictionary<string, SagaLoop>? Loops { get; init; }

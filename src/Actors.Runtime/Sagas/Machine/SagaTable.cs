@@ -55,10 +55,11 @@ internal static class SagaTable
             _ => failure.Kind is Transient or Unanswered or Invalid,
         };
 
-        // If the lost time had got past the step, its service would have repeated that success.
+        // If the lost time had got past the step, its service would have repeated that success. A child would not.
         bool MayHaveGoneFurther(Failed failure)
         {
             var isEvidence = failure is { Kind: Refused, IsUndeclared: false } && SagaRecovery.CallsOutside(step) && !step.ExpectsRefusals;
+            isEvidence &= !SagaCommand.IsChild(step.Do);
             return !isEvidence && SagaLostTime.MayHaveGoneFurther(saga!, plan);
         }
 

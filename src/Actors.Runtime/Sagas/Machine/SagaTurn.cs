@@ -12,19 +12,20 @@ internal readonly record struct SagaTurn(RecordImage<SagaState> Image, SagaPlan 
     /// <summary>Writes the saga, and lets the driver send its next round, unless a restore forbids that.</summary>
     public SagaDecision Continue(SagaState saga, DueChange due, string? eventType = null)
     {
-        saga = SagaLostTime.AddDoubt(saga, Plan);
+        saga = SagaHolds.ReleaseUnneeded(SagaLostTime.AddDoubt(saga, Plan), Plan);
         if (SagaLostTime.WhyNotSend(saga, Plan) is { } restored) return Stuck(saga, restored);
         return SagaDecisions.Write(Image, saga, SagaRounds.Next(saga, Plan), due, eventType);
     }
 
     /// <summary>Stores when the saga continues. Until then it has no driver, and so nothing in flight.</summary>
-    public SagaDecision Sleep(SagaState saga, DateTimeOffset until)
+    public SagaDecision Sleep(SagaState saga, DateTimeOffset until, SagaWaitReason? awaitedNews = null)
     {
-        var asleep = saga with { Driver = null, RetryAt = until + Now.Lag };
+        var asleep = SagaHolds.ReleaseUnneeded(saga, Plan) with { Driver = null, RetryAt = until + Now.Lag, AwaitedNews = awaitedNews };
         return SagaDecisions.Write(Image, asleep, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(asleep, Now));
     }
 
-    public SagaDecision Stuck(SagaState saga, SagaError error) => SagaDecisions.Stuck(Image, saga, error, Now);
+    public SagaDecision Stuck(SagaState saga, SagaError error)
+        => SagaDecisions.Stuck(Image, SagaHolds.ReleaseUnneeded(saga, Plan), error, Now);
 
     public SagaDecision End(SagaState saga, SagaStatus status) => SagaDecisions.End(Image, saga, status, Plan);
 
@@ -43,6 +44,7 @@ internal readonly record struct SagaTurn(RecordImage<SagaState> Image, SagaPlan 
         TakeOvers = 0,
         LastError = null,
         RetryAt = null,
+        AwaitedNews = null,
         UpdatedAt = Now.Utc,
         Version = Image.VersionAfter(),
     };

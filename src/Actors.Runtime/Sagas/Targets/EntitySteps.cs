@@ -35,7 +35,7 @@ internal sealed class EntitySteps : StepTarget
     }
 
     /// <summary>The saga's own events say who has started it. In a chain of sends, its commands count as a handler's do.</summary>
-    private static CalledBy SenderOf(StepCall call)
+    internal static CalledBy SenderOf(StepCall call)
     {
         var saga = new CalledBy($"{SagaKeys.Kind(call.State.Definition)}/{call.Id}");
         if (call.State.Chain is not { } chain) return saga;

@@ -40,6 +40,7 @@ internal static class RequestFingerprints
     {
         if (call.Command is not { } command) return saga;
         var added = (saga.Fingerprints ?? None).SetItem(call.Name, Of(call, command));
+        if (SagaCommand.IsChild(command.Kind)) saga = ChildSteps.Link(saga, call, command);
         return SharedKeys.Claim(saga, call, command) with { Fingerprints = added };
     }
 
@@ -51,7 +52,7 @@ internal static class RequestFingerprints
         var calls = OpenCallsOf(id, blueprint, after).ToList();
         var inDoubt = calls.Where(call => call.Attempt.InDoubt).Select(call => call.Name).ToHashSet();
         var kept = (after.Fingerprints ?? None).Where(one => inDoubt.Contains(one.Key) || IsOfUndoneStep(after, one.Key)).ToList();
-        var saga = after with { Fingerprints = kept.Count == 0 ? null : None.AddRange(kept) };
+        var saga = KeepLinks(after with { Fingerprints = kept.Count == 0 ? null : None.AddRange(kept) });
         if (!saga.Phase().HasDriver()) return saga;
 
         var missing = calls.Where(call => saga.Fingerprints?.ContainsKey(call.Name) is not true).ToList();
@@ -62,6 +63,14 @@ internal static class RequestFingerprints
     internal static string Hash(string text, int bytes)
         => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, bytes));
 
+    /// <summary>A child can be running for as long as its request has a fingerprint.</summary>
+    private static SagaState KeepLinks(SagaState saga)
+    {
+        if (saga.Children is not { } children) return saga;
+        var kept = children.RemoveRange(children.Keys.Where(name => saga.Fingerprints?.ContainsKey(name) is not true));
+        return saga with { Children = kept.IsEmpty ? null : kept };
+    }
+
     /// <summary>An entity answers a repeat as it did before, whatever its body. Other headers can hold tokens that change.</summary>
     private static string Of(StepCall call, SagaCommand command)
     {
@@ -71,9 +80,9 @@ internal static class RequestFingerprints
 
     private static bool NeedsOne(StepCall call)
     {
-        if (call.Step.Class is SagaStepClass.Wait or SagaStepClass.Query) return false;
+        if (call.Step.Class is SagaStepClass.Wait or SagaStepClass.Query or SagaStepClass.Hold) return false;
         if (call.Step.Parallelism is not null && call.Attempt.Item is null) return false;
-        return StepTarget.Of(call.Kind) is HttpSteps or EntitySteps || call.CallsGrain;
+        return StepTarget.Of(call.Kind) is HttpSteps or EntitySteps or ChildSteps || call.CallsGrain;
     }
 
     /// <summary>Whether the write leaves the driver in its round, such as one that stores a signal for a later step.</summary>

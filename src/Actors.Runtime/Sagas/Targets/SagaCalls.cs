@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Actors.Commands;
 using Actors.Upgrades;
 
 namespace Actors.Sagas.Targets;
@@ -19,6 +18,9 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         var needsReceipt = call.Attempt.InDoubt || undoesDoubt;
         if (needsReceipt && call.ReceiptMayHaveExpired) return Expired(call, undoesDoubt);
         if (undoesDoubt && CheckStepInDoubt(call) is { } unsafeUndo) return unsafeUndo;
+
+        // This repeat cancels the child. Only one that completes all the same needs the undo.
+        if (undoesDoubt && SagaCommand.IsChild(call.Step.Do)) return await DecideStepAsync(call, stopping);
 
         var outcome = await MakeAndSendAsync(call, undoesDoubt, stopping);
         var needsResult = undoesDoubt && outcome is CallOutcome.Failed failed && failed.MissingResult == call.Step.Name;
@@ -127,8 +129,8 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         if (!sender.IsWanted(request.Call)) return StepFailures.Withdrawn();
         try
         {
-            var reply = await StepTarget.Of(request.Command.Kind).SendAsync(request, sender, stopping);
-            return StepOutcomes.Of(CommandOutcome.Of(reply), request.Call);
+            var target = StepTarget.Of(request.Command.Kind);
+            return target.OutcomeOf(await target.SendAsync(request, sender, stopping), request.Call);
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {

@@ -23,6 +23,7 @@ internal class SagaTransport(IGrainFactory grains, SagaParticipants participants
         if (command.Kind is SagaCommand.HttpKind or SagaCommand.MethodKind) return await participants.SendAsync(command, cancellationToken);
 
         command.Sender.Enter();
+        if (command.Send is { } send) return await send(grains, cancellationToken);
         return await grains.GetRecordGrain<ICommandGrain>(command.Kind, command.Key).ExecuteLongAsync(call, cancellationToken);
     }
 

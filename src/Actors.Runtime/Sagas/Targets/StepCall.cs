@@ -65,7 +65,15 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
 
     /// <summary>Whether the step has an effect, and its target may no longer know if it has executed it.</summary>
     internal bool ReceiptMayHaveExpired
-        => Step.Class is not (SagaStepClass.Condition or SagaStepClass.Query) && Now - State.CallSince > DoubtMax;
+    {
+        get
+        {
+            // A child is kept until its parent has ended.
+            var kindInDoubt = UndoneRequest is RequestState.InDoubt ? Step.Do : Kind;
+            if (SagaCommand.IsChild(kindInDoubt)) return false;
+            return Step.Class is not (SagaStepClass.Condition or SagaStepClass.Query) && Now - State.CallSince > DoubtMax;
+        }
+    }
 
     /// <summary>The codes of the refusals after which the same request is sent again.</summary>
     internal IReadOnlyList<string> RetriedCodes

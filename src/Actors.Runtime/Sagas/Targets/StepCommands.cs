@@ -61,7 +61,8 @@ internal static class StepCommands
         if (call.Blueprint is JsonBlueprint) return context;
 
         var responses = call.Blueprint.Plan.Steps
-            .Where(step => step.Do == SagaCommand.HttpKind && context.Results.ContainsKey(step.Name))
+            .Where(step => step.Do == SagaCommand.HttpKind || SagaCommand.IsChild(step.Do))
+            .Where(step => context.Results.ContainsKey(step.Name))
             .ToDictionary(step => step.Name, step => SecretJson.Reveal(context.Results[step.Name]));
         return context with { Results = context.Results.SetItems(responses), Responses = [.. responses.Keys] };
     }

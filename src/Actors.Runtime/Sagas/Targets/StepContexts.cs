@@ -12,6 +12,13 @@ internal static class StepContexts
     internal static SagaContext Of(string id, SagaState saga, int? item = null, bool undo = false)
     {
         var results = saga.Results.ToImmutableDictionary(result => result.Step, result => result.Value.Text, StringComparer.Ordinal);
+
+        // A lock that was taken again has another token than in its step's result.
+        foreach (var hold in SagaHolds.Live(saga).Where(hold => hold.Token is not null))
+        {
+            results = results.SetItem(hold.Step, SagaHoldMachine.ResultOf(hold));
+        }
+
         var refused = (saga.Refusals ?? []).Where(step => step.Value.Code is not null);
         var context = new SagaContext(id, saga.Input.Text, results, saga.Cause)
         {

@@ -11,6 +11,7 @@ internal abstract class StepTarget
         SagaCommand.HttpKind => HttpSteps.Instance,
         SagaCommand.MethodKind => MethodSteps.Instance,
         SagaCommand.ConditionKind => ConditionSteps.Instance,
+        _ when SagaCommand.IsChild(kind) => ChildSteps.Instance,
         _ => EntitySteps.Instance,
     };
 
@@ -19,6 +20,9 @@ internal abstract class StepTarget
     /// <param name="sender">Sends commands that leave the saga's grain.</param>
     /// <param name="stopping">Is cancelled when the activation ends.</param>
     internal abstract Task<CommandReply> SendAsync(StepRequest request, StepSender sender, CancellationToken stopping);
+
+    /// <summary>Decides what a reply says about an attempt.</summary>
+    internal virtual CallOutcome OutcomeOf(CommandReply reply, StepCall call) => StepOutcomes.Of(CommandOutcome.Of(reply), call);
 
     /// <summary>Decides how a step of this kind is undone if it is unknown whether it was executed.</summary>
     internal virtual DoubtRemedy RemedyOf(StepCall call, SagaCommand undo) => DoubtRemedy.Undo;

@@ -1,0 +1,73 @@
+using Actors.Commands;
+using Actors.Records;
+using Actors.Sagas.Definitions;
+using Actors.Sagas.Targets;
+using Actors.Security;
+using Actors.Storage;
+
+namespace Actors.Sagas;
+
+/// <summary>Carries out what a parent wants of the saga in a grain, by the grain's own start and actions. Runs in its turns.</summary>
+/// <param name="key">The saga's key.</param>
+/// <param name="cell">Its cell.</param>
+/// <param name="registry">Has the plan of a saga that exists.</param>
+/// <param name="catalog">Finds the definition of a new one.</param>
+/// <param name="start">Starts the saga as the parent's child.</param>
+/// <param name="act">Executes an action.</param>
+internal sealed class ChildHost(
+    RecordKey key,
+    RecordCell<SagaState> cell,
+    SagaRegistry registry,
+    SagaCatalog catalog,
+    Func<ChildRequest, Task<SagaReply>> start,
+    Func<ActOnSaga, Task<SagaReply>> act)
+{
+    private string Definition => key.Kind[SagaKeys.KindPrefix.Length..];
+
+    internal async Task<CommandReply> AskAsync(ChildRequest request, CancellationToken cancellationToken)
+    {
+        if (!cell.Image.Exists && await CreateAsync(request, cancellationToken) is { } refused)
+        {
+            // An outdated activation does not know a child that exists.
+            await cell.ConfirmAsync();
+            if (!cell.Image.Exists) return refused;
+        }
+
+        if (request.Stop is { } verb && await StopAsync(request, verb) is { } needsBuild) return new CommandReply.Refused(needsBuild);
+
+        // The parent sleeps after this answer, so it must not be older than the child's last notice.
+        var saga = await cell.ReadAsync(static (image, _) => image.State) ?? throw RecordFaults.Fenced(key, "the saga was deleted");
+        return ChildAnswers.Of(key.Key, saga, request);
+    }
+
+    /// <summary>Returns the reply if no row was created.</summary>
+    private async Task<CommandReply?> CreateAsync(ChildRequest request, CancellationToken cancellationToken)
+    {
+        if (request.Stop is null) return await start(request) is SagaReply.Refused refused ? new CommandReply.Refused(refused.Refusal) : null;
+        if (request.Lost is not null) return ChildAnswers.MayBeLost(Definition, key.Key);
+        if (await catalog.NewestAsync(Definition, cancellationToken) is not { } blueprint)
+        {
+            return new CommandReply.Refused(catalog.RefuseUnknown(Definition));
+        }
+
+        var status = request.Stop == SagaVerb.Cancel ? SagaStatus.Compensated : SagaStatus.Terminated;
+        var by = CalledBy.Current.Name;
+        await cell.ExecuteAsync((image, now) => SagaMachine.Forestall(image, blueprint.Plan, request.Parent, status, now, by));
+        return null;
+    }
+
+    /// <summary>A child that refuses a cancellation has passed its pivot, or needs an operator. It notifies its parent either way.</summary>
+    private async Task<Refusal?> StopAsync(ChildRequest request, SagaVerb verb)
+    {
+        if (cell.Image.State is not { } saga || saga.IsFinal() || !ChildAnswers.IsChildOf(saga, request)) return null;
+        if (verb == SagaVerb.Cancel && saga.Direction == SagaDirection.Backward) return null;
+        if (verb == SagaVerb.Cancel && registry.PlanOf(saga) is null)
+        {
+            return new Refusal(ActorsErrorCode.UnknownSagaDefinition, $"The child cannot be cancelled. {registry.ExplainMissing(saga).Detail}");
+        }
+
+        var reason = verb == SagaVerb.Cancel ? "Its parent compensates." : "Its parent was terminated.";
+        await act(new ActOnSaga { Verb = verb, RequestId = $"{request.Parent.Request}/{WireNames.Of(verb)}", Reason = reason });
+        return null;
+    }
+}

@@ -1,0 +1,67 @@
+using System.Globalization;
+using Actors.Commands;
+using Actors.Leases;
+using Actors.Records;
+
+namespace Actors.Sagas.Targets;
+
+/// <summary>Sends a saga's claim to its lock. The claim is in the row, so no outcome of this leaves a request in doubt.</summary>
+internal static class LockClaims
+{
+    private const string Queued = "lock-queued";
+
+    /// <summary>The result is the fencing token. Throws only if <paramref name="stopping"/> is cancelled.</summary>
+    /// <param name="call">The call of the step that declares the lock.</param>
+    /// <param name="claim">The claim.</param>
+    /// <param name="sender">Sends it.</param>
+    /// <param name="stopping">Is cancelled when the activation ends.</param>
+    internal static async Task<CallOutcome> AttemptAsync(StepCall call, LockClaim claim, StepSender sender, CancellationToken stopping)
+    {
+        // Nobody waits for a saga that has neither a lock nor a parent.
+        var canDeadlock = call.State.Parent is not null || SagaHolds.Live(call.State).Any(hold => hold.Token is not null);
+        var command = new SagaCommand(SagaCommand.LockKind, claim.Lock, "claim", "")
+        {
+            Send = (grains, token) => ClaimAsync(grains, claim, canDeadlock, token),
+        };
+        var hadSent = sender.HasSent;
+        try
+        {
+            var sent = DurableCommand.ForStep(command.Name, command.Body, $"{call.RequestId}/{claim.Id}", undoes: null);
+            return OutcomeOf(await sender.SendAsync(command, sent, call.Step.Timeout, stopping));
+        }
+        catch (Exception exception) when (!stopping.IsCancellationRequested)
+        {
+            var detail = $"The lock '{claim.Lock}' did not answer. {exception.GetType().Name}: {exception.Message}";
+            return StepFailures.Create(FailureKind.Transient, WireNames.Of(ActorsErrorCode.Unavailable), detail);
+        }
+        finally
+        {
+            sender.HasSent = hadSent;
+        }
+    }
+
+    private static async Task<CommandReply> ClaimAsync(
+        IGrainFactory grains, LockClaim claim, bool canDeadlock, CancellationToken cancellationToken)
+    {
+        var reply = await grains.GetRecordGrain<IClaimedLockGrain>(GrainTypes.Lock, claim.Lock).ClaimAsync(claim, cancellationToken);
+        if (reply is ClaimReply.Refused refused) return new CommandReply.Refused(refused.Refusal);
+        if (reply is ClaimReply.Granted granted)
+        {
+            return new CommandReply.Done(granted.FencingToken.ToString(CultureInfo.InvariantCulture), Version: 0, Replayed: false);
+        }
+
+        var deadlock = canDeadlock ? await DeadlockSearch.ResolveAsync(grains, claim, cancellationToken) : null;
+        return new CommandReply.Refused(
+            deadlock ?? new Refusal(ActorsErrorCode.LockHeld, $"The saga waits for the lock '{claim.Lock}'.") { Reason = Queued });
+    }
+
+    /// <summary>A lock's refusal is not one of the step that needs the lock, which may plan to go on after its own.</summary>
+    private static CallOutcome OutcomeOf(CommandReply reply)
+    {
+        if (reply is not CommandReply.Refused { Refusal: var refusal }) return new CallOutcome.Done(((CommandReply.Done)reply).Body);
+
+        var code = refusal.Reason ?? WireNames.Of(refusal.Code);
+        if (code == Queued) return StepFailures.Create(FailureKind.HeldBack, code, refusal.Detail) with { Notifier = SagaWaitReason.Lock };
+        return StepFailures.Create(refusal.Code.IsTransient() ? FailureKind.Transient : FailureKind.Invalid, code, refusal.Detail);
+    }
+}
