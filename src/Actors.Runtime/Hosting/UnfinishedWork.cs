@@ -66,6 +66,7 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         {
             var saga = SagaDescriptions.Of(record.Key.Key, SagaState.Type.Read(record));
             if (saga.NextAttemptAt is { } retry && IsLate(retry)) continue;
+            if (saga.WaitsFor is SagaWaitReason.Child or SagaWaitReason.Lock) continue;
             return $"The saga '{saga.Definition}/{saga.Id}' is at the step '{saga.Step}'. {saga.Error?.Detail}".TrimEnd();
         }
 

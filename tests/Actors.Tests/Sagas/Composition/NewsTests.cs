@@ -1,0 +1,67 @@
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Storage;
+
+namespace Actors.Tests.Sagas;
+
+/// <summary>A notice can arrive at any point of the round whose reply it outdates.</summary>
+public sealed class NewsTests
+{
+    private static readonly SagaPlan Plan = SagaRows.Plan.With(SagaRows.Hold, step => step with { Do = "saga/dish" });
+    private static readonly Moment Now = new(TimeSpan.Zero, DateTimeOffset.UnixEpoch);
+    private static readonly SagaOptions Options = new();
+
+    private static readonly FailedAttempt StillRunning = new(
+        new SagaAttempt(SagaRows.Hold, Undo: false, Number: 1, InDoubt: false),
+        new CallOutcome.Failed(FailureKind.InProgress, "child-running", "") { Notifier = SagaWaitReason.Child });
+
+    private RecordImage<SagaState> _image = new(SagaRows.Calling(SagaRows.Hold), Version: 1);
+
+    [Theory]
+    [InlineData("notice reply")]
+    [InlineData("reply notice")]
+    [InlineData("pause notice resume reply")]
+    [InlineData("reply notice-without-plan wake")]
+    public void The_saga_asks_again_after_a_notice_and_then_sleeps(string order)
+    {
+        foreach (var happening in order.Split(' ')) Apply(happening);
+
+        Assert.Equal(SagaPhase.Calling, _image.State.Phase());
+        Assert.Equal(DueChange.In(SagaNews.AskAgainAfter), Apply("reply").Due);
+    }
+
+    [Fact]
+    public void A_child_is_due_until_its_parent_has_had_its_newest_change()
+    {
+        var parent = new ParentLink(new SagaParent("meal", "1", "dish", Item: null), "request", Depth: 1, Width: 1);
+        _image = _image with { State = _image.State! with { Parent = parent } };
+        var stuck = Commit(SagaDecisions.Stuck(_image, _image.State, new SagaError("hold", "sold-out", ""), Now));
+        var noticeOfStuck = SagaDuties.Of(_image.State);
+        Apply("terminate");
+
+        Commit(noticeOfStuck.Discharge(_image, Plan, Now));
+
+        Assert.Equal(DueChange.In(TimeSpan.Zero), stuck.Due);
+        Assert.False(SagaMachine.Expire(_image, Plan, Now with { Utc = Now.Utc.AddYears(1) }).Writes);
+        Assert.Equal(DueChange.In(Plan.Retention!.Value), Commit(SagaDuties.Of(_image.State).Discharge(_image, Plan, Now)).Due);
+        Assert.StartsWith("""{"format":4""", SagaState.Type.Write(_image.State));
+    }
+
+    private Decision<SagaState, MachineReply> Apply(string happening) => Commit(happening switch
+    {
+        "reply" => SagaStepMachine.Failed(_image, Plan, [StillRunning], jitter: 0, Now),
+        "notice" => SagaNews.Notify(_image, Plan, Options, "silo", Now),
+        "notice-without-plan" => SagaNews.Notify(_image, plan: null, Options, "silo", Now),
+        "wake" => SagaMachine.TakeOver(_image, Plan, Options, "silo", driverEnded: false, Now),
+        _ => Act(Enum.Parse<SagaVerb>(happening, ignoreCase: true)),
+    });
+
+    private Decision<SagaState, MachineReply> Act(SagaVerb verb)
+        => SagaOperatorMachine.Act(_image, Plan, new ActOnSaga { Verb = verb, RequestId = $"{verb}" }, Options, "silo", Now);
+
+    private Decision<SagaState, MachineReply> Commit(Decision<SagaState, MachineReply> decision)
+    {
+        _image = _image.Commit(decision, Plan, Now);
+        return decision;
+    }
+}
