@@ -139,7 +139,7 @@ public sealed class RollingRestartTests
             var (silos, fronts) = (nodes[..3], nodes[3..]);
             prepare?.Invoke(silos, fronts);
             await Task.WhenAll(nodes.Select(node => node.StartAsync(Cancel)));
-            await using var balancer = await NginxServer.TryStartAsync(fronts, Cancel);
+            await using var balancer = await NginxServer.TryStartAsync(fronts.Select(front => front.Port), Cancel);
             if (balancer is null) Assert.Skip(ServerBinaries.NginxMissing);
             await ShopLoad.StockAsync(balancer.Http);
 

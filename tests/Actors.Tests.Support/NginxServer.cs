@@ -7,10 +7,10 @@ public sealed class NginxServer : ServerProcess
 {
     private readonly string _program;
 
-    private NginxServer(string program, IEnumerable<NodeProcess> fronts) : base("nginx")
+    private NginxServer(string program, IEnumerable<int> frontPorts) : base("nginx")
     {
         _program = program;
-        var servers = string.Concat(fronts.Select(front => $"server 127.0.0.1:{front.Port} max_fails=1 fail_timeout=2s;\n"));
+        var servers = string.Concat(frontPorts.Select(port => $"server 127.0.0.1:{port} max_fails=1 fail_timeout=2s;\n"));
         File.WriteAllText(Path.Combine(Folder, "nginx.conf"), $$"""
             pid {{Folder}}/pid;
             error_log {{Folder}}/error.log;
@@ -44,10 +44,10 @@ public sealed class NginxServer : ServerProcess
     public IReadOnlyList<string> SentOn => [.. File.ReadLines(Path.Combine(Folder, "access.log")).Where(line => line.Contains(", ", StringComparison.Ordinal))];
 
     /// <summary>Starts one; null when the program is missing (say <see cref="ServerBinaries.NginxMissing"/> and skip).</summary>
-    public static async Task<NginxServer?> TryStartAsync(IEnumerable<NodeProcess> fronts, CancellationToken cancellationToken)
+    public static async Task<NginxServer?> TryStartAsync(IEnumerable<int> frontPorts, CancellationToken cancellationToken)
     {
         if (ServerBinaries.FindNginx() is not { } program) return null;
-        var server = new NginxServer(program, fronts);
+        var server = new NginxServer(program, frontPorts);
         try
         {
             await server.StartAsync(cancellationToken);
