@@ -105,11 +105,18 @@ internal sealed class PillarLoad(HttpClient http, TimeSpan? pause = null) : IDis
         await CallAsync(HttpMethod.Delete, $"{path}/{lease.Text("leaseId")}", null, [204]);
     });
 
-    private Task CampaignAsync(int candidate) => RepeatAsync(async round =>
+    private async Task CampaignAsync(int candidate)
     {
-        await CallAsync(HttpMethod.Put, $"/v1/roles/r/candidates/{candidate}", new { ttlSeconds = 60 }, [200]);
-        if (round % 50 == 49) await CallAsync(HttpMethod.Delete, $"/v1/roles/r/candidates/{candidate}", null, [204]);
-    });
+        var path = $"/v1/roles/r/candidates/{candidate}";
+        await RepeatAsync(async round =>
+        {
+            await CallAsync(HttpMethod.Put, path, new { ttlSeconds = 60 }, [200]);
+            if (round % 50 == 49) await CallAsync(HttpMethod.Delete, path, null, [204]);
+        });
+
+        // Otherwise the role stays as it is, and the observer's last poll waits for its whole time.
+        await CallAsync(HttpMethod.Delete, path, null, [204]);
+    }
 
     private Task ObserveAsync() => RepeatAsync(async _ =>
     {

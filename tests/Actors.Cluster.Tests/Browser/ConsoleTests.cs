@@ -11,6 +11,7 @@ namespace Actors.Cluster.Tests.Browser;
 
 /// <summary>tests/console opens the console of a front end in a browser, and uses it.</summary>
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(ConsoleTests))]
 public sealed class ConsoleTests
 {
     private static readonly NodeJs Node = new("console");

@@ -22,7 +22,13 @@ internal static class RecordedSilo
 
     /// <summary>Starts a node on these databases in this process.</summary>
     internal static Task<ShopNode> StartNodeAsync(IReadOnlyList<StoreCopy> databases, Recording recording)
-        => ShopNode.StartAsync(SettingsOf(databases, recording), StoryStartup.AddTo);
+    {
+        var settings = SettingsOf(databases, recording);
+
+        // No other node is about to join. The silo program, which also continues a store, keeps the default.
+        settings["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
+        return ShopNode.StartAsync(settings, StoryStartup.AddTo);
+    }
 
     /// <summary>Checks the stories on a node in this process.</summary>
     internal static async Task PlayAsync(IReadOnlyList<StoreCopy> databases, Recording recording)

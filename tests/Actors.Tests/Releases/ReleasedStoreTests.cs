@@ -7,6 +7,7 @@ using Actors.Tests.Storage;
 namespace Actors.Tests.Releases;
 
 /// <summary>The silo opens what each release has stored, and continues it.</summary>
+[Collection(LongestFirst.Mark + nameof(ReleasedStoreTests))]
 public sealed class ReleasedStoreTests(SharedPostgres postgres)
 {
     private const string FirstWithBackups = "0.3.0";

@@ -8,6 +8,10 @@ namespace Actors.Tests.Releases;
 /// <summary>Sends the requests of recorded stories to a node, and compares its responses.</summary>
 internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
 {
+    // Many stories wait ten seconds for the leases of a dead subscriber, and each request costs processor time.
+    private const int QuickTries = 10;
+    private static readonly TimeSpan SlowPause = TimeSpan.FromMilliseconds(250);
+
     /// <summary>Plays the stories whose data has not expired. Fails with the first difference of each.</summary>
     internal async Task PlayAsync(IReadOnlyDictionary<string, Story> stories)
     {
@@ -26,10 +30,15 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
         foreach (var written in story.Steps)
         {
             var step = written with { Send = written.Send.Replace("{kept}", kept, StringComparison.Ordinal) };
+            var tries = 0;
             try
             {
                 var difference = await Eventually.ReadAsync(
-                    () => CompareAsync(step, value => kept = value),
+                    async () =>
+                    {
+                        if (++tries > QuickTries) await Task.Delay(SlowPause, TestContext.Current.CancellationToken);
+                        return await CompareAsync(step, value => kept = value);
+                    },
                     found => found is null || !MayChange(step, found),
                     "the response matches");
                 if (difference is not null) return $"{name}: {step.Send}: {difference}";

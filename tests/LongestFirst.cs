@@ -1,0 +1,26 @@
+using Actors.Tests.Support;
+using Xunit.Sdk;
+using Xunit.v3;
+
+[assembly: TestCollectionOrderer(typeof(Actors.LongestFirst))]
+
+namespace Actors;
+
+/// <summary>
+/// Starts the second tier with the classes that take minutes. The tests of a class take turns, so one that started late would run alone
+/// at the end. The order of the others stays random.
+/// </summary>
+internal sealed class LongestFirst : ITestCollectionOrderer
+{
+    /// <summary>Begins the name of such a class's collection.</summary>
+    internal const string Mark = "Long: ";
+
+    public IReadOnlyCollection<TCollection> OrderTestCollections<TCollection>(IReadOnlyCollection<TCollection> testCollections)
+        where TCollection : ITestCollection
+    {
+        var shuffled = DefaultTestCollectionOrderer.Instance.OrderTestCollections(testCollections);
+        if (Tier.IsFirst) return shuffled;
+
+        return [.. shuffled.OrderByDescending(one => one.TestCollectionDisplayName.StartsWith(Mark, StringComparison.Ordinal))];
+    }
+}
