@@ -85,7 +85,7 @@ internal sealed partial class RoundRunner(
             return await DecideAsync(plan, first, (image, now) => SagaHoldMachine.Claim(new(image, plan, now), first, step, key, command.Key));
         }
 
-        var outcome = await LockClaims.AttemptAsync(declaring, claim, sender, stopping);
+        var outcome = await ClaimCalls.AttemptAsync(declaring, claim, sender, stopping);
         stopping.ThrowIfCancellationRequested();
         if (outcome is CallOutcome.Failed failure) return await FailRoundAsync(call, failure);
 

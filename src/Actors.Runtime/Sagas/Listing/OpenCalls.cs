@@ -13,7 +13,8 @@ internal static class OpenCalls
     {
         if (state.IsFinal()) return false;
 
-        return plan is null ? SagaRequests.IsAnyInDoubt(state) : AttemptsOf(state, plan).Any(attempt => IsInDoubt(plan, attempt));
+        if (plan is null) return SagaRequests.IsAnyInDoubt(state);
+        return AttemptsOf(state, plan).Any(attempt => IsInDoubt(state, plan, attempt));
     }
 
     /// <summary>Runs the code of the definition, so it is too slow for lists.</summary>
@@ -33,7 +34,7 @@ internal static class OpenCalls
 
         var calls = AttemptsOf(state, blueprint.Plan)
             .Concat(LaterDoubts(state, blueprint.Plan))
-            .Where(attempt => IsInDoubt(blueprint.Plan, attempt))
+            .Where(attempt => IsInDoubt(state, blueprint.Plan, attempt))
             .Select(attempt => new StepCall(id, blueprint, state, attempt, state.UpdatedAt))
             .Select(call => call.Attempt.Undo ? call : call.Undone());
         return calls.Any(call => KeyOf(call) is { } key && key != KeyOf(WithInput(call)));
@@ -51,11 +52,11 @@ internal static class OpenCalls
     private static string? KeyOf(StepCall call)
         => StepCommands.Make(call, out var command) is null && command.Http is not null ? IdempotencyKeys.Of(call, command) : null;
 
-    private static bool IsInDoubt(SagaPlan plan, SagaAttempt attempt)
+    private static bool IsInDoubt(SagaState state, SagaPlan plan, SagaAttempt attempt)
     {
-        // A child's own row says what it has done.
+        // A saga that continues by itself learns from its child what that has done. An operator must look.
         var step = plan.Steps[attempt.Step];
-        if (SagaCommand.IsChild(attempt.Undo ? step.Undo : step.Do)) return false;
+        if (SagaCommand.IsChild(attempt.Undo ? step.Undo : step.Do) && !state.Phase().IsHalted()) return false;
         return attempt.InDoubt && (attempt.Undo || step.Class != SagaStepClass.Query);
     }
 
@@ -89,7 +90,7 @@ internal static class OpenCalls
             Step = call.Step.Name,
             Item = call.Attempt.Item,
             IsUndo = call.Attempt.Undo,
-            IsInDoubt = IsInDoubt(call.Blueprint.Plan, call.Attempt),
+            IsInDoubt = IsInDoubt(call.State, call.Blueprint.Plan, call.Attempt),
             Kind = (call.Attempt.Undo ? call.Step.Undo : call.Step.Do)!,
         };
         var target = StepTarget.Of(shown.Kind);

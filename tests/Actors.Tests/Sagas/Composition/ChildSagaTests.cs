@@ -119,6 +119,7 @@ public sealed class ChildSagaTests(FamilyHost host) : IClassFixture<FamilyHost>
         await DishOf("soup").TerminateAsync(cancellationToken: Cancel);
 
         Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.ChildTerminated), await EndAsync(meal));
+        Assert.True((await meal.DescribeAsync(Cancel)).IsInDoubt);
     }
 
     [Fact]

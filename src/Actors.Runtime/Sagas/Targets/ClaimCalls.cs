@@ -6,7 +6,7 @@ using Actors.Records;
 namespace Actors.Sagas.Targets;
 
 /// <summary>Sends a saga's claim to its lock. The claim is in the row, so no outcome of this leaves a request in doubt.</summary>
-internal static class LockClaims
+internal static class ClaimCalls
 {
     private const string Queued = "lock-queued";
 
