@@ -33,7 +33,7 @@ public abstract record HandlerResult
     /// <summary>The timers that are set or cancelled with the change, in order. A result without a change cannot have any.</summary>
     public ImmutableArray<HandlerTimer> Timers { get; init; } = [];
 
-    /// <summary>The commands that are sent and the sagas that are started after the change, in order.</summary>
+    /// <summary>The commands and signals that are sent and the sagas that are started after the change, in order.</summary>
     public ImmutableArray<HandlerSend> Sends { get; init; } = [];
 
     /// <summary>Converts a refusal to a result, so that handlers without a reply can return it.</summary>
@@ -130,6 +130,50 @@ public sealed record HandlerResult<TReply> : HandlerResult
         return With(new HandlerSend(typeof(TSaga), id, input));
     }
 
+    /// <summary>
+    /// Sends a signal to a saga. It is stored with the change, and arrives once, after this entity's earlier sends to that saga. If the
+    /// saga refuses it, the send fails.
+    /// </summary>
+    /// <typeparam name="TSaga">The saga class.</typeparam>
+    /// <param name="id">The saga's id.</param>
+    /// <param name="signal">The signal's handle.</param>
+    /// <param name="payload">The payload.</param>
+    /// <exception cref="ArgumentException">The payload has another type than the handle.</exception>
+    public HandlerResult<TReply> Signal<TSaga>(string id, ISignal signal, object payload)
+    {
+        ArgumentNullException.ThrowIfNull(signal);
+        ArgumentNullException.ThrowIfNull(payload);
+        if (signal.PayloadType.IsInstanceOfType(payload)) return Signal<TSaga>(id, signal.Name, payload);
+        throw new ArgumentException(
+            $"The signal '{signal.Name}' cannot have a {payload.GetType().Name} as its payload. Use a {signal.PayloadType.Name}.",
+            nameof(payload));
+    }
+
+    /// <inheritdoc cref="Signal{TSaga}(string, ISignal, object)" path="/summary"/>
+    /// <typeparam name="TSaga">The saga class.</typeparam>
+    /// <param name="id">The saga's id.</param>
+    /// <param name="name">The signal's name.</param>
+    /// <param name="payload">The payload.</param>
+    public HandlerResult<TReply> Signal<TSaga>(string id, string name, object payload)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(payload);
+        return With(new HandlerSend(typeof(TSaga), id, payload) { Signal = name });
+    }
+
+    /// <summary>Sends a signal to a saga whose definition has no class, because it is in JSON.</summary>
+    /// <param name="definition">The name of the definition.</param>
+    /// <param name="id">The saga's id.</param>
+    /// <param name="name">The signal's name.</param>
+    /// <param name="payload">The payload.</param>
+    public HandlerResult<TReply> Signal(string definition, string id, string name, object payload)
+    {
+        ArgumentNullException.ThrowIfNull(definition);
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(payload);
+        return With(new HandlerSend(typeof(object), id, payload) { Signal = name, Definition = definition });
+    }
+
     /// <summary>Converts a refusal to a result, so that handlers can return it.</summary>
     public static implicit operator HandlerResult<TReply>(HandlerRefusal refusal)
     {
@@ -186,11 +230,18 @@ public sealed record HandlerTimer(string Name)
     public DateTimeOffset? At { get; init; }
 }
 
-/// <summary>A command that is sent, or a saga that is started, after the change.</summary>
+/// <summary>A command or a signal that is sent, or a saga that is started, after the change.</summary>
 /// <param name="Target">The class of the entity or the saga.</param>
 /// <param name="Id">The id of the entity or the saga.</param>
-/// <param name="Message">The command, or the saga's input.</param>
-public sealed record HandlerSend(Type Target, string Id, object Message);
+/// <param name="Message">The command, the saga's input, or the signal's payload.</param>
+public sealed record HandlerSend(Type Target, string Id, object Message)
+{
+    /// <summary>The name of the signal; null for a command or a start.</summary>
+    public string? Signal { get; init; }
+
+    /// <summary>The saga's definition if the handler has named it. <see cref="Target"/> is then <see cref="object"/>.</summary>
+    public string? Definition { get; init; }
+}
 
 /// <summary>Why a handler refused a command. A refusal changes nothing unless it is <see cref="Recording{TState}"/> a state.</summary>
 /// <param name="Code">A stable code in kebab case for the caller's program.</param>

@@ -89,6 +89,10 @@ public sealed record SignalSaga([property: Id(0)] string Name, [property: Id(1)]
     /// <summary>Whether the payload is the data of an event, whose undeclared members are ignored.</summary>
     [Id(2)]
     internal bool IsEvent { get; init; }
+
+    /// <summary>Names the send of a handler, the same in all its attempts; null for other senders.</summary>
+    [Id(3)]
+    internal string? Send { get; init; }
 }
 
 /// <summary>An action of an operator on a saga.</summary>

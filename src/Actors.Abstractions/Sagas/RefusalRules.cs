@@ -4,7 +4,7 @@ namespace Actors.Sagas;
 internal static class RefusalRules
 {
     /// <summary>Codes that leave open whether the step was executed, or that say nothing about its target's decision.</summary>
-    private static readonly string[] Undecided =
+    internal static readonly string[] Undecided =
     [
         SagaErrorCodes.Timeout, SagaErrorCodes.CallFailed, SagaErrorCodes.UnderWay, SagaErrorCodes.InProgressExpired,
         SagaErrorCodes.HeldBack, SagaErrorCodes.UnreadableReply, SagaErrorCodes.DoubtExpired, SagaErrorCodes.DefinitionFailed,
@@ -37,6 +37,6 @@ internal static class RefusalRules
     /// <summary>The payload of a signal is a result, so no other result can have its name.</summary>
     internal static IEnumerable<string> ValidateSignals(SagaPlan plan)
         => from step in plan.Steps
-           where plan.Steps.Any(other => other.Name == step.Until && other.Do != SagaCommand.SignalKind)
+           where plan.Steps.Any(other => other.Name == step.Until && (other.Do != SagaCommand.SignalKind || other.AnyOf is not null))
            select $"The step '{step.Name}' ends by the signal '{step.Until}', which is the name of a step. Rename one of them.";
 }

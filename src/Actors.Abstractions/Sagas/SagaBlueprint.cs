@@ -26,6 +26,9 @@ public abstract class SagaBlueprint
     /// <summary>The signals whose payloads have a .NET type.</summary>
     internal virtual IEnumerable<(string Name, Type Payload)> SignalTypes => [];
 
+    /// <summary>The records that the steps of a class emit.</summary>
+    internal virtual IEnumerable<Type> EventTypes => [];
+
     /// <summary>The results that the lambdas of a class can read.</summary>
     internal virtual ResultTypes Results => throw new NotSupportedException();
 
@@ -71,7 +74,8 @@ public abstract class SagaBlueprint
         try
         {
             var input = Normalize(id, json);
-            return (input, ValidateKeys(new SagaContext(id, input, ImmutableDictionary<string, string>.Empty, null)));
+            var wrongKey = ValidateKeys(new SagaContext(id, input, ImmutableDictionary<string, string>.Empty, null));
+            return (input, wrongKey ?? StartTimes.Validate(this, id, input));
         }
         catch (LoopListException exception)
         {
@@ -113,6 +117,13 @@ public abstract class SagaBlueprint
             ? $"Sagas of '{Plan.Definition}' wait for no signals."
             : $"Sagas of '{Plan.Definition}' do not wait for the signal '{signal}'. Use one of: {string.Join(", ", waits)}.");
     }
+
+    /// <summary>The deadline, if it comes from the input; otherwise null. Throws what the definition's code throws.</summary>
+    internal virtual SagaTime? Deadline(SagaContext context) => null;
+
+    /// <summary>The computed time of a wait before the start; null if it needs a result.</summary>
+    /// <exception cref="NotStartedException">The definition's code has asked for a result.</exception>
+    internal virtual SagaTime? TimeAtStart(int step, SagaContext context) => Command(step, undo: false, context).Time;
 
     /// <summary>The service or grain that a step or its undo calls; null for other kinds of targets.</summary>
     internal virtual MethodTarget? CalleeOf(int step, bool undo) => null;
@@ -199,15 +210,24 @@ public abstract class SagaBlueprint
 }
 
 /// <summary>The blueprint of a definition with a known input type.</summary>
-internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? deadline, ImmutableArray<SagaStepBuilder<TInput>> steps)
-    : SagaBlueprint(SagaPlan.Create(attribute, deadline, [.. steps.Select(step => step.ToPlan())]))
+internal sealed class SagaBlueprint<TInput>(
+    SagaAttribute attribute,
+    TimeSpan? deadline,
+    Func<SagaContext<TInput>, SagaTime>? computedDeadline,
+    ImmutableArray<SagaStepBuilder<TInput>> steps)
+    : SagaBlueprint(SagaPlan.Create(attribute, deadline, [.. steps.Select(step => step.ToPlan())]) with
+    {
+        HasComputedDeadline = computedDeadline is not null,
+    })
     where TInput : class
 {
     internal override IEnumerable<(string Step, Type Type)> ItemTypes
         => steps.Where(step => step.Loop is not null).Select(step => (step.ToPlan().Name, step.Loop!.ItemType));
 
     internal override IEnumerable<(string Name, Type Payload)> SignalTypes
-        => Plan.Signals.Select(name => (name, steps.First(step => step.ToPlan().Signal == name).SignalType!));
+        => steps.SelectMany(step => step.Signals).DistinctBy(signal => signal.Name);
+
+    internal override IEnumerable<Type> EventTypes => steps.Select(step => step.EventType).OfType<Type>().Distinct();
 
     internal override ResultTypes Results { get; } = ListResults(steps);
 
@@ -215,6 +235,8 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
 
     public override SagaCommand Command(int step, bool undo, SagaContext context)
         => steps[step].Command(undo, Typed(context, step, undo), context.Item);
+
+    internal override SagaTime? Deadline(SagaContext context) => computedDeadline?.Invoke(Typed(context, step: 0, undo: false));
 
     internal override MethodTarget? CalleeOf(int step, bool undo) => steps[step].Callee(undo);
 
@@ -228,16 +250,22 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
     internal override string MarkResult(int step, string json) => SecretJson.MarkAs(steps[step].ResultType, json);
 
     private protected override string Normalize(string id, string json)
-        => ActorsJson.Write((TInput)ActorsJson.ReadSent(json, typeof(TInput)));
+    {
+        var input = (TInput)ActorsJson.ReadSent(json, typeof(TInput));
+        DateOffsets.Require(Plan, json, typeof(TInput));
+        return ActorsJson.Write(input);
+    }
 
     private protected override string NormalizeSignal(string signal, string json)
     {
         var type = SignalTypes.First(known => known.Name == signal).Payload;
         try
         {
-            return JsonSerializer.Serialize(ActorsJson.ReadSent(json, type), type, ActorsJson.Options);
+            var payload = ActorsJson.ReadSent(json, type);
+            DateOffsets.Require(Plan, json, type);
+            return JsonSerializer.Serialize(payload, type, ActorsJson.Options);
         }
-        catch (JsonException exception)
+        catch (JsonException exception) when (exception is not MissingOffsetException)
         {
             // The serializer's own sentence names .NET types.
             throw new JsonException(JsonErrors.ExplainSent(type, "payload", json, exception), exception);
@@ -245,7 +273,7 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
     }
 
     private protected override string Explain(string what, string json, JsonException exception)
-        => JsonErrors.ExplainSent(typeof(TInput), what, json, exception);
+        => exception is MissingOffsetException ? exception.Message : JsonErrors.ExplainSent(typeof(TInput), what, json, exception);
 
     private protected override string Key(int step, bool undo, SagaContext context)
         => steps[step].Key(undo, Typed(context, step, undo), item: null);
@@ -264,7 +292,7 @@ internal sealed class SagaBlueprint<TInput>(SagaAttribute attribute, TimeSpan? d
             // A step without a name is reported with the other faults.
             if (step.ToPlan() is not { Name: not null, Do: not null } plan) continue;
             results.Add(plan.Name, new ResultSource(index, step.KnownType, IsLoop: step.Loop is not null));
-            if (plan.Until is { } signal) results.Add(signal, new ResultSource(index, step.SignalType));
+            foreach (var (signal, payload) in step.Signals) results.Add(signal, new ResultSource(index, payload));
         }
 
         return results;

@@ -10,6 +10,7 @@ public sealed class SagaBuilder<TInput>
 {
     private readonly List<SagaStepBuilder<TInput>> _steps = [];
     private TimeSpan? _deadline;
+    private Func<SagaContext<TInput>, SagaTime>? _computedDeadline;
     private string? _group;
     private string? _hold;
     private (string? When, bool IsOtherwise) _branch;
@@ -17,6 +18,8 @@ public sealed class SagaBuilder<TInput>
     internal SagaBuilder()
     {
     }
+
+    internal bool IsInBranch => _branch.When is not null;
 
     /// <summary>
     /// Adds a step that has only an undo. The saga skips the step on its way forward. When it compensates, the undo runs in its place in
@@ -215,19 +218,37 @@ public sealed class SagaBuilder<TInput>
     public SagaBuilder<TInput> Deadline(TimeSpan time)
     {
         if ((_group ?? _branch.When) is { } part) throw new InvalidOperationException($"A deadline applies to the whole saga. Move it out of '{part}'.");
-        _deadline = time;
+        (_deadline, _computedDeadline) = (time, null);
         return this;
+    }
+
+    /// <summary>Sets a deadline that comes from the input. A start whose input gives an invalid time is refused.</summary>
+    /// <param name="time">Returns a duration from the start, or a date. It cannot read results.</param>
+    /// <exception cref="InvalidOperationException">It is called inside of a group or a branch.</exception>
+    public SagaBuilder<TInput> Deadline(Func<SagaContext<TInput>, SagaTime> time)
+    {
+        ArgumentNullException.ThrowIfNull(time);
+        Deadline(TimeSpan.Zero);
+        (_deadline, _computedDeadline) = (null, time);
+        return this;
+    }
+
+    /// <summary>Returns the name, with a number if a step already has it.</summary>
+    internal string FreeName(string name)
+    {
+        var candidates = Enumerable.Range(2, _steps.Count).Select(number => $"{name}-{number}").Prepend(name);
+        return candidates.First(candidate => !_steps.Exists(step => step.ToPlan().Name == candidate));
     }
 
     internal SagaBlueprint ToBlueprint(SagaAttribute attribute)
     {
-        var signals = _steps.Where(step => step.SignalType is not null).GroupBy(step => step.ToPlan().Signal);
-        if (signals.FirstOrDefault(steps => steps.DistinctBy(step => step.SignalType).Count() > 1) is { } mixed)
+        var signals = _steps.SelectMany(step => step.Signals).GroupBy(signal => signal.Name);
+        if (signals.FirstOrDefault(uses => uses.DistinctBy(use => use.Payload).Count() > 1) is { } mixed)
         {
             throw new InvalidOperationException($"The signal '{mixed.Key}' has different payloads in different steps. Use one type.");
         }
 
-        return new SagaBlueprint<TInput>(attribute, _deadline, [.. _steps]);
+        return new SagaBlueprint<TInput>(attribute, _deadline, _computedDeadline, [.. _steps]);
     }
 
     private SagaBuilder<TInput> AddHold(
@@ -251,7 +272,7 @@ public sealed class SagaBuilder<TInput>
         return Add(StepResult<TResult>.NameOf(result), stepClass, step => configure(new SagaResultBuilder<TInput, TResult>(step)));
     }
 
-    private SagaBuilder<TInput> Add(string name, SagaStepClass stepClass, Action<SagaStepBuilder<TInput>> configure)
+    internal SagaBuilder<TInput> Add(string name, SagaStepClass stepClass, Action<SagaStepBuilder<TInput>> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
         var plan = SagaPlanStep.Create(name, stepClass) with

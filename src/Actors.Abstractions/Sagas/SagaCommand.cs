@@ -26,6 +26,12 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
     /// <summary>The step decides a condition. The body is the decision, "true" or "false".</summary>
     public const string ConditionKind = "condition";
 
+    /// <summary>The step emits an event. The name is its type.</summary>
+    public const string EventKind = "event";
+
+    /// <summary>The step can fail its saga. The name is then the code, and the body the message.</summary>
+    public const string FailKind = "fail";
+
     /// <summary>The step takes a lock, whose name is the key.</summary>
     internal const string LockKind = "lock";
 
@@ -62,12 +68,27 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
     /// <summary>Whether a kind is that of a saga, which the step starts as its child.</summary>
     internal static bool IsChild(string? kind) => kind?.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal) is true;
 
+    /// <summary>The time that a wait has computed, or null.</summary>
+    internal SagaTime? Time { get; private init; }
+
+    /// <summary>The data of the event that the step emits, or null.</summary>
+    internal object? Event { get; private init; }
+
+    internal static SagaCommand NotFailing { get; } = new(FailKind, "", "", "");
+
+    internal static SagaCommand Failing(string code, string? detail) => new(FailKind, "", code, detail ?? "The saga has failed itself.");
+
+    internal static SagaCommand Emitting(string type, object data) => new(EventKind, "", type, "") { Event = data };
+
+    internal static SagaCommand Timed(string kind, SagaTime time) => new(kind, "", "", "") { Time = time };
+
     internal static SagaCommand Decided(bool isTrue) => new(ConditionKind, "", "", ActorsJson.Write(isTrue));
 
     /// <summary>Returns what is wrong with the key, or null.</summary>
     public static Refusal? ValidateKey(string kind, string key) => kind switch
     {
         MethodKind or SignalKind or DelayKind or ConditionKind => null,
+        EventKind or FailKind => null,
         HttpKind => Uri.TryCreate(key, UriKind.Absolute, out var address) && (address.Scheme == Uri.UriSchemeHttps || address.Scheme == Uri.UriSchemeHttp)
             ? null
             : new Refusal(ActorsErrorCode.InvalidRequest, "The address is not valid. Use one such as 'https://payments.example/charges'."),

@@ -45,7 +45,7 @@ public class SagaContext<TInput>
     public StepInvocation Invocation => _invocation
         ?? throw new InvalidOperationException("Invocation is only available while a step calls a method or a grain.");
 
-    private SagaContext Past => _context.IsForecast ? throw new InvalidOperationException("The saga has not started.") : _context;
+    private SagaContext Past => _context.IsForecast ? throw new NotStartedException() : _context;
 
     /// <summary>The code of the refusal after which the saga went on without an earlier step; null if it did not.</summary>
     public string? RefusalOf(string step) => Past.Refused.GetValueOrDefault(step);
@@ -68,7 +68,7 @@ public class SagaContext<TInput>
     {
         var source = _results.Find(step);
         _context.RequireWhole(step);
-        if (!_context.Results.TryGetValue(step, out var json))
+        if (!Past.Results.TryGetValue(step, out var json))
         {
             if (source is not null && source.Step == _undone) throw new MissingResultException(step, $"The step '{step}' has no result.");
             throw new InvalidOperationException(source is null

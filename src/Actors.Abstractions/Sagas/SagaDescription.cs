@@ -127,6 +127,10 @@ public sealed record SagaDescription
     [Id(41)]
     public string? AwaitedSignal { get; init; }
 
+    /// <summary>The signals of a step that waits for the first of several; null at any other step.</summary>
+    [Id(60)]
+    public ImmutableArray<string>? AwaitedSignals { get; init; }
+
     /// <summary>The W3C id of the trace that has the saga's steps; null if its start was not traced.</summary>
     [Id(42)]
     public string? TraceId { get; init; }

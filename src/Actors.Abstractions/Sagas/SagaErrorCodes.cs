@@ -35,6 +35,12 @@ public static class SagaErrorCodes
     /// <summary>The signal that a step waits for did not arrive in time.</summary>
     public const string NoSignal = "no-signal";
 
+    /// <summary>The time that a wait has computed is no duration of 0 s to 365 days, and no date within a year.</summary>
+    public const string InvalidTime = "invalid-time";
+
+    /// <summary>Only in the history: the date of a wait had passed when the saga reached it.</summary>
+    public const string TimePassed = "time-passed";
+
     /// <summary>It was unknown for too long whether the command was executed: its target no longer has the receipt.</summary>
     public const string DoubtExpired = "doubt-expired";
 

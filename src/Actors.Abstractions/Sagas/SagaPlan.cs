@@ -36,6 +36,10 @@ public sealed record SagaPlan
     [Id(5)]
     public TimeSpan? Deadline { get; init; }
 
+    /// <summary>Whether each saga's deadline comes from its input. <see cref="Deadline"/> is then null.</summary>
+    [Id(10)]
+    public bool HasComputedDeadline { get; init; }
+
     /// <summary>The index of the pivot, or the number of steps if there is none.</summary>
     public int Pivot
     {
@@ -55,7 +59,7 @@ public sealed record SagaPlan
         => Steps.Any(step => step.Class == SagaStepClass.Hold || SagaCommand.IsChild(step.Do) || SagaCommand.IsChild(step.Undo));
 
     /// <summary>The names of the signals that the saga takes.</summary>
-    internal IEnumerable<string> Signals => Steps.Select(step => step.Signal).OfType<string>().Distinct();
+    internal IEnumerable<string> Signals => Steps.SelectMany(step => step.Signals).Distinct();
 
     internal static SagaPlan Create(SagaAttribute attribute, TimeSpan? deadline, ImmutableArray<SagaPlanStep> steps) => new()
     {
@@ -78,6 +82,8 @@ public sealed record SagaPlan
             if (step.ContinueOn is not null) text.Append("continues\n");
             if (step.Hold is not null) text.Append(CultureInfo.InvariantCulture, $"under {step.Hold}\n");
             if (step.Until is not null) text.Append(CultureInfo.InvariantCulture, $"until {step.Until}\n");
+            if (step.AnyOf is { } signals) text.Append("any of ").AppendJoin(' ', signals.Order(StringComparer.Ordinal)).Append('\n');
+            if (step.HasComputedTime) text.Append("computed\n");
         }
 
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())).AsSpan(0, 16));
@@ -166,13 +172,38 @@ public sealed record SagaPlanStep
     [Id(17)]
     public int? Permits { get; init; }
 
-    /// <summary>The signal that the step waits for, or that ends its attempts; null if there is none.</summary>
-    internal string? Signal => Do == SagaCommand.SignalKind ? Name : Until;
+    /// <summary>The signals of which the step takes the first; null if it waits for one signal or for none.</summary>
+    [Id(30)]
+    public ImmutableArray<string>? AnyOf { get; init; }
+
+    /// <summary>Whether the time of the wait comes from the saga's data. <see cref="Timeout"/> is then zero.</summary>
+    [Id(31)]
+    public bool HasComputedTime { get; init; }
+
+    /// <summary>The type of the event that the step emits, or null. Such a step is a query with the target "event".</summary>
+    [Id(32)]
+    public string? Event { get; init; }
+
+    /// <summary>The code with which the step can fail its saga, or null. Such a step is a query with the target "fail".</summary>
+    [Id(33)]
+    public string? FailCode { get; init; }
+
+    /// <summary>Whether the step emits an event or can fail its saga, and so calls nothing.</summary>
+    internal bool IsLocal => Do is SagaCommand.EventKind or SagaCommand.FailKind;
+
+    /// <summary>The only signal that the step waits for, or that ends its attempts; null if it has none or several.</summary>
+    internal string? Signal => Do == SagaCommand.SignalKind && AnyOf is null ? Name : Until;
+
+    /// <summary>All signals that the step waits for, or that end its attempts.</summary>
+    internal ImmutableArray<string> Signals => Signal is { } signal ? [signal] : AnyOf ?? [];
 
     /// <summary>
     /// Whether a refusal is an outcome that the step plans for. Each one is then final, and a later attempt is a new request.
     /// </summary>
     internal bool ExpectsRefusals => ContinueOn is not null || Until is not null || Retry.SpansDays;
+
+    /// <summary>Zero is the shortest time that can be computed, which is what a restored saga must assume.</summary>
+    internal SagaPlanStep WithComputedTime() => this with { HasComputedTime = true, Timeout = TimeSpan.Zero };
 
     /// <summary>A step with the default timeout and retries of its class.</summary>
     internal static SagaPlanStep Create(string name, SagaStepClass stepClass) => new()

@@ -93,6 +93,7 @@ public static class SagaRules
 
         faults.AddRange(RefusalRules.ValidateSignals(plan));
         faults.AddRange(CompositionRules.ValidateHolds(plan));
+        faults.AddRange(LocalStepRules.ValidateSignals(plan));
         return faults.ToImmutable();
     }
 
@@ -120,7 +121,10 @@ public static class SagaRules
 
         foreach (var fault in ValidateLoop(step).Concat(RefusalRules.Validate(step))) yield return fault;
         foreach (var fault in CompositionRules.Validate(step)) yield return fault;
-        if (step.Class == SagaStepClass.Wait && (step.Timeout < WaitMin || step.Timeout > WaitMax)) yield return $"waits for {step.Timeout}. Use 1 s to 365 days.";
+        foreach (var fault in LocalStepRules.Validate(step, afterPivot)) yield return fault;
+        var isFixedWait = step is { Class: SagaStepClass.Wait, HasComputedTime: false };
+        var isValidWait = step.Timeout >= WaitMin && step.Timeout <= WaitMax;
+        if (isFixedWait && !isValidWait) yield return $"waits for {step.Timeout}. Use 1 s to 365 days.";
         if (step.Class != SagaStepClass.Wait && (step.Timeout < TimeoutMin || step.Timeout > DurationMax)) yield return $"has a timeout of {step.Timeout}. Use 10 ms to 1 h.";
         foreach (var fault in Validate(step.Retry)) yield return $"has a retry with {fault}";
         foreach (var fault in Validate(step.UndoRetry)) yield return $"has a retry of its undo with {fault}";

@@ -21,8 +21,15 @@ public sealed class SagaStepBuilder<TInput>
     /// <summary>The type that the step's method returns; null if its command is no method.</summary>
     internal Type? ResultType { get; private set; }
 
-    /// <summary>The payload of the signal that the step waits for, or that ends its attempts; null if there is none.</summary>
-    internal Type? SignalType => _signal;
+    /// <summary>The signals that the step waits for, or that end its attempts.</summary>
+    internal IEnumerable<(string Name, Type Payload)> Signals
+        => _signal is null ? AnyOf.Select(signal => (signal.Name, signal.PayloadType)) : [(ToPlan().Signal!, _signal)];
+
+    /// <summary>The signals of which the step takes the first.</summary>
+    internal IReadOnlyList<ISignal> AnyOf { get; set; } = [];
+
+    /// <summary>The record of the step's event, or null.</summary>
+    internal Type? EventType { get; set; }
 
     /// <summary>The type of the handle that the step was added with, for a loop that of one item; null if it has only a name.</summary>
     internal Type? DeclaredType { get; set; }
@@ -30,7 +37,7 @@ public sealed class SagaStepBuilder<TInput>
     /// <summary>The type of the step's own result, for a loop that of one item; null if the definition does not say.</summary>
     internal Type? KnownType => _do?.Target switch
     {
-        SagaCommand.SignalKind => _signal,
+        SagaCommand.SignalKind => _signal ?? typeof(string),
         SagaCommand.ConditionKind => typeof(bool),
         SagaCommand.MethodKind => ResultType == typeof(object) ? null : ResultType,
         _ => DeclaredType,
@@ -66,6 +73,9 @@ public sealed class SagaStepBuilder<TInput>
         _plan = _plan with { Permits = permits };
         _do = StepCommand<TInput>.OfLock(lockName);
     }
+
+    /// <summary>Makes it a step whose code calls nothing.</summary>
+    internal void Set(SagaPlanStep plan, StepCommand<TInput> command) => (_plan, _do) = (plan, command);
 
     /// <summary>Sets the step's command.</summary>
     /// <typeparam name="TTarget">The entity class that handles the command.</typeparam>

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Actors.Commands;
 
 namespace Actors.Sagas;
 
@@ -32,8 +33,12 @@ public class StepResult<TResult>(string name) : INamedResult
 /// </summary>
 /// <typeparam name="TPayload">The payload: a plain record that is sent as JSON.</typeparam>
 /// <param name="name">The name of the signal.</param>
-public sealed class SagaSignal<TPayload>(string name) : StepResult<TPayload>(name)
-    where TPayload : class;
+public sealed class SagaSignal<TPayload>(string name) : StepResult<TPayload>(name), ISignal
+    where TPayload : class
+{
+    /// <inheritdoc/>
+    public Type PayloadType => typeof(TPayload);
+}
 
 /// <summary>A <see cref="StepResult{TResult}"/> of any type.</summary>
 internal interface INamedResult

@@ -12,7 +12,8 @@ internal sealed class RetryTimersCommand
     private const int PageSize = 100;
 
     // A retry after one of these lifts a limit, and so can repeat an effect or continue a loop.
-    private static readonly string[] Decisions = ["send-too-old", "send-loop", "saga-id-taken", "saga-input-differs", "purged"];
+    private static readonly string[] Decisions =
+        ["send-too-old", "send-loop", "saga-id-taken", "saga-input-differs", "signal-refused", "purged"];
 
     private readonly GlobalOptions _global;
     private readonly Argument<string> _type;

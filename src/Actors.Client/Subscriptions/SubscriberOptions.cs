@@ -1,6 +1,7 @@
 using Actors.Commands;
 using Actors.Contracts;
 using Actors.Feed;
+using Actors.Sagas;
 
 namespace Actors.Subscriptions;
 
@@ -55,15 +56,19 @@ public sealed class SubscriberOptions
         }
     }
 
-    /// <summary>Handles an event that an entity emits. <see cref="EventContext.Data"/> is then a <typeparamref name="TEvent"/>.</summary>
-    /// <typeparam name="TEntity">The entity class.</typeparam>
+    /// <summary>
+    /// Handles an event that an entity or a saga emits. <see cref="EventContext.Data"/> is then a <typeparamref name="TEvent"/>.
+    /// </summary>
+    /// <typeparam name="TEntity">The class of the entity or the saga.</typeparam>
     /// <typeparam name="TEvent">The event's record.</typeparam>
     public SubscriberOptions On<TEntity, TEvent>()
         where TEntity : class
         where TEvent : notnull
     {
         var names = Declarations.NamesOf(typeof(TEvent));
-        foreach (var name in names) _events.Add((TargetAttribute.KindOf(typeof(TEntity)), name, typeof(TEvent)));
+        var isSaga = typeof(TEntity).IsAssignableTo(typeof(SagaDefinition));
+        var kind = isSaga ? SagaKeys.Kind(SagaDefinition.NameOf(typeof(TEntity))) : TargetAttribute.KindOf(typeof(TEntity));
+        foreach (var name in names) _events.Add((kind, name, typeof(TEvent)));
         return this;
     }
 

@@ -20,13 +20,21 @@ internal sealed record EntityState
         ReservedBytes = entity => entity.TimersAndSends.Count(timer => timer.Failure is null) * StoredTimer.FailureBytes,
         NeedsSecondFormat = entity => entity.Timers is not null || entity.Sends is not null || entity.OwnTtl == Timeout.InfiniteTimeSpan,
         KnowsThirdFormat = true,
+        KnowsFourthFormat = true,
         Upgrade = (entity, row, _) => entity is { State: not null, Version: 0 } ? entity with { Version = row.Version } : entity,
         FindBreach = EntityInvariants.FindBreach,
     };
 
-    /// <summary>Keeps release 0.3.0 from dropping the sends. It must be the first member of the row.</summary>
+    /// <summary>
+    /// Keeps release 0.3.0 from dropping the sends, and 0.4.0 from taking a signal for a start. It must be the first member of the row.
+    /// </summary>
     [JsonPropertyOrder(-1)]
-    public int? Format => Sends is null ? null : 3;
+    public int? Format => Sends switch
+    {
+        null => null,
+        _ when Sends.Exists(send => send.IsSignal) => 4,
+        _ => 3,
+    };
 
     /// <summary>The user's state; null if the entity does not exist, and the row is <see cref="Absent"/>.</summary>
     public EntityValue? State { get; init; }

@@ -49,11 +49,11 @@ internal sealed class FeedGrain(
         }
     }
 
-    /// <summary>Only entities rename their events. A subscription that reads all types selects by itself.</summary>
+    /// <summary>Only entities and sagas rename their events. A subscription that reads all types selects by itself.</summary>
     private static bool DependsOnNames(ReadFeed request)
     {
-        var mayHaveEntities = request.Kind is null || request.Kind.Split('/')[0] == GrainTypes.Entity;
-        return mayHaveEntities && (!request.Types.IsEmpty || request.Lane is not null);
+        var mayHaveRenames = request.Kind is null || request.Kind.Split('/')[0] is GrainTypes.Entity or GrainTypes.Saga;
+        return mayHaveRenames && (!request.Types.IsEmpty || request.Lane is not null);
     }
 
     /// <summary>Gives the events their other names. Leaves out those that only a rename in another kind has let through.</summary>

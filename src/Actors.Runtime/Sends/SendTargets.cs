@@ -9,18 +9,22 @@ using Actors.Storage;
 namespace Actors.Sends;
 
 /// <summary>Carries the sends of handlers to entities and sagas. Every call can be repeated.</summary>
-internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands, SagaRegistry sagas) : ISendTargets
+internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands, SagaRegistry sagas, ILocalTargets local) : ISendTargets
 {
-    public (string Kind, string Command) AddressOf(HandlerSend send) => send.Target.IsAssignableTo(typeof(SagaDefinition))
-        ? (SagaKeys.Kind(SagaDefinition.NameOf(send.Target)), "start")
-        : (TargetAttribute.KindOf(send.Target), WireNames.Of(send.Message.GetType()));
+    public (string Kind, string Command) AddressOf(HandlerSend send) => send switch
+    {
+        { Signal: { } signal } => (SagaKeys.Kind(send.Definition ?? SagaDefinition.NameOf(send.Target)), StoredSend.SignalPrefix + signal),
+        _ when send.Target.IsAssignableTo(typeof(SagaDefinition)) => (SagaKeys.Kind(SagaDefinition.NameOf(send.Target)), "start"),
+        _ => (TargetAttribute.KindOf(send.Target), WireNames.Of(send.Message.GetType())),
+    };
 
     public Refusal? Check(StoredSend send)
     {
         if (DefinitionOf(send) is { } definition)
         {
-            if (sagas.Newest(definition) is not { } saga) return sagas.RefuseUnknown(definition);
-            return saga.ReadInput(send.Key, send.Body).Refusal;
+            return send.Signal is { } signal
+                ? CheckSignal(definition, signal, send.Body)
+                : local.CheckStart(definition, send.Key, send.Body);
         }
 
         if (!send.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal))
@@ -35,6 +39,7 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
     public TimeSpan MemoryOf(StoredSend send)
     {
         if (DefinitionOf(send) is not { } definition) return DurableCommand.SendRetention;
+        if (send.IsSignal && sagas.Newest(definition) is null) return SendSignals.RetentionMin;
 
         var sagaRetention = sagas.Newest(definition)?.Plan.Retention;
         return sagaRetention < DurableCommand.SendRetention ? sagaRetention.Value : DurableCommand.SendRetention;
@@ -44,14 +49,19 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
     {
         var by = $"{sender.Kind}/{sender.Key}";
         new CalledBy(by) { Hops = send.Chain.Hops, Width = send.Chain.Width, Path = send.Chain.Path }.Enter();
-        var startsSaga = DefinitionOf(send) is not null;
-        var refused = await (startsSaga ? StartAsync(by, send, cancellationToken) : ExecuteAsync(by, send, cancellationToken));
+        var isToSaga = DefinitionOf(send) is not null;
+        var refused = await (send switch
+        {
+            { IsSignal: true } => SendSignals.SendAsync(SagaOf(send), by, send, cancellationToken),
+            _ when isToSaga => StartAsync(by, send, cancellationToken),
+            _ => ExecuteAsync(by, send, cancellationToken),
+        });
         return refused switch
         {
             null => null,
 
             // The command has taken effect. A purged saga may have had another start.
-            CommandOutcome.Purged { Refusal.Reason: not SendMachine.TargetPurged } when !startsSaga => null,
+            CommandOutcome.Purged { Refusal.Reason: not SendMachine.TargetPurged } when !isToSaga => null,
 
             // The handler's text can quote the target's data, which a purge of the target would not find in the sender.
             CommandOutcome.Rejected { Refusal: { Code: ActorsErrorCode.CommandRefused } refusal }
@@ -63,10 +73,17 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
     private static string? DefinitionOf(StoredSend send)
         => send.Kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal) ? send.Kind[SagaKeys.KindPrefix.Length..] : null;
 
+    private ISagaGrain SagaOf(StoredSend send) => grains.GetRecordGrain<ISagaGrain>(send.Kind, send.Key);
+
+    /// <summary>A definition without a class can be in JSON. Its saga then checks the signal.</summary>
+    private Refusal? CheckSignal(string definition, string signal, string payload) => sagas.Newest(definition) is null
+        ? Names.ValidateType("saga name", definition) ?? Names.ValidateType("signal name", signal)
+        : local.CheckSignal(definition, signal, payload);
+
     /// <summary>Returns null if this send has started the saga, now or earlier.</summary>
     private async Task<CommandOutcome.Refused?> StartAsync(string sender, StoredSend send, CancellationToken cancellationToken)
     {
-        var saga = grains.GetRecordGrain<ISagaGrain>(send.Kind, send.Key);
+        var saga = SagaOf(send);
         var reply = await saga.StartAsync(new StartSaga { Input = send.Body, Tags = [SendStarts.TagOf(sender, send)] }, cancellationToken);
         if (reply is SagaReply.Refused refused) return CommandOutcome.Of(refused.Refusal);
 

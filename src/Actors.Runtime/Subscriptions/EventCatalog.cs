@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Actors.Erasure;
 using Actors.Feed;
 using Actors.Records;
+using Actors.Sagas;
 using Actors.Storage;
 
 namespace Actors.Subscriptions;
@@ -43,7 +44,7 @@ internal static class EventCatalog
         var group = kind.Split('/')[0];
         if (Kinds.FirstOrDefault(one => one.Name == group) is { } known)
         {
-            return known.Includes(kind) ? ValidateTypes(known, events.Types) : UnknownKind(kind);
+            return known.Includes(kind) ? ValidateTypes(known, events.Types, isGroup: kind == group) : UnknownKind(kind);
         }
 
         // A program can write records and events of its own kinds to the store.
@@ -55,14 +56,22 @@ internal static class EventCatalog
             => (await store.AskAsync(one => one.PageAsync(query with { Limit = 1 }, cancellationToken))).Records.Count > 0;
     }
 
-    private static Refusal? ValidateTypes(EventKind kind, ImmutableArray<string> types)
+    private static Refusal? ValidateTypes(EventKind kind, ImmutableArray<string> types, bool isGroup)
     {
         if (types.IsEmpty || kind.Types.IsEmpty) return null;
-        if (kind.Name == GrainTypes.Saga && types.Contains(FeedEvent.PurgedType)) return null;
+        if (kind.Name == GrainTypes.Saga && types.Any(type => MayBeOfSaga(kind, type, isGroup))) return null;
         if (AuditEvents.Expand(types).Intersect(kind.Types).Any()) return null;
         return new Refusal(
             ActorsErrorCode.InvalidRequest,
             $"The kind '{kind.Name}' has no events of the type {Quote(types)}. Use {Quote(kind.Types)}, or no types for all.");
+    }
+
+    /// <summary>Sagas emit types of their own. For all sagas, one such as "completed" rather means the built-in type.</summary>
+    private static bool MayBeOfSaga(EventKind sagas, string type, bool isGroup)
+    {
+        if (type == FeedEvent.PurgedType) return true;
+        if (isGroup && sagas.Types.Contains(LocalStepRules.BuiltInEventPrefix + type)) return false;
+        return LocalStepRules.ValidateEvent(type) is null;
     }
 
     private static Refusal UnknownKind(string kind)

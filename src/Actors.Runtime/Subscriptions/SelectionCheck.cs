@@ -27,11 +27,23 @@ internal sealed class SelectionCheck(EntityRegistry entities, SagaCatalog sagas,
     {
         if (After(EntityAttribute.KindPrefix) is { } type) return FindWarning(filter, type);
         if (After(SagaKeys.KindPrefix) is not { } definition) return null;
-        var isKnown = await sagas.NewestAsync(definition, cancellationToken) is not null;
-        return isKnown ? null : Explain(filter, sagas.RefuseUnknown(definition));
+        var saga = await sagas.NewestAsync(definition, cancellationToken);
+        return saga is null ? Explain(filter, sagas.RefuseUnknown(definition)) : FindWarning(filter, saga.Plan);
 
         string? After(string prefix)
             => filter.Kind?.StartsWith(prefix, StringComparison.Ordinal) is true ? filter.Kind[prefix.Length..] : null;
+    }
+
+    private string? FindWarning(EventSelection filter, SagaPlan plan)
+    {
+        var ownTypes = filter.Types.Where(type => LocalStepRules.ValidateEvent(type) is null);
+        if (ownTypes.FirstOrDefault(type => !IsEmitted(type)) is not { } silent) return null;
+        return $"Version {plan.Version} of the saga '{plan.Definition}' emits no event '{silent}'. "
+            + "Check the name. Built-in types begin with 'saga-'.";
+
+        bool IsEmitted(string type) => plan.Steps.Any(step => step.Event is { } emitted && NamesOf(emitted).Contains(type));
+
+        IEnumerable<string> NamesOf(string type) => (names.Known.OtherNamesOf(filter.Kind!, type) ?? []).Prepend(type);
     }
 
     private string? FindWarning(EventSelection filter, string typeName)

@@ -19,7 +19,8 @@ public sealed partial class EventCatalogTests
     [InlineData("entity/order/7", "", "'entity/{type}'")]
     [InlineData("lock/nightly", "", "'lock'")]
     [InlineData("lock", "lock-granted", "'lock-expired'")]
-    [InlineData("saga/trip", "completed", "'saga-completed'")]
+    [InlineData("saga", "completed", "'saga-completed'")]
+    [InlineData("saga/trip", "saga-complete", "'saga-completed'")]
     [InlineData("session", "audit", "'session-ended'")]
     public async Task A_selection_that_can_never_match_is_refused_with_what_exists(string kind, string types, string advice)
         => Assert.Contains(advice, (await ValidateAsync(kind, types))?.Detail, StringComparison.Ordinal);
@@ -29,6 +30,8 @@ public sealed partial class EventCatalogTests
     [InlineData("entity", "")]
     [InlineData("entity/not-deployed", "anything")]
     [InlineData("saga/not-deployed", "saga-stuck")]
+    [InlineData("saga/trip", "completed")]
+    [InlineData("saga", "cooking")]
     [InlineData("stream/pages", "page-viewed")]
     [InlineData("lock", "audit")]
     [InlineData("lock", "lock-granted,lock-expired")]

@@ -44,7 +44,8 @@ internal sealed partial class EntryWriter(StoreRecords store, ILogger logger)
         try
         {
             var state = EntityState.Type.Read(row);
-            var showsRowVersion = state.Version != StateJson.Read<EntityState>(RowFormats.Unwrap(row, knowsThirdFormat: true)).Version;
+            var json = RowFormats.Unwrap(row, knowsThirdFormat: true, knowsFourthFormat: true);
+            var showsRowVersion = state.Version != StateJson.Read<EntityState>(json).Version;
             return showsRowVersion ? EntityState.Type.Write(state) : row.State;
         }
         catch (Exception exception) when (exception is JsonException or RecordFaultException)

@@ -17,8 +17,10 @@ internal static class SendMachine
     internal static readonly TimeSpan PurgeMemory = DurableCommand.SendRetention;
 
     private static readonly string Loop = WireNames.Of(ActorsErrorCode.SendLoop);
-    private static readonly string[] TakenIds =
-        [StoredSend.IdTaken, WireNames.Of(ActorsErrorCode.SagaInputDiffers), WireNames.Of(ActorsErrorCode.Purged)];
+    private static readonly string[] LastingCodes =
+    [
+        StoredSend.IdTaken, StoredSend.SignalRefused, WireNames.Of(ActorsErrorCode.SagaInputDiffers), WireNames.Of(ActorsErrorCode.Purged),
+    ];
 
     /// <summary>A failover is no failure of a send. For this long, each sweep repeats a send that has got no answer.</summary>
     internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -50,14 +52,14 @@ internal static class SendMachine
         : null;
 
     /// <summary>
-    /// Returns the failure of a start whose saga id was taken, unless an operator has retried it. Another attempt would start a second saga
-    /// once the first one is deleted.
+    /// Returns the failure of a start whose saga id was taken, or of a refused signal, unless an operator has retried it. Once the saga is
+    /// deleted, another attempt would start or signal a second one.
     /// </summary>
     internal static Refusal? FindLastingFailure(StoredSend send)
     {
         if (send is not { IsRetried: false, Failure: { } failure }) return null;
-        var isStart = send.Kind.StartsWith($"{GrainTypes.Saga}/", StringComparison.Ordinal);
-        if (!isStart || !TakenIds.Contains(failure.Code)) return null;
+        var isToSaga = send.Kind.StartsWith($"{GrainTypes.Saga}/", StringComparison.Ordinal);
+        if (!isToSaga || !LastingCodes.Contains(failure.Code)) return null;
         return new Refusal(ActorsErrorCode.PreconditionFailed, failure.Detail) { Reason = failure.Code };
     }
 
@@ -108,7 +110,7 @@ internal static class SendMachine
         var retried = send with
         {
             Failure = failure with { RetryAt = now },
-            IsRetried = TakenIds.Contains(failure.Code),
+            IsRetried = LastingCodes.Contains(failure.Code),
             Chain = failure.Code == Loop ? default(SendChain).Next(sends: 1, send.Kind, send.Command) : send.Chain,
             TriedSince = failure.Code == TooOld ? now : send.TriedSince,
         };

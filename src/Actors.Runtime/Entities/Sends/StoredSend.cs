@@ -9,6 +9,12 @@ internal sealed record StoredSend : StoredTimer
     /// <summary>The code of a start whose saga another start has created.</summary>
     internal const string IdTaken = "saga-id-taken";
 
+    /// <summary>The code of a signal that its saga will never take.</summary>
+    internal const string SignalRefused = "signal-refused";
+
+    /// <summary>Begins the command of a signal. No other command has a colon.</summary>
+    internal const string SignalPrefix = "signal:";
+
     /// <summary>The kind of the target, such as "entity/wallet" or "saga/charge".</summary>
     public required string Kind { get; init; }
 
@@ -22,11 +28,16 @@ internal sealed record StoredSend : StoredTimer
     /// <summary>No attempt was made before this time, or an operator has accepted that the target may have forgotten it.</summary>
     public required DateTimeOffset TriedSince { get; init; }
 
-    /// <summary>Whether an operator has asked for another attempt of a start whose saga id was taken.</summary>
+    /// <summary>Whether an operator has asked for another attempt of a start or a signal that its saga has refused for good.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRetried { get; init; }
 
     internal string Target => $"{Kind}/{Key}";
+
+    /// <summary>The name of the signal; null for a command or a start.</summary>
+    internal string? Signal => IsSignal ? Command[SignalPrefix.Length..] : null;
+
+    internal bool IsSignal => Command.StartsWith(SignalPrefix, StringComparison.Ordinal);
 
     internal override TimerDescription Describe() => base.Describe() with { Target = Target };
 }

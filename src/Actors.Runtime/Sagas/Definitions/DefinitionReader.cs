@@ -20,17 +20,21 @@ internal sealed class DefinitionReader
     {
         if (document.Length > LengthMax) throw new DefinitionException("", $"The definition has {document.Length} characters. Use at most {LengthMax}, and at most {StepsMax} steps.");
         var root = new DefinitionPart(Parse(document), "");
-        AllowDescribed(root, "input", "steps", "deadlineSeconds", "retentionDays");
+        AllowDescribed(root, "input", "steps", "deadlineSeconds", "deadlineAt", "retentionDays");
         var input = new DeclaredMembers(root.Require("input"));
         var reader = new DefinitionReader();
-        reader.ReadSteps(root.Require("steps"), new PlaceholderScope(input, ImmutableDictionary<string, DeclaredMembers?>.Empty), default);
+        var scope = new PlaceholderScope(input, ImmutableDictionary<string, DeclaredMembers?>.Empty);
+        reader.ReadSteps(root.Require("steps"), scope, default);
+        var computed = TimeCall.Read(SagaCommand.DelayKind, root, "deadlineSeconds", "deadlineAt", scope);
+        var deadline = computed is null ? root["deadlineSeconds"]?.Seconds(WaitMin, WaitMax) : null;
         var attribute = new SagaAttribute(name) { Version = version };
         if (root["retentionDays"] is { } days) attribute.RetentionDays = days.Integer(0, RetentionDaysMax);
-        var plan = SagaPlan.Create(attribute, root["deadlineSeconds"]?.Seconds(WaitMin, WaitMax), [.. reader._steps.Select(step => step.Plan)]) with
+        var plan = SagaPlan.Create(attribute, deadline, [.. reader._steps.Select(step => step.Plan)]) with
         {
             Hash = Convert.ToHexStringLower(SHA256.HashData(CanonicalJson.Write(document))),
+            HasComputedDeadline = computed is not null,
         };
-        var blueprint = new JsonBlueprint(plan, document, input, [.. reader._steps], secrets);
+        var blueprint = new JsonBlueprint(plan, document, input, [.. reader._steps], secrets) { ComputedDeadline = computed };
         return blueprint.Faults is [var fault, ..] ? throw root.Require("steps").Fault(fault) : blueprint;
     }
 
@@ -70,13 +74,16 @@ internal sealed class DefinitionReader
             if (step.Plan.Class != SagaStepClass.Condition) continue;
             ReadSteps(part.Require("then"), after.InBranch(), place with { When = name, IsOtherwise = false });
             if (part["otherwise"] is { } otherwise) ReadSteps(otherwise, after.InBranch(), place with { When = name, IsOtherwise = true });
+
+            // If one branch fails the saga, the steps after the condition are its other branch.
+            if (_steps.Exists(one => one.Plan.When == name && one.Plan.FailCode is not null)) after = after.InBranch();
         }
 
         return after;
     }
 
     /// <summary>JSON has no comments, so the document and each step can have a description for their readers.</summary>
-    private static void AllowDescribed(DefinitionPart part, params string[] names)
+    internal static void AllowDescribed(DefinitionPart part, params string[] names)
     {
         part.Allow([.. names, "description"]);
         if (part["description"] is { Value.ValueKind: not JsonValueKind.String } wrong) throw wrong.Fault("The value must be a string.");
@@ -86,10 +93,12 @@ internal sealed class DefinitionReader
     {
         var afterPivot = _steps.Exists(one => one.Plan.Class == SagaStepClass.Pivot);
         if (Validate(step.Plan, afterPivot).FirstOrDefault() is { } fault) throw part.Fault($"The step '{step.Plan.Name}' {fault}");
-        var sameSignal = _steps.Find(one => one.Signal is not null && one.Plan.Signal == step.Plan.Signal);
-        if (sameSignal is not null && !sameSignal.Signal!.Matches(step.Signal!))
+        if (step.Plan is { FailCode: not null, When: null }) throw part.Fault("Every saga would fail. Move the step into a condition.");
+        foreach (var (signal, members) in step.Signals)
         {
-            throw part.Fault($"The signal '{step.Plan.Signal}' has other members in the step '{sameSignal.Plan.Name}'. Use the same.");
+            var other = _steps.Find(one => one.Signals.Any(same => same.Name == signal && !same.Members.Matches(members)));
+            if (other is null) continue;
+            throw part.Fault($"The signal '{signal}' has other members in the step '{other.Plan.Name}'. Use the same.");
         }
 
         _steps.Add(step);
@@ -111,24 +120,13 @@ internal sealed class DefinitionReader
             return new JsonStep(hold, new LockCall(lockName, scope));
         }
 
-        if (part["signal"] is { } signal)
-        {
-            AllowDescribed(part, "name", "signal", "timeoutSeconds", "optional");
-            var wait = Wait(SagaCommand.SignalKind, part.Require("timeoutSeconds"));
-            if (part["optional"]?.Boolean is true) wait = wait with { ContinueOn = [SagaErrorCodes.NoSignal] };
-            return new JsonStep(wait, Signal: new DeclaredMembers(signal));
-        }
-
-        if (part["delaySeconds"] is not { } delay) return ReadCalls(part, name, scope);
-        AllowDescribed(part, "name", "delaySeconds");
-        return new JsonStep(Wait(SagaCommand.DelayKind, delay));
-
-        SagaPlanStep Wait(string kind, DefinitionPart time) => SagaPlanStep.Create(name, SagaStepClass.Wait) with { Do = kind, Timeout = time.Seconds(WaitMin, WaitMax) };
+        return LocalStepReader.Read(part, name, scope) ?? ReadCalls(part, name, scope);
     }
 
     private static JsonStep ReadCalls(DefinitionPart part, string name, PlaceholderScope scope)
     {
-        if ((part["do"] ?? part["undo"]) is null) throw part.Fault("The step does nothing. Add one of: do, parallel, when, hold, signal, delaySeconds.");
+        const string Kinds = "do, parallel, when, hold, signal, signals, delaySeconds, delayUntil, emit, fail";
+        if ((part["do"] ?? part["undo"]) is null) throw part.Fault($"The step does nothing. Add one of: {Kinds}.");
         AllowDescribed(
             part, "name", "class", "do", "undo", "timeoutSeconds", "retry", "undoRetry", "forEach", "parallelism", "continueOn", "until");
         var until = part["until"];

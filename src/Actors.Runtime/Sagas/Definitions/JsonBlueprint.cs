@@ -14,10 +14,11 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
 
     internal ImmutableArray<JsonStep> Steps => steps;
 
+    internal TimeCall? ComputedDeadline { get; init; }
+
     internal SagaDefinitionDescription Describe() => new(Plan, input.Schema)
     {
-        Signals = [.. Plan.Signals.Select(
-            name => new SagaSignalDescription(name, steps.First(step => step.Plan.Signal == name).Signal!.Schema))],
+        Signals = [.. Plan.Signals.Select(name => new SagaSignalDescription(name, MembersOf(name)!.Schema))],
     };
 
     public override SagaCommand Command(int step, bool undo, SagaContext context)
@@ -35,9 +36,15 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
         }
 
         // The start has not checked the steps of branches. A step must not be done if its undo cannot be made.
-        if (!undo) Require(steps[step].Calls, placeholder => placeholder.IsKnownAtStart || placeholder.IsItem, values);
+        var needsValues = !undo && call is not FailCall;
+        if (needsValues) Require(steps[step].Calls, placeholder => placeholder.IsKnownAtStart || placeholder.IsItem, values);
         return call.Make(values);
     }
+
+    internal override SagaTime? Deadline(SagaContext context) => ComputedDeadline?.Make(new SagaValues(context, secrets)).Time;
+
+    internal override SagaTime? TimeAtStart(int step, SagaContext context)
+        => steps[step].Do is TimeCall { Source.IsKnownAtStart: true } ? base.TimeAtStart(step, context) : null;
 
     internal override ImmutableArray<LoopItem> Items(int step, SagaContext context)
         => steps[step].List!.Read(new SagaValues(context, secrets));
@@ -52,7 +59,7 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
     internal override string InputOfEvent(string data) => DeclaredPartOf(data, input);
 
     internal override string PayloadOfEvent(string signal, string data)
-        => steps.FirstOrDefault(step => step.Plan.Signal == signal)?.Signal is { } members ? DeclaredPartOf(data, members) : data;
+        => MembersOf(signal) is { } members ? DeclaredPartOf(data, members) : data;
 
     internal override string MarkResult(int step, string json)
         => steps[step].Do is HttpCall call ? ReplySecrets.Mark(json, call.SecretResults) : json;
@@ -86,8 +93,7 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
         return stored;
     }
 
-    private protected override string NormalizeSignal(string signal, string json)
-        => steps.First(step => step.Plan.Signal == signal).Signal!.Normalize(json);
+    private protected override string NormalizeSignal(string signal, string json) => MembersOf(signal)!.Normalize(json);
 
     private protected override string Explain(string what, string json, JsonException exception) => $"The {what} is not valid. {exception.Message}";
 
@@ -119,6 +125,9 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
         foreach (var placeholder in calls.SelectMany(call => call.Templates.Placeholders).Where(which)) placeholder.Read(values);
     }
 
+    private DeclaredMembers? MembersOf(string signal)
+        => steps.SelectMany(step => step.Signals).FirstOrDefault(known => known.Name == signal).Members;
+
     private SagaValues AtStart(string id, string json) => new(new SagaContext(id, json, ImmutableDictionary<string, string>.Empty, Error: null), secrets);
 }
 
@@ -127,6 +136,12 @@ internal sealed record JsonStep(SagaPlanStep Plan, JsonCall? Do = null, JsonCall
 {
     /// <summary>The list, if the step is a loop.</summary>
     internal JsonList? List { get; init; }
+
+    /// <summary>The signals of which the step takes the first.</summary>
+    internal ImmutableArray<(string Name, DeclaredMembers Members)> AnyOf { get; init; } = [];
+
+    /// <summary>All signals that the step waits for, or that end its attempts.</summary>
+    internal ImmutableArray<(string Name, DeclaredMembers Members)> Signals => Signal is null ? AnyOf : [(Plan.Signal!, Signal)];
 
     internal IEnumerable<JsonCall> Calls => new[] { Do, Undo }.OfType<JsonCall>();
 }

@@ -196,6 +196,7 @@ internal sealed record PlaceholderScope(DeclaredMembers Input, ImmutableDictiona
         var plan = step.Plan;
         var scope = With(plan.Name, step.Do, plan.Until is null ? step.Signal : null) with { Unsure = Unsure.Remove(plan.Name) };
         if (plan.ContinueOn is not null) scope = scope with { Refusable = Refusable.Add(plan.Name), Unsure = Unsure.Add(plan.Name) };
+        foreach (var (name, members) in step.AnyOf) scope = scope.With(name, call: null, members) with { Unsure = scope.Unsure.Add(name) };
         if (plan.Until is not { } signal) return scope;
         return scope.With(signal, call: null, step.Signal) with { Unsure = Unsure.Add(plan.Name).Add(signal) };
     }

@@ -187,6 +187,10 @@ internal sealed class SagaRegistry
             from loop in blueprint.ItemTypes
             from lost in JsonRoundTrip.Explain(loop.Type, ActorsJson.Options)
             select $"{saga} has items in the step '{loop.Step}' that cannot be stored as JSON: {lost}.");
+        faults.AddRange(
+            from record in blueprint.EventTypes
+            from lost in JsonRoundTrip.Explain(record, StateJson.Options)
+            select $"{saga} has an event {TypeNames.Of(record)} that cannot be stored as JSON: {lost}.");
         var (name, version) = (blueprint.Plan.Definition, blueprint.Plan.Version);
         if (ExplainInput(type, name) is { } stray) faults.Add($"{saga} {stray}");
         if (type.GetCustomAttribute<SagaAttribute>()!.Superseded)

@@ -15,16 +15,21 @@ internal static class SagaProgress
         if (SagaLostTime.WhyReview(saga, plan) is { } restored) return turn.Stuck(SagaLostTime.AddDoubt(saga, plan), restored);
         saga = UseSignals(turn, saga);
         if (saga.Step is null) return turn.End(SagaSignals.TakeAll(saga, plan), SagaStatus.Completed);
-        if (saga.IsLate(turn.Now)) return SagaCompensation.MissDeadline(turn, saga, due);
+
+        // An event belongs to the step before it, which is done however late it is.
+        var step = plan.Steps[saga.Cursor];
+        if (saga.IsLate(turn.Now) && step.Event is null) return SagaCompensation.MissDeadline(turn, saga, due);
 
         // The pivot is called only after this write, so a deadline can never undo it.
         if (saga.Cursor >= plan.Pivot) saga = saga with { DeadlineAt = null };
         if (saga.Cursor > plan.Pivot) saga = SagaLoops.DropLists(saga);
 
-        var step = plan.Steps[saga.Cursor];
         var needsLock = SagaHolds.FindMissing(saga, plan, turn.Image.Epoch) is not null;
         if (step.Class != SagaStepClass.Wait || needsLock) return turn.Continue(saga, due);
-        return turn.Sleep(saga with { Chain = null }, until: saga.CallSince + step.Timeout);
+
+        // The time is computed in this same write, as a local step.
+        if (step.HasComputedTime && saga.WaitTime is null) return turn.Continue(saga, due);
+        return turn.Sleep(saga with { Chain = null }, until: saga.CallSince + saga.WaitTimeOf(step));
     }
 
     /// <summary>Stores the result of a step, and moves the cursor to the next one.</summary>
@@ -55,16 +60,18 @@ internal static class SagaProgress
     {
         while (saga.Step is { } name)
         {
-            if (SagaSignals.FindPending(saga, name) is { } signal)
+            var step = turn.Plan.Steps[saga.Cursor];
+            if (SagaSignals.ReplyTo(saga, step) is { } reply)
             {
-                saga = turn.NewRound(AddResult(turn, saga, signal, attempt: 0));
+                var result = new SagaResult(name, new JsonText(reply));
+                saga = turn.NewRound(AddResult(turn, SagaSignals.Take(saga, step), result, attempt: 0));
                 continue;
             }
 
             // A request in doubt is repeated also after its signal.
             if (SagaRequests.OfOpen(saga) is RequestState.InDoubt) break;
             if (SagaLostTime.MayHaveSentRound(saga, turn.Plan)) break;
-            if (!SagaSignals.EndsAttempts(saga, turn.Plan.Steps[saga.Cursor])) break;
+            if (!SagaSignals.EndsAttempts(saga, step)) break;
             saga = Skip(turn, saga);
         }
 

@@ -46,7 +46,8 @@ internal static class SagaSignalMachine
 
         // Two events can differ only in members that the signal does not declare, such as the id of a payment.
         if (earlier.EventHash is null || eventHash is null || earlier.EventHash == eventHash) return null;
-        return $"It has already received the signal '{request.Name}' from an event with other data.";
+        var source = request.Send is null ? "an event with other data" : "another send or event";
+        return $"It has already received the signal '{request.Name}' from {source}.";
     }
 
     private static SagaDecision Repeat(SagaTurn turn, SignalSaga request, SagaOptions options, string process)
@@ -65,9 +66,10 @@ internal static class SagaSignalMachine
         if (saga.IsFinal() || saga.Direction == SagaDirection.Backward) return "It waits for no signals.";
 
         var stepsAhead = plan.Steps.Skip(saga.Cursor).Where(step => !SagaPath.IsSkipped(saga, plan, step));
-        if (stepsAhead.Any(step => step.Signal == name)) return null;
+        if (stepsAhead.Any(step => step.Signals.Contains(name) && SagaSignals.WinnerOf(saga, step) is null)) return null;
 
-        var last = plan.Steps.Last(step => step.Signal == name);
+        var last = plan.Steps.Last(step => step.Signals.Contains(name));
+        if (SagaSignals.WinnerOf(saga, last) is { } winner) return $"The signal '{winner}' has arrived first at the step '{last.Name}'.";
         return SagaPath.IsSkipped(saga, plan, last)
             ? $"It skips the step '{last.Name}' because of a condition."
             : $"It has gone on without the signal '{name}'.";
@@ -77,7 +79,7 @@ internal static class SagaSignalMachine
     private static bool Wakes(SagaState saga, SagaPlan plan, string name)
     {
         var step = plan.Steps[saga.Cursor];
-        if (step.Signal != name) return false;
+        if (!step.Signals.Contains(name)) return false;
 
         // Only an operator can tell what has happened without the lock.
         var phase = saga.Phase();

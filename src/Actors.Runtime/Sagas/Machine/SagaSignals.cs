@@ -20,6 +20,17 @@ internal static class SagaSignals
     /// <summary>The signal, whether or not a step has used it; null if it has not arrived.</summary>
     public static SagaResult? Find(SagaState saga, string name) => FindPending(saga, name) ?? saga.FindResult(name);
 
+    /// <summary>
+    /// The signal that decides a step with several; null if none has arrived. One that an earlier step has taken counts too, but after
+    /// the pending ones: their senders were told that they count.
+    /// </summary>
+    public static string? WinnerOf(SagaState saga, SagaPlanStep step)
+        => step.AnyOf is { } names ? saga.Signals.Concat(saga.Results).FirstOrDefault(signal => names.Contains(signal.Step))?.Step : null;
+
+    /// <summary>The result of a wait whose signal has arrived, as JSON text: the payload, or the name of the first of several.</summary>
+    public static string? ReplyTo(SagaState saga, SagaPlanStep step)
+        => WinnerOf(saga, step) is { } winner ? ActorsJson.Write(winner) : FindPending(saga, step.Name)?.Value.Text;
+
     /// <summary>Whether the signal of the step's <c>Until</c> has arrived.</summary>
     public static bool EndsAttempts(SagaState saga, SagaPlanStep step) => step.Until is { } name && Find(saga, name) is not null;
 
@@ -28,7 +39,7 @@ internal static class SagaSignals
     /// </summary>
     public static SagaState Take(SagaState saga, SagaPlanStep step)
     {
-        if (step.Until is not { } name) return saga;
+        if ((step.Until ?? WinnerOf(saga, step)) is not { } name) return saga;
         if (FindPending(saga, name) is not { } signal) return saga;
         return saga with { Results = saga.Results.Add(signal), Signals = saga.Signals.Remove(signal) };
     }

@@ -102,10 +102,10 @@ internal sealed class ResultCheck(SagaBlueprint blueprint, bool isNewest, IReadO
         return new Mistake($"reads a wrong type. {ResultTypes.ExplainMismatch(read.Name, written, read.Type)} Use one type.");
     }
 
-    /// <summary>An undo and a branch may never run, and a loop may have no items.</summary>
+    /// <summary>An undo and a branch may never run, a loop may have no items, and a saga need not fail.</summary>
     private bool StopsEverySaga(Place place, ResultRead read)
     {
-        var alwaysRuns = !place.IsUndo && Plan.Steps[place.Step] is { When: null, Parallelism: null };
+        var alwaysRuns = !place.IsUndo && Plan.Steps[place.Step] is { When: null, Parallelism: null, FailCode: null };
         return isNewest && alwaysRuns && read is { IsUnconditional: true, Type: not null };
     }
 

@@ -16,6 +16,7 @@ internal sealed class SagaCode
     private static readonly Assembly Builders = typeof(SagaDefinition).Assembly;
 
     private readonly HashSet<MethodBase> _visited = [];
+    private readonly HashSet<Delegate> _unwrapped = [];
     private readonly List<ResultRead> _reads = [];
     private readonly HashSet<Type?> _replies = [];
 
@@ -30,9 +31,12 @@ internal sealed class SagaCode
     internal Type? Reply => _replies.Count == 1 ? _replies.Single() : null;
 
     /// <summary>The builders wrap the application's lambdas in closures of their own.</summary>
-    private static IEnumerable<MethodInfo> Unwrap(Delegate lambda)
+    private IEnumerable<MethodInfo> Unwrap(Delegate lambda)
     {
         if (lambda.Method.DeclaringType?.Assembly != Builders) return [lambda.Method];
+
+        // A closure can cache its own lambda.
+        if (!_unwrapped.Add(lambda)) return [];
         var captured = lambda.Target?.GetType().GetFields(Members).Select(field => field.GetValue(lambda.Target)) ?? [];
         return captured.OfType<Delegate>().SelectMany(Unwrap);
     }

@@ -1,0 +1,176 @@
+using Actors.Entities;
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Sagas.Checks;
+using Actors.Sagas.Definitions;
+using Actors.Sagas.Targets;
+using Actors.Storage;
+using static Actors.Tests.Sagas.WaitHost;
+
+namespace Actors.Tests.Sagas;
+
+/// <summary>The rules of waits, failures and events that need no host. Its JSON has ' for ".</summary>
+public sealed class WaitRuleTests
+{
+    private const string Pay = "{'name':'pay','class':'pivot','do':{'url':'https://a.example/'}},";
+    private const string If = "{'name':'if','when':{'value':'{{id}}','equals':'a'},'then':[";
+    private const string Any = "{'name':'any','timeoutSeconds':1,'signals':";
+
+    private static readonly Moment Now = new(TimeSpan.Zero, new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
+
+    [Theory]
+    [InlineData("{'name':'a','fail':'no'}", "Every saga would fail")]
+    [InlineData(If + "{'name':'a','fail':'cancelled'}]}", "reserved")]
+    [InlineData(If + "{'name':'a','fail':'outcome-unknown'}]}", "reserved")]
+    [InlineData(Pay + If + "{'name':'a','fail':'no'}]}", "after its pivot")]
+    [InlineData("{'name':'a','emit':'saga-completed'}", "reserved")]
+    [InlineData("{'name':'a','emit':'lock-broken'}", "reserved")]
+    [InlineData("{'name':'a','emit':'b','body':1}", "an object")]
+    [InlineData("{'name':'g','parallel':[{'name':'a','emit':'b'}]}", "cannot run in parallel")]
+    [InlineData(Any + "{'a':{}}}", "Use 2 to 16")]
+    [InlineData(Any + "{'a':{},'any':{}}}", "is the name of a step")]
+    [InlineData(Any + "{'a':{},'B c':{}}}", "signal name")]
+    [InlineData(Any + "{'a':{},'b':{}}},{'name':'a','signal':{'c':'string'},'timeoutSeconds':1}", "other members")]
+    [InlineData(Any + "{'a':{},'b':{}}},{'name':'c','emit':'d','body':{'e':'{{results.a}}'}}", "can be missing")]
+    [InlineData("{'name':'a','delaySeconds':'5'}", "Use a number, or one placeholder")]
+    [InlineData("{'name':'a','delayUntil':'{{input.list}}'}", "no date")]
+    [InlineData("{'name':'a','delayUntil':'{{id}}','delaySeconds':1}", "Use either")]
+    public void A_declaration_that_cannot_hold_is_refused(string steps, string reason)
+        => Assert.Contains(reason, Assert.Throws<DefinitionException>(() => RefusalDefinitionTests.Read(steps)).Message);
+
+    [Fact]
+    public void A_class_that_would_always_fail_or_hides_its_event_is_refused()
+    {
+        Assert.Throws<InvalidOperationException>(() => Build(saga => saga.Fail("no")));
+        Assert.Throws<InvalidOperationException>(() => Build(saga => saga.Emit(_ => (object)new Placed())));
+    }
+
+    [Fact]
+    public void A_deadline_that_reads_a_result_refuses_the_start()
+    {
+        var blueprint = Build(saga => saga.Deadline(x => x.Result(Meal.Accepted).ReadyAt).WaitFor(Meal.Accepted, TimeSpan.FromDays(1)));
+
+        Assert.Contains("from the input only", blueprint.ReadInput("1", "{}").Refusal?.Detail);
+    }
+
+    [Fact]
+    public void The_results_that_times_and_events_read_are_checked()
+    {
+        var blueprint = Build(saga => saga
+            .DelayUntil("early", x => x.Result(Meal.Accepted).ReadyAt)
+            .Emit(x => x.Result(Meal.Rejected))
+            .WaitForAny("answer", TimeSpan.FromDays(1), Meal.Accepted, Meal.Rejected)
+            .Emit(x => x.Result(Meal.Accepted)));
+
+        Assert.Equal(2, new ResultCheck(blueprint, isNewest: true, [blueprint]).Run().Count(finding => finding.IsFault));
+    }
+
+    [Fact]
+    public void A_time_is_computed_once_and_a_restored_saga_takes_it_for_zero()
+    {
+        var hours = 1;
+        var saga = new Run(Build(saga => saga.Delay("wait", _ => TimeSpan.FromHours(hours++)).Emit(_ => new Served())));
+
+        saga.Act(SagaVerb.Pause);
+        saga.Act(SagaVerb.Resume);
+
+        Assert.Equal(Now.Utc.AddHours(1), saga.State.RetryAt);
+        Assert.Equal(Now.Utc, new SagaRecovery(Epoch: 0, Cursor: 0, Now.Utc, Refusals: 0).FirstChanceOf(saga.Plan, step: 1));
+    }
+
+    [Fact]
+    public void A_signal_that_has_lost_one_wait_can_win_a_later_one()
+    {
+        var saga = new Run(Build(saga => saga
+            .WaitForAny("first", TimeSpan.FromDays(1), Meal.Accepted, Meal.Rejected)
+            .WaitForAny("second", TimeSpan.FromDays(1), Meal.Open, Meal.Rejected)));
+        saga.Act(SagaVerb.Pause);
+
+        Assert.Equal([true, true, false], new[] { saga.Signal("accepted"), saga.Signal("rejected"), saga.Signal("open") });
+        saga.Act(SagaVerb.Resume);
+
+        Assert.Equal(("\"accepted\"", "\"rejected\""), (saga.State.ResultOf("first"), saga.State.ResultOf("second")));
+    }
+
+    [Fact]
+    public void An_event_under_a_lock_is_in_the_commit_of_the_grant_and_waits_for_a_lock_that_was_broken()
+    {
+        var saga = new Run(Build(saga => saga.Hold("kitchen", x => x.Id, held => held
+            .Emit(_ => new Placed())
+            .WaitFor(Meal.Open, TimeSpan.FromDays(1))
+            .Emit(_ => new Served()))));
+        Assert.Equal(["placed"], saga.Grant());
+
+        saga.Break();
+        saga.Signal("open");
+        saga.Act(SagaVerb.Retry);
+
+        Assert.Equal(["served", "saga-completed"], saga.Grant());
+    }
+
+    [Theory]
+    [InlineData("start", 3)]
+    [InlineData("signal:paid", 4)]
+    public void A_row_with_a_signal_has_a_format_that_earlier_releases_refuse(string command, int format)
+    {
+        var send = new StoredSend
+        {
+            Name = "send-1-1",
+            Kind = "saga/meal",
+            Key = "1",
+            Command = command,
+            Body = "{}",
+            Chain = default,
+            DueAt = Now.Utc,
+            TriedSince = Now.Utc,
+        };
+
+        Assert.StartsWith($"{{\"format\":{format},", StateJson.Write(new EntityState { Sends = [send] }));
+    }
+
+    private static SagaBlueprint Build(Func<SagaBuilder<Placed>, SagaBuilder<Placed>> steps)
+        => steps(new SagaBuilder<Placed>()).ToBlueprint(new SagaAttribute("rules"));
+
+    /// <summary>A started saga without a driver.</summary>
+    private sealed class Run
+    {
+        private readonly SagaOptions _options = new();
+        private readonly SagaBlueprint _blueprint;
+        private RecordImage<SagaState> _image;
+
+        internal Run(SagaBlueprint blueprint)
+        {
+            _blueprint = blueprint;
+            Commit(SagaMachine.Start(_image, Plan, new StartSaga { Input = "{}" }, "", _options, "silo", Now, new SagaOrigin(1)));
+        }
+
+        internal SagaPlan Plan => _blueprint.Plan;
+
+        internal SagaState State => _image.State!;
+
+        private string ClaimId => SagaHolds.Live(State).Single().Claim.Id;
+
+        internal void Act(SagaVerb verb)
+            => Commit(SagaOperatorMachine.Act(_image, Plan, new ActOnSaga { Verb = verb, RequestId = $"{verb}" }, _options, "silo", Now));
+
+        internal bool Signal(string name)
+            => Commit(SagaSignalMachine.Signal(_image, Plan, new(name, "{}"), _options, "silo", Now)).Reply.Refusal is null;
+
+        /// <summary>Claims and grants the lock of the first step. Returns the events of the grant's commit.</summary>
+        internal IEnumerable<string> Grant()
+        {
+            var (attempt, step) = (SagaRounds.NextAttempt(State, State.Cursor), Plan.Steps[0]);
+            Commit(SagaHoldMachine.Claim(new(_image, Plan, Now), attempt, step, RecordKey.Create("saga/rules", "1"), "1"));
+            return Commit(SagaHoldMachine.Grant(new(_image, Plan, Now), attempt, step, ClaimId, token: 1)).Events.Select(one => one.Type);
+        }
+
+        internal void Break() => Commit(SagaHoldMachine.Lose(_image, ClaimId, "Broken.", Now, by: null));
+
+        private Decision<SagaState, MachineReply> Commit(Decision<SagaState, MachineReply> decision)
+        {
+            decision = LocalSteps.AddTo("1", _blueprint, _image, decision, Now);
+            _image = _image.Commit(decision, Plan, Now);
+            return decision;
+        }
+    }
+}
