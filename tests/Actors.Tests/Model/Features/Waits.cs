@@ -2,7 +2,6 @@ using Actors.Commands;
 using Actors.Entities;
 using Actors.Feed;
 using Actors.Sagas;
-using Actors.Schedules;
 
 namespace Actors.Tests.Model.Features;
 
