@@ -6,6 +6,7 @@ using static Actors.Tests.Sagas.WaitHost;
 namespace Actors.Tests.Sagas;
 
 /// <summary>Times from data, the first of several signals, failures, events, and the signals of handlers.</summary>
+[SecondTier]
 public sealed class WaitTests(WaitHost node) : IClassFixture<WaitHost>
 {
     private const string Document = """
