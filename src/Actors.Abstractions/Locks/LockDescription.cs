@@ -34,7 +34,7 @@ public sealed record LockDescription
     [Id(6)]
     public required long Version { get; init; }
 
-    /// <summary>The waiters, next first; empty unless requested.</summary>
+    /// <summary>The waiters, next first, with at most 1,000 sagas; empty unless requested.</summary>
     [Id(7)]
     public ImmutableArray<LockWaiter> Waiters { get; init; } = [];
 
@@ -101,7 +101,7 @@ public sealed record LockHolder
     [Id(3)]
     public required DateTimeOffset AcquiredAt { get; init; }
 
-    /// <summary>When the lease expires unless it is renewed, by the database's clock.</summary>
+    /// <summary>When the lease expires unless it is renewed, by the database's clock. In the year 9999 if a saga holds it.</summary>
     [Id(4)]
     public required DateTimeOffset ExpiresAt { get; init; }
 
@@ -124,6 +124,10 @@ public sealed record LockHolder
     /// <summary>The revocation of the lease; null if it is not revoked.</summary>
     [Id(9)]
     public LockRevocation? Revocation { get; init; }
+
+    /// <summary>The saga that holds the lock, such as <c>saga/food-order/o-1</c>; null for a process.</summary>
+    [Id(10)]
+    public string? Claimant { get; init; }
 }
 
 /// <summary>The revocation of a lease: its holder is asked to release it.</summary>
@@ -173,6 +177,10 @@ public sealed record LockWaiter
     /// <summary>The lease that waits for an upgrade; null if the request waits for a new lease.</summary>
     [Id(8)]
     public string? Upgrades { get; init; }
+
+    /// <summary>The saga that waits, such as <c>saga/food-order/o-1</c>; null for a process.</summary>
+    [Id(9)]
+    public string? Claimant { get; init; }
 }
 
 /// <summary>A lease that has ended.</summary>

@@ -56,6 +56,7 @@ internal static class Cell
 
     private static string Of(DateTimeOffset time, Times times)
     {
+        if (time.Year == DateTimeOffset.MaxValue.Year) return "never";
         var past = TimeProvider.System.GetUtcNow() - time;
         var distance = past.Duration() switch
         {

@@ -24,7 +24,17 @@ internal static class LockBodies
         description.WaitingSince);
 
     internal static WaiterBody Of(LockWaiter waiter)
-        => new(waiter.RequestId, waiter.Owner, waiter.Mode, waiter.Position, waiter.Since, waiter.Metadata, waiter.Session, waiter.Scope, waiter.Upgrades);
+        => new(
+            waiter.RequestId,
+            waiter.Owner,
+            waiter.Mode,
+            waiter.Position,
+            waiter.Since,
+            waiter.Metadata,
+            waiter.Session,
+            waiter.Scope,
+            waiter.Upgrades,
+            waiter.Claimant);
 
     internal static EndedLeaseBody Of(LockHistoryEntry ended) => new(
         ended.LeaseId, ended.Owner, ended.FencingToken, ended.AcquiredAt, ended.EndedAt, ended.How, ended.Reason, Unusual(ended.Mode));
@@ -36,12 +46,13 @@ internal static class LockBodies
             holder.FencingToken,
             holder.AcquiredAt,
             holder.ExpiresAt,
-            Seconds.Until(holder.ExpiresAt, now),
+            holder.Claimant is null ? Seconds.Until(holder.ExpiresAt, now) : null,
             holder.Metadata,
             Unusual(holder.Mode),
             holder.Session,
             holder.Scope,
-            Of(holder.Revocation));
+            Of(holder.Revocation),
+            holder.Claimant);
 
     private static RevocationBody? Of(LockRevocation? revocation)
         => revocation is null ? null : new RevocationBody(revocation.Reason, revocation.RequestedAt, revocation.Deadline);
@@ -160,13 +171,14 @@ internal static class LockBodies
     /// <param name="Owner">The owner's name.</param>
     /// <param name="FencingToken">Its fencing token.</param>
     /// <param name="AcquiredAt">When it was granted.</param>
-    /// <param name="ExpiresAt">When it expires unless it is renewed.</param>
-    /// <param name="RemainingSeconds">The time until then. Left out in lists.</param>
+    /// <param name="ExpiresAt">When it expires unless it is renewed. In the year 9999 if a saga holds it.</param>
+    /// <param name="RemainingSeconds">The time until then. Left out in lists, and for a saga.</param>
     /// <param name="Metadata">What the owner gave for information.</param>
     /// <param name="Mode">Left out for 'exclusive'.</param>
     /// <param name="Session">The session that keeps it.</param>
     /// <param name="Scope">The work that it belongs to.</param>
     /// <param name="Revocation">Set if the owner should release it.</param>
+    /// <param name="Claimant">The saga that holds it, such as 'saga/food-order/o-1'.</param>
     internal sealed record HolderBody(
         string? LeaseId,
         string Owner,
@@ -178,7 +190,8 @@ internal static class LockBodies
         LockMode? Mode,
         string? Session,
         string? Scope,
-        RevocationBody? Revocation);
+        RevocationBody? Revocation,
+        string? Claimant);
 
     internal sealed record WaiterBody(
         string? RequestId,
@@ -189,7 +202,8 @@ internal static class LockBodies
         ImmutableSortedDictionary<string, string> Metadata,
         string? Session,
         string? Scope,
-        string? Upgrades);
+        string? Upgrades,
+        string? Claimant);
 
     internal sealed record EndedLeaseBody(
         string LeaseId, string Owner, long FencingToken, DateTimeOffset AcquiredAt, DateTimeOffset EndedAt, LockEnd How, string? Reason, LockMode? Mode);

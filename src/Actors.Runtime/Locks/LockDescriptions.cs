@@ -31,11 +31,35 @@ internal static class LockDescriptions
     internal static LockDescription Describe(StoredRecord record)
     {
         var state = LockState.Type.Read(record);
-        return Describe(record.Key.Key, state, record.Version, state.Holders, lease => record.UpdatedAt + lease.Ttl) with
+        return Describe(record.Key.Key, state, record.Version, state.Holders, ExpiresAt) with
         {
-            Waiting = state is { Holders.IsEmpty: true, Delay: null } ? 0 : null,
+            Waiting = state is { Holders.IsEmpty: true, Delay: null, Queue: null } ? 0 : null,
+        };
+
+        DateTimeOffset ExpiresAt(LockLease lease) => lease.IsClaim ? LockTimes.Never : record.UpdatedAt + lease.Ttl;
+    }
+
+    /// <summary>Adds the claims that wait to the processes that do.</summary>
+    internal static LockDescription AddClaims(LockDescription description, ClaimList list, DescribeLock query)
+    {
+        if (list.Count == 0) return description;
+
+        // The row of a claim is deleted after its grant.
+        var holders = description.Holders.Select(holder => holder.LeaseId).ToHashSet();
+        var claims = list.First.Where(claim => !holders.Contains(claim.Id)).ToList();
+        var waiters = claims.Select(Describe).Concat(description.Waiters)
+            .OrderBy(waiter => waiter.Upgrades is null)
+            .ThenBy(waiter => waiter.Since)
+            .Select((waiter, index) => waiter with { Position = index + 1 });
+        return description with
+        {
+            Waiting = description.Waiting + list.Count - (list.First.Count - claims.Count),
+            WaitingSince = Earlier(description.WaitingSince, claims.FirstOrDefault()?.Since),
+            Waiters = query.Waiters ? [.. waiters] : [],
         };
     }
+
+    internal static DateTimeOffset? Earlier(DateTimeOffset? one, DateTimeOffset? other) => one is null || other < one ? other : one;
 
     /// <summary>Describes a lock for deadlock detection.</summary>
     internal static LockTrace Trace(RecordImage<LockState> image, LockQueue queue, Moment now) => new()
@@ -83,6 +107,17 @@ internal static class LockDescriptions
         Session = lease.Session,
         Scope = lease.Scope,
         Revocation = lease.Revocation,
+        Claimant = lease.IsClaim ? lease.Owner : null,
+    };
+
+    private static LockWaiter Describe(LockClaim claim) => new()
+    {
+        RequestId = claim.Id,
+        Owner = ClaimMachine.OwnerOf(claim),
+        Position = 0,
+        Since = claim.Since,
+        Mode = ClaimMachine.ModeOf(claim),
+        Claimant = ClaimMachine.OwnerOf(claim),
     };
 
     private static LockWaiter Describe(LockQueueEntry entry, int index) => new()

@@ -15,6 +15,7 @@ internal sealed class LockDraft
     private ImmutableArray<LockReply.Granted> _granted = [];
     private ImmutableArray<EndedLease> _ended = [];
     private ImmutableArray<RecordEvent> _events = [];
+    private ClaimHead? _offered;
     private int _tokens;
 
     /// <summary>Starts with the changes that are due whatever the command is: ends the leases that were released early or have expired.</summary>
@@ -48,7 +49,11 @@ internal sealed class LockDraft
     /// <inheritdoc cref="LockContext.Waiting"/>
     internal int Waiting => _turn.Waiting;
 
-    private bool Changed => !ReferenceEquals(State, _image.State) && (_image.Exists || !State.Holders.IsEmpty || State.Permits is not null);
+    private bool Changed => !ReferenceEquals(State, _image.State) && (_image.Exists || IsWorthStoring);
+
+    private bool IsWorthStoring => !State.Holders.IsEmpty || State.Permits is not null || State.Queue is not null;
+
+    private ClaimHead Claims => State.Queue is null ? _offered ?? ClaimHead.Empty : _turn.Claims ?? ClaimHead.Unread;
 
     /// <summary>Whether a lease was granted before the store was restored.</summary>
     internal bool IsVoid(LockLease lease) => _image.IsVoid(lease.Token);
@@ -123,6 +128,20 @@ internal sealed class LockDraft
         _events = _events.Add(new RecordEvent(LockEvents.PermitsSet, new LockPermitsData(permits)));
     }
 
+    /// <summary>Lets a claim that has no row take its turn, if no other claim waits. It sets the size of a semaphore that is idle.</summary>
+    internal void Offer(LockClaim claim)
+    {
+        if (State.Queue is not null) return;
+        _offered = new ClaimHead([claim], IsComplete: true);
+        var isIdle = State.Holders.IsEmpty && Waiting == 0;
+        if (isIdle && claim.Permits is { } permits && permits != State.Permits) State = State with { Permits = permits };
+    }
+
+    internal void Mark(ClaimQueueMark? mark)
+    {
+        if (State.Queue != mark) State = State with { Queue = mark };
+    }
+
     internal LockReply.Granted Renew(LockLease lease, TimeSpan ttl)
     {
         var renewed = LeaseMachine.Renew(lease, ttl, Now);
@@ -172,8 +191,9 @@ internal sealed class LockDraft
     /// </summary>
     internal void GrantReady()
     {
-        if (_turn.Ready is null || Now.IsOnHold) return;
-        foreach (var call in _turn.Ready)
+        if (Now.IsOnHold) return;
+        RegrantVoidClaims();
+        foreach (var call in _turn.Ready ?? [])
         {
             if (call.Upgrades is { } from)
             {
@@ -185,10 +205,13 @@ internal sealed class LockDraft
             }
 
             if (FindLease(call.Request.RequestId) is not null || FindEnded(call.Request.RequestId) is not null || IsDelayed(call.Request.Owner)) continue;
+            if (!GrantClaims(until: call.Since)) return;
             if (State.Holders is [var first, ..] && LockModes.Validate(call.Request, first.Mode, State.Permits) is not null) continue;
             if (!LockModes.Fits(call.Request.Mode, State.Holders, State.Permits)) return;
             Grant(call);
         }
+
+        GrantClaims(until: _turn.UnreadySince ?? DateTimeOffset.MaxValue);
     }
 
     internal LockReply.Granted? FindGrant(string requestId)
@@ -211,8 +234,9 @@ internal sealed class LockDraft
         var outcome = new LockOutcome(reply, _granted, _ended);
         if (!Changed && !(due.Changes && _image.Exists)) return Records.Decide.Keep<LockState, LockOutcome>(outcome);
 
-        // The due time only serves to clean up, so it may be early. Not changing it keeps the writes of a busy lock cheap.
-        if (!_image.Exists) due = DueChange.In(Options.IdleRetention);
+        // Without claims, the due time only serves to clean up, so it may be early. Keeping it makes the writes of a busy lock cheap.
+        if (State.HasClaims) due = DueChange.In(ClaimMachine.DueIn(State, Claims, Now, isRetry: !Changed));
+        else if (_image.State is null or { HasClaims: true }) due = DueChange.In(Options.IdleRetention);
         return Records.Decide.Write(State, outcome, _events, due, _tokens);
     }
 
@@ -260,6 +284,35 @@ internal sealed class LockDraft
         _granted = _granted.Add(ToGrant(lease, Now.Elapsed - call.PolledAt));
     }
 
+    /// <summary>Grants the claims that have waited since this time or longer. False if one of them may still wait.</summary>
+    private bool GrantClaims(DateTimeOffset until)
+    {
+        var head = Claims;
+        foreach (var claim in head.Claims)
+        {
+            if (claim.Since > until || IsDelayed(ClaimMachine.OwnerOf(claim))) return true;
+            if (FindLease(claim.Id) is not null) continue;
+            if (!ClaimMachine.Fits(claim, State)) return false;
+            var lease = ClaimMachine.CreateLease(claim, NextToken(), Now);
+            var permits = State.Permits ?? claim.Permits;
+            State = State with { LastToken = lease.Token, Holders = State.Holders.Add(lease), Permits = permits, Delay = null };
+            _granted = _granted.Add(ToGrant(lease, Now.Utc > claim.Since ? Now.Utc - claim.Since : TimeSpan.Zero));
+        }
+
+        return head.IsComplete;
+    }
+
+    private void RegrantVoidClaims()
+    {
+        foreach (var lease in State.Holders)
+        {
+            if (!lease.IsClaim || !IsVoid(lease)) continue;
+            var token = NextToken();
+            Replace(lease, lease with { Token = token, IsGrantNotified = false });
+            State = State with { LastToken = token };
+        }
+    }
+
     private long NextToken()
     {
         _tokens++;
@@ -278,7 +331,7 @@ internal sealed class LockDraft
 
     /// <summary>
     /// A void lease expires as usual. One of a session is revoked too, so that it also ends if its session is not void: the session's
-    /// database may have been recovered a moment before this one.
+    /// database may have been recovered a moment before this one. That of a claim stays, and gets a new token.
     /// </summary>
     private void Retire(LockLease lease)
     {

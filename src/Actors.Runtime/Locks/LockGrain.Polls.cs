@@ -9,6 +9,7 @@ internal sealed partial class LockGrain
     public async Task<LockReply> AcquireAsync(AcquireLock command, CancellationToken cancellationToken)
     {
         if (LockRules.Validate(command) is { } invalid) return Refuse(invalid);
+        await _claims.LoadAsync();
         if (RepeatAsync(command) is { } repeat) return await repeat;
         if (Cell.Image.State is not { Holders.IsEmpty: false } && !HasWaiters && command.Ticket is null) RequireRoom();
         if (_queue.Validate(command) is { } refused) return Refuse(refused);

@@ -3,6 +3,7 @@ using Actors.Leases;
 using Actors.Records;
 using Actors.Security;
 using Actors.Sessions;
+using Actors.Storage;
 using Actors.Telemetry;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -13,8 +14,14 @@ namespace Actors.Locks;
 /// <summary>The grain of a lock. <see cref="LockMachine"/> decides, the record's cell commits, and the queue holds the polls of the waiters.</summary>
 [Reentrant, GrainType(GrainTypes.Lock)]
 internal sealed partial class LockGrain(
-    TimeProvider time, IOptions<LockOptions> options, LocalSessions localSessions, LocalLocks localLocks, ILogger<LockGrain> logger)
-    : WatchedGrain<LockState>(LockState.Type), ILockGrain, ISessionLock
+    TimeProvider time,
+    IOptions<LockOptions> options,
+    LocalSessions localSessions,
+    LocalLocks localLocks,
+    StoreRecords records,
+    StoreListings listings,
+    ILogger<LockGrain> logger)
+    : WatchedGrain<LockState>(LockState.Type), ILockGrain, IClaimedLockGrain, ISessionLock
 {
     private static readonly TimeSpan NotifyAgain = TimeSpan.FromSeconds(1);
 
@@ -29,6 +36,7 @@ internal sealed partial class LockGrain(
     private ContendedLock? _contended;
     private LockQueue _queue = null!;
     private LockSessions _sessions = null!;
+    private LockClaims _claims = null!;
     private LockDeadlocks _deadlocks = null!;
     private EarlyReleases _released = null!;
     private TimeSpan? _retryAt;
@@ -39,7 +47,7 @@ internal sealed partial class LockGrain(
     ImmutableArray<LockLease> ISessionLock.Leases => Cell.Image.State?.Holders ?? [];
 
     // The base class asks before the queue exists.
-    protected override bool HasWaiters => _queue is { Count: > 0 };
+    protected override bool HasWaiters => _queue is { Count: > 0 } || Cell.Image.State?.Queue is not null;
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -50,12 +58,15 @@ internal sealed partial class LockGrain(
         _sessions = new LockSessions(this, localSessions, GrainFactory, Time, logger);
         _deadlocks = new LockDeadlocks(Key.Key, _queue, RemoveAsync, () => _over ? null : Cell.Now.Elapsed, GrainFactory, Time, logger);
         _released = new EarlyReleases(_options.ReleaseLag, Time, AdvanceAsync);
+        _claims = new LockClaims(new ClaimRows(Key.Key, records, listings), Cell, ApplyAsync, GrainFactory, logger);
         Count();
+        if (Cell.Image.State is { HasClaims: true }) ArmFor(now.Elapsed);
     }
 
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
         _over = true;
+        _claims.Stop();
         Count();
         await WriteReleasedAsync(cancellationToken);
         await base.OnDeactivateAsync(reason, cancellationToken);
@@ -89,6 +100,7 @@ internal sealed partial class LockGrain(
 
         // Before the lock can be granted to another caller, the session's owner must be sure to be notified.
         var lease = Cell.Image.State?.Holders.FirstOrDefault(one => one.Token == command.FencingToken);
+        if (lease is { IsClaim: true }) return await _claims.BreakAsync(lease, command, cancellationToken);
         if (lease?.Session is not null && await _sessions.TellLostAsync(lease, command.Reason, cancellationToken) is { } refused) return Refuse(refused);
         return await ApplyAsync(draft => LockMachine.Break(draft, command));
     }
@@ -116,8 +128,20 @@ internal sealed partial class LockGrain(
         return await ReadAsync((image, now) => LockMachine.Check(image, query, now));
     }
 
-    public Task<LockDescription> DescribeAsync(DescribeLock query, CancellationToken cancellationToken)
-        => ReadAsync((image, now) => LockDescriptions.Describe(Key.Key, image, _queue, _memory, query, now) with { BlockedSince = Cell.BlockedSince });
+    public async Task<LockDescription> DescribeAsync(DescribeLock query, CancellationToken cancellationToken)
+    {
+        var claims = await _claims.ListAsync(query.Waiters, cancellationToken);
+        Count();
+        var description = await ReadAsync((image, now)
+            => LockDescriptions.Describe(Key.Key, image, _queue, _memory, query, now) with { BlockedSince = Cell.BlockedSince });
+        return LockDescriptions.AddClaims(description, claims, query);
+    }
+
+    public Task<ClaimReply> ClaimAsync(LockClaim claim, CancellationToken cancellationToken) => _claims.ClaimAsync(claim, cancellationToken);
+
+    public Task WithdrawAsync(LockClaim claim, CancellationToken cancellationToken) => _claims.WithdrawAsync(claim, cancellationToken);
+
+    public Task<ImmutableArray<ClaimHolder>> FindBlockersAsync(CancellationToken cancellationToken) => _claims.FindBlockersAsync();
 
     public Task<LockTrace> TraceAsync(CancellationToken cancellationToken) => Cell.ExecuteAsync((image, now)
         => Decide.Keep<LockState, LockTrace>(LockDescriptions.Trace(image, _queue, now)));
@@ -127,7 +151,9 @@ internal sealed partial class LockGrain(
     public override async Task WakeAsync(CancellationToken cancellationToken)
     {
         await _sessions.EndEndedAsync(cancellationToken);
+        await _claims.LoadAsync();
         await ApplyAsync(LockMachine.Wake);
+        await _claims.Running;
     }
 
     Task ISessionLock.EndSessionAsync(string session, long token) => ApplyAsync(draft => LockMachine.EndSession(draft, session, token));
@@ -171,8 +197,14 @@ internal sealed partial class LockGrain(
         var before = Cell.Now;
         var elapsed = before.Elapsed;
         foreach (var gone in _queue.RemoveAbandoned(elapsed)) Left(gone);
-        var turn = new LockContext(_queue.FindReady(elapsed, out var retryAt), _queue.Count, _released.Leases, CalledBy.Current);
-        if (_queue.Count > 0 && Recovery.NextCheck(before) is { } check) retryAt = elapsed + check;
+        var ready = _queue.FindReady(elapsed, out var retryAt);
+        var turn = new LockContext(ready, _queue.Count + _claims.Waiting, _released.Leases, CalledBy.Current)
+        {
+            Claims = _claims.Head,
+            UnreadySince = _queue.UnreadySince,
+        };
+        var awaitsGrants = _queue.Count > 0 || Cell.Image.State is { HasClaims: true };
+        if (awaitsGrants && Recovery.NextCheck(before) is { } check) retryAt = elapsed + check;
         Decision<LockState, LockOutcome> applied = default;
         var commit = Cell.ExecuteAsync((image, now) => applied = decide(new LockDraft(image, turn, _options, now)));
 
@@ -187,7 +219,8 @@ internal sealed partial class LockGrain(
             foreach (var (entry, answer) in decided) entry.Poll.TrySetResult(answer);
             Observe(outcome);
             Count();
-            if (_queue.Count > 0) _sessions.Watch(() => !_over && _queue.Count > 0);
+            _claims.Continue();
+            if (HasWaiters) _sessions.Watch(() => !_over && HasWaiters);
             if (outcome.Granted.Length >= LockQueue.ReadyMax) _ = AdvanceAsync();
 
             // An outdated activation must not refuse a lease that it does not know, or report an old one. So the store is asked.
@@ -210,6 +243,7 @@ internal sealed partial class LockGrain(
     private protected override void OnEnded()
     {
         base.OnEnded();
+        _claims.Stop();
         _released.Remove(_released.Leases);
         Fail(new RecordFaultException(ActorsErrorCode.Fenced, $"The activation of '{Key}' has ended. Repeat the request."), []);
     }
@@ -268,12 +302,13 @@ internal sealed partial class LockGrain(
     private void Count()
     {
         var holders = _over ? 0 : Cell.Image.State?.Holders.Length ?? 0;
-        var waiters = _over ? 0 : _queue.Count;
+        var waiters = _over ? 0 : _queue.Count + _claims.Waiting;
         _holders.Set(holders);
         _held.Set(holders > 0 ? 1 : 0);
         _waiters.Set(waiters);
         if (waiters == 0 && _contended is null) return;
-        var contended = waiters == 0 ? null : new ContendedLock(Key.Key, _queue.WaitingSince!.Value, waiters);
+        var since = LockDescriptions.Earlier(_queue.WaitingSince, _claims.WaitingSince) ?? _contended?.Since;
+        var contended = waiters == 0 || since is null ? null : new ContendedLock(Key.Key, since.Value, waiters);
         if (contended == _contended) return;
         localLocks.Set(Key.Key, _contended, contended);
         _contended = contended;

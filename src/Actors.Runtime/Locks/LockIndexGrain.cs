@@ -26,13 +26,21 @@ internal sealed class LockIndexGrain(StoreListings store, StoreRecords records, 
     {
         // The state is not an indexed column, to keep the writes of a busy lock cheap. So it is filtered here.
         var query = new RecordQuery { Kind = GrainTypes.Lock, KeyPrefix = request.Prefix, Limit = request.Limit };
-        var page = await RecordListing.PageAsync(
-            store, query, request.Cursor, record => Describe(record, request.State), cancellationToken);
+        var queued = new List<string>();
+        var page = await RecordListing.PageAsync(store, query, request.Cursor, Select, cancellationToken);
         ImmutableArray<string> asked = [.. page.Items.Where(one => one.Waiting is null).Select(one => one.Name)];
         if (asked.IsEmpty) return page;
+        await ActivateAsync(queued, cancellationToken);
         var answers = await silos.AskAsync(silo => silo.FindAsync(asked), cancellationToken);
         var contended = Merge(answers).ToDictionary(one => one.Name, StringComparer.Ordinal);
         return page with { Items = [.. page.Items.Select(one => one.Waiting is null ? With(one, contended.GetValueOrDefault(one.Name), answers.IsComplete) : one)] };
+
+        LockDescription? Select(StoredRecord record)
+        {
+            var description = Describe(record, request.State);
+            if (description is not null && record.Status == LockState.QueuedStatus) queued.Add(record.Key.Key);
+            return description;
+        }
     }
 
     private async Task<Page<LockDescription>> ListByWaitAsync(ListLocks request, CancellationToken cancellationToken)
@@ -44,6 +52,9 @@ internal sealed class LockIndexGrain(StoreListings store, StoreRecords records, 
             return new Page<LockDescription>([], Refusal: PageCursor.Invalid);
         }
 
+        var marked = new RecordQuery { Kind = GrainTypes.Lock, KeyPrefix = request.Prefix, Status = LockState.QueuedStatus };
+        var queued = RecordScans.ByKey(store, marked, cancellationToken).Select(record => record.Key.Key).Take(RecordQuery.LimitMax);
+        await ActivateAsync(await queued.ToListAsync(cancellationToken), cancellationToken);
         var answers = await silos.AskAsync(silo => silo.ListAsync(new ListContended(request.Prefix, after, request.Limit)), cancellationToken);
         ContendedLock[] found = [.. Merge(answers).Order().Take(request.Limit)];
         var items = ImmutableArray.CreateBuilder<LockDescription>();
@@ -66,6 +77,19 @@ internal sealed class LockIndexGrain(StoreListings store, StoreRecords records, 
         static RecordKey KeyOf(ContendedLock contended) => RecordKey.Create(GrainTypes.Lock, contended.Name);
 
         static string CursorAfter(ContendedLock last) => PageCursor.Write(RecordKey.Create($"{ByWait}{last.Since.UtcTicks}", last.Name));
+    }
+
+    /// <summary>Claims also wait for locks that no silo has in memory. Those are loaded, so that the silos know their queues.</summary>
+    private async Task ActivateAsync(List<string> queued, CancellationToken cancellationToken)
+    {
+        if (queued.Count == 0) return;
+        ImmutableArray<string> names = [.. queued];
+        var known = Merge(await silos.AskAsync(silo => silo.FindAsync(names), cancellationToken)).Select(one => one.Name);
+        foreach (var some in queued.Except(known).Chunk(LocksPerRead))
+        {
+            var locks = some.Select(name => GrainFactory.GetRecordGrain<ILockGrain>(GrainTypes.Lock, name));
+            await Task.WhenAll(locks.Select(one => one.DescribeAsync(new DescribeLock(), cancellationToken)));
+        }
     }
 
     private static LockDescription? Describe(StoredRecord record, LockFilter? wanted)

@@ -55,6 +55,7 @@ internal static class LockMachine
     internal static Decision<LockState, LockOutcome> Renew(LockDraft draft, RenewLock command)
     {
         if (draft.FindLease(command.LeaseId) is not { } lease) return draft.Decide(draft.EndedRefusal(command.LeaseId));
+        if (lease.IsClaim) return draft.Decide(LockRefusals.Claimed(lease));
         if (!draft.By.Owns(lease.By)) return draft.Decide(LockRefusals.NotYours);
         if (draft.IsVoid(lease)) return draft.Decide(LockRefusals.Restored);
         if (lease.Session is { } session) return draft.Decide(LockRefusals.NotRenewable(session));
@@ -67,6 +68,7 @@ internal static class LockMachine
     internal static Decision<LockState, LockOutcome> Convert(LockDraft draft, ConvertLock command)
     {
         if (draft.FindLease(command.LeaseId) is not { } lease) return draft.Decide(draft.EndedRefusal(command.LeaseId));
+        if (lease.IsClaim) return draft.Decide(LockRefusals.Claimed(lease));
         if (!draft.By.Owns(lease.By)) return draft.Decide(LockRefusals.NotYours);
         if (draft.IsVoid(lease)) return draft.Decide(LockRefusals.Restored);
         var repeated = command.Mode == LockMode.Exclusive && lease.Mode == LockMode.Exclusive && lease.UpgradedFrom == command.FencingToken;
@@ -91,6 +93,7 @@ internal static class LockMachine
     {
         if (draft.FindLease(command.LeaseId) is { } lease)
         {
+            if (lease.IsClaim) return draft.Decide(LockRefusals.Claimed(lease));
             if (!draft.By.Owns(lease.By)) return draft.Decide(LockRefusals.NotYours);
             draft.End(lease, LockEnd.Released, reason: null);
             return draft.Decide(LockReply.Done.Instance);
@@ -116,6 +119,7 @@ internal static class LockMachine
     internal static Decision<LockState, LockOutcome> Revoke(LockDraft draft, RevokeLock command)
     {
         if (draft.FindLease(command.FencingToken) is not { } lease) return draft.Decide(LockRefusals.NotCurrent(draft.State));
+        if (lease.IsClaim) return draft.Decide(LockRefusals.Claimed(lease));
         draft.Revoke(lease, command.Reason, command.Grace, LockEvents.RevokeRequested);
         return draft.Decide(LockReply.Done.Instance);
     }
@@ -161,7 +165,7 @@ internal static class LockMachine
         if (!draft.State.Holders.IsEmpty) return draft.Decide(LockReply.Done.Instance, DueChange.In(LockTimes.FreeIn(draft.State, now) ?? retention));
         var idle = draft.State.History is [var last, ..] ? now.Utc - last.EndedAt : retention;
         var delayed = draft.State.Delay is { } delay && !LockTimes.HasEnded(delay, now);
-        return idle >= retention && draft.Waiting == 0 && draft.IsStored && !delayed
+        return idle >= retention && draft.Waiting == 0 && draft.State.Queue is null && draft.IsStored && !delayed
             ? Decide.Remove<LockState, LockOutcome>(new LockOutcome(LockReply.Done.Instance, [], []))
             : draft.Decide(LockReply.Done.Instance, DueChange.In(idle < retention ? retention - idle : retention));
     }
@@ -203,7 +207,15 @@ internal static class LockMachine
 /// <param name="Waiting">The number of all requests in the queue.</param>
 /// <param name="Released">Leases whose release was already answered (<see cref="EarlyReleases"/>). Every decision ends them first.</param>
 /// <param name="By">Who sent the command.</param>
-internal readonly record struct LockContext(IReadOnlyList<ReadyRequest>? Ready, int Waiting, IReadOnlyList<string>? Released = null, CalledBy By = default);
+internal readonly record struct LockContext(
+    IReadOnlyList<ReadyRequest>? Ready, int Waiting, IReadOnlyList<string>? Released = null, CalledBy By = default)
+{
+    /// <summary>The first claims that wait; null if they are not known.</summary>
+    public ClaimHead? Claims { get; init; }
+
+    /// <inheritdoc cref="LockQueue.UnreadySince"/>
+    public DateTimeOffset? UnreadySince { get; init; }
+}
 
 /// <summary>The result of a decision.</summary>
 /// <param name="Reply">The reply to the command.</param>

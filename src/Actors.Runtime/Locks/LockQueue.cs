@@ -28,6 +28,9 @@ internal sealed class LockQueue(long epoch, LockQueueRules rules)
     /// <summary>Since when the first request has waited; null if none waits. An upgrade goes first, whenever it began, and there is at most one.</summary>
     internal DateTimeOffset? WaitingSince => _entries.Min is { Upgrades: not null } ? _entries.Take(2).Min(entry => entry.Ticket.Since) : _entries.Min?.Ticket.Since;
 
+    /// <summary>The ticket's time of the request at which <see cref="FindReady"/> has last stopped. Later claims wait behind it.</summary>
+    internal DateTimeOffset? UnreadySince { get; private set; }
+
     internal LockQueueEntry? Find(string requestId) => _byRequest.GetValueOrDefault(requestId);
 
     /// <summary>The position in the queue: 1 is next. Positions are counted at most once a second, because that reads the whole queue.</summary>
@@ -165,6 +168,7 @@ internal sealed class LockQueue(long epoch, LockQueueRules rules)
     internal IReadOnlyList<ReadyRequest>? FindReady(TimeSpan now, out TimeSpan? retryAt)
     {
         retryAt = null;
+        UnreadySince = null;
         if (_entries.Count == 0) return null;
         if (_entries.Count == 1 && _entries.Min is { ClosedAt: null } only && (now >= rules.OpensAt || only.Request.Wait <= TimeSpan.Zero || only.Upgrades is not null))
         {
@@ -177,17 +181,21 @@ internal sealed class LockQueue(long epoch, LockQueueRules rules)
             if (entry.Upgrades is null && now < rules.OpensAt)
             {
                 retryAt = rules.OpensAt;
+                UnreadySince = entry.Ticket.Since;
                 break;
             }
 
             if (entry.ClosedAt is not { } closed)
             {
                 ready.Add(entry.AsReady);
-                if (ready.Count == ReadyMax) break;
+                if (ready.Count < ReadyMax) continue;
+                UnreadySince = entry.Ticket.Since;
+                break;
             }
             else if (now - closed < rules.ReattachWindow)
             {
                 retryAt = closed + rules.ReattachWindow;
+                UnreadySince = entry.Ticket.Since;
                 break;
             }
         }

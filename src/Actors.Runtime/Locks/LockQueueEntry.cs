@@ -36,7 +36,7 @@ internal sealed class LockQueueEntry(LockTicket ticket, long? upgrades)
     /// <summary>Answers the latest poll.</summary>
     internal TaskCompletionSource<LockReply> Poll { get; private set; } = null!;
 
-    internal ReadyRequest AsReady => new(Request, PolledAt, Session, Upgrades, By);
+    internal ReadyRequest AsReady => new(Request, PolledAt, Session, Upgrades, By) { Since = Ticket.Since };
 
     /// <summary>Makes a request that waits for an upgrade. Its id is the id of the lease.</summary>
     internal static AcquireLock ForUpgrade(LockLease lease, ConvertLock command) => new()
@@ -75,7 +75,12 @@ internal sealed class LockQueueEntry(LockTicket ticket, long? upgrades)
 /// A request whose turn it is, and when its poll arrived by the activation's monotonic time. For an upgrade, the request id is the id of the
 /// lease, and <paramref name="Upgrades"/> the lease's token.
 /// </summary>
-internal sealed record ReadyRequest(AcquireLock Request, TimeSpan PolledAt, LockSessionRef Session = default, long? Upgrades = null, string? By = null);
+internal sealed record ReadyRequest(
+    AcquireLock Request, TimeSpan PolledAt, LockSessionRef Session = default, long? Upgrades = null, string? By = null)
+{
+    /// <summary>The time of its ticket, which is its place among the claims.</summary>
+    public DateTimeOffset Since { get; init; }
+}
 
 /// <summary>The session that a lease is to belong to, as it was when the request joined it.</summary>
 internal readonly record struct LockSessionRef(long Token, TimeSpan Ttl);

@@ -39,6 +39,9 @@ internal static class LockRefusals
                 ActorsErrorCode.LockHeld,
                 "Other requests are waiting for the lock, or its lock delay has not ended. Wait in the queue, or try again later.")
             : HeldBy(state, now);
+
+        // Nothing tells how long claims will take.
+        if (state.HasClaims) return new LockReply.Refused(refusal.With("waiting", waiting));
         var seconds = LockTimes.FreeIn(state, now) is { } left ? Math.Max(1, Math.Ceiling(left.TotalSeconds)) : 1;
         return new LockReply.Refused(refusal.With("waiting", waiting).With("retryAfterSeconds", (long)seconds));
     }
@@ -77,6 +80,11 @@ internal static class LockRefusals
     internal static LockReply.Refused NotRenewable(string session) => new(new Refusal(
         ActorsErrorCode.InvalidRequest, $"The lease belongs to the session '{session}' and cannot be renewed on its own. Renew the session."));
 
+    internal static LockReply.Refused Claimed(LockLease lease) => new(new Refusal(
+        ActorsErrorCode.InvalidRequest,
+        $"The lease belongs to '{lease.Owner}', which releases it by itself. It cannot be renewed, converted, released or revoked. "
+        + "End its owner, or break the lock."));
+
     internal static LockReply.Refused NotConvertible(LockMode from, LockMode to) => new(new Refusal(
         ActorsErrorCode.InvalidRequest,
         $"A lease cannot be converted from '{WireNames.Of(from)}' to '{WireNames.Of(to)}'. Allowed are 'exclusive' to 'upgradeable' or 'shared', 'upgradeable' to 'exclusive' or 'shared', and 'shared' to 'exclusive'."));
@@ -91,10 +99,12 @@ internal static class LockRefusals
     {
         var first = state.Holders[0];
         var by = state.Holders.Length == 1 ? $"'{first.Owner}'" : $"'{first.Owner}' and {state.Holders.Length - 1} more";
-        return new Refusal(ActorsErrorCode.LockHeld, $"The lock is held by {by}. Wait in the queue, or try again when it is released or expires.")
+        var end = first.IsClaim ? "is released" : "is released or expires";
+        var refusal = new Refusal(ActorsErrorCode.LockHeld, $"The lock is held by {by}. Wait in the queue, or try again when it {end}.")
             .With("holder", first.Owner)
-            .With("fencingToken", first.Token)
-            .With("expiresAt", LockTimes.ExpiresAt(first, now).UtcDateTime.ToString("O", CultureInfo.InvariantCulture));
+            .With("fencingToken", first.Token);
+        if (first.IsClaim) return refusal;
+        return refusal.With("expiresAt", LockTimes.ExpiresAt(first, now).UtcDateTime.ToString("O", CultureInfo.InvariantCulture));
     }
 
     private static LockReply.Refused Ended(string detail) => new(new Refusal(ActorsErrorCode.LeaseExpired, detail));

@@ -9,6 +9,7 @@ internal static class LockServices
     {
         services.AddActorsOptions<LockOptions, LockOptionsValidator>("Actors:Locks");
         services.AddSingleton<LocalLocks>();
+        services.AddHostedService<RestoredClaimsService>();
         services.AddGrainService<LockQueueService>();
     }
 }

@@ -6,15 +6,23 @@ using Actors.Upgrades;
 
 namespace Actors.Locks;
 
-/// <summary>The stored state of a lock. The queue is not stored: waiters keep their places by their tickets.</summary>
+/// <summary>The stored state of a lock. Processes keep their places in the queue by tickets, and claims by rows.</summary>
 internal sealed record LockState
 {
     /// <summary>How many ended leases are stored. Few, because every acquire writes them; the activation remembers many more.</summary>
     internal const int HistoryMax = 4;
 
-    // No facets: a status or tags that changed with every grant would make the writes of a busy lock update an index.
+    /// <summary>The status of a lock that claims hold, and none waits for.</summary>
+    internal const string ClaimedStatus = "claimed";
+
+    /// <summary>The status of a lock that claims may wait for.</summary>
+    internal const string QueuedStatus = "queued";
+
+    // Only claims have facets: a status that changed with every grant to a process would make a busy lock update an index.
     internal static RecordType<LockState> Type { get; } = new()
     {
+        Facets = state => state.HasClaims ? new Facets(state.Queue is null ? ClaimedStatus : QueuedStatus, []) : Facets.None,
+        KnowsFourthFormat = true,
         UpgradeJson = LegacyLocks.Upgrade,
         FindBreach = FindBreach,
         LongestLease = state => LeaseMachine.LongestTtl(state.Holders),
@@ -35,13 +43,27 @@ internal sealed record LockState
     /// <summary>The last grants that have ended, latest first.</summary>
     public ImmutableArray<EndedLease> History { get; init; } = [];
 
+    /// <summary>Null if no claim waits.</summary>
+    public ClaimQueueMark? Queue { get; init; }
+
+    /// <summary>Keeps release 0.4.0 from expiring the lease of a claim, or dropping the mark. It must be the first member of the row.</summary>
+    [JsonPropertyOrder(-1)]
+    public int? Format => HasClaims ? 4 : null;
+
+    internal bool HasClaims => Queue is not null || Holders.Any(lease => lease.IsClaim);
+
+    internal LockLease? FindClaim(string id) => Holders.FirstOrDefault(lease => lease.IsClaim && lease.Id == id);
+
     private static string? FindBreach(Transition<LockState> change)
     {
         if (change.After.State is not { } next) return null;
         var rules = LeaseInvariants.Of(change, change.Before.State?.LastToken, next.LastToken);
 
         // Only at a grant: permits can be lowered below the holders, and a lock of 0.1.0 can have several exclusive ones.
-        if (rules.Last > rules.Issued && !next.HoldersFit()) return "a lock is granted beside a holder that excludes it";
+        // A claim that gets a new token after a restore is no new holder.
+        var isGrant = rules.Last > rules.Issued
+            && next.Holders.Any(lease => lease.Token > rules.Issued && change.Before.State?.FindClaim(lease.Id) is null);
+        if (isGrant && !next.HoldersFit()) return "a lock is granted beside a holder that excludes it";
         return rules.OfHolders(change.Before.State?.Holders ?? [], next.Holders, next.IsEndedByTime);
     }
 
@@ -56,7 +78,18 @@ internal sealed record LockState
     }
 }
 
-/// <summary>A lease that has not ended. It ends with its own TTL, or with its session if it belongs to one.</summary>
+/// <summary>Says that claims may wait for a lock. README.md explains why it is removed in two steps.</summary>
+internal enum ClaimQueueMark
+{
+    Unknown = 0,
+
+    Open = 1,
+
+    /// <summary>The queue seems empty. The mark is removed if a listing that begins now confirms that.</summary>
+    Closing = 2,
+}
+
+/// <summary>A lease that has not ended. It ends with its own TTL, with its session, or when its claim is withdrawn.</summary>
 internal sealed record LockLease : Lease
 {
     public LockMode Mode { get; init; } = LockMode.Exclusive;
@@ -95,6 +128,17 @@ internal sealed record LockLease : Lease
     /// <summary>When this activation knew of that notification. Zero after a load, which is the moment of the read.</summary>
     [JsonIgnore]
     public TimeSpan LossNotifiedAt { get; init; }
+
+    /// <summary>For the lease of a claim: its <see cref="LockClaim.Since"/>. The owner is then the claimant's kind and key.</summary>
+    public DateTimeOffset? ClaimedAt { get; init; }
+
+    /// <summary>For the lease of a claim: whether the claimant has acknowledged this token, and the claim's row is deleted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsGrantNotified { get; init; }
+
+    internal bool IsClaim => ClaimedAt is not null;
+
+    internal bool HasOwnTtl => Session is null && !IsClaim;
 }
 
 /// <summary>A lease that has ended: an entry of a lock's history, and the data of the events about it.</summary>

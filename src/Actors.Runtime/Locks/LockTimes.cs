@@ -6,6 +6,9 @@ namespace Actors.Locks;
 /// <summary>The time-driven transitions of a lock. Safety depends on monotonic time only; wall clocks decide the rest.</summary>
 internal static class LockTimes
 {
+    /// <summary>The expiry of a claim's lease. Released clients need a time, and must be able to convert it to their zone.</summary>
+    internal static readonly DateTimeOffset Never = new(9999, 12, 31, 0, 0, 0, TimeSpan.Zero);
+
     private static readonly TimeSpan TimerTick = TimeSpan.FromMilliseconds(1);
 
     // Grain timers do not support very long times.
@@ -15,7 +18,7 @@ internal static class LockTimes
     /// Whether a lease has ended: its TTL plus 5 % for clock rates has passed since it was last known to be renewed, or since its session was
     /// notified that it is lost.
     /// </summary>
-    internal static bool HasEnded(LockLease lease, Moment now) => lease.Session is null
+    internal static bool HasEnded(LockLease lease, Moment now) => lease.HasOwnTtl
         ? LeaseMachine.HasExpired(lease, now)
         : lease.IsLossNotified && now.Elapsed - lease.LossNotifiedAt >= LeaseMachine.Grace(lease.Ttl);
 
@@ -29,7 +32,10 @@ internal static class LockTimes
 
     /// <summary>When a lease expires unless it is renewed. For display only.</summary>
     internal static DateTimeOffset ExpiresAt(LockLease lease, Moment now)
-        => lease.Session is null ? LeaseMachine.ExpiresAt(lease, now) : now.Utc + lease.Ttl;
+    {
+        if (lease.IsClaim) return Never;
+        return lease.Session is null ? LeaseMachine.ExpiresAt(lease, now) : now.Utc + lease.Ttl;
+    }
 
     /// <summary>How long until time alone frees the lock; null if that depends on sessions.</summary>
     internal static TimeSpan? FreeIn(LockState state, Moment now)
@@ -50,6 +56,9 @@ internal static class LockTimes
     internal static TimeSpan? NextCheck(LockState? state, TimeSpan? retryAt, Moment now)
     {
         var next = retryAt - now.Elapsed;
+
+        // The timer keeps the activation, and with it the head of the queue.
+        if (state?.Queue is not null) Sooner(TimerMax);
         if (state?.Delay is { } delay && !HasEnded(delay, now)) Sooner(LeaseMachine.Grace(delay.Length) - (now.Elapsed - delay.Since));
         foreach (var lease in state?.Holders ?? [])
         {
@@ -66,9 +75,10 @@ internal static class LockTimes
         }
     }
 
-    private static TimeSpan? EndsIn(LockLease lease, Moment now)
+    /// <summary>How long until time alone ends a lease; null if it never does, or if that depends on a session.</summary>
+    internal static TimeSpan? EndsIn(LockLease lease, Moment now)
     {
-        if (lease.Session is null) return LeaseMachine.Remaining(lease, now);
+        if (lease.HasOwnTtl) return LeaseMachine.Remaining(lease, now);
         return lease.IsLossNotified ? LeaseMachine.Grace(lease.Ttl) - (now.Elapsed - lease.LossNotifiedAt) : null;
     }
 }

@@ -4,7 +4,7 @@ import { DetailsHeader, NoDetails } from '../components/layout.js';
 import { RecentEvents } from '../components/recent-events.js';
 import { StatusIcon } from '../components/status.js';
 import { execute, useData } from '../lib/data.js';
-import { encode } from '../lib/route.js';
+import { encode, link } from '../lib/route.js';
 import { Since, Time } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 import { LockHistory } from './lock-history.js';
@@ -27,9 +27,10 @@ export function Lock({ name }) {
         <div><${Holder} holder=${holder} permits=${permits} />${!isSingle && html`<div class="actions"><${Actions} name=${name} holder=${holder} /></div>`}</div></li>`)}
       ${holders.length === 0 && html`<li><${StatusIcon} status="vacant" /><div class="soft">No holder. The next fencing token is higher than ${lock.lastToken}.</div></li>`}
       ${waiters.map(waiter => html`<li key=${waiter.requestId}><${StatusIcon} status="pending" /><div>
-        <strong>${waiter.owner}</strong> <small>waiting for <${Since} at=${waiter.since} />${waiter.upgrades ? ', to upgrade' : modeOf(waiter, permits)}</small>
+        <strong><${Owner} of=${waiter} /></strong> <small>waiting for <${Since} at=${waiter.since} />${waiter.upgrades ? ', to upgrade' : modeOf(waiter, permits)}</small>
         <${Metadata} values=${waiter.metadata} /></div></li>`)}
     </ol>
+    ${lock.waiting > waiters.length && html`<p class="soft">${lock.waiting - waiters.length} more are waiting.</p>`}
     ${permits > holders.length && html`<p class="soft">${permits - holders.length} of ${permits} permits are free.</p>`}
     <${LockHistory} lock=${lock} />
     <${RecentEvents} kind="lock" name=${name} onlyByCallers />
@@ -37,6 +38,15 @@ export function Lock({ name }) {
 }
 
 const Note = ({ children }) => html`<p class="note"><${StatusIcon} status="waiting" /><span>${children}</span></p>`;
+
+/**
+ * The owner of a lease or a request. A saga links to its page.
+ * @param {{ of: { owner: string, claimant?: string } }} props
+ */
+function Owner({ of: { owner, claimant } }) {
+  const [kind, ...names] = claimant?.split('/') ?? [];
+  return kind === 'saga' ? html`<a href=${link('sagas', names)}>${owner}</a>` : owner;
+}
 
 const modeOf = ({ mode }, permits) => mode && mode !== 'exclusive' && !permits ? `, ${mode}` : '';
 
@@ -54,16 +64,18 @@ const Metadata = ({ values }) => Object.keys(values).length > 0 && html`<span cl
 function Holder({ holder, permits }) {
   const session = useData(holder.session ? `/v1/sessions/${encode(holder.session)}` : null, 5).data;
   const expiresAt = session?.expiresAt ?? holder.expiresAt;
+  const expires = session ? `Session of ${session.owner} with ${session.leases} locks. Expires` : 'Expires';
+  const expiry = html`${expires} at <${Time} at=${expiresAt} /> unless it is renewed.`;
   return html`<div>
-    <strong>${holder.owner}</strong> <small>token <b class="token">${holder.fencingToken}</b>${modeOf(holder, permits)}, for <${Since} at=${holder.acquiredAt} /></small>
+    <strong><${Owner} of=${holder} /></strong> <small>token <b class="token">${holder.fencingToken}</b>${modeOf(holder, permits)}, for <${Since} at=${holder.acquiredAt} /></small>
     <${Metadata} values=${holder.metadata} />
-    <small class="lease">${session ? `Session of ${session.owner} with ${session.leases} locks. Expires` : 'Expires'} at <${Time} at=${expiresAt} /> unless it is renewed.</small>
+    <small class="lease">${holder.claimant ? 'Does not expire. The saga releases it.' : expiry}</small>
     ${holder.revocation && html`<${Note}>Revoked <${Since} at=${holder.revocation.requestedAt} suffix=" ago" />: ${holder.revocation.reason}.
       It ends at <${Time} at=${holder.revocation.deadline} /> at the latest.<//>`}
   </div>`;
 }
 
-function Actions({ name, holder: { owner, fencingToken, revocation } }) {
+function Actions({ name, holder: { owner, fencingToken, revocation, claimant } }) {
   const path = `/v1/locks/${encode(name)}`;
   const revoke = () => confirmAction({
     title: `Revoke the lock of ${owner}`,
@@ -76,7 +88,8 @@ function Actions({ name, holder: { owner, fencingToken, revocation } }) {
   });
   const breakLock = () => confirmAction({
     title: `Break the lock of ${owner}`,
-    text: html`<p>The next request in the queue gets the lock immediately. <b>${owner} may continue to work</b> until it notices.
+    text: claimant ? html`<p>${owner} begins no further step under the lock, and the next request in the queue gets it.
+      <b>A step that was already sent may still take effect.</b></p>` : html`<p>The next request in the queue gets the lock immediately. <b>${owner} may continue to work</b> until it notices.
       Only resources that check fencing tokens are protected from it.</p>`,
     reason: 'required',
     button: 'Break lock',
@@ -85,6 +98,6 @@ function Actions({ name, holder: { owner, fencingToken, revocation } }) {
     done: 'The lock was broken.',
   });
   const needs = `locks:operate:${name}`;
-  return html`<${ActionButton} needs=${needs} disabled=${Boolean(revocation)} onClick=${revoke}>Revoke…<//>
+  return html`<${ActionButton} needs=${needs} disabled=${Boolean(revocation || claimant)} onClick=${revoke}>Revoke…<//>
     <${ActionButton} needs=${needs} class="danger" onClick=${breakLock}>Break…<//>`;
 }
