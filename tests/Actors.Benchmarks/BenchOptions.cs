@@ -17,6 +17,7 @@ internal sealed record BenchOptions
                           its lines: saga-steps, saga-waits; or pages; or queries; or memory; or backup; or
                           scale or reads, which need redis-server too
           --records <n>   the size of the large store of pages (default 3000000), or queries, backup or memory (1000000), 60000 to 30000000
+          --only saga-locks  --waiters <n> sagas wait for one lock, 1 to 100000 (default 10000)
           --only growth   adds a second PostgreSQL server under load; takes --records too (default 1000000)
           --only busy-key drains a database under 16 writers of one key with --records receipts (default 2000000)
           --only rate-limits  the limiter beside RedisRateLimiting, and --records keys (default 1000000); needs redis-server
@@ -86,6 +87,11 @@ internal sealed record BenchOptions
 
     internal bool SagaWaits => Only is "sagas" or "saga-waits";
 
+    internal bool SagaLocks => Only is "saga-locks";
+
+    /// <summary>The number of sagas that wait for one lock.</summary>
+    internal int Waiters { get; private init; } = 10_000;
+
     /// <summary>Whether the lines about locks, events and sagas have the other services beside ours.</summary>
     internal bool Peers { get; private init; } = true;
 
@@ -122,7 +128,11 @@ internal sealed record BenchOptions
         ["--records", var text, .. var rest]
             when int.TryParse(text, CultureInfo.InvariantCulture, out var records) && records is >= 60_000 and <= 30_000_000
             => Parse(rest) is { } options ? options with { Records = records } : null,
-        ["--only", "growth" or "busy-key", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
+        ["--waiters", var text, .. var rest]
+            when int.TryParse(text, CultureInfo.InvariantCulture, out var waiters) && waiters is >= 1 and <= 100_000
+            => Parse(rest) is { } options ? options with { Waiters = waiters } : null,
+        ["--only", "growth" or "busy-key" or "saga-locks", .. var rest]
+            => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--only", "rate-limits", .. var rest] => Parse(rest) is { } options ? options with { Only = "rate-limits" } : null,
         ["--only", "requests", .. var rest] => Parse(rest) is { } options ? options with { Only = "requests" } : null,
         ["--against", var folder, .. var rest]

@@ -54,7 +54,7 @@ internal static class ClaimMachine
         return draft.Decide(LockReply.Done.Instance);
     }
 
-    /// <summary>Applies a listing that began after <see cref="BeginClosing"/> was committed. A claim since then has opened the queue.</summary>
+    /// <summary>Applies a listing that began after <see cref="BeginClosing"/> was committed, unless a claim has come since.</summary>
     internal static Decision<LockState, LockOutcome> EndClosing(LockDraft draft, bool isEmpty)
     {
         if (draft.State.Queue == ClaimQueueMark.Closing) draft.Mark(isEmpty ? null : ClaimQueueMark.Open);

@@ -28,7 +28,8 @@ internal sealed class ClaimRows(string name, StoreRecords records, StoreListings
     private RecordQuery Query => new() { Kind = Kind, KeyPrefix = Prefix };
 
     /// <summary>The part of a key that orders the queue.</summary>
-    internal static string PlaceOf(DateTimeOffset since, string id) => string.Create(CultureInfo.InvariantCulture, $"{since.UtcTicks:D19}.{id}");
+    internal static string PlaceOf(DateTimeOffset since, string id)
+        => string.Create(CultureInfo.InvariantCulture, $"{since.UtcTicks:D19}.{id}");
 
     internal static string PlaceOf(LockClaim claim) => PlaceOf(claim.Since, claim.Id);
 

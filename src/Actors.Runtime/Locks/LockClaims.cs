@@ -29,8 +29,9 @@ internal sealed partial class LockClaims(
 
     internal ClaimHead Head => _queue.Head;
 
-    internal int Waiting
-        => cell.Image.State is { Queue: not null } state ? _queue.Count - Head.Claims.Count(claim => state.FindClaim(claim.Id) is not null) : 0;
+    internal int Waiting => cell.Image.State is { Queue: not null } state
+        ? _queue.Count - Head.Claims.Count(claim => state.FindClaim(claim.Id) is not null)
+        : 0;
 
     internal DateTimeOffset? WaitingSince => cell.Image.State is { Queue: not null } state ? Head.FindNext(state)?.Since : null;
 

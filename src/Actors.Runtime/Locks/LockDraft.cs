@@ -128,7 +128,7 @@ internal sealed class LockDraft
         _events = _events.Add(new RecordEvent(LockEvents.PermitsSet, new LockPermitsData(permits)));
     }
 
-    /// <summary>Lets a claim that has no row take its turn, if no other claim waits. It sets the size of a semaphore that is idle.</summary>
+    /// <summary>Lets a claim that has no row take its turn, if no other claim waits. It sizes an idle semaphore.</summary>
     internal void Offer(LockClaim claim)
     {
         if (State.Queue is not null) return;

@@ -30,9 +30,9 @@ internal sealed partial class LockGrain
     /// <summary>Only for leases of a session, which can be asked if the release is lost, and only while there are no waiters.</summary>
     private bool TryReleaseEarly(string leaseId)
     {
-        if (HasWaiters) return false;
+        if (HasWaiters || _options.ReleaseLag == TimeSpan.Zero) return false;
         var lease = Cell.Image.State?.Holders.FirstOrDefault(lease => lease.Id == leaseId);
-        if (lease is not { Session: not null, Revocation: null } || !CalledBy.Current.Owns(lease.By) || _options.ReleaseLag == TimeSpan.Zero) return false;
+        if (lease is not { Session: not null, Revocation: null } || !CalledBy.Current.Owns(lease.By)) return false;
         _memory.Add(leaseId, new EndedRequest(LockRefusals.LeaseEnded(LockEnd.Released), IsReleased: true, LockMemory.HashOwner(lease.Owner)));
         _released.Add(leaseId);
         return true;

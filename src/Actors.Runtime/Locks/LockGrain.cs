@@ -137,7 +137,8 @@ internal sealed partial class LockGrain(
         return LockDescriptions.AddClaims(description, claims, query);
     }
 
-    public Task<ClaimReply> ClaimAsync(LockClaim claim, CancellationToken cancellationToken) => _claims.ClaimAsync(claim, cancellationToken);
+    public Task<ClaimReply> ClaimAsync(LockClaim claim, CancellationToken cancellationToken)
+        => _claims.ClaimAsync(claim, cancellationToken);
 
     public Task WithdrawAsync(LockClaim claim, CancellationToken cancellationToken) => _claims.WithdrawAsync(claim, cancellationToken);
 

@@ -46,7 +46,7 @@ internal sealed record LockState
     /// <summary>Null if no claim waits.</summary>
     public ClaimQueueMark? Queue { get; init; }
 
-    /// <summary>Keeps release 0.4.0 from expiring the lease of a claim, or dropping the mark. It must be the first member of the row.</summary>
+    /// <summary>Keeps release 0.4.0 from expiring a claim's lease, or dropping the mark. It must be the row's first member.</summary>
     [JsonPropertyOrder(-1)]
     public int? Format => HasClaims ? 4 : null;
 

@@ -20,7 +20,8 @@ internal sealed class RestoredClaimsService(
 
     private long _epoch;
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RepeatAsync(WakeAsync, Period, stoppingToken, waitsFirst: true);
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+        => RepeatAsync(WakeAsync, Period, stoppingToken, waitsFirst: true);
 
     private async Task WakeAsync(CancellationToken cancellationToken)
     {

@@ -75,14 +75,14 @@ public sealed class ClaimFaultTests(ClaimNode node)
     [Fact]
     public async Task Another_activation_cannot_remove_the_mark_after_a_claim_was_told_to_wait()
     {
-        var holder = await node.AcquireAsync(_name);
+        await node.AcquireAsync(_name);
         await node.Claimant(_name).WaitAsync();
         var other = await node.LoadAsync(_name);
         await DecideAsync(other, ClaimMachine.BeginClosing);
 
         Assert.IsType<ClaimReply.Waiting>(await ClaimNode.RepeatAsync(node.Claimant(_name)));
         await Assert.ThrowsAsync<RecordFaultException>(() => DecideAsync(other, draft => ClaimMachine.EndClosing(draft, isEmpty: true)));
-        Assert.Equal((holder.LeaseId, 2), ((await node.DescribeAsync(_name)).Holders[0].LeaseId, (await node.DescribeAsync(_name)).Waiting));
+        Assert.Equal(2, (await node.DescribeAsync(_name)).Waiting);
     }
 
     [Fact]

@@ -35,6 +35,7 @@ public sealed class ClaimTests(ClaimNode node)
     }
 
     [Fact]
+    [SecondTier]
     public async Task A_queue_that_is_longer_than_its_head_is_served_in_order_and_leaves_nothing()
     {
         var claimants = Enumerable.Range(0, 140).Select(_ => node.Claimant(_name)).ToList();
@@ -148,7 +149,8 @@ public sealed class ClaimTests(ClaimNode node)
 
         await node.RowsOf(_name).InsertAsync(exclusive.Claim, Cancel);
         await exclusive.WaitAsync();
-        Assert.Equal(new ClaimHolder(holder.Claim.Id, FakeClaimant.Kind, "o-1"), Assert.Single(await holder.Lock.FindBlockersAsync(Cancel)));
+        var blocker = Assert.Single(await holder.Lock.FindBlockersAsync(Cancel));
+        Assert.Equal(new ClaimHolder(holder.Claim.Id, FakeClaimant.Kind, "o-1"), blocker);
         var request = new LockRequest { Mode = LockMode.Semaphore, Lease = LockLeaseKind.Private };
         Assert.Null(await node.Locks.TryAcquireAsync(_name, request, cancellationToken: Cancel));
         await holder.WithdrawAsync();

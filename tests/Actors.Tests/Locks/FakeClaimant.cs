@@ -75,7 +75,8 @@ internal sealed class FakeClaimant
 [Reentrant, GrainType("fake-claimant")]
 internal sealed class FakeClaimantGrain : Grain, IClaimantGrain
 {
-    public Task<bool> NotifyAsync(string claimId, CancellationToken cancellationToken) => Task.FromResult(FakeClaimant.Of(claimId).Notify());
+    public Task<bool> NotifyAsync(string claimId, CancellationToken cancellationToken)
+        => Task.FromResult(FakeClaimant.Of(claimId).Notify());
 
     public Task LoseAsync(string claimId, string reason, CancellationToken cancellationToken) => FakeClaimant.Of(claimId).OnLose(reason);
 }
