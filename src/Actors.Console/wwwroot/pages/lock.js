@@ -98,6 +98,6 @@ function Actions({ name, holder: { owner, fencingToken, revocation, claimant } }
     done: 'The lock was broken.',
   });
   const needs = `locks:operate:${name}`;
-  return html`<${ActionButton} needs=${needs} disabled=${Boolean(revocation || claimant)} onClick=${revoke}>Revoke…<//>
+  return html`${!claimant && html`<${ActionButton} needs=${needs} disabled=${Boolean(revocation)} onClick=${revoke}>Revoke…<//>`}
     <${ActionButton} needs=${needs} class="danger" onClick=${breakLock}>Break…<//>`;
 }
