@@ -38,7 +38,8 @@ public sealed class ClaimFaultTests(ClaimNode node)
         await node.Host.AdvanceAsync(ClaimMachine.Soon);
         claimant.IsUnreachable = false;
 
-        await Eventually.StepAsync(() => claimant.Notifications > 0, () => node.Host.AdvanceAsync(ClaimMachine.Soon));
+        await node.Host.AdvanceAsync(ClaimMachine.Soon);
+        await Eventually.HoldsAsync(() => claimant.Notifications > 0);
         await node.UntilAsync(_name, state => state.Holders[0].IsGrantNotified);
     }
 
