@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Actors.Clustering;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -8,10 +9,12 @@ namespace Actors.Hosting;
 /// Delays a shutdown until load balancers have noticed it. /readyz returns 503 at once, but requests are still accepted for
 /// <see cref="Window"/>. Then waiting requests are ended, and the server and the silo or client behind it stop.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The field says why it is not disposed.")]
 internal sealed class Drain(
     IOptions<ActorsHttpOptions> http, IOptions<ClusteringOptions> clustering, MappedApi api, IHostApplicationLifetime lifetime, TimeProvider time)
-    : LifecycleService, IDisposable
+    : LifecycleService
 {
+    // Never disposed, and it has no timer: a WebApplicationFactory stops its host twice, the second time while the first disposes it.
     private readonly CancellationTokenSource _closing = new();
     private volatile bool _told;
 
@@ -49,6 +52,4 @@ internal sealed class Drain(
 
         await _closing.CancelAsync().ConfigureAwait(false);
     }
-
-    public void Dispose() => _closing.Dispose();
 }

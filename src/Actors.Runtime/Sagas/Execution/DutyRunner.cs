@@ -37,7 +37,7 @@ internal sealed partial class DutyRunner(
                 // The reply waits for the commit of this state.
                 var owed = await cell.ExecuteAsync(static (image, _) => Decide.Keep<SagaState, SagaDuties>(SagaDuties.Of(image.State!)));
                 var done = await CarryOutAsync(owed);
-                await cell.ExecuteAsync((image, now) => done.Discharge(image, registry.PlanOf(image.State), now));
+                await cell.ExecuteAsync((image, now) => SagaDutyMachine.Discharge(image, done, registry.PlanOf(image.State), now));
                 hasFailed = done.Count < owed.Count;
             }
         }

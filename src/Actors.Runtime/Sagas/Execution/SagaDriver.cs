@@ -93,7 +93,7 @@ internal sealed partial class SagaDriver(
         {
             var decision = SagaNews.Notify(image, registry.PlanOf(image.State), options, host.Process, now);
             writes = decision.Writes;
-            wasAsleep = image.State is { } saga && SagaNews.IsAwaited(saga);
+            wasAsleep = image.State is { } saga && saga.AwaitsNotice();
             return decision;
         }));
         if (!writes) await cell.ConfirmAsync();

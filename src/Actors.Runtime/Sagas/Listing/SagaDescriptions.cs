@@ -29,7 +29,7 @@ internal static class SagaDescriptions
         UpdatedAt = state.UpdatedAt,
         Tags = state.Tags,
         Attempts = state.IsFinal() ? 0 : state.Attempts + RefusalsAtStep(state),
-        NextAttemptAt = SagaNews.IsAwaited(state) ? null : state.RetryAt,
+        NextAttemptAt = state.AwaitsNotice() ? null : state.RetryAt,
         DeadlineAt = state.DeadlineAt,
         Items = PlanDescriptions.OfLoop(state, state.Step, withStatuses: false),
         IsInDoubt = OpenCalls.IsAnyInDoubt(state, plan),
@@ -73,7 +73,7 @@ internal static class SagaDescriptions
     private static SagaWaitReason? WaitReasonOf(SagaState state, SagaPlan? plan)
     {
         if (!state.Phase().IsActive()) return null;
-        if (SagaNews.IsAwaited(state)) return state.AwaitedNews;
+        if (state.AwaitsNotice()) return state.AwaitedNews;
         if (state.LastError is not null) return SagaWaitReason.Retry;
         if (state.Phase() != SagaPhase.Waiting || plan is null) return null;
         return SagaPath.StepOf(plan, state.Step!).Do switch

@@ -123,7 +123,7 @@ internal static class SagaMachine
         if (!phase.ContinuesByItself()) return SagaDecisions.Keep(image);
 
         var saga = image.State!;
-        var isNotified = SagaNews.IsAwaited(saga) && saga.HasNews;
+        var isNotified = saga.AwaitsNotice() && saga.HasNews;
         var isEarly = saga.RetryAt > now.Utc && !saga.IsLate(now) && !isNotified;
         if (isEarly) return SagaDecisions.Write(image, saga, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(saga, now));
 

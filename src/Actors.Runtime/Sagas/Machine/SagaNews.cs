@@ -12,9 +12,6 @@ internal static class SagaNews
     /// <summary>Only a restore of databases from different moments, or the loss of one, can lose a notice.</summary>
     internal static readonly TimeSpan AskAgainAfter = TimeSpan.FromDays(1);
 
-    /// <summary>Whether the saga sleeps until it is notified.</summary>
-    public static bool IsAwaited(SagaState saga) => saga is { AwaitedNews: not null, RetryAt: not null };
-
     /// <summary>The targets of all open requests will notify the saga.</summary>
     public static SagaDecision Await(SagaTurn turn, SagaState saga, List<FailedAttempt> round)
     {
@@ -40,7 +37,7 @@ internal static class SagaNews
         if (image.State is not { } saga || saga.IsFinal()) return SagaDecisions.Keep(image);
 
         var notified = saga with { HasNews = true };
-        if (!IsAwaited(saga))
+        if (!saga.AwaitsNotice())
         {
             return saga.HasNews ? SagaDecisions.Keep(image) : SagaDecisions.Write(image, notified, SagaAction.None.Instance, DueChange.Keep);
         }

@@ -53,6 +53,9 @@ internal static class SagaPhases
         _ => SagaPhase.Undoing,
     };
 
+    /// <summary>Whether the saga sleeps until a child or a lock notifies it.</summary>
+    public static bool AwaitsNotice(this SagaState saga) => saga is { AwaitedNews: not null, RetryAt: not null };
+
     /// <summary>Whether a request can be in flight that the row does not tell of.</summary>
     public static bool HasDriver(this SagaPhase phase) => phase is SagaPhase.Calling or SagaPhase.Undoing;
 

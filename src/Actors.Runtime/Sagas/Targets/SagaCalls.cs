@@ -130,7 +130,8 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         try
         {
             var target = StepTarget.Of(request.Command.Kind);
-            return target.OutcomeOf(await target.SendAsync(request, sender, stopping), request.Call);
+            var reply = await target.SendAsync(request, sender, stopping);
+            return target.OutcomeOf(reply, request.Call);
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {

@@ -39,11 +39,12 @@ public sealed class NewsTests
         var noticeOfStuck = SagaDuties.Of(_image.State);
         Apply("terminate");
 
-        Commit(noticeOfStuck.Discharge(_image, Plan, Now));
+        Commit(SagaDutyMachine.Discharge(_image, noticeOfStuck, Plan, Now));
 
         Assert.Equal(DueChange.In(TimeSpan.Zero), stuck.Due);
         Assert.False(SagaMachine.Expire(_image, Plan, Now with { Utc = Now.Utc.AddYears(1) }).Writes);
-        Assert.Equal(DueChange.In(Plan.Retention!.Value), Commit(SagaDuties.Of(_image.State).Discharge(_image, Plan, Now)).Due);
+        var noticeOfEnd = SagaDuties.Of(_image.State);
+        Assert.Equal(DueChange.In(Plan.Retention!.Value), Commit(SagaDutyMachine.Discharge(_image, noticeOfEnd, Plan, Now)).Due);
         Assert.StartsWith("""{"format":4""", SagaState.Type.Write(_image.State));
     }
 
