@@ -138,7 +138,7 @@ internal sealed partial class Trial(LabNode node, Fault fault, Trial? first)
     private bool IsAwaited(SignalSaga signal, SagaDescription saga)
     {
         var step = SagaPath.StepOf(Ledger.Plan!, saga.Step!);
-        return step.Signal == signal.Name && (step.Until is null || step.Retry.RetriedCodes.Contains(saga.Error?.Code ?? ""));
+        return step.Signals.Contains(signal.Name) && (step.Until is null || step.Retry.RetriedCodes.Contains(saga.Error?.Code ?? ""));
     }
 
     private async Task<SagaPlan> StartAsync(StartSaga start, List<SignalSaga> signals, CancellationToken cancellationToken)

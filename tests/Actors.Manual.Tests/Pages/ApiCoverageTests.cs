@@ -42,6 +42,7 @@ public sealed class ApiCoverageTests
         ["EntityClient.ReadAsync"] = "reads",
         ["ExecuteManyAsync"] = "reads",
         ["HandlerResult.Send"] = "sends",
+        ["HandlerResult.Signal"] = "sends",
         ["HandlerResult.Start"] = "sends",
         ["ListTimersAsync"] = "sends",
         ["NeverExpiring"] = "timers",

@@ -43,6 +43,7 @@ internal sealed partial class RoundRunner(
 
         var needsList = call.Step.Parallelism is not null && first.Item is null;
         if (needsList) return await StartLoopAsync(call);
+        if (SagaLocalMachine.IsDue(saga, blueprint.Plan, cell.Image.Epoch)) return await RunLocalAsync(blueprint, first);
 
         var batch = first.Item is null ? null : new BatchReplies(saga.BytesLeft());
         var finished = await AttemptAllAsync(await PrepareAsync(call), batch, stopping);
@@ -99,6 +100,13 @@ internal sealed partial class RoundRunner(
         var plan = call.Blueprint.Plan;
         var attempts = SagaRounds.AttemptsOf(call.State, plan, call.Attempt);
         return StoreAsync(plan, [.. attempts.Select(attempt => new FinishedAttempt(attempt, failure, Span: null))], batch: null);
+    }
+
+    /// <summary>The write that has reached the step could not execute it, because it needs another build.</summary>
+    private async Task<MachineReply> RunLocalAsync(SagaBlueprint blueprint, SagaAttempt attempt)
+    {
+        var reply = await DecideAsync(blueprint.Plan, attempt, (image, now) => LocalSteps.Execute(key.Key, blueprint, image, now));
+        return reply.Action is SagaAction.AwaitBuild wait ? await AwaitBuildAsync(wait.Why, mayHaveCalled: false) : reply;
     }
 
     private Task<MachineReply> StartLoopAsync(StepCall call)

@@ -31,6 +31,7 @@ internal sealed class SagaActionReader(string id, SagaBlueprint? blueprint, ICom
 
         if (action.Result is not { } result || saga is not { Direction: SagaDirection.Forward, Step: { } name }) return (action, null);
         var step = SagaPath.IndexOf(blueprint.Plan, name);
+        if (blueprint.Plan.Steps[step].AnyOf is { } signals) return ReadOneOf(signals, action, result);
         if (blueprint.Plan.Steps[step].Do == SagaCommand.SignalKind)
         {
             var (payload, refusal) = blueprint.ReadSignal(name, result);
@@ -39,6 +40,21 @@ internal sealed class SagaActionReader(string id, SagaBlueprint? blueprint, ICom
 
         if (CommandOf(step, saga) is { } command) result = MarkAsReply(command, result, saga);
         return (action with { Result = blueprint.MarkResult(step, result) }, null);
+    }
+
+    /// <summary>The result of a wait for several signals is an object with one member: a signal's name with its payload.</summary>
+    private (ActOnSaga Action, Refusal? Refusal) ReadOneOf(IReadOnlyList<string> signals, ActOnSaga action, string result)
+    {
+        var value = JsonElement.Parse(result);
+        var members = value.ValueKind == JsonValueKind.Object ? value.EnumerateObject().ToList() : [];
+        if (members is not [var signal] || !signals.Contains(signal.Name))
+        {
+            var detail = $"The result must be an object with the payload of one signal. Use one member of: {string.Join(", ", signals)}.";
+            return (action, new Refusal(ActorsErrorCode.InvalidRequest, detail));
+        }
+
+        var (payload, refusal) = blueprint!.ReadSignal(signal.Name, signal.Value.GetRawText());
+        return (action with { Result = $"{{\"{signal.Name}\":{payload}}}" }, refusal);
     }
 
     private string MarkAsReply(SagaCommand command, string result, SagaState saga)

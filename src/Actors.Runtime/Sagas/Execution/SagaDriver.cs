@@ -49,12 +49,12 @@ internal sealed partial class SagaDriver(
 
     /// <summary>Surrounds a decision that can open a round for this driver.</summary>
     internal Func<RecordImage<SagaState>, Moment, SagaDecision> Opening(Func<RecordImage<SagaState>, Moment, SagaDecision> decide)
-        => _writes.Of((image, now) =>
+        => (image, now) =>
         {
-            var decision = decide(image, now);
+            var decision = _writes.Of(decide)(image, now);
             if (_run.IsCompleted && decision is { Writes: true, Reply.Action: SagaAction.Call }) _opened ??= decision.Reply;
             return decision;
-        });
+        };
 
     /// <summary>Begins to execute the saga, or reacts to a change if it already does. Call it after the write of the change.</summary>
     /// <param name="isBackground">Whether the saga was woken, so that no caller waits for it.</param>

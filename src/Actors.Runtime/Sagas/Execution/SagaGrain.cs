@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Erasure;
+using Actors.Feed;
 using Actors.Leases;
 using Actors.Records;
 using Actors.Sagas.Definitions;
@@ -24,6 +25,7 @@ internal sealed class SagaGrain(
     IClusterMembershipService membership,
     ILocalSiloDetails local,
     ClusterRelease release,
+    EventNames eventNames,
     ILogger<SagaGrain> logger)
     : RecordGrain<SagaState>(SagaState.Type), ISagaGrain, IObservedSagaGrain, IRelatedSagaGrain, IClaimantGrain, IClearedGrain, ISagaHost,
         IDisposable
@@ -47,7 +49,7 @@ internal sealed class SagaGrain(
 
     protected override bool IsKeptAwake => _calls > 0;
 
-    protected override RecordType<SagaState> RecordType => registry.RecordType;
+    protected override RecordType<SagaState> RecordType => registry.RecordType with { DeclareEvent = eventNames.DeclareAsync };
 
     /// <summary>The saga's definition; null if there is no saga, or this build cannot execute it.</summary>
     private SagaBlueprint? Blueprint => Cell.Image.State is { } saga ? registry.BlueprintOf(saga) : null;
@@ -228,7 +230,8 @@ internal sealed class SagaGrain(
         if (blueprint is null) return new SagaReply.Refused(registry.RefuseUnknown(Definition));
         if (child is null && SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
 
-        var start = new StartReader(Key.Key, blueprint, registry, release, _options).Read(request, signal, Cell.Image.State, child);
+        var start = new StartReader(Key.Key, blueprint, registry, release, _options)
+            .Read(request, signal, Cell.Image.State, Cell.Now.Utc, child);
         var reply = await Cell.ExecuteAsync(Driver.Opening((image, now) => start.Refusal is null || image.Exists
             ? SagaMachine.Start(image, blueprint.Plan, start.Request, start.InputHash, _options, Process, now, start.Origin)
             : SagaDecisions.Refuse(image, start.Refusal)));
@@ -250,7 +253,7 @@ internal sealed class SagaGrain(
     private async Task<SagaReply> SignalAsync(SignalSaga request, string? remark)
     {
         var blueprint = Blueprint;
-        var eventHash = request.IsEvent ? SagaState.HashOf(request.Payload) : null;
+        var eventHash = request.IsEvent ? SagaState.HashOf(request.Payload) : request.Send;
         if (blueprint is not null)
         {
             var sent = request.IsEvent ? blueprint.PayloadOfEvent(request.Name, request.Payload) : request.Payload;

@@ -15,7 +15,8 @@ internal sealed class SagaWrites(string id, SagaRegistry registry)
         var decision = decide(SagaRecovery.Notice(image, registry.PlanOf(image.State)), now);
         if (decision is not { Writes: true, Next: { } next } || registry.BlueprintOf(next) is not { } blueprint) return decision;
 
-        next = RequestFingerprints.Update(id, blueprint, image.State, next);
+        decision = LocalSteps.AddTo(id, blueprint, image, decision, now);
+        next = RequestFingerprints.Update(id, blueprint, image.State, decision.Next!);
         return decision with { Next = next, Reply = decision.Reply with { Image = decision.Reply.Image with { State = next } } };
     }
 }

@@ -16,8 +16,9 @@ internal readonly struct StartReader(
     /// <param name="request">The start.</param>
     /// <param name="signal">The signal that comes with it, or null.</param>
     /// <param name="existing">The saga with this id, or null.</param>
+    /// <param name="now">The current time.</param>
     /// <param name="child">The parent's request, if the saga is a child; otherwise null.</param>
-    internal ReadStart Read(StartSaga request, SignalSaga? signal, SagaState? existing, ChildRequest? child = null)
+    internal ReadStart Read(StartSaga request, SignalSaga? signal, SagaState? existing, DateTimeOffset now, ChildRequest? child = null)
     {
         var sent = request.IsEvent ? blueprint.InputOfEvent(request.Input) : request.Input;
         var (input, refusal) = blueprint.ReadInput(id, sent);
@@ -35,6 +36,8 @@ internal readonly struct StartReader(
 
         var sendsOwnKeys = origin.OwnKeys || blueprint is JsonBlueprint;
         if (existing is null && sendsOwnKeys) refusal ??= SharedKeys.CheckStart(id, blueprint, input);
+        refusal ??= StartTimes.Validate(blueprint, id, input, now);
+        if (refusal is null) origin = origin with { Deadline = StartTimes.DeadlineOf(blueprint, id, input) };
         if (signal is not null && refusal is null)
         {
             (var payload, refusal) = blueprint.ReadSignal(signal.Name, signal.Payload);

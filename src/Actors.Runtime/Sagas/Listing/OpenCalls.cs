@@ -66,6 +66,7 @@ internal static class OpenCalls
         {
             return SagaPath.OpenSteps(state, plan)
                 .Where(step => plan.Steps[step].Class is not (SagaStepClass.Wait or SagaStepClass.Condition or SagaStepClass.Hold))
+                .Where(step => !plan.Steps[step].IsLocal)
                 .SelectMany(AttemptsOfStep);
         }
 

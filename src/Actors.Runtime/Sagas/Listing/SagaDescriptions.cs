@@ -37,6 +37,7 @@ internal static class SagaDescriptions
         StartedBy = state.History is [{ Op: "start" } start, ..] ? start.By : null,
         WaitsFor = WaitReasonOf(state, plan),
         AwaitedSignal = AwaitedSignalOf(state, plan),
+        AwaitedSignals = AwaitedSignalOf(state, plan) is null ? null : SagaPath.StepOf(plan!, state.Step!).AnyOf,
         Parent = state.Parent?.Saga,
         ChildTag = state.HasChildren ? SagaFamily.ChildTagOf(state.Definition, id) : null,
         Locks = [.. SagaHolds.Live(state).Select(hold => new SagaLock(hold.Step, hold.Claim.Lock, hold.Token))],
@@ -87,7 +88,7 @@ internal static class SagaDescriptions
     private static string? AwaitedSignalOf(SagaState state, SagaPlan? plan)
     {
         if (state.Status != SagaStatus.Running || plan is null) return null;
-        var signal = SagaPath.StepOf(plan, state.Step!).Signal;
+        var signal = SagaPath.StepOf(plan, state.Step!).Signals.FirstOrDefault();
         return signal is not null && SagaSignals.Find(state, signal) is null ? signal : null;
     }
 

@@ -40,7 +40,7 @@ internal static class SagaMachine
             Status = SagaStatus.Running,
             Direction = SagaDirection.Forward,
             Cursor = 0,
-            DeadlineAt = now.Latest + plan.Deadline,
+            DeadlineAt = origin.Deadline is { } computed ? DeadlineOf(computed, now) : now.Latest + plan.Deadline,
             Driver = process,
             CallSince = now.Utc,
             StartedAt = now.Utc,
@@ -213,6 +213,13 @@ internal static class SagaMachine
         ? SagaDecisions.Write(image, saga, SagaAction.None.Instance, SagaDecisions.DueAfterEnd(plan: null))
         : SagaDecisions.Keep(image);
 
+    /// <summary>A start can be slow, so a date that has passed is no mistake. The saga compensates at once.</summary>
+    private static DateTimeOffset DeadlineOf(SagaTime time, Moment now)
+    {
+        var length = time.LengthFrom(now.Latest);
+        return length > TimeSpan.Zero ? now.Latest + length : now.Utc;
+    }
+
     private static SagaState Release(SagaState saga, bool mayHaveCalled)
         => mayHaveCalled ? SagaRequests.Interrupt(saga) : saga with { Driver = null };
 
@@ -238,6 +245,9 @@ internal sealed record SagaOrigin(long Nonce, string? Trace = null, string? By =
 {
     /// <summary>The number for the request ids instead of the random one, or null. A saga that is started again gets the same.</summary>
     public long? DerivedNonce { get; init; }
+
+    /// <summary>The deadline that the input gives, or null.</summary>
+    public SagaTime? Deadline { get; init; }
 
     /// <summary>A signal that the saga has before its first step, or null.</summary>
     public SignalSaga? Signal { get; init; }

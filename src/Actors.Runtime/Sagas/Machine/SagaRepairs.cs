@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Actors.Storage;
 using Actors.Upgrades;
 
@@ -30,7 +31,7 @@ internal static class SagaRepairs
         };
         if (request.Input is not null && next.CheckSize() is { } full) return SagaDecisions.Refuse(turn.Image, full);
 
-        if (WaitsAgain(saga, turn)) next = next with { CallSince = turn.Now.Utc };
+        if (WaitsAgain(saga, turn)) next = next with { CallSince = turn.Now.Utc, WaitTime = null };
         var isConfirmed = request.NotExecuted is not null || LegacyRetries.ConfirmsNotExecuted(saga);
         if (isConfirmed) return ConfirmNotExecuted(turn, next, lease);
 
@@ -47,6 +48,13 @@ internal static class SagaRepairs
         var attempt = SagaRounds.NextAttempt(saga, SagaPath.IndexOf(turn.Plan, saga.Step!));
         var step = turn.Plan.Steps[attempt.Step];
         if (CheckResult(saga, step, result) is { } refusal) return SagaDecisions.Refuse(turn.Image, refusal);
+
+        if (step.AnyOf is not null && result is not null)
+        {
+            var signal = JsonElement.Parse(result).EnumerateObject().Single();
+            saga = saga with { Signals = saga.Signals.Add(new SagaResult(signal.Name, new JsonText(signal.Value.GetRawText()))) };
+            result = null;
+        }
 
         var reply = new CallOutcome.Done(result ?? DefaultResult(saga, step, attempt));
         saga = SagaRequests.StartClock(saga, turn.Plan, turn.Now.Utc);
@@ -77,12 +85,14 @@ internal static class SagaRepairs
         return saga.Cursor <= plan.Pivot || plan.Steps[saga.Cursor].ExpectsRefusals;
     }
 
-    /// <summary>Whether the saga is stuck without a signal that it needs, and its time for that is over.</summary>
+    /// <summary>Whether the saga is stuck without a signal that it needs, and its time for that is over or unknown.</summary>
     private static bool WaitsAgain(SagaState saga, SagaTurn turn)
     {
         if (saga.Phase() != SagaPhase.Stuck || saga.Direction == SagaDirection.Backward) return false;
-        if (turn.Plan.Steps[saga.Cursor] is not { Do: SagaCommand.SignalKind, ContinueOn: null } step) return false;
-        return saga.LastError?.Code == SagaErrorCodes.NoSignal || saga.CallSince + step.Timeout <= turn.Now.Utc;
+        var step = turn.Plan.Steps[saga.Cursor];
+        if (step.HasComputedTime && saga.WaitTime is null) return true;
+        if (step is not { Do: SagaCommand.SignalKind, ContinueOn: null }) return false;
+        return saga.LastError?.Code == SagaErrorCodes.NoSignal || saga.CallSince + saga.WaitTimeOf(step) <= turn.Now.Utc;
     }
 
     /// <summary>The operator confirms that the request in doubt was not executed.</summary>
@@ -112,12 +122,23 @@ internal static class SagaRepairs
             return SagaDecisions.Conflict(saga, $"The step '{saga.Step}' is a condition. Add the result true or false.");
         }
 
+        var winner = SagaSignals.WinnerOf(saga, step);
+        if (winner is not null && result is not null)
+        {
+            return SagaDecisions.Conflict(saga, $"The signal '{winner}' has arrived first. Leave out the result.");
+        }
+
+        if (step.AnyOf is { } signals && (winner ?? result) is null)
+        {
+            return SagaDecisions.Conflict(saga, $"Later steps ask which signal came. Add a result such as {{\"{signals[0]}\": payload}}.");
+        }
+
         return result is null ? null : saga.CheckSize(result);
     }
 
     private static string DefaultResult(SagaState saga, SagaPlanStep step, SagaAttempt attempt)
     {
-        if (SagaSignals.FindPending(saga, step.Name) is { } signal) return signal.Value.Text;
+        if (SagaSignals.ReplyTo(saga, step) is { } reply) return reply;
 
         // A loop without a list is skipped as a whole, and later steps expect an array.
         var isWholeLoop = step.Parallelism is not null && attempt.Item is null;

@@ -155,6 +155,9 @@ internal sealed record SagaState
     /// </summary>
     public required DateTimeOffset CallSince { get; init; }
 
+    /// <summary>The length that the current wait has computed; null if it has a fixed one, or has not computed it yet.</summary>
+    public TimeSpan? WaitTime { get; init; }
+
     /// <summary>For each current step, when its service first said that it is in progress; null if none has.</summary>
     public ImmutableDictionary<string, DateTimeOffset>? InProgressSince { get; init; }
 
@@ -214,6 +217,9 @@ internal sealed record SagaState
 
     internal SagaState WithRefusals(string step, StepRefusals refusals)
         => this with { Refusals = (Refusals ?? []).SetItem(step, refusals) };
+
+    /// <summary>How long the saga waits at its current step, from <see cref="CallSince"/>.</summary>
+    internal TimeSpan WaitTimeOf(SagaPlanStep step) => WaitTime ?? step.Timeout;
 
     internal SagaResult? FindResult(string step) => Results.FirstOrDefault(result => result.Step == step);
 

@@ -40,6 +40,7 @@ internal readonly record struct SagaTurn(RecordImage<SagaState> Image, SagaPlan 
         ItemsInDoubt = null,
         StepsWithoutDoubt = null,
         CallSince = Now.Utc,
+        WaitTime = null,
         InProgressSince = null,
         TakeOvers = 0,
         LastError = null,

@@ -55,8 +55,8 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
     /// <summary>The time is over. While the saga was paused, or waited for another build, the signal may have arrived.</summary>
     private static CallOutcome EndWait(SagaState saga, SagaPlanStep step)
     {
-        if (SagaSignals.FindPending(saga, step.Name) is { } signal) return new CallOutcome.Done(signal.Value.Text);
-        return step.Do == SagaCommand.DelayKind ? WithoutResult : StepFailures.NoSignal(step);
+        if (SagaSignals.ReplyTo(saga, step) is { } reply) return new CallOutcome.Done(reply);
+        return step.Do == SagaCommand.DelayKind ? WithoutResult : StepFailures.NoSignal(step, saga.WaitTimeOf(step));
     }
 
     /// <summary>If a step that was done had nothing to change, its receipt tells the target that there is nothing to undo.</summary>

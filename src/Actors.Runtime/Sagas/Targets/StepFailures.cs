@@ -50,8 +50,8 @@ internal static class StepFailures
     internal static CallOutcome.Failed CannotBeMade(string code, string detail, bool inDoubt)
         => Create(inDoubt ? FailureKind.Undecidable : FailureKind.Invalid, code, detail);
 
-    internal static CallOutcome.Failed NoSignal(SagaPlanStep step)
-        => Create(FailureKind.Refused, SagaErrorCodes.NoSignal, $"The signal '{step.Name}' did not arrive within {step.Timeout}.");
+    internal static CallOutcome.Failed NoSignal(SagaPlanStep step, TimeSpan time) => Create(
+        FailureKind.Refused, SagaErrorCodes.NoSignal, $"The signal '{string.Join("' or '", step.Signals)}' did not arrive within {time}.");
 
     /// <param name="step">The step.</param>
     /// <param name="attempt">The attempt that is not made.</param>
