@@ -1,4 +1,5 @@
 using Actors.Faults;
+using Actors.Faults.Food;
 using Actors.Faults.Histories;
 using Actors.Faults.Robustness;
 using Actors.Tests.Support;
@@ -6,12 +7,13 @@ using Xunit.MicrosoftTestingPlatform;
 
 ShortLivedProcesses.OptimizeOnlyHotCode();
 
-// The suite's own program, so that a test can start it once more as a client to kill or to freeze.
+// The suite's own program, so that a test can start it once more as a client or a silo to kill or to freeze.
 return args switch
 {
     [HistoryWorker.Argument, ..] => await HistoryWorker.RunAsync(args[1..]),
     [ClientWorker.Argument, ..] => await ClientWorker.RunAsync(args[1..]),
     [SubscriberWorker.Argument, ..] => await SubscriberWorker.RunAsync(args[1..]),
+    [FoodSilo.Argument, var tickets] => await FoodSilo.RunAsync(tickets),
     [RobustnessCommand.Name, ..] => await RobustnessCommand.RunAsync(args[1..]),
     [SomeCommand.Name, ..] => await SomeCommand.RunAsync(args[1..], RunTestsAsync),
     _ => await RunTestsAsync(args),

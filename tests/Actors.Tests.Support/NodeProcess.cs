@@ -1,4 +1,5 @@
 using System.Net;
+using System.Reflection;
 using Actors.Testing;
 
 namespace Actors.Tests.Support;
@@ -38,6 +39,8 @@ public sealed class NodeProcess : ServerProcess
 
     protected override IReadOnlyDictionary<string, string> Variables => _variables;
 
+    private string[] Arguments { get; init; } = [];
+
     /// <summary>Starts a silo and waits until it is ready. Settings are spelled as in appsettings: <c>Actors:ClusterId</c>.</summary>
     public static Task<NodeProcess> StartSiloAsync(IReadOnlyDictionary<string, string>? settings, CancellationToken cancellationToken)
         => StartSiloAsync(settings, null, cancellationToken);
@@ -60,6 +63,10 @@ public sealed class NodeProcess : ServerProcess
     /// <summary>A web front end that is not started yet.</summary>
     public static NodeProcess Web(IReadOnlyDictionary<string, string>? settings) => Create("Actors.Web", settings, null);
 
+    /// <summary>The running suite's own program as a silo that is not started yet. The arguments select it.</summary>
+    public static NodeProcess Own(IReadOnlyDictionary<string, string>? settings, params string[] arguments)
+        => new(Assembly.GetEntryAssembly()!.Location, settings, place: null) { Arguments = arguments };
+
     /// <summary>The folder of another build that it runs from its next start on; null for this one.</summary>
     public string? OtherBuild { get; set; }
 
@@ -67,7 +74,7 @@ public sealed class NodeProcess : ServerProcess
     public void Set(string key, string value) => _variables[key.Replace(":", "__", StringComparison.Ordinal)] = value;
 
     protected override IReadOnlyList<string> Command()
-        => ["dotnet", OtherBuild is null ? _program : Path.Combine(OtherBuild, Path.GetFileName(_program))];
+        => ["dotnet", OtherBuild is null ? _program : Path.Combine(OtherBuild, Path.GetFileName(_program)), .. Arguments];
 
     /// <summary>Waits until a process that was launched answers at all, ready or not.</summary>
     public Task AliveAsync(CancellationToken cancellationToken) => UntilAsync(cancel => IsOkAsync("/livez", cancel), cancellationToken);

@@ -38,18 +38,22 @@ public sealed class ApiCoverageTests
     private static readonly Dictionary<string, string> PagesOfMethods = new()
     {
         ["ActOnTimerAsync"] = "timers",
+        ["DoSaga"] = "composing-sagas",
         ["EntityClient.ObserveAsync"] = "observing",
         ["EntityClient.ReadAsync"] = "reads",
         ["ExecuteManyAsync"] = "reads",
+        ["FencingToken"] = "composing-sagas",
         ["HandlerResult.Send"] = "sends",
         ["HandlerResult.Signal"] = "sends",
         ["HandlerResult.Start"] = "sends",
+        ["Hold"] = "composing-sagas",
         ["ListTimersAsync"] = "sends",
         ["NeverExpiring"] = "timers",
         ["ReadManyAsync"] = "reads",
         ["SagaHandle.ObserveAsync"] = "observing",
         ["Schedule"] = "timers",
         ["SignalOrStartAsync"] = "dunning",
+        ["UndoSaga"] = "composing-sagas",
         ["Unschedule"] = "timers",
         ["WaitForOptional"] = "dunning",
     };
