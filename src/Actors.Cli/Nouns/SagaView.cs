@@ -5,7 +5,7 @@ namespace Actors.Cli.Nouns;
 /// <summary>A saga as people read it.</summary>
 internal static class SagaView
 {
-    /// <summary>Puts a doubt beside the status, and each error on one line, without the escapes of JSON.</summary>
+    /// <summary>Puts a doubt beside the status, and each error, the parent and the locks on one line, without the escapes of JSON.</summary>
     internal static JsonNode Of(JsonNode answer)
     {
         if (answer.DeepClone() is not JsonObject saga) return answer;
@@ -22,7 +22,17 @@ internal static class SagaView
             if (saga[name] is JsonObject error) saga[name] = $"{error["code"]}{PlaceOf(error)}: {error["detail"]}";
         }
 
+        if (saga["parent"] is JsonObject parent) saga["parent"] = $"{parent["definition"]}/{parent["id"]}{PlaceOf(parent)}";
+        if (saga["locks"] is JsonArray locks) saga["locks"] = string.Join("; ", locks.OfType<JsonObject>().Select(DescribeLock));
+        if (saga["childTag"] is { } tag) saga["children"] = $"actors saga list --tag {tag}";
         return saga;
+    }
+
+    private static string DescribeLock(JsonObject claim)
+    {
+        var token = claim["fencingToken"] is { } number ? $" with token {number}" : "";
+        var state = claim["held"]?.GetValue<bool>() is true ? $"held{token}" : "waiting";
+        return $"{claim["name"] ?? "a lock"}{PlaceOf(claim)}: {state}";
     }
 
     private static string PlaceOf(JsonObject error) => (error["step"], error["item"]) switch

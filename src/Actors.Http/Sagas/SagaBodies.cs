@@ -32,7 +32,12 @@ internal static class SagaBodies
         saga.WaitsAfterRefusal ? true : null,
         saga.WaitsFor,
         saga.AwaitedSignal,
-        saga.TraceId);
+        saga.TraceId,
+        saga.Parent is { } parent ? new SagaParentBody(parent.Definition, parent.Id, parent.Step, parent.Item) : null,
+        saga.ChildTag,
+        saga.Locks.IsEmpty ? null : [.. saga.Locks.Select(Of)]);
+
+    private static SagaLockBody Of(SagaLock claim) => new(claim.Step, Held: claim.FencingToken is not null, claim.Name, claim.FencingToken);
 
     private static SagaCallBody Of(SagaCall call) => new(
         call.Step,
@@ -47,7 +52,8 @@ internal static class SagaBodies
         call.Command,
         call.Fault,
         call.TargetType,
-        call.GrainKey);
+        call.GrainKey,
+        call.ChildId);
 
     internal static SagaHistoryEntryBody Of(SagaHistoryEntry entry)
         => new(entry.At, entry.Step, entry.Op, entry.Outcome, entry.Attempt, entry.Code, entry.Detail, entry.By, entry.Item);
@@ -71,7 +77,9 @@ internal static class SagaBodies
         step.Class == SagaStepClass.Wait ? null : step.ContinueOn,
         step.Until,
         step is { Class: SagaStepClass.Wait, ContinueOn: not null } ? true : null,
-        step.Duration?.TotalSeconds);
+        step.Duration?.TotalSeconds,
+        step.Hold,
+        step.Permits);
 
     private static SagaItemsBody? Of(SagaItems? items) => items is null
         ? null
@@ -169,6 +177,9 @@ internal static class SagaBodies
     /// <param name="WaitsFor">What a running or compensating saga waits for. Left out while it executes a step.</param>
     /// <param name="AwaitedSignal">The signal that the current step waits for, or that would end its attempts.</param>
     /// <param name="TraceId">The id of the trace that has its steps. Left out if its start was not traced.</param>
+    /// <param name="Parent">The saga whose step has started it. Needs the right to read it.</param>
+    /// <param name="ChildTag">The tag that finds all its children in a list. Left out if it has started none.</param>
+    /// <param name="Locks">The locks that it holds or waits for.</param>
     internal sealed record SagaBody(
         string Definition,
         string Id,
@@ -195,14 +206,31 @@ internal static class SagaBodies
         bool? WaitsAfterRefusal = null,
         SagaWaitReason? WaitsFor = null,
         string? AwaitedSignal = null,
-        string? TraceId = null);
+        string? TraceId = null,
+        SagaParentBody? Parent = null,
+        string? ChildTag = null,
+        IReadOnlyList<SagaLockBody>? Locks = null);
+
+    /// <summary>The step that has started a saga as its child.</summary>
+    /// <param name="Definition">The parent's definition.</param>
+    /// <param name="Id">The parent's id.</param>
+    /// <param name="Step">The parent's step.</param>
+    /// <param name="Item">If the step is a loop, the item.</param>
+    internal sealed record SagaParentBody(string Definition, string Id, string Step, int? Item);
+
+    /// <summary>A lock that a saga holds or waits for. What follows 'held' needs the right to read the saga.</summary>
+    /// <param name="Step">The step that takes it.</param>
+    /// <param name="Held">False while the saga waits for it.</param>
+    /// <param name="Name">The lock's name.</param>
+    /// <param name="FencingToken">The token of the saga's lease. Left out while it waits.</param>
+    internal sealed record SagaLockBody(string Step, bool Held, string? Name = null, long? FencingToken = null);
 
     /// <summary>A call that has no result yet, with '***' instead of secrets. What follows 'kind' needs the right to read it.</summary>
     /// <param name="Step">The step.</param>
     /// <param name="Item">If the step is a loop, the item.</param>
     /// <param name="Undo">Whether the call undoes the step.</param>
     /// <param name="InDoubt">Whether an earlier attempt may have been executed.</param>
-    /// <param name="Kind">The kind of its target, such as 'entity/stock' or 'http'.</param>
+    /// <param name="Kind">The kind of its target, such as 'entity/stock', 'saga/refund' or 'http'.</param>
     /// <param name="Method">The method of an HTTP request.</param>
     /// <param name="Url">The address of an HTTP request.</param>
     /// <param name="IdempotencyKey">The key of an HTTP request or of a method. Also needs the right to operate the saga.</param>
@@ -211,6 +239,7 @@ internal static class SagaBodies
     /// <param name="Fault">If the definition cannot make the call, the code of that failure.</param>
     /// <param name="TargetType">The service or the grain interface whose method is called.</param>
     /// <param name="GrainKey">The key of the grain that is called.</param>
+    /// <param name="ChildId">The id of the child that the call starts. 'kind' has its definition.</param>
     internal sealed record SagaCallBody(
         string Step,
         int? Item,
@@ -224,7 +253,8 @@ internal static class SagaBodies
         string? Command = null,
         string? Fault = null,
         string? TargetType = null,
-        string? GrainKey = null);
+        string? GrainKey = null,
+        string? ChildId = null);
 
     internal sealed record SagaErrorBody(string? Step, string Code, string Detail, int? Item = null);
 
@@ -276,6 +306,8 @@ internal static class SagaBodies
     /// <param name="Until">The signal that ends its attempts.</param>
     /// <param name="Optional">True if it waits for a signal, and the saga goes on if there is none in time.</param>
     /// <param name="DurationSeconds">How long the saga was at the step, with waits and retries. Only once it has left the step.</param>
+    /// <param name="Hold">The innermost step whose lock the saga holds during this one.</param>
+    /// <param name="Permits">If it takes a permit of a semaphore, the number of its permits.</param>
     internal sealed record SagaStepBody(
         string Name,
         SagaStepClass Class,
@@ -293,7 +325,9 @@ internal static class SagaBodies
         IReadOnlyList<string>? ContinueOn = null,
         string? Until = null,
         bool? Optional = null,
-        double? DurationSeconds = null);
+        double? DurationSeconds = null,
+        string? Hold = null,
+        int? Permits = null);
 
     /// <summary>How a step or its undo is retried.</summary>
     /// <param name="Attempts">The maximum number of attempts.</param>

@@ -24,7 +24,7 @@ internal static class SagaRights
         };
     }
 
-    /// <summary>An operator can see and repair sagas without reading their inputs and results, which errors and calls can quote.</summary>
+    /// <summary>An operator can see and repair sagas without reading their inputs and results, which errors, calls and names can quote.</summary>
     internal static SagaBody HideContents(SagaBody saga) => saga with
     {
         Input = null,
@@ -33,6 +33,8 @@ internal static class SagaRights
         Cause = HideText(saga.Cause),
         Tags = null,
         StartedBy = null,
+        Parent = null,
+        Locks = saga.Locks?.Select(claim => new SagaLockBody(claim.Step, claim.Held)).ToList(),
         Calls = saga.Calls?.Select(call => new SagaCallBody(call.Step, call.Item, call.Undo, call.InDoubt, call.Kind)).ToList(),
     };
 
