@@ -21,3 +21,4 @@ await import('./problems.js');
 await import('./sign-in.js');
 await import('./doubt.js');
 await import('./undecided.js');
+await import('./family.js');

@@ -2,6 +2,7 @@ import { useRefusal } from '../lib/rights.js';
 import { link } from '../lib/route.js';
 import { html } from '../lib/ui.js';
 import { CopyButton } from './controls.js';
+import { SagaLink, childOf } from './saga-family.js';
 import { Status } from './status.js';
 
 /**
@@ -18,6 +19,7 @@ import { Status } from './status.js';
  * @property {string} [command]
  * @property {string} [targetType]
  * @property {string} [grainKey]
+ * @property {string} [childId]
  * @property {string} [fault]
  */
 /**
@@ -41,7 +43,8 @@ const nameOf = ({ step, item, undo }) => `${undo ? 'Undo of ' : ''}${step}${item
  * @param {{ saga: Saga }} props
  */
 export function SagaCalls({ saga }) {
-  if (!saga.calls && !saga.inDoubt) return null;
+  // The steps show the open children.
+  if (!saga.inDoubt && (saga.calls ?? []).every(call => call.childId)) return null;
   return html`<section class=${saga.inDoubt ? 'calls in-doubt' : 'calls'}>
     <h2>${saga.inDoubt ? 'In doubt' : 'Open calls'}</h2>
     ${saga.inDoubt && html`<p>A call may or may not have been executed. ${!adviceOnError(saga) && adviceFor(saga)}</p>`}
@@ -55,6 +58,9 @@ const adviceByCode = new Map([
   ['request-changed', 'The request has changed since it was first sent, so it is not repeated. '
     + 'Restore its address, key and body, and retry. Or look it up at the service: if it was executed, mark the step as done. '
     + 'If not, retry, and confirm that it was not executed.'],
+  ['lock-broken', 'Others can have changed what the lock protects. Check that. After a retry or a cancellation, '
+    + 'the saga waits for the lock again, and gets a new fencing token.'],
+  ['child-terminated', 'The child has not finished its work, and has not undone it. Do one of these yourself, and mark the step as done.'],
   ['restored', 'The store was restored, and the saga may have done or undone steps in the time that was lost. Check its targets. '
     + 'A retry lets it go on, also after its deadline. Until it has begun to undo its steps, it can also be compensated.'],
 ]);
@@ -65,7 +71,7 @@ const adviceByCode = new Map([
  */
 export function adviceOnError({ status, direction, error }) {
   const advice = status === 'stuck' && error ? adviceByCode.get(error.code) : undefined;
-  if (!advice || direction === 'forward') return advice;
+  if (!advice || direction === 'forward' || error?.code === 'lock-broken') return advice;
   return `${advice} The saga compensates, so marking skips the undo: do that only if nothing is left to undo.`;
 }
 
@@ -99,8 +105,10 @@ export function CallList({ saga }) {
 }
 
 /** @param {{ call: Call }} props */
-function Target({ call: { kind, method, url, entityId, command, targetType, grainKey, fault } }) {
+function Target({ call: { kind, method, url, entityId, command, targetType, grainKey, childId, fault } }) {
   if (fault) return html`<p class="soft">The definition cannot make this call: ${fault}</p>`;
+  const child = childOf(kind);
+  if (child) return html`<p>A child of the definition ${child}${childId && html`: <${SagaLink} definition=${child} id=${childId} />`}</p>`;
   if (kind === 'http') return url ? html`<p><code>${method} ${url}</code></p>` : null;
   if (grainKey) return html`<p>The grain <code>${targetType}</code> with the key <code>${grainKey}</code></p>`;
   if (targetType) return html`<p>A method of <code>${targetType}</code></p>`;

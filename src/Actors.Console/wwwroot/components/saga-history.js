@@ -36,10 +36,25 @@ function callOf(saga, step, op, history) {
   if (decision !== undefined) return { status: 'done', text: decision ? 'yes' : 'no', at };
 
   const took = isUndo ? Date.parse(at) - Date.parse(history[Math.max(0, index - 1)].at) : duration;
-  if (outcome === 'done' && !isUndo && step.class === 'wait' && took !== undefined) return { status: 'done', text: 'waited', took, at };
+  const text = outcome === 'done' && !isUndo ? textOfDone(saga, step, took) : undefined;
+  if (text) return { status: 'done', text, took: step.class === 'query' ? undefined : took, at };
   return outcome === 'done'
     ? { status: isUndo ? 'undone' : 'done', text: isUndo ? 'undone' : 'done', took, attempt, at }
     : { status: 'stopped', text: outcome, took, attempt, at, code, detail, item };
+}
+
+/**
+ * What a step that calls no target has done.
+ * @param {{ result?: Record<string, unknown> }} saga
+ * @param {{ name: string, class: string, anyOf?: string[], event?: string, failCode?: string }} step
+ * @param {number} [took]
+ */
+function textOfDone(saga, step, took) {
+  if (step.event) return 'emitted';
+  if (step.failCode) return 'passed';
+  if (step.class === 'hold') return 'acquired';
+  if (step.anyOf && saga.result?.[step.name]) return `got ${saga.result[step.name]}`;
+  return step.class === 'wait' && took !== undefined ? 'waited' : undefined;
 }
 
 /** A step without which the saga went on, with its last refusal if it had one. */
@@ -48,7 +63,7 @@ function passedCall(step, history, at, why) {
   return { status: 'stopped', text: 'not done', at, attempt, code, detail, why };
 }
 
-function currentCall({ status, error }, step, isUndo) {
+function currentCall({ status, error, waitsFor }, step, isUndo) {
   // The detail of the error is shown above the steps.
   const code = error?.step === step.name ? error.code : undefined;
   if (status === 'stuck' && !code) return { status: 'waiting', text: 'not done yet' };
@@ -56,6 +71,10 @@ function currentCall({ status, error }, step, isUndo) {
   if (status === 'terminated') return { status: 'stopped', text: 'terminated', code };
   if (status === 'waiting') return { status: 'waiting', text: 'waiting', code };
   if (status === 'paused') return { status: 'waiting', text: 'paused' };
+  if (waitsFor === 'lock') return { status: 'waiting', text: step.class === 'hold' ? 'waiting' : 'waiting for the lock' };
+  if (waitsFor === 'child' && code) return { status: 'attention', text: 'a child is stuck' };
+  if (waitsFor === 'child') return { status: 'waiting', text: step.items ? 'waiting for its children' : 'waiting for its child' };
+  if (step.anyOf) return { status: 'waiting', text: 'waiting for one of its signals' };
   if (step.class === 'wait') return { status: 'waiting', text: step.do === 'signal' ? 'waiting for its signal' : 'waiting' };
   if (!unfinished.includes(status)) return null;
   if (error && !isUndo) return { status: 'waiting', text: 'retrying', code };

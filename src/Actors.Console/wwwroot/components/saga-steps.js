@@ -1,21 +1,55 @@
+import { link } from '../lib/route.js';
 import { duration, fullTime } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 import { Json } from './json.js';
+import { LockNote, SagaLink, childOf } from './saga-family.js';
 import { stepsOf } from './saga-history.js';
 import { StatusIcon } from './status.js';
 
 const notes = { compensation: 'only when undone', pivot: 'point of no return', retriable: 'never undone', condition: 'condition' };
 
-const noteOf = ({ class: stepClass, group, when, unless, parallelism, until, continueOn, optional }) => [
+const noteOf = ({ class: stepClass, group, when, unless, parallelism, until, continueOn, optional, ...step }) => [
   when && `if ${when}`,
   unless && `unless ${unless}`,
   group && `in parallel: ${group}`,
   parallelism && 'for each item',
+  childOf(step.do) && `starts ${childOf(step.do)}`,
+  stepClass === 'hold' && (step.permits ? `holds 1 of ${step.permits} permits` : 'holds a lock'),
+  step.anyOf?.join(' or '),
+  step.computedTime && 'computed time',
+  step.event && `emits ${step.event}`,
+  step.failCode && `can fail with ${step.failCode}`,
   until && `until ${until}`,
   continueOn && `continues on ${continueOn.join(' or ')}`,
   optional && 'optional',
   notes[stepClass],
 ].filter(Boolean).join(', ');
+
+/**
+ * The steps whose locks the saga holds during a step, outermost first.
+ * @param {{ name: string, hold?: string }[]} steps
+ * @param {{ hold?: string }} [step]
+ * @returns {string[]}
+ */
+const holdsOf = (steps, step) => step?.hold ? [...holdsOf(steps, steps.find(one => one.name === step.hold)), step.hold] : [];
+
+/**
+ * The lock of a step that takes one: as the saga has it now, or as it has had it.
+ * @param {{ saga: { locks?: import('./saga-family.js').SagaLock[] }, name: string, result?: { lock: string, fencingToken: number } }} props
+ */
+function Lock({ saga, name, result }) {
+  const lock = saga.locks?.find(one => one.step === name);
+  if (lock) return html`<${LockNote} lock=${lock} />`;
+  return result && html`<div class="lock-note soft">Had <a href=${link('locks', [result.lock])}>${result.lock}</a>${' '}
+    <small>token ${result.fencingToken}</small></div>`;
+}
+
+/** @param {{ calls?: import('./saga-calls.js').Call[], name: string }} props */
+function OpenChildren({ calls = [], name }) {
+  const open = calls.filter(call => call.step === name && call.childId);
+  return open.length > 0 && html`<div class="open-children">${open.map(call => html`
+    <${SagaLink} key=${call.childId} definition=${childOf(call.kind)} id=${call.childId} />`)}</div>`;
+}
 
 /**
  * How far a loop is.
@@ -56,16 +90,24 @@ function Step({ saga, steps, index: i }) {
     step.group && steps[i + 1]?.group !== step.group && 'last',
     isUndone && i === reached && 'turn',
   ].filter(Boolean).join(' ');
-  const result = step.class === 'condition' ? null : saga.result?.[step.name];
-  const signal = step.until && saga.result?.[step.until];
+  const isHold = step.class === 'hold';
+  const own = saga.result?.[step.name];
+  const result = step.class === 'condition' || isHold || step.anyOf ? null : own;
+  const signalName = step.anyOf ? own : step.until;
+  const signal = signalName ? saga.result?.[signalName] : undefined;
+  const name = html`<div class="step-name">${step.name}${noteOf(step) && html`<small>${noteOf(step)}</small>`}</div>`;
+  const holds = holdsOf(steps, step);
   const notRun = step.class === 'compensation' ? '' : isSkipped ? 'skipped' : isOver ? 'not run' : 'pending';
   return html`<tr class=${rowClass}>
     <td class="path">${pathLines(saga, steps, i)}</td>
-    <th scope="row">${step.name}${noteOf(step) && html`<small>${noteOf(step)}</small>`}</th>
+    <th scope="row"><div class="holds">${holds.map(hold => html`
+      <span key=${hold} class="held" title=${`Under the lock of ${hold}`}><span class="hidden">In ${hold}: </span></span>`)}${name}</div></th>
     <td>${step.call ? html`<${Call} call=${step.call} />` : html`<span class="soft">${notRun}</span>`}
+      ${isHold && html`<${Lock} saga=${saga} name=${step.name} result=${own} />`}
+      <${OpenChildren} calls=${saga.calls} name=${step.name} />
       ${step.items && html`<div class="soft">${progressOf(step.items)}</div>`}
       ${result !== undefined && result !== null && html`<details class="result"><summary>Result</summary><${Json} value=${result} /></details>`}
-      ${signal !== undefined && html`<details class="result"><summary>Signal ${step.until}</summary><${Json} value=${signal} /></details>`}
+      ${signal !== undefined && html`<details class="result"><summary>Signal ${signalName}</summary><${Json} value=${signal} /></details>`}
       ${step.undo && html`<div class="w0"><small>undo</small> <${Call} call=${step.undo} /></div>`}</td>
     <td class="w1">${step.undo && html`<${Call} call=${step.undo} />`}</td>
   </tr>`;

@@ -62,15 +62,18 @@ const sagaStatuses = {
   terminated: 'stopped',
 };
 
-const waits = new Map([['signal', 'awaits a signal'], ['timer', 'awaits a timer'], ['retry', 'retrying']]);
+const waits = new Map([
+  ['signal', 'awaits a signal'], ['timer', 'awaits a timer'], ['child', 'awaits a child'], ['lock', 'awaits a lock'], ['retry', 'retrying'],
+]);
 
 /**
  * Returns a saga's icon and text. For a running saga, they say what it waits for.
- * @param {{ status: string, waitsFor?: string, error?: object, inDoubt?: boolean }} saga
+ * @param {{ status: string, waitsFor?: string, error?: { code?: string }, inDoubt?: boolean }} saga
  */
 export function sagaStatus({ status, waitsFor, error, inDoubt }) {
   // A silo of an earlier release sends only the error.
   const wait = waits.get(waitsFor ?? (status === 'running' && error ? 'retry' : ''));
+  if (waitsFor === 'child' && error?.code === 'child-stuck') return { status: 'attention', text: 'awaits a stuck child' };
   const isWaiting = wait && status === 'running';
   const text = [isWaiting ? wait : status, !isWaiting && wait, inDoubt && 'in doubt'].filter(Boolean).join(', ');
   return { status: isWaiting ? 'waiting' : sagaStatuses[status] ?? 'none', text };

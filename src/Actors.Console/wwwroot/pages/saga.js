@@ -5,6 +5,7 @@ import { Json } from '../components/json.js';
 import { DetailsHeader, DetailsTable, NoDetails } from '../components/layout.js';
 import { RecentEvents } from '../components/recent-events.js';
 import { CallList, SagaCalls, adviceOnError } from '../components/saga-calls.js';
+import { Consequences, LockNote, ParentNote, SagaChildren } from '../components/saga-family.js';
 import { SagaSteps } from '../components/saga-steps.js';
 import { Status, sagaStatus } from '../components/status.js';
 import { execute, useData } from '../lib/data.js';
@@ -46,15 +47,19 @@ export function Saga({ definition, id }) {
       ${!isFinal && html`<${Actions} path=${path} saga=${saga} plan=${plan} />`}
       ${isFinal && !saga.purged && html`<${PurgeSaga} definition=${definition} id=${id} path=${path} />`}
     <//>
+    <${ParentNote} parent=${saga.parent} />
     <${Origin} saga=${saga} />
     ${saga.purged && html`<p class="soft">This saga was purged. Its input, results and steps are gone.</p>`}
     ${saga.error && html`<p class=${`error is-${status}`}><b>${saga.error.code}</b> ${saga.error.detail}</p>`}
     ${adviceOnError(saga) && html`<p class="advice">${adviceOnError(saga)}</p>`}
+    ${saga.error?.code === 'child-stuck' && html`<${SagaChildren} saga=${saga} />`}
     <${SagaCalls} saga=${saga} />
+    ${refusal && saga.locks?.map(lock => html`<${LockNote} key=${lock.step} lock=${lock} />`)}
     ${planned.problem?.status === 404 && !saga.purged && html`<p class="soft">This version of the server does not have the saga's definition, so later steps are not shown.</p>`}
     ${refusal ? html`<p class="soft">You may not read the steps and data of this saga. ${refusal}</p>` : !saga.purged && html`
       ${plan && history ? html`<${SagaSteps} saga=${saga} plan=${plan} history=${history} />` : html`<${Loading} />`}
       ${saga.input !== undefined && html`<section class="block"><h2>Input</h2><${Json} value=${saga.input} /></section>`}`}
+    ${saga.error?.code !== 'child-stuck' && html`<${SagaChildren} saga=${saga} />`}
     ${history && html`<${History} items=${history} />`}
     <${RecentEvents} kind=${`saga/${definition}`} name=${id} onlyByCallers />
     <${ApiCall} path=${path} /><${ApiCall} path=${`${path}/history`} /><${ApiCall} path=${`${path}/plan`} />`;
@@ -79,10 +84,13 @@ const placeOf = ({ step, items }) => items?.current === undefined ? step : `${st
 /** The step at which the saga waits for a signal or a time, if it does. */
 const waitsAt = (saga, plan) => plan?.steps.find(step => step.class === 'wait' && step.name === saga.step);
 
-/** The signal that the current step waits for, or that ends its attempts. */
-function signalAt(saga, plan) {
+/**
+ * The signals that the current step waits for, or that end its attempts.
+ * @returns {string[]}
+ */
+function signalsAt(saga, plan) {
   const step = plan?.steps.find(one => one.name === saga.step);
-  return step?.do === 'signal' ? step.name : step?.until;
+  return step?.anyOf ?? [step?.do === 'signal' ? step.name : step?.until].filter(Boolean);
 }
 
 /** The steps that are known from the history, for a saga whose definition the server does not have. */
@@ -118,7 +126,7 @@ function Actions({ path, saga, plan }) {
   const canCompensate = isStuckAtPivot || (isRestored && saga.direction === 'forward' && !isPastPivot);
   const isDelayed = saga.nextAttemptAt && saga.status !== 'waiting' && !waitsAt(saga, plan);
   const canContinue = ['stuck', 'paused'].includes(saga.status);
-  const signalName = saga.direction === 'forward' ? signalAt(saga, plan) : undefined;
+  const signals = saga.direction === 'forward' ? signalsAt(saga, plan) : [];
   const part = saga.items ? 'item' : 'step';
   const confirm = (action, options) => () => confirmAction({
     reason: 'required',
@@ -159,9 +167,9 @@ function Actions({ path, saga, plan }) {
     button: 'Mark as done',
     done: 'The saga continues.',
   });
-  const signal = () => confirmAction({
+  const signal = (/** @type {string} */ signalName) => () => confirmAction({
     title: `Send the signal ${signalName}`,
-    text: html`<p>${signalName === saga.step ? 'The saga waits for this signal.' : `It ends the attempts of ${saga.step}.`}</p>`,
+    text: html`<p>${waitsAt(saga, plan) ? 'The saga waits for this signal.' : `It ends the attempts of ${saga.step}.`}</p>`,
     fields: html`<label>Payload as JSON <textarea name="payload" rows="4" spellcheck="false" required autofocus></textarea></label>`,
     run: async ({ payload }) => parse(payload) === invalid ? { problem: { title: 'This is not valid JSON.' } }
       : execute('POST', `${path}/signals/${encode(signalName)}`, { payload: parse(payload) }),
@@ -170,7 +178,8 @@ function Actions({ path, saga, plan }) {
   });
   const cancel = confirm('cancel', {
     title: `Cancel ${saga.id}`,
-    text: saga.undo ? html`<p>These steps are undone: <b>${saga.undo.join(', ')}</b>.</p>` : html`<p>There is nothing to undo yet.</p>`,
+    text: html`<p>${saga.undo ? html`These steps are undone: <b>${saga.undo.join(', ')}</b>.` : 'There is nothing to undo yet.'}</p>
+      <${Consequences} saga=${saga} isCancelled />`,
     button: 'Cancel saga',
     done: 'The saga is being undone.',
   });
@@ -187,7 +196,8 @@ function Actions({ path, saga, plan }) {
   });
   const terminate = confirm('terminate', {
     title: `Terminate ${saga.id}`,
-    text: html`<p>The saga ends as it is. Nothing is undone, and the remaining steps are not carried out.</p>`,
+    text: html`<p>The saga ends as it is. Nothing is undone, and the remaining steps are not carried out.</p>
+      <${Consequences} saga=${saga} />`,
     button: 'Terminate',
     isDangerous: true,
     done: 'The saga was terminated.',
@@ -195,11 +205,12 @@ function Actions({ path, saga, plan }) {
   const needs = `sagas:operate:${saga.definition}/${saga.id}`;
   const write = `sagas:write:${saga.definition}/${saga.id}`;
   const mayWrite = !useRefusal(write);
-  const signalNeeds = mayWrite ? write : `signals:write:${saga.definition}/${signalName}/${saga.id}`;
+  const signalNeeds = (/** @type {string} */ name) => mayWrite ? write : `signals:write:${saga.definition}/${name}/${saga.id}`;
   const markNeeds = mayWrite || saga.direction === 'backward' ? needs : write;
   return html`
-    ${signalName && ['running', 'stuck'].includes(saga.status) && html`<${ActionButton}
-      needs=${signalNeeds} class=${saga.status === 'running' ? 'primary' : undefined} onClick=${signal}>Signal…<//>`}
+    ${['running', 'stuck'].includes(saga.status) && signals.map(name => html`<${ActionButton} key=${name}
+      needs=${signalNeeds(name)} class=${saga.status === 'running' && signals.length === 1 ? 'primary' : undefined}
+      onClick=${signal(name)}>${signals.length === 1 ? 'Signal…' : `Signal ${name}…`}<//>`)}
     ${saga.status === 'stuck' && html`<${ActionButton} needs=${needs} class="primary" onClick=${retry}>Retry…<//>`}
     ${isDelayed && html`<${ActionButton} needs=${needs} onClick=${retry}>Retry now…<//>`}
     ${canCompensate && html`<${ActionButton} needs=${needs} onClick=${compensate}>Compensate…<//>`}
