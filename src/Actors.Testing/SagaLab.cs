@@ -3,8 +3,8 @@ using Actors.Testing.Lab;
 namespace Actors.Testing;
 
 /// <summary>
-/// Tests a saga definition with its real entities and services. It repeats your test with a fault at each write and each call of the saga,
-/// and skips the time in which the saga waits.
+/// Tests a saga definition with its real entities and services. It repeats your test with a fault at each write and each call of the saga
+/// and of its children, and skips the time in which the saga waits.
 /// </summary>
 /// <example>
 /// <code>
@@ -49,7 +49,7 @@ public sealed class SagaLab : IAsyncDisposable
         {
             var first = new Trial(_node, Fault.None, first: null);
             List<SagaLabRun> runs = [await RunAsync(test, first).ConfigureAwait(false)];
-            foreach (var fault in Fault.List(faults, first.Writes, first.Ledger.Calls, first.Waits))
+            foreach (var fault in Fault.List(faults, first))
             {
                 runs.Add(await RunAsync(test, new Trial(_node, fault, first)).ConfigureAwait(false));
             }
@@ -79,7 +79,7 @@ public sealed class SagaLab : IAsyncDisposable
         }
         catch (Exception exception)
         {
-            throw new SagaLabException(run.Fault, trial.Ledger.Log, exception);
+            throw new SagaLabException(run.Fault, trial.Log.Lines, exception);
         }
     }
 }

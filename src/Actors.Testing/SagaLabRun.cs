@@ -3,7 +3,7 @@ using Actors.Testing.Lab;
 
 namespace Actors.Testing;
 
-/// <summary>One run of a test in a <see cref="SagaLab"/>: one saga, and at most one fault.</summary>
+/// <summary>One run of a test in a <see cref="SagaLab"/>: one saga with its children, and at most one fault.</summary>
 public sealed class SagaLabRun
 {
     private readonly ActorsTestHost _host;
@@ -32,7 +32,10 @@ public sealed class SagaLabRun
 
     /// <summary>Executes the saga to its end with the run's fault, and checks its calls and their replies.</summary>
     /// <param name="input">The input, of the definition's input type.</param>
-    /// <param name="signals">Each is sent when the saga waits for it. Other waits time out.</param>
+    /// <param name="signals">
+    /// Each is sent when the saga waits for it. Other waits time out. A child's signal has the child's step before its name, such as
+    /// "payment/approval" or "lines[0]/choice".
+    /// </param>
     /// <returns>The saga, completed or compensated. One that otherwise completes is compensated if a step before the pivot never replies.</returns>
     public Task<SagaDescription> ExecuteAsync<TDefinition>(object input, params (string Name, object Payload)[] signals)
         where TDefinition : SagaDefinition

@@ -5,17 +5,15 @@ using Actors.Sagas;
 namespace Actors.Testing.Lab;
 
 /// <summary>Records the calls of one saga and their replies. Throws if they show that an effect does not happen exactly once.</summary>
-internal sealed class CallLedger
+/// <param name="saga">What messages call the saga.</param>
+/// <param name="log">The trial's log.</param>
+internal sealed class CallLedger(string saga, TrialLog log)
 {
     private readonly OrderedDictionary<string, HeldCall> _sent = [];
     private readonly Dictionary<string, CommandReply.Done> _done = [];
     private readonly HashSet<string> _undone = [];
     private readonly HashSet<string> _refused = [];
-    private readonly List<(string Line, int Times)> _log = [];
     private HashSet<string>? _sentBeforeCancellation;
-
-    /// <summary>The names of the calls, in the order of their first attempts.</summary>
-    internal IEnumerable<string> Calls => _sent.Keys;
 
     /// <summary>The steps; null until the saga has started.</summary>
     internal SagaPlan? Plan { get; set; }
@@ -24,18 +22,10 @@ internal sealed class CallLedger
 
     internal bool HasRetries { get; private set; }
 
-    internal IEnumerable<string> Log => _log.Select(entry => entry.Times > 1 ? $"{entry.Line} ({entry.Times} times)" : entry.Line);
-
-    internal void Note(string line)
-    {
-        if (_log is [.., var last] && last.Line == line) _log[^1] = (line, last.Times + 1);
-        else _log.Add((line, 1));
-    }
-
     /// <summary>The saga has accepted a cancellation. The calls in flight have left it, but have not arrived yet.</summary>
     internal void Cancelled(IEnumerable<string> inFlight)
     {
-        Note("the saga is cancelled");
+        log.Note("the saga is cancelled");
         _sentBeforeCancellation = [.. _sent.Keys, .. inFlight];
     }
 
@@ -66,12 +56,15 @@ internal sealed class CallLedger
 
     internal void Replied(HeldCall call, CommandReply reply)
     {
-        Note($"{call.Name}: {Describe(reply)}");
+        log.Note($"{call.Name}: {(call.IsPostponedBy(reply) ? "not yet" : Describe(reply))}");
+        if (call.IsToLock) return;
 
         // A query has no undo, and can get another reply each time. Only an entity says whether it has really changed nothing.
         var step = SagaPath.StepOf(Plan!, call.PlanStep);
         if (!call.IsToEntity && step.Class == SagaStepClass.Query) return;
-        if (FindWrong(call, reply) is { } wrong) throw new InvalidOperationException(wrong);
+
+        // The calls of a child are checked in its own ledger.
+        if (!call.IsToChild && FindWrong(call, reply) is { } wrong) throw new InvalidOperationException(wrong);
         var isFinal =
             !call.IsUndo && step.ExpectsRefusals && reply is CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
         if (isFinal) _refused.Add(call.Name);
@@ -83,13 +76,13 @@ internal sealed class CallLedger
     internal void Ended(SagaStatus status)
     {
         End = status;
-        Note($"the saga is {WireNames.Of(status)}");
+        log.Note($"{saga} is {WireNames.Of(status)}");
         foreach (var call in _sent.Values)
         {
-            if (status == SagaStatus.Completed && call.IsUndo) throw new InvalidOperationException($"The saga is completed, but it has sent {call.Name}.");
+            if (status == SagaStatus.Completed && call.IsUndo) throw new InvalidOperationException($"T{saga[1..]} is completed, but it has sent {call.Name}.");
             if (status == SagaStatus.Compensated && _done.ContainsKey(call.Name) && !_undone.Contains(call.Step))
             {
-                throw new InvalidOperationException($"The saga is compensated, but '{call.Step}' was done and not undone.");
+                throw new InvalidOperationException($"T{saga[1..]} is compensated, but '{call.Step}' was done and not undone.");
             }
         }
     }

@@ -1,3 +1,5 @@
+using Actors.Sagas;
+
 namespace Actors.Testing.Lab;
 
 /// <summary>What goes wrong in one run.</summary>
@@ -10,17 +12,23 @@ internal sealed record Fault(FaultKind Kind, string Point)
     /// <summary>Whether a correct saga can end otherwise than without the fault: it is cancelled, or a step uses up its attempts.</summary>
     internal bool ChangesEnd => Kind is FaultKind.LateReply or FaultKind.NoReply or FaultKind.LateCall or FaultKind.Cancel;
 
-    internal static IEnumerable<Fault> List(
-        SagaFaults faults, IEnumerable<string> writes, IEnumerable<string> calls, IEnumerable<string> waits)
+    internal static IEnumerable<Fault> List(SagaFaults faults, Trial first)
     {
-        return
+        var calls = first.Calls.Select(call => call.Name).ToList();
+
+        // A child whose call stays without a reply is compensated. Where its parent cannot accept that, only 'mark-done' would help.
+        var answered = first.Calls.Where(call => call.Sender.MustComplete && CanCompensate(call)).Select(call => call.Name).ToHashSet();
+        Fault[] all =
         [
-            .. At(SagaFaults.Kills, calls.Concat(writes), FaultKind.KillBefore, FaultKind.KillAfter),
+            .. At(SagaFaults.Kills, calls.Concat(first.Writes), FaultKind.KillBefore, FaultKind.KillAfter),
             .. At(SagaFaults.RepeatedCalls, calls, FaultKind.Twice),
             .. At(SagaFaults.LostReplies, calls, FaultKind.LateReply, FaultKind.NoReply),
             .. At(SagaFaults.LateCalls, calls, FaultKind.LateCall, FaultKind.LateCopy),
-            .. At(SagaFaults.Cancellations, calls.Concat(waits), FaultKind.Cancel),
+            .. At(SagaFaults.Cancellations, calls.Concat(first.Waits), FaultKind.Cancel),
         ];
+        return all.Where(fault => fault.Kind is not (FaultKind.NoReply or FaultKind.LateCall) || !answered.Contains(fault.Point));
+
+        static bool CanCompensate(HeldCall call) => SagaPath.IndexOf(call.Sender.Ledger.Plan!, call.PlanStep) < call.Sender.Ledger.Plan!.Pivot;
 
         IEnumerable<Fault> At(SagaFaults flag, IEnumerable<string> points, params FaultKind[] kinds)
             => faults.HasFlag(flag) ? points.SelectMany(point => kinds.Select(kind => new Fault(kind, point))) : [];

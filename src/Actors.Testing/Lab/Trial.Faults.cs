@@ -5,19 +5,19 @@ using Actors.Storage;
 
 namespace Actors.Testing.Lab;
 
-// What happens to the writes and calls of the saga.
+// What happens to the writes and calls of the sagas.
 internal sealed partial class Trial
 {
     private readonly ConcurrentQueue<HeldCall> _calls = new();
     private readonly ConcurrentQueue<string> _writes = new();
+    private readonly List<HeldCall> _delivered = [];
     private readonly List<string> _waits = [];
     private volatile HeldCall? _arriving;
     private volatile bool _isDead;
     private bool _hasStruck;
     private bool _isRepaired;
-    private (string Call, int Writes) _since = ("the start", 0);
-    private DateTimeOffset? _dueAt;
-    private string? _stored;
+    private bool _isLockSilent;
+    private string _lastCall = "the start";
     private HeldCall? _late;
     private DateTimeOffset _lateSince;
     private Action? _lateReply;
@@ -25,7 +25,10 @@ internal sealed partial class Trial
     /// <summary>The names of the writes, in order.</summary>
     internal IEnumerable<string> Writes => _writes.Distinct();
 
-    /// <summary>The names of the waits for a signal or a time, in order.</summary>
+    /// <summary>The first attempt of each call, in order.</summary>
+    internal IEnumerable<HeldCall> Calls => _delivered.DistinctBy(call => call.Name);
+
+    /// <summary>The names of the waits for a signal, a time, a child or a lock, in order.</summary>
     internal IEnumerable<string> Waits => _waits.Distinct();
 
     /// <summary>Takes a call from the saga.</summary>
@@ -38,32 +41,37 @@ internal sealed partial class Trial
     /// <summary>Whether a write reaches the database. After a kill, no write, call or reply has an effect until the restart.</summary>
     internal bool Admits(RecordWrite write)
     {
+        Family.NoteLockWrite(write);
+        var saga = Family.Find(write.Key);
+
         // A wake-up of a busy saga only moves its due time. Whether it is still busy depends on timing, so other runs can lack this write.
-        if (write.Key == Key && write.State == _stored && !_isDead)
+        if (saga is not null && write.State == saga.Stored && !_isDead)
         {
-            Remember(write);
+            Remember(saga, write);
             return true;
         }
 
-        if (NameOf(write.Key) is not { } point) return true;
+        if (NameOf(saga, write.Key) is not { } point) return true;
         if (_isDead || Kills(FaultKind.KillBefore, point)) return false;
-        if (write.Key == Key) Remember(write);
+        if (saga is not null) Remember(saga, write);
         Kills(FaultKind.KillAfter, point);
         _writes.Enqueue(point);
         return true;
     }
 
-    private void Remember(RecordWrite saga)
+    private void Remember(LabSaga saga, RecordWrite write)
     {
-        _stored = saga.State;
-        if (saga.Due.Changes) _dueAt = node.Clock.GetUtcNow() + saga.Due.After;
+        saga.Stored = write.State;
+        if (write.Due.Changes) saga.DueAt = node.Clock.GetUtcNow() + write.Due.After;
     }
 
-    /// <summary>Names a write by the call before it; null if it does not belong to the saga.</summary>
-    private string? NameOf(RecordKey written)
+    /// <summary>Names a write by the call before it; null if it does not belong to the trial.</summary>
+    private string? NameOf(LabSaga? saga, RecordKey written)
     {
-        if (written == Key) return $"the saga's write {++_since.Writes} since {_since.Call}";
-        return _arriving is { } call && call.Command.Kind == written.Kind && call.Command.Key == written.Key ? $"the entity's write for {call.Name}" : null;
+        if (saga == _root) return $"the saga's write {++saga.Writes} since {_lastCall}";
+        if (saga is not null) return $"write {++saga.Writes} of {saga.Name} since {_lastCall}";
+        if (_arriving is not { IsToEntity: true } call) return null;
+        return call.Command.Kind == written.Kind && call.Command.Key == written.Key ? $"the entity's write for {call.Name}" : null;
     }
 
     private bool Strikes(FaultKind kind, string point)
@@ -80,12 +88,12 @@ internal sealed partial class Trial
     }
 
     /// <summary>Notes that the saga waits. Returns whether the fault is a cancellation during this wait.</summary>
-    private bool CancelsWait(SagaDescription saga)
+    private bool CancelsWait()
     {
-        // On a busy machine, a saga can look at rest before it has taken a reply. Other runs would not reach such a wait.
-        if (saga is not { Status: SagaStatus.Running, NextAttemptAt: not null }) return false;
+        var saga = _root.Description!;
+        if (saga.Status != SagaStatus.Running || (saga.NextAttemptAt is null && !_root.AwaitsNotice)) return false;
 
-        var point = $"the wait at '{saga.Step}' after {_since.Call}";
+        var point = $"the wait at '{saga.Step}' after {_lastCall}";
         _waits.Add(point);
         return Strikes(FaultKind.Cancel, point);
     }
@@ -93,31 +101,37 @@ internal sealed partial class Trial
     private async Task CancelAsync(CancellationToken cancellationToken)
     {
         string[] inFlight = [.. _calls.Select(call => call.Name)];
-        var cancel = new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = $"{Key.Key}-cancel" };
-        var reply = await Grain.ActAsync(cancel, cancellationToken).ConfigureAwait(false);
+        var cancel = new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = $"{_root.Key.Key}-cancel" };
+        var reply = await GrainOf(_root).ActAsync(cancel, cancellationToken).ConfigureAwait(false);
         if (reply is SagaReply.Refused { Refusal.Code: ActorsErrorCode.SagaNotCancellable })
         {
-            Ledger.Note("a cancellation is refused, because the saga has reached its pivot");
+            Log.Note("a cancellation is refused, because the saga has reached its pivot");
             return;
         }
 
         Accept(reply);
-        Ledger.Cancelled(inFlight);
+        _root.Ledger.Cancelled(inFlight);
+        await Family.SettleAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task RestartAsync()
+    private async Task RestartAsync(CancellationToken cancellationToken)
     {
-        Ledger.Note("the silo is killed, and starts again");
+        Log.Note("the silo is killed, and starts again");
         await node.DeactivateAsync().ConfigureAwait(false);
         _calls.Clear();
+        Family.DropDuties();
         _isDead = false;
+        await Family.WakeLocksAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async Task DeliverAsync(HeldCall call, CancellationToken cancellationToken)
     {
         if (Kills(FaultKind.KillBefore, call.Name)) return;
-        Ledger.Sent(call);
-        if (_since.Call != call.Name) _since = (call.Name, 0);
+        await ReadPlanAsync(call.Sender, cancellationToken).ConfigureAwait(false);
+        call.Sender.Ledger.Sent(call);
+        _delivered.Add(call);
+        if (_lastCall != call.Name) Family.Sagas.ForEach(saga => saga.Writes = 0);
+        _lastCall = call.Name;
         if (Strikes(FaultKind.Cancel, call.Name)) await CancelAsync(cancellationToken).ConfigureAwait(false);
         if (Strikes(FaultKind.LateCall, call.Name) || Strikes(FaultKind.LateCopy, call.Name))
         {
@@ -131,7 +145,8 @@ internal sealed partial class Trial
             _lateReply?.Invoke();
             if (fault.Kind is FaultKind.NoReply or FaultKind.LateCall && !_isRepaired)
             {
-                Ledger.Note($"{call.Name}: no reply");
+                Log.Note($"{call.Name}: no reply");
+                _isLockSilent = call.IsToLock;
                 return;
             }
         }
@@ -145,6 +160,7 @@ internal sealed partial class Trial
     private async Task<Action> ArriveAsync(HeldCall call, CancellationToken cancellationToken)
     {
         CommandReply reply;
+        await Family.AddTargetAsync(call).ConfigureAwait(false);
         _arriving = call;
         try
         {
@@ -152,7 +168,7 @@ internal sealed partial class Trial
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            Ledger.Note($"{call.Name}: {(_isDead ? "interrupted" : $"{exception.GetType().Name}: {exception.Message}")}");
+            Log.Note($"{call.Name}: {(_isDead ? "interrupted" : $"{exception.GetType().Name}: {exception.Message}")}");
             return () => call.Reply.TrySetException(exception);
         }
         finally
@@ -160,7 +176,11 @@ internal sealed partial class Trial
             _arriving = null;
         }
 
-        Ledger.Replied(call, reply);
-        return () => call.Reply.TrySetResult(reply);
+        call.Sender.Ledger.Replied(call, reply);
+
+        // What the call has set off must not race with its reply.
+        if (call.IsToLock) await Family.WakeLockAsync(call.Command.Key, cancellationToken).ConfigureAwait(false);
+        if (call.IsToLock || call.IsToChild) await Family.SettleAsync(cancellationToken).ConfigureAwait(false);
+        return () => call.Answer(reply);
     }
 }

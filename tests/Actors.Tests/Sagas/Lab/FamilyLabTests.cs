@@ -1,0 +1,105 @@
+using Actors.Locks;
+using Actors.Sagas;
+using Actors.Testing;
+using Shop;
+
+namespace Actors.Tests.Sagas;
+
+/// <summary>Sagas with children and locks pass the lab with all faults.</summary>
+[SecondTier]
+public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixture<FamilyLabTests.SharedLab>
+{
+    private const SagaFaults Faults = SagaFaults.All | SagaFaults.Cancellations;
+
+    private static readonly SagaSignal<Nod> Checked = new("checked");
+
+    [Fact]
+    public async Task Children_that_queue_for_a_lock_are_done_or_undone_whatever_fails()
+    {
+        var runs = await shared.Lab.VerifyAsync(run => DeliverAsync(run, "crates[0]/checked", "crates[1]/checked"), Faults);
+
+        Assert.Equal(SagaStatus.Completed, runs[0].Saga.Status);
+        Assert.Superset(
+            new HashSet<string>
+            {
+                "the silo is killed after the call of 'crates[1]/unload'",
+                "the silo is killed before write 1 of the child 'crates[0]' since the call of 'crates[0]'",
+                "the reply to repeat 1 of the call of 'crates[0]' never comes",
+                "the claim of 'gate' arrives after the saga has ended",
+                "the saga is cancelled during repeat 1 of the claim of 'crates[1]/ramp'",
+                "the saga is cancelled during the wait at 'gate' after the claim of 'gate'",
+            },
+            runs.Select(run => run.Fault).ToHashSet());
+    }
+
+    [Fact]
+    public async Task A_child_without_its_signal_times_out_and_its_sibling_is_undone()
+    {
+        var runs = await shared.Lab.VerifyAsync(run => DeliverAsync(run, "crates[0]/checked"), SagaFaults.RepeatedCalls);
+
+        Assert.All(runs, run => Assert.Equal(SagaErrorCodes.NoSignal, run.Saga.Error?.Code));
+        Assert.Contains(runs, run => run.Fault == "the undo of 'crates[0]' arrives twice");
+    }
+
+    [Theory]
+    [InlineData("crates[0]/cheked")]
+    [InlineData("crates/checked")]
+    [InlineData("gate/checked")]
+    public async Task A_signal_that_no_child_waits_for_fails(string signal)
+    {
+        var failure = await Assert.ThrowsAsync<SagaLabException>(() => shared.Lab.VerifyAsync(run => DeliverAsync(run, signal)));
+
+        Assert.Contains($"No step waits for the signal '{signal}'", failure.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task DeliverAsync(SagaLabRun run, params string[] signals)
+    {
+        // The saga waits until this lease has expired. It could not be granted if the last run had left the lock taken.
+        var job = new AcquireLock { RequestId = run.Id, Owner = "job", Ttl = TimeSpan.FromMinutes(5) };
+        await run.Client.Locks.AcquireLeaseAsync("gate", job, wait: TimeSpan.Zero);
+        var stock = run.Client.Entities.Get<Stock>("apple");
+        await stock.ExecuteAsync(new Restock(10));
+
+        var saga = await run.ExecuteAsync<Delivery>(new Load([1, 2]), [.. signals.Select(name => (name, (object)new Nod()))]);
+
+        Assert.Equal(saga.Status == SagaStatus.Completed ? 7 : 10, (await stock.DescribeAsync())?.State.Available);
+        await run.Client.Locks.AcquireLeaseAsync("ramp", job, wait: TimeSpan.Zero);
+    }
+
+    public sealed class SharedLab : IAsyncLifetime
+    {
+        internal SagaLab Lab { get; private set; } = null!;
+
+        public async ValueTask InitializeAsync()
+            => Lab = await SagaLab.StartAsync(actors => actors.AddEntity<Stock>().AddSaga<Delivery>().AddSaga<Crate>());
+
+        public ValueTask DisposeAsync() => Lab.DisposeAsync();
+    }
+
+    internal sealed record Nod;
+
+    internal sealed record Load(int[] Crates);
+
+    internal sealed record CrateInput(int Apples) : ISagaInput<Crate>;
+
+    [Saga("delivery")]
+    internal sealed class Delivery : SagaDefinition<Load>
+    {
+        protected override void Build(SagaBuilder<Load> saga) => saga
+            .Hold("gate", _ => "gate", gate => gate
+                .ForEach("crates", x => x.Input.Crates, step => step
+                    .DoSaga(x => $"{x.Id}-{x.Index}", x => new CrateInput(x.Item))
+                    .Undo<Stock>(_ => "apple", x => new Release($"{x.Id}-{x.Index}"))));
+    }
+
+    [Saga("crate")]
+    internal sealed class Crate : SagaDefinition<CrateInput>
+    {
+        protected override void Build(SagaBuilder<CrateInput> saga) => saga
+            .Hold("ramp", _ => "ramp", ramp => ramp
+                .Compensatable("unload", step => step
+                    .Do<Stock>(_ => "apple", x => new Reserve(x.Id, x.Input.Apples))
+                    .Undo<Stock>(_ => "apple", x => new Release(x.Id)))
+                .WaitFor(Checked, TimeSpan.FromDays(30)));
+    }
+}
