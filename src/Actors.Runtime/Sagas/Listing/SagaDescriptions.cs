@@ -29,7 +29,7 @@ internal static class SagaDescriptions
         UpdatedAt = state.UpdatedAt,
         Tags = state.Tags,
         Attempts = state.IsFinal() ? 0 : state.Attempts + RefusalsAtStep(state),
-        NextAttemptAt = SagaNews.IsAwaited(state) ? null : state.RetryAt,
+        NextAttemptAt = state.AwaitsNotice() ? null : state.RetryAt,
         DeadlineAt = state.DeadlineAt,
         Items = PlanDescriptions.OfLoop(state, state.Step, withStatuses: false),
         IsInDoubt = OpenCalls.IsAnyInDoubt(state, plan),
@@ -37,6 +37,7 @@ internal static class SagaDescriptions
         StartedBy = state.History is [{ Op: "start" } start, ..] ? start.By : null,
         WaitsFor = WaitReasonOf(state, plan),
         AwaitedSignal = AwaitedSignalOf(state, plan),
+        AwaitedSignals = AwaitedSignalOf(state, plan) is null ? null : SagaPath.StepOf(plan!, state.Step!).AnyOf,
         Parent = state.Parent?.Saga,
         ChildTag = state.HasChildren ? SagaFamily.ChildTagOf(state.Definition, id) : null,
         Locks = [.. SagaHolds.Live(state).Select(hold => new SagaLock(hold.Step, hold.Claim.Lock, hold.Token))],
@@ -73,7 +74,7 @@ internal static class SagaDescriptions
     private static SagaWaitReason? WaitReasonOf(SagaState state, SagaPlan? plan)
     {
         if (!state.Phase().IsActive()) return null;
-        if (SagaNews.IsAwaited(state)) return state.AwaitedNews;
+        if (state.AwaitsNotice()) return state.AwaitedNews;
         if (state.LastError is not null) return SagaWaitReason.Retry;
         if (state.Phase() != SagaPhase.Waiting || plan is null) return null;
         return SagaPath.StepOf(plan, state.Step!).Do switch
@@ -87,7 +88,7 @@ internal static class SagaDescriptions
     private static string? AwaitedSignalOf(SagaState state, SagaPlan? plan)
     {
         if (state.Status != SagaStatus.Running || plan is null) return null;
-        var signal = SagaPath.StepOf(plan, state.Step!).Signal;
+        var signal = SagaPath.StepOf(plan, state.Step!).Signals.FirstOrDefault();
         return signal is not null && SagaSignals.Find(state, signal) is null ? signal : null;
     }
 
