@@ -86,7 +86,7 @@ internal static class Catalog
             {
                 Items = "steps",
                 Columns = "name class status group when unless items=items.total done=items.done undone=items.undone item=items.current "
-                    + "until continueOn optional hold permits",
+                    + "until continueOn optional hold permits anyOf computedTime event failCode",
             },
             new("start", "Starts a saga. Can be repeated with the same input.", "PUT /sagas/{DEFINITION}/{ID}") { Json = "input" },
             new("signal", "Sends a signal to the step that waits for it.", "POST /sagas/{DEFINITION}/{ID}/signals/{SIGNAL}") { Json = "payload" },

@@ -5,7 +5,7 @@ namespace Actors.Cli.Nouns;
 /// <summary>A saga as people read it.</summary>
 internal static class SagaView
 {
-    /// <summary>Puts a doubt beside the status, and each error, the parent and the locks on one line, without the escapes of JSON.</summary>
+    /// <summary>Puts a doubt beside the status, and errors, the parent and locks on one line each, without JSON's escapes.</summary>
     internal static JsonNode Of(JsonNode answer)
     {
         if (answer.DeepClone() is not JsonObject saga) return answer;

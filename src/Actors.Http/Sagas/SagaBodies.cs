@@ -35,7 +35,8 @@ internal static class SagaBodies
         saga.TraceId,
         saga.Parent is { } parent ? new SagaParentBody(parent.Definition, parent.Id, parent.Step, parent.Item) : null,
         saga.ChildTag,
-        saga.Locks.IsEmpty ? null : [.. saga.Locks.Select(Of)]);
+        saga.Locks.IsEmpty ? null : [.. saga.Locks.Select(Of)],
+        saga.AwaitedSignals);
 
     private static SagaLockBody Of(SagaLock claim) => new(claim.Step, Held: claim.FencingToken is not null, claim.Name, claim.FencingToken);
 
@@ -58,7 +59,13 @@ internal static class SagaBodies
     internal static SagaHistoryEntryBody Of(SagaHistoryEntry entry)
         => new(entry.At, entry.Step, entry.Op, entry.Outcome, entry.Attempt, entry.Code, entry.Detail, entry.By, entry.Item);
 
-    internal static SagaPlanBody Of(SagaPlan plan) => new(plan.Definition, plan.Version, plan.Hash, plan.Deadline?.TotalSeconds, [.. plan.Steps.Select(Of)]);
+    internal static SagaPlanBody Of(SagaPlan plan) => new(
+        plan.Definition,
+        plan.Version,
+        plan.Hash,
+        plan.Deadline?.TotalSeconds,
+        [.. plan.Steps.Select(Of)],
+        ComputedDeadline: plan.HasComputedDeadline ? true : null);
 
     private static SagaStepBody Of(SagaPlanStep step) => new(
         step.Name,
@@ -70,7 +77,7 @@ internal static class SagaBodies
         step.Do,
         step.Undo,
         step.Timeout.TotalSeconds,
-        step.Class is SagaStepClass.Compensation or SagaStepClass.Wait or SagaStepClass.Condition ? null : Of(step.Retry),
+        step.Class is SagaStepClass.Compensation or SagaStepClass.Wait or SagaStepClass.Condition || step.IsLocal ? null : Of(step.Retry),
         step.Undo is null ? null : Of(step.UndoRetry),
         step.Parallelism,
         Of(step.Items),
@@ -79,7 +86,11 @@ internal static class SagaBodies
         step is { Class: SagaStepClass.Wait, ContinueOn: not null } ? true : null,
         step.Duration?.TotalSeconds,
         step.Hold,
-        step.Permits);
+        step.Permits,
+        step.AnyOf,
+        step.HasComputedTime ? true : null,
+        step.Event,
+        step.FailCode);
 
     private static SagaItemsBody? Of(SagaItems? items) => items is null
         ? null
@@ -180,6 +191,7 @@ internal static class SagaBodies
     /// <param name="Parent">The saga whose step has started it. Needs the right to read it.</param>
     /// <param name="ChildTag">The tag that finds all its children in a list. Left out if it has started none.</param>
     /// <param name="Locks">The locks that it holds or waits for.</param>
+    /// <param name="AwaitedSignals">The signals of a step that waits for the first of several.</param>
     internal sealed record SagaBody(
         string Definition,
         string Id,
@@ -209,7 +221,8 @@ internal static class SagaBodies
         string? TraceId = null,
         SagaParentBody? Parent = null,
         string? ChildTag = null,
-        IReadOnlyList<SagaLockBody>? Locks = null);
+        IReadOnlyList<SagaLockBody>? Locks = null,
+        IReadOnlyList<string>? AwaitedSignals = null);
 
     /// <summary>The step that has started a saga as its child.</summary>
     /// <param name="Definition">The parent's definition.</param>
@@ -278,10 +291,11 @@ internal static class SagaBodies
     /// <param name="InputSchema">The JSON schema of the input. Only in the list of definitions.</param>
     /// <param name="SignalSchemas">The JSON schemas of the signals' payloads, by name. Only in the list of definitions.</param>
     /// <param name="Warnings">What is risky about the definition, and what to do. Only when it is added.</param>
+    /// <param name="ComputedDeadline">True if each saga's deadline comes from its input.</param>
     internal sealed record SagaPlanBody(
         string Definition, int Version, string Hash, double? DeadlineSeconds, IReadOnlyList<SagaStepBody> Steps,
         JsonElement? InputSchema = null, IReadOnlyDictionary<string, JsonElement>? SignalSchemas = null,
-        IReadOnlyList<string>? Warnings = null);
+        IReadOnlyList<string>? Warnings = null, bool? ComputedDeadline = null);
 
     /// <summary>The number of sagas.</summary>
     /// <param name="Count">All together.</param>
@@ -308,6 +322,10 @@ internal static class SagaBodies
     /// <param name="DurationSeconds">How long the saga was at the step, with waits and retries. Only once it has left the step.</param>
     /// <param name="Hold">The innermost step whose lock the saga holds during this one.</param>
     /// <param name="Permits">If it takes a permit of a semaphore, the number of its permits.</param>
+    /// <param name="AnyOf">The signals of which it takes the first.</param>
+    /// <param name="ComputedTime">True if the time of its wait comes from the saga's data. 'timeoutSeconds' is then 0.</param>
+    /// <param name="Event">The type of the event that it emits.</param>
+    /// <param name="FailCode">The code with which it can fail the saga.</param>
     internal sealed record SagaStepBody(
         string Name,
         SagaStepClass Class,
@@ -327,7 +345,11 @@ internal static class SagaBodies
         bool? Optional = null,
         double? DurationSeconds = null,
         string? Hold = null,
-        int? Permits = null);
+        int? Permits = null,
+        IReadOnlyList<string>? AnyOf = null,
+        bool? ComputedTime = null,
+        string? Event = null,
+        string? FailCode = null);
 
     /// <summary>How a step or its undo is retried.</summary>
     /// <param name="Attempts">The maximum number of attempts.</param>

@@ -24,7 +24,7 @@ internal static class SagaRights
         };
     }
 
-    /// <summary>An operator can see and repair sagas without reading their inputs and results, which errors, calls and names can quote.</summary>
+    /// <summary>An operator can repair sagas without reading their inputs and results, which errors, calls and names can quote.</summary>
     internal static SagaBody HideContents(SagaBody saga) => saga with
     {
         Input = null,
