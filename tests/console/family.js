@@ -62,7 +62,7 @@ test('A saga shows its lock and its children, and a child its parent', async t =
 
   await page.locator('.children li a').first().click();
   await sees(page, '.origin', 'Child of dinner d-1, at lines, item 1');
-  await sees(page, '.advice', 'waits for the lock again');
+  await sees(page, '.advice', 'takes the lock again');
   await page.screenshot({ path: `${output}/child.png` });
 
   if (guardedUrl) {

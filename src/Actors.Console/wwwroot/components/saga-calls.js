@@ -58,8 +58,7 @@ const adviceByCode = new Map([
   ['request-changed', 'The request has changed since it was first sent, so it is not repeated. '
     + 'Restore its address, key and body, and retry. Or look it up at the service: if it was executed, mark the step as done. '
     + 'If not, retry, and confirm that it was not executed.'],
-  ['lock-broken', 'Others can have changed what the lock protects. Check that. After a retry or a cancellation, '
-    + 'the saga waits for the lock again, and gets a new fencing token.'],
+  ['lock-broken', 'Check what the lock protects before you go on. The saga then takes the lock again, with a new fencing token.'],
   ['child-terminated', 'The child has not finished its work, and has not undone it. Do one of these yourself, and mark the step as done.'],
   ['restored', 'The store was restored, and the saga may have done or undone steps in the time that was lost. Check its targets. '
     + 'A retry lets it go on, also after its deadline. Until it has begun to undo its steps, it can also be compensated.'],

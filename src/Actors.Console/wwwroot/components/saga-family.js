@@ -62,7 +62,8 @@ export function SagaChildren({ saga: { childTag: tag, error } }) {
  */
 export function Consequences({ saga: { calls = [], locks = [] }, isCancelled }) {
   const children = isCancelled
-    ? 'Children that run are cancelled, and the saga waits for their end. One that is past its point of no return completes, and is then undone.'
+    ? 'Children that run are cancelled, and the saga waits for their end. '
+      + 'One that is past its point of no return completes, and is then undone.'
     : 'Children that run are terminated too, with their own children.';
   const names = html`<b>${locks.map(lock => lock.name ?? lock.step).join(', ')}</b>`;
   return html`${calls.some(call => childOf(call.kind)) && html`<p>${children}</p>`}

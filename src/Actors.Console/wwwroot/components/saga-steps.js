@@ -101,7 +101,8 @@ function Step({ saga, steps, index: i }) {
   return html`<tr class=${rowClass}>
     <td class="path">${pathLines(saga, steps, i)}</td>
     <th scope="row"><div class="holds">${holds.map(hold => html`
-      <span key=${hold} class="held" title=${`Under the lock of ${hold}`}><span class="hidden">In ${hold}: </span></span>`)}${name}</div></th>
+      <span key=${hold} class="held" title=${`Under the lock of ${hold}`}><span class="hidden">In ${hold}: </span></span>`)}
+      ${name}</div></th>
     <td>${step.call ? html`<${Call} call=${step.call} />` : html`<span class="soft">${notRun}</span>`}
       ${isHold && html`<${Lock} saga=${saga} name=${step.name} result=${own} />`}
       <${OpenChildren} calls=${saga.calls} name=${step.name} />
