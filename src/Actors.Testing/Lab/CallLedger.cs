@@ -79,7 +79,11 @@ internal sealed class CallLedger(string saga, TrialLog log)
         log.Note($"{saga} is {WireNames.Of(status)}");
         foreach (var call in _sent.Values)
         {
-            if (status == SagaStatus.Completed && call.IsUndo) throw new InvalidOperationException($"T{saga[1..]} is completed, but it has sent {call.Name}.");
+            if (status == SagaStatus.Completed && call.IsUndo)
+            {
+                throw new InvalidOperationException($"T{saga[1..]} is completed, but it has sent {call.Name}.");
+            }
+
             if (status == SagaStatus.Compensated && _done.ContainsKey(call.Name) && !_undone.Contains(call.Step))
             {
                 throw new InvalidOperationException($"T{saga[1..]} is compensated, but '{call.Step}' was done and not undone.");

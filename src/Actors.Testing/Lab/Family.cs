@@ -66,7 +66,9 @@ internal sealed class Family(LabNode node, TrialLog log)
     /// <summary>Delivers one notice or withdrawal. Returns false if there is none.</summary>
     internal async Task<bool> DeliverDutyAsync(CancellationToken cancellationToken)
     {
-        var ordered = _duties.Keys.OrderBy(duty => duty.Sender.Path, StringComparer.Ordinal).ThenBy(duty => duty.LockName, StringComparer.Ordinal);
+        var ordered = _duties.Keys
+            .OrderBy(duty => duty.Sender.Path, StringComparer.Ordinal)
+            .ThenBy(duty => duty.LockName, StringComparer.Ordinal);
         if (ordered.FirstOrDefault() is not { } next) return false;
 
         await next.ArriveAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -117,7 +119,7 @@ internal sealed class Family(LabNode node, TrialLog log)
             var owners = found.Holders.Select(holder => holder.Owner).Concat(found.Waiters.Select(waiter => waiter.Owner));
             if (Sagas.Find(saga => owners.Contains($"{saga.Key.Kind}/{saga.Key.Key}")) is { } owner)
             {
-                throw new InvalidOperationException($"The saga has ended, but {owner.Name} holds the lock '{name}' or waits for it.");
+                throw new InvalidOperationException($"At the end, {owner.Name} still holds the lock '{name}' or waits for it.");
             }
         }
     }

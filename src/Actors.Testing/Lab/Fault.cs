@@ -28,7 +28,8 @@ internal sealed record Fault(FaultKind Kind, string Point)
         ];
         return all.Where(fault => fault.Kind is not (FaultKind.NoReply or FaultKind.LateCall) || !answered.Contains(fault.Point));
 
-        static bool CanCompensate(HeldCall call) => SagaPath.IndexOf(call.Sender.Ledger.Plan!, call.PlanStep) < call.Sender.Ledger.Plan!.Pivot;
+        static bool CanCompensate(HeldCall call)
+            => SagaPath.IndexOf(call.Sender.Ledger.Plan!, call.PlanStep) < call.Sender.Ledger.Plan!.Pivot;
 
         IEnumerable<Fault> At(SagaFaults flag, IEnumerable<string> points, params FaultKind[] kinds)
             => faults.HasFlag(flag) ? points.SelectMany(point => kinds.Select(kind => new Fault(kind, point))) : [];

@@ -1,6 +1,6 @@
 namespace Actors.Testing.Lab;
 
-/// <summary>A notice to a parent, or the withdrawal of a claim. A saga sends these beside its steps, so the lab must order them too.</summary>
+/// <summary>A notice to a parent, or the withdrawal of a claim. A saga sends these beside its steps, so the lab orders them too.</summary>
 /// <param name="sender">The saga.</param>
 /// <param name="lockName">The lock of a withdrawal; null for a notice.</param>
 internal sealed class HeldDuty(LabSaga sender, string? lockName)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Leases;
+using Actors.Locks;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Targets;
@@ -16,8 +17,8 @@ using Orleans.Configuration;
 namespace Actors.Testing.Lab;
 
 /// <summary>
-/// A node that hands the writes, calls and timers of one saga and its children to a <see cref="Lab.Trial"/>. All runs share it, because starting a node takes
-/// much longer than a run.
+/// A node that hands the writes, calls and timers of one saga and its children to a <see cref="Lab.Trial"/>. All runs share it,
+/// because starting a node takes much longer than a run.
 /// </summary>
 internal sealed class LabNode : IAsyncDisposable
 {
@@ -57,9 +58,9 @@ internal sealed class LabNode : IAsyncDisposable
     internal async Task ResetAsync()
     {
         await DeactivateAsync().ConfigureAwait(false);
-        foreach (var kind in new[] { SagaKeys.KindPrefix, EntityAttribute.KindPrefix, "lock-claim" })
+        foreach (var kind in new[] { SagaKeys.KindPrefix, EntityAttribute.KindPrefix, ClaimRows.Kind })
         {
-            var query = new RecordQuery { Kind = kind, KindIsPrefix = kind != "lock-claim" };
+            var query = new RecordQuery { Kind = kind, KindIsPrefix = kind != ClaimRows.Kind };
             while (await _database.ListAsync(query, CancellationToken.None).ConfigureAwait(false) is { Count: > 0 } records)
             {
                 await _database.CommitAsync([.. records.Select(DeletionOf)]).ConfigureAwait(false);
@@ -161,6 +162,9 @@ internal sealed class LabNode : IAsyncDisposable
 
         // The trial wakes its sagas and their locks. A sweeper would do so at a different point in each run.
         public override async Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)
-            => [.. (await Inner.ScanDueAsync(slots, limit, cancellationToken).ConfigureAwait(false)).Where(due => node.Trial?.Family.Has(due.Key) != true)];
+        {
+            var records = await Inner.ScanDueAsync(slots, limit, cancellationToken).ConfigureAwait(false);
+            return [.. records.Where(due => node.Trial?.Family.Has(due.Key) != true)];
+        }
     }
 }

@@ -28,7 +28,7 @@ internal sealed class LabSignals(List<SignalSaga> unsent)
         var step = SagaPath.StepOf(saga.Ledger.Plan!, waiting.Step!);
         if (step.Until is not null && !step.Retry.RetriedCodes.Contains(waiting.Error?.Code ?? "")) return null;
 
-        var signal = unsent.Find(signal => signal.Name == saga.Path + step.Signal);
+        var signal = unsent.Find(signal => step.Signals.Any(name => signal.Name == saga.Path + name));
         return signal is null ? null : signal with { Name = signal.Name[saga.Path.Length..] };
     }
 

@@ -6,7 +6,7 @@ using Actors.Sagas;
 
 namespace Actors.Tests.Model.Features;
 
-/// <summary>Tours that hold one of two buses while their children book the legs. Each leg holds the one desk until it is confirmed.</summary>
+/// <summary>Tours that hold one of two buses while their children book the legs. A leg holds the desk until it is confirmed.</summary>
 internal sealed class Tours : Feature
 {
     private const string Bus = "bus";
@@ -42,7 +42,8 @@ internal sealed class Tours : Feature
     [Step(3)]
     internal Task Act(ModelAccount account, int choice) => WithTripAsync(choice, trip =>
     {
-        SagaVerb[] verbs = [SagaVerb.Cancel, SagaVerb.Pause, SagaVerb.Terminate, SagaVerb.Resume, SagaVerb.Cancel, SagaVerb.Retry, SagaVerb.Pause];
+        SagaVerb[] verbs =
+            [SagaVerb.Cancel, SagaVerb.Pause, SagaVerb.Terminate, SagaVerb.Resume, SagaVerb.Cancel, SagaVerb.Retry, SagaVerb.Pause];
         return ActAsync(trip, SagaOf(trip, choice), verbs[choice % verbs.Length]);
     });
 
@@ -174,7 +175,12 @@ internal sealed class Tours : Feature
     {
         List<SagaDescription> sagas = [];
         foreach (var trip in _open) sagas.AddRange(await DescribeAsync(trip));
-        return [.. from saga in sagas from held in saga.Locks where held.FencingToken is not null select (held.Name, held.FencingToken!.Value, saga.Id)];
+        var holders =
+            from saga in sagas
+            from held in saga.Locks
+            where held.FencingToken is not null
+            select (held.Name, held.FencingToken!.Value, saga.Id);
+        return [.. holders];
     }
 
     /// <summary>The tour, and then those of its legs that exist.</summary>
@@ -221,7 +227,8 @@ internal sealed class Tours : Feature
     [Entity("itinerary")]
     internal sealed class Itinerary : Entity<ItineraryState>, IHandle<Note, int>
     {
-        public HandlerResult<int> Handle(Note command) => Update(State with { Entries = State.Entries.Add(command.Entry) }, State.Entries.Count);
+        public HandlerResult<int> Handle(Note command)
+            => Update(State with { Entries = State.Entries.Add(command.Entry) }, State.Entries.Count);
     }
 
     [Saga("tour")]

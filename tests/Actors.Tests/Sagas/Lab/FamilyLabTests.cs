@@ -1,6 +1,7 @@
 using Actors.Locks;
 using Actors.Sagas;
 using Actors.Testing;
+using Microsoft.Extensions.DependencyInjection;
 using Shop;
 
 namespace Actors.Tests.Sagas;
@@ -42,6 +43,33 @@ public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixt
     }
 
     [Theory]
+    [InlineData("refund", SagaStatus.Compensated, "the reply to the call of 'meal/undo/refund' never comes")]
+    [InlineData("second claim", SagaStatus.Compensated, "the reply to the second claim of 'stove' never comes")]
+    [InlineData("deadlock", SagaStatus.Compensated, "the reply to the claim of 'cook/stove' never comes")]
+    [InlineData("retriable", SagaStatus.Completed, "the reply to the claim of 'last' never comes")]
+    public async Task Nested_children_undos_and_deadlocks_pass(string story, SagaStatus end, string fault)
+    {
+        var go = new FamilyHost.Go();
+        (string, object)[] dish = [("meal/dishes[0]/chosen", go), ("meal/dishes[0]/ready", go)];
+        var runs = await shared.Lab.VerifyAsync(TestAsync, SagaFaults.LostReplies);
+
+        Assert.Equal(end, runs[0].Saga.Status);
+        Assert.Contains(runs, run => run.Fault == fault);
+
+        Task TestAsync(SagaLabRun run)
+        {
+            if (story == "refund") shared.Log.Refused[$"{run.Id} bill"] = true;
+            return story switch
+            {
+                "second claim" => run.ExecuteAsync<FamilyHost.Cook>(new FamilyHost.CookInput("stove", "oven"), ("boiled", go)),
+                "deadlock" => run.ExecuteAsync<FamilyHost.Banquet>(new FamilyHost.BanquetInput("hall", Stove: "hall")),
+                "retriable" => run.ExecuteAsync<Return>(new Load([]), ("crate/checked", new Nod())),
+                _ => run.ExecuteAsync<FamilyHost.Feast>(new FamilyHost.FeastInput(), dish),
+            };
+        }
+    }
+
+    [Theory]
     [InlineData("crates[0]/cheked")]
     [InlineData("crates/checked")]
     [InlineData("gate/checked")]
@@ -70,8 +98,13 @@ public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixt
     {
         internal SagaLab Lab { get; private set; } = null!;
 
-        public async ValueTask InitializeAsync()
-            => Lab = await SagaLab.StartAsync(actors => actors.AddEntity<Stock>().AddSaga<Delivery>().AddSaga<Crate>());
+        internal FamilyHost.Journal Log { get; } = new();
+
+        public async ValueTask InitializeAsync() => Lab = await SagaLab.StartAsync(
+            actors => actors.AddEntity<Stock>().AddSaga<Delivery>().AddSaga<Crate>().AddSaga<Return>()
+                .AddSaga<FamilyHost.Feast>().AddSaga<FamilyHost.Meal>().AddSaga<FamilyHost.Dish>().AddSaga<FamilyHost.Refund>()
+                .AddSaga<FamilyHost.Cook>().AddSaga<FamilyHost.Banquet>(),
+            silo => silo.Services.AddSingleton(Log));
 
         public ValueTask DisposeAsync() => Lab.DisposeAsync();
     }
@@ -90,6 +123,15 @@ public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixt
                 .ForEach("crates", x => x.Input.Crates, step => step
                     .DoSaga(x => $"{x.Id}-{x.Index}", x => new CrateInput(x.Item))
                     .Undo<Stock>(_ => "apple", x => new Release($"{x.Id}-{x.Index}"))));
+    }
+
+    /// <summary>Cannot go on without its child, or without its lock.</summary>
+    [Saga("return")]
+    internal sealed class Return : SagaDefinition<Load>
+    {
+        protected override void Build(SagaBuilder<Load> saga) => saga
+            .Pivot("restock", step => step.Do<Stock>(_ => "apple", _ => new Restock(1)))
+            .Hold("last", _ => "gate", gate => gate.Retriable("crate", step => step.DoSaga(x => x.Id, _ => new CrateInput(1))));
     }
 
     [Saga("crate")]
