@@ -14,6 +14,8 @@ internal sealed partial class DutyRunner(
 {
     private Task _run = Task.CompletedTask;
 
+    internal Task Running => _run;
+
     /// <summary>Returns when each duty was tried. Never throws: the row stays due while it has one.</summary>
     internal Task RunAsync()
     {

@@ -43,6 +43,12 @@ internal sealed class SagaGrain(
 
     public string Process { get; } = local.SiloAddress.ToParsableString();
 
+    /// <summary>Whether this activation executes the saga's steps. The saga lab asks this.</summary>
+    internal bool IsDriving => _driver is { Running.IsCompleted: false };
+
+    /// <summary>Whether this activation carries out the saga's duties. The saga lab asks this.</summary>
+    internal bool IsDischarging => _duties is { Running.IsCompleted: false };
+
     protected override bool IsEssential => false;
 
     protected override bool IsSpent => Cell.Image.State.Phase() is SagaPhase.Absent or SagaPhase.Ended;

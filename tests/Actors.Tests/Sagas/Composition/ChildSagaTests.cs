@@ -4,7 +4,6 @@ using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Targets;
 using Actors.Storage;
-using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using static Actors.Tests.Sagas.FamilyHost;
 
