@@ -141,7 +141,8 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
         var page = await ListAsync(new ListSagas { Tag = children.Tag, Cursor = children.Cursor });
 
         // Any caller can give its saga the tag.
-        var own = page.Items.Where(saga => saga.Parent is { } parent && SagaFamily.ChildTagOf(parent.Definition, parent.Id) == children.Tag);
+        var own = page.Items.Where(
+            saga => saga.Parent is { } parent && SagaFamily.ChildTagOf(parent.Definition, parent.Id) == children.Tag);
         var rest = state.Children!.Value.Remove(children);
         if (page.NextCursor is { } cursor) rest = rest.Add(children with { Cursor = cursor });
         var next = state with

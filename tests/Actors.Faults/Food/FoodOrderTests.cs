@@ -45,7 +45,8 @@ public sealed class FoodOrderTests : IDisposable
         await Task.WhenAll(_silos.Select(silo => silo.StartAsync(Cancel)));
         foreach (var restaurant in Restaurants)
         {
-            await one.Http.OkAsync(HttpMethod.Post, $"/v1/entities/pantry/{restaurant}/commands/put-back", new { dish = "soup", portions = Portions });
+            var stock = new { dish = "soup", portions = Portions };
+            await one.Http.OkAsync(HttpMethod.Post, $"/v1/entities/pantry/{restaurant}/commands/put-back", stock);
         }
 
         var ordering = Parallel.ForAsync(0, Orders, new ParallelOptions { MaxDegreeOfParallelism = 8 }, (order, _) => OrderAsync(order));
@@ -108,7 +109,8 @@ public sealed class FoodOrderTests : IDisposable
             Assert.True(fullest <= Places, $"A kitchen has too many orders: {string.Join(", ", cooking)}");
 
             // Full kitchens with queues are the ones that could overflow.
-            var served = kitchens.Where(kitchen => kitchen.Count() == Places || ordering.IsCompleted).Select(kitchen => kitchen.First()).ToList();
+            var ready = kitchens.Where(kitchen => kitchen.Count() == Places || ordering.IsCompleted);
+            var served = ready.Select(kitchen => kitchen.First()).ToList();
             _left.UnionWith(served.Select(ticket => ticket.Order));
             var serving = Task.WhenAll(served.Select(ServeAsync));
             if (served.Count > 0) sinceProgress.Restart();
@@ -148,7 +150,8 @@ public sealed class FoodOrderTests : IDisposable
         long left = 0;
         foreach (var restaurant in Restaurants)
         {
-            left += (await RepeatAsync(HttpMethod.Get, $"/v1/entities/pantry/{restaurant}")).GetProperty("state").GetProperty("portions").Number("soup");
+            var pantry = await RepeatAsync(HttpMethod.Get, $"/v1/entities/pantry/{restaurant}");
+            left += pantry.GetProperty("state").GetProperty("portions").Number("soup");
             await Eventually.HoldsAsync(async () => IsFree(await RepeatAsync(HttpMethod.Get, $"/v1/locks/kitchen-{restaurant}")));
         }
 
@@ -160,13 +163,13 @@ public sealed class FoodOrderTests : IDisposable
     /// <summary>Repeats a request on both silos while they are away, a child has not started, or a saga has not ended.</summary>
     private async Task<JsonElement> RepeatAsync(HttpMethod method, string path, object? body = null)
     {
-        var key = $"{Guid.NewGuid():N}";
+        (string, string)[] headers = method == HttpMethod.Post ? [("Idempotency-Key", $"{Guid.NewGuid():N}")] : [];
         for (var trying = Stopwatch.StartNew(); ; await Task.Delay(100, Cancel))
         {
             try
             {
                 var http = _silos[Interlocked.Increment(ref _turn) % _silos.Length].Http;
-                var (status, answer) = await http.SendAsync(method, path, body, method == HttpMethod.Post ? [("Idempotency-Key", key)] : []);
+                var (status, answer) = await http.SendAsync(method, path, body, headers);
                 var isPending = (int)status is 404 or 429 or 503 or 504 || ((int)status == 202 && method == HttpMethod.Get);
                 if ((int)status < 300 && !isPending) return answer;
                 Assert.True(isPending && trying.Elapsed < Patience, $"{method} {path} answered {(int)status}: {answer}");

@@ -4,7 +4,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Faults.Food;
 
-/// <summary>A silo with the manual's food order. Its kitchen leaves a ticket in a folder, so a test sees who cooks without asking it.</summary>
+/// <summary>
+/// A silo with the manual's food order. Its kitchen leaves a ticket in a folder, so a test sees who cooks without asking it.
+/// </summary>
 internal sealed class FoodSilo(string tickets) : IKitchen
 {
     internal const string Argument = "food-silo";

@@ -13,7 +13,8 @@ internal static class ChildAnswers
         var child = $"'{saga.Definition}/{id}'";
         if (!IsChildOf(saga, request))
         {
-            return Refuse(SagaErrorCodes.SagaIdTaken, $"The saga {child} exists, and is not this step's child. Give each child its own id.");
+            var taken = $"The saga {child} exists, and is not this step's child. Give each child its own id.";
+            return Refuse(SagaErrorCodes.SagaIdTaken, taken);
         }
 
         var error = SagaDescriptions.ErrorOf(saga);
@@ -39,8 +40,9 @@ internal static class ChildAnswers
     private static CommandReply ResultOf(string child, SagaState saga)
     {
         var results = new CallOutcome.Done(SagaDescriptions.Results(saga));
-        if (SagaLoopMachine.Fits(results, SagaState.DataBytesMax)) return new CommandReply.Done(results.Result, Version: 0, Replayed: false);
-        return LeaveOpen(SagaErrorCodes.TooLarge, $"The child {child} has completed, but its results do not fit. Use 'mark-done'.");
+        return SagaLoopMachine.Fits(results, SagaState.DataBytesMax)
+            ? new CommandReply.Done(results.Result, Version: 0, Replayed: false)
+            : LeaveOpen(SagaErrorCodes.TooLarge, $"The child {child} has completed, but its results do not fit. Use 'mark-done'.");
     }
 
     private static string Explain(SagaError? error) => error switch

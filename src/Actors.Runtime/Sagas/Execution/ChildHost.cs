@@ -43,7 +43,11 @@ internal sealed class ChildHost(
     /// <summary>Returns the reply if no row was created.</summary>
     private async Task<CommandReply?> CreateAsync(ChildRequest request, CancellationToken cancellationToken)
     {
-        if (request.Stop is null) return await start(request) is SagaReply.Refused refused ? new CommandReply.Refused(refused.Refusal) : null;
+        if (request.Stop is null)
+        {
+            return await start(request) is SagaReply.Refused refused ? new CommandReply.Refused(refused.Refusal) : null;
+        }
+
         if (request.Lost is not null) return ChildAnswers.MayBeLost(Definition, key.Key);
         if (await catalog.NewestAsync(Definition, cancellationToken) is not { } blueprint)
         {
@@ -56,14 +60,17 @@ internal sealed class ChildHost(
         return null;
     }
 
-    /// <summary>A child that refuses a cancellation has passed its pivot, or needs an operator. It notifies its parent either way.</summary>
+    /// <summary>
+    /// A child that refuses a cancellation has passed its pivot, or needs an operator. It notifies its parent either way.
+    /// </summary>
     private async Task<Refusal?> StopAsync(ChildRequest request, SagaVerb verb)
     {
         if (cell.Image.State is not { } saga || saga.IsFinal() || !ChildAnswers.IsChildOf(saga, request)) return null;
         if (verb == SagaVerb.Cancel && saga.Direction == SagaDirection.Backward) return null;
         if (verb == SagaVerb.Cancel && registry.PlanOf(saga) is null)
         {
-            return new Refusal(ActorsErrorCode.UnknownSagaDefinition, $"The child cannot be cancelled. {registry.ExplainMissing(saga).Detail}");
+            var detail = $"The child cannot be cancelled. {registry.ExplainMissing(saga).Detail}";
+            return new Refusal(ActorsErrorCode.UnknownSagaDefinition, detail);
         }
 
         var reason = verb == SagaVerb.Cancel ? "Its parent compensates." : "Its parent was terminated.";

@@ -79,11 +79,13 @@ internal sealed partial class RoundRunner(
     private async Task<MachineReply> AcquireAsync(StepCall call, SagaPlanStep step, CancellationToken stopping)
     {
         var (plan, first) = (call.Blueprint.Plan, call.Attempt);
-        var declaring = call with { Attempt = new SagaAttempt(SagaPath.IndexOf(plan, step.Name), Undo: false, first.Number, InDoubt: false) };
+        var index = SagaPath.IndexOf(plan, step.Name);
+        var declaring = call with { Attempt = new SagaAttempt(index, Undo: false, first.Number, InDoubt: false) };
         if (SagaHolds.Find(call.State, step.Name)?.Claim is not { } claim)
         {
             if (StepCommands.Make(declaring, out var command) is { } invalid) return await FailRoundAsync(call, invalid);
-            return await DecideAsync(plan, first, (image, now) => SagaHoldMachine.Claim(new(image, plan, now), first, step, key, command.Key));
+            return await DecideAsync(
+                plan, first, (image, now) => SagaHoldMachine.Claim(new(image, plan, now), first, step, key, command.Key));
         }
 
         var outcome = await ClaimCalls.AttemptAsync(declaring, claim, sender, stopping);

@@ -186,7 +186,8 @@ internal sealed class SagaGrain(
     public async Task<bool> NotifyAsync(string claimId, CancellationToken cancellationToken)
     {
         var image = await ReadAsync();
-        if (image.State is not { } saga || SagaHolds.Live(saga).FirstOrDefault(one => one.Claim.Id == claimId) is not { } hold) return false;
+        if (image.State is not { } saga) return false;
+        if (SagaHolds.Live(saga).FirstOrDefault(one => one.Claim.Id == claimId) is not { } hold) return false;
         if (!hold.IsGranted(image.Epoch)) await Driver.NotifyAsync();
         return true;
     }
@@ -230,7 +231,8 @@ internal sealed class SagaGrain(
 
     public void Deactivate() => Leave();
 
-    private async Task<SagaReply> StartAsync(StartSaga request, SignalSaga? signal, ChildRequest? child, CancellationToken cancellationToken)
+    private async Task<SagaReply> StartAsync(
+        StartSaga request, SignalSaga? signal, ChildRequest? child, CancellationToken cancellationToken)
     {
         var blueprint = await catalog.NewestAsync(Definition, cancellationToken) ?? await OwnBlueprintAsync();
         if (blueprint is null) return new SagaReply.Refused(registry.RefuseUnknown(Definition));

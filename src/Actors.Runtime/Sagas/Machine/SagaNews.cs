@@ -39,7 +39,8 @@ internal static class SagaNews
         var notified = saga with { HasNews = true };
         if (!saga.AwaitsNotice())
         {
-            return saga.HasNews ? SagaDecisions.Keep(image) : SagaDecisions.Write(image, notified, SagaAction.None.Instance, DueChange.Keep);
+            if (saga.HasNews) return SagaDecisions.Keep(image);
+            return SagaDecisions.Write(image, notified, SagaAction.None.Instance, DueChange.Keep);
         }
 
         if (plan is null) return SagaDecisions.Write(image, notified, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));

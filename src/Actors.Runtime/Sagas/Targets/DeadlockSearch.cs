@@ -45,7 +45,9 @@ internal sealed class DeadlockSearch(IGrainFactory grains, SagaAddress origin, C
         return new Refusal(ActorsErrorCode.CommandRefused, detail) { Reason = SagaErrorCodes.Deadlock };
     }
 
-    /// <summary>Returns null if the saga is not blocked, else a cycle through the origin, or no waits if it is blocked by another.</summary>
+    /// <summary>
+    /// Returns null if the saga is not blocked, else a cycle through the origin, or no waits if it is blocked by another.
+    /// </summary>
     /// <param name="saga">The saga.</param>
     /// <param name="holding">The claim by which it blocks the saga before it; null if it is that saga's child.</param>
     /// <param name="path">The waits from the origin to the saga.</param>

@@ -215,8 +215,8 @@ public sealed class ChildSagaTests(FamilyHost host) : IClassFixture<FamilyHost>
     public async Task A_saga_that_starts_many_of_itself_ends_at_the_greatest_width()
     {
         const string Child = "{'saga':'SELF','id':'{{id}}-{{index}}','input':{'list':'{{input.list}}'}}";
-        var name = await host.DefineAsync(
-            $"{{'input':{{'list':'array'}},'steps':[{{'name':'each','forEach':'{{{{input.list}}}}','parallelism':1,'do':{Child},'undo':{Child}}}]}}");
+        const string Loop = "{'name':'each','forEach':'{{input.list}}','parallelism':1,'do':" + Child + ",'undo':" + Child + "}";
+        var name = await host.DefineAsync("{'input':{'list':'array'},'steps':[" + Loop + "]}");
 
         var root = await host.StartJsonAsync(name, _id, $"{{'list':[{string.Join(',', Enumerable.Range(0, 101))}]}}");
 

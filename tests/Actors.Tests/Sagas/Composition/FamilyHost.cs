@@ -166,7 +166,9 @@ public sealed class FamilyHost : IAsyncLifetime
             => saga.Pivot("refund", step => step.Do<Journal>((log, x, _) => log.WriteAsync(x, "refund")));
     }
 
-    /// <summary>Holds a stove until a signal. With an oven, it then takes that too. It waits once more after it has released both.</summary>
+    /// <summary>
+    /// Holds a stove until a signal. With an oven, it then takes that too. It waits once more after it has released both.
+    /// </summary>
     [Saga("cook")]
     internal sealed class Cook : SagaDefinition<CookInput>
     {
