@@ -16,6 +16,9 @@ internal static class CompositionRules
     internal static IEnumerable<string> Validate(SagaPlanStep step)
     {
         if (step.Permits is < 1 or > PermitsMax) yield return $"has {step.Permits} permits. Use 1 to {PermitsMax}.";
+        var retriesChild = SagaCommand.IsChild(step.Do) && !step.Retry.RetriedCodes.IsEmpty;
+        var retriesUndo = SagaCommand.IsChild(step.Undo) && !step.UndoRetry.RetriedCodes.IsEmpty;
+        if (retriesChild || retriesUndo) yield return "retries the codes of a child, which runs once. Retry them in the child's steps.";
         if (!SagaCommand.IsChild(step.Do)) yield break;
         if (step.Class == SagaStepClass.Query) yield return "is a query, but starts a saga. Make it compensatable, a pivot or retriable.";
         if (step.Until is { } signal) yield return $"starts a saga, so '{signal}' cannot end it. Let the child wait for that signal.";

@@ -225,6 +225,7 @@ public sealed class SagaBuilder<TInput>
     /// <summary>Sets a deadline that comes from the input. A start whose input gives an invalid time is refused.</summary>
     /// <param name="time">Returns a duration from the start, or a date. It cannot read results.</param>
     /// <exception cref="InvalidOperationException">It is called inside of a group or a branch.</exception>
+    [OverloadResolutionPriority(-1)]
     public SagaBuilder<TInput> Deadline(Func<SagaContext<TInput>, SagaTime> time)
     {
         ArgumentNullException.ThrowIfNull(time);

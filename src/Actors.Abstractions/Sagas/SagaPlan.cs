@@ -54,9 +54,8 @@ public sealed record SagaPlan
         }
     }
 
-    /// <summary>Whether the saga can start a child or take a lock.</summary>
-    internal bool Composes
-        => Steps.Any(step => step.Class == SagaStepClass.Hold || SagaCommand.IsChild(step.Do) || SagaCommand.IsChild(step.Undo));
+    /// <summary>Whether the saga has children, locks, computed times, waits for several signals, failures or events of its own.</summary>
+    internal bool Composes => HasComputedDeadline || Steps.Any(step => step.Composes);
 
     /// <summary>The names of the signals that the saga takes.</summary>
     internal IEnumerable<string> Signals => Steps.SelectMany(step => step.Signals).Distinct();
@@ -204,6 +203,16 @@ public sealed record SagaPlanStep
 
     /// <summary>Zero is the shortest time that can be computed, which is what a restored saga must assume.</summary>
     internal SagaPlanStep WithComputedTime() => this with { HasComputedTime = true, Timeout = TimeSpan.Zero };
+
+    /// <inheritdoc cref="SagaPlan.Composes"/>
+    internal bool Composes
+    {
+        get
+        {
+            if (SagaCommand.IsChild(Do) || SagaCommand.IsChild(Undo)) return true;
+            return Class == SagaStepClass.Hold || HasComputedTime || AnyOf is not null || IsLocal;
+        }
+    }
 
     /// <summary>A step with the default timeout and retries of its class.</summary>
     internal static SagaPlanStep Create(string name, SagaStepClass stepClass) => new()

@@ -113,6 +113,7 @@ public static class SagaWaitExtensions
         where TInput : class
     {
         ArgumentNullException.ThrowIfNull(time);
-        step.Set(step.ToPlan().WithComputedTime(), new(kind, _ => "", context => SagaCommand.Timed(kind, time(context))));
+        var timed = new StepCommand<TInput>(kind, _ => "", context => SagaCommand.Timed(kind, DateOffsets.Compute(() => time(context))));
+        step.Set(step.ToPlan().WithComputedTime(), timed);
     }
 }

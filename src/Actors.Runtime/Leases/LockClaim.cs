@@ -49,9 +49,11 @@ internal interface IClaimantGrain : IGrainWithStringKey
     [Alias("Notify")]
     Task<bool> NotifyAsync(string claimId, CancellationToken cancellationToken);
 
-    /// <summary>An operator breaks the lock. When this returns, the claimant begins nothing more under the claim.</summary>
+    /// <summary>
+    /// An operator breaks the lock. Returns null when the claimant begins nothing more under the claim, or else why it cannot stop.
+    /// </summary>
     [Alias("Lose")]
-    Task LoseAsync(string claimId, string reason, CancellationToken cancellationToken);
+    Task<Refusal?> LoseAsync(string claimId, string reason, CancellationToken cancellationToken);
 }
 
 /// <summary>A claim that holds a lock, with the kind and the key of its claimant.</summary>

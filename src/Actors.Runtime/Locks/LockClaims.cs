@@ -89,7 +89,9 @@ internal sealed partial class LockClaims(
         var isFirst = _breaks.TryAdd(lease.Id, done.Task);
         try
         {
-            await Claimant(lease).LoseAsync(lease.Id, command.Reason, cancellationToken);
+            var refusal = await Claimant(lease).LoseAsync(lease.Id, command.Reason, cancellationToken);
+            if (refusal is not null) return new LockReply.Refused(refusal);
+
             await RemoveRowAsync(lease);
             await LoadAsync();
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Feed;
 using Actors.Storage;
 
 namespace Actors.Records;
@@ -74,6 +75,9 @@ internal readonly record struct RecordEvent(string Type, object Data, bool Lates
 
     /// <summary>The trace that the event belongs to. Null: that of its command.</summary>
     public string? Trace { get; init; }
+
+    /// <summary>The chain that the event continues. Null: that of its command.</summary>
+    public EventChain? Chain { get; init; }
 }
 
 /// <summary>

@@ -182,7 +182,7 @@ internal static class RecordWrites
         var siblings = by.Hops > 0 ? events.Where(one => !one.LatestOnly).CountBy(one => one.Type).ToDictionary() : null;
         foreach (var @event in events)
         {
-            var chain = EventChain.Of(by).Widen(siblings?.GetValueOrDefault(@event.Type, 1) ?? 1);
+            var chain = (@event.Chain ?? EventChain.Of(by)).Widen(siblings?.GetValueOrDefault(@event.Type, 1) ?? 1);
             if (@event.IsDue) yield return new(@event, By: null, EventChain.None);
             else yield return new(@event with { Trace = @event.Trace ?? trace }, by.Name, chain);
         }

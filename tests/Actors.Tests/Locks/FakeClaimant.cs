@@ -78,5 +78,9 @@ internal sealed class FakeClaimantGrain : Grain, IClaimantGrain
     public Task<bool> NotifyAsync(string claimId, CancellationToken cancellationToken)
         => Task.FromResult(FakeClaimant.Of(claimId).Notify());
 
-    public Task LoseAsync(string claimId, string reason, CancellationToken cancellationToken) => FakeClaimant.Of(claimId).OnLose(reason);
+    public async Task<Refusal?> LoseAsync(string claimId, string reason, CancellationToken cancellationToken)
+    {
+        await FakeClaimant.Of(claimId).OnLose(reason);
+        return null;
+    }
 }

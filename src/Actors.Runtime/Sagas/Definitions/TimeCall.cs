@@ -1,10 +1,11 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Actors.Input;
 
 namespace Actors.Sagas.Definitions;
 
 /// <summary>The time of a wait or a deadline that is a placeholder. Errors never quote the text, which can be a secret.</summary>
-internal sealed class TimeCall : JsonCall
+internal sealed partial class TimeCall : JsonCall
 {
     private const string UseDate = "Use ISO 8601 with an offset, such as 2026-01-31T12:00:00+02:00.";
 
@@ -22,9 +23,14 @@ internal sealed class TimeCall : JsonCall
         }
 
         Source = Templates.Whole(part, PlaceholderUse.Value);
-        if (Source.DeclaredType is JsonValueKind.String or JsonValueKind.Undefined) return;
-        if (isDate) throw part.Fault("The value is no date. Use a string.");
-        if (Source.DeclaredType != JsonValueKind.Number) throw part.Fault("The value is no duration. Use a number or a string.");
+        if (Source.DeclaredType is not (JsonValueKind.String or JsonValueKind.Undefined))
+        {
+            if (isDate) throw part.Fault("The value is no date. Use a string.");
+            if (Source.DeclaredType != JsonValueKind.Number) throw part.Fault("The value is no duration. Use a number or a string.");
+        }
+
+        // A saga shows when it wakes, so a time is no more secret than a text.
+        _ = new Templates(scope).Whole(part, PlaceholderUse.Text);
     }
 
     internal override string Kind { get; }
@@ -52,11 +58,15 @@ internal sealed class TimeCall : JsonCall
     private static SagaTime ReadDate(JsonElement value)
     {
         var text = value.ValueKind == JsonValueKind.String ? value.GetString()! : "";
-        if (!TimeInput.TryRead(text, out var date, out _)) return SagaTime.Invalid($"is no date. {UseDate}");
+        if (!TimeInput.TryRead(text, out var date, out _) || !Year().IsMatch(text)) return SagaTime.Invalid($"is no date. {UseDate}");
 
         // To guess the zone would deliver an order hours early or late.
         return TimeInput.HasOffset(text) ? date : SagaTime.Invalid($"has no offset. {UseDate}");
     }
+
+    /// <summary>Four digits that are no offset and no fraction.</summary>
+    [GeneratedRegex(@"(?<![-+.,:\d])\d{4}")]
+    private static partial Regex Year();
 
     private static SagaTime ReadDuration(JsonElement value)
     {

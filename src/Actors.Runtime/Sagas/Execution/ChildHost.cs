@@ -12,6 +12,8 @@ namespace Actors.Sagas;
 /// <param name="cell">Its cell.</param>
 /// <param name="registry">Has the plan of a saga that exists.</param>
 /// <param name="catalog">Finds the definition of a new one.</param>
+/// <param name="driver">Its driver.</param>
+/// <param name="duties">Carries out its duties.</param>
 /// <param name="start">Starts the saga as the parent's child.</param>
 /// <param name="act">Executes an action.</param>
 internal sealed class ChildHost(
@@ -19,6 +21,8 @@ internal sealed class ChildHost(
     RecordCell<SagaState> cell,
     SagaRegistry registry,
     SagaCatalog catalog,
+    SagaDriver driver,
+    DutyRunner duties,
     Func<ChildRequest, Task<SagaReply>> start,
     Func<ActOnSaga, Task<SagaReply>> act)
 {
@@ -34,6 +38,8 @@ internal sealed class ChildHost(
         }
 
         if (request.Stop is { } verb && await StopAsync(request, verb) is { } needsBuild) return new CommandReply.Refused(needsBuild);
+
+        if (request.Stop == SagaVerb.Terminate && ChildAnswers.IsChildOf(cell.Image.State, request)) await AwaitDescendantsAsync();
 
         // The parent sleeps after this answer, so it must not be older than the child's last notice.
         var saga = await cell.ReadAsync(static (image, _) => image.State) ?? throw RecordFaults.Fenced(key, "the saga was deleted");
@@ -61,7 +67,7 @@ internal sealed class ChildHost(
     }
 
     /// <summary>
-    /// A child that refuses a cancellation has passed its pivot, or needs an operator. It notifies its parent either way.
+    /// A child that has reached its pivot refuses a cancellation, and goes on.
     /// </summary>
     private async Task<Refusal?> StopAsync(ChildRequest request, SagaVerb verb)
     {
@@ -74,7 +80,17 @@ internal sealed class ChildHost(
         }
 
         var reason = verb == SagaVerb.Cancel ? "Its parent compensates." : "Its parent was terminated.";
-        await act(new ActOnSaga { Verb = verb, RequestId = $"{request.Parent.Request}/{WireNames.Of(verb)}", Reason = reason });
+        var action = new ActOnSaga { Verb = verb, RequestId = $"{request.Parent.Request}/{WireNames.Of(verb)}", Reason = reason };
+        var mayHaveGoneFurther = await act(action) is SagaReply.Refused { Refusal.Code: ActorsErrorCode.SagaActionConflict };
+        if (mayHaveGoneFurther) await driver.HaltAsync(SagaMachine.StopRestored);
         return null;
+    }
+
+    /// <summary>The parent releases its locks after the answer, so nothing may run under them any more.</summary>
+    private async Task AwaitDescendantsAsync()
+    {
+        await duties.RunAsync();
+        if (cell.Image.State is not { } saga || SagaDuties.Of(saga).Terminations.IsEmpty) return;
+        throw new RecordFaultException(ActorsErrorCode.Unavailable, $"The children of '{key}' are not terminated yet.");
     }
 }

@@ -53,7 +53,8 @@ internal sealed partial class DutyRunner(
     private async Task<SagaDuties> CarryOutAsync(SagaDuties owed)
     {
         var terminated = await TryAllAsync(owed.Terminations, TerminateAsync);
-        var withdrawing = TryAllAsync(owed.Withdrawals, WithdrawAsync);
+        var areStopped = terminated.Count == owed.Terminations.Length;
+        var withdrawing = TryAllAsync(areStopped ? owed.Withdrawals : [], WithdrawAsync);
         var isNotified = owed.Notice is { } parent && await TryAsync(() => ParentOf(parent).AskAgainAsync(CancellationToken.None));
         return new SagaDuties(isNotified ? owed.Notice : null, [.. await withdrawing], [.. terminated]);
     }
@@ -68,10 +69,10 @@ internal sealed partial class DutyRunner(
     private IRelatedSagaGrain ParentOf(ParentLink parent)
         => grains.GetRecordGrain<IRelatedSagaGrain>(SagaKeys.Kind(parent.Saga.Definition), parent.Saga.Id);
 
-    private async Task<IEnumerable<T>> TryAllAsync<T>(IReadOnlyList<T> duties, Func<T, Task> carryOut)
+    private async Task<List<T>> TryAllAsync<T>(IReadOnlyList<T> duties, Func<T, Task> carryOut)
     {
         var isDone = await Task.WhenAll(duties.Select(duty => TryAsync(() => carryOut(duty))));
-        return duties.Where((_, index) => isDone[index]);
+        return [.. duties.Where((_, index) => isDone[index])];
     }
 
     private async Task<bool> TryAsync(Func<Task> duty)

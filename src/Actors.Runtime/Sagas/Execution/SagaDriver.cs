@@ -77,12 +77,29 @@ internal sealed partial class SagaDriver(
         if (registry.PlanOf(saga)?.Steps[saga.Cursor].Until == name) _rounds.Interrupt();
     }
 
-    /// <summary>The saga is stuck because its lock was broken. Requests that wait for their turn or their delay are not sent.</summary>
-    internal void OnLockLost()
+    /// <summary>
+    /// Commits a decision that can make the saga stuck, and returns its refusal. Requests that wait for their turn or their delay are not
+    /// sent after it.
+    /// </summary>
+    internal async Task<Refusal?> HaltAsync(Func<RecordImage<SagaState>, Moment, SagaDecision> decide)
     {
+        var writes = false;
+        var reply = await cell.ExecuteAsync(Opening((image, now) =>
+        {
+            var decision = decide(image, now);
+            writes = decision.Writes;
+            return decision;
+        }));
+        if (!writes)
+        {
+            await cell.ConfirmAsync();
+            return reply.Refusal;
+        }
+
         _delay?.Cancel();
         _rounds.Interrupt();
         if (_run.IsCompleted) OnStopped(cell.Image.State!);
+        return null;
     }
 
     /// <summary>A child or a lock has news. Returns when the saga is sure to ask for it.</summary>

@@ -119,10 +119,12 @@ internal sealed class SagaGrain(
         var blueprint = Blueprint;
         var reader = new SagaActionReader(Key.Key, blueprint, targets);
         var by = CalledBy.Current.Name;
+        var children = await RunningChildren.FindAsync(GrainFactory, request, Cell.Image.State, cancellationToken);
         var writes = false;
         var reply = await SagaActionReceipts.ExecuteOnceAsync(Cell, request, Driver.Opening((image, now) =>
         {
             var (action, wrong) = reader.Read(request, image.State);
+            wrong ??= children.Refuse(request, image.State);
             var decision = wrong is null
                 ? SagaOperatorMachine.Act(image, blueprint?.Plan, action, _options, Process, now, by)
                 : SagaDecisions.Refuse(image, wrong);
@@ -174,6 +176,8 @@ internal sealed class SagaGrain(
             Cell,
             registry,
             catalog,
+            Driver,
+            Duties,
             child => StartAsync(child.Start!, signal: null, child, cancellationToken),
             action => ActAsync(action, cancellationToken));
         return host.AskAsync(request, cancellationToken);
@@ -192,15 +196,13 @@ internal sealed class SagaGrain(
         return true;
     }
 
-    public async Task LoseAsync(string claimId, string reason, CancellationToken cancellationToken)
+    public async Task<Refusal?> LoseAsync(string claimId, string reason, CancellationToken cancellationToken)
     {
         var by = CalledBy.Current.Name;
-        var hadClaim = SagaWaits.Of(Cell.Image.State)?.Claims.Contains(claimId) is true;
-        await Cell.ExecuteAsync(Driver.Opening((image, now) => SagaHoldMachine.Lose(image, claimId, reason, now, by)));
-
-        // The lock ends the lease as broken, before the saga's withdrawal could end it as released.
-        if (hadClaim) Driver.OnLockLost();
-        else await Cell.ConfirmAsync();
+        var children = await RunningChildren.FindAsync(GrainFactory, Cell.Image.State, cancellationToken);
+        return await Driver.HaltAsync((image, now) => children.RefuseBreak(image.State, claimId) is { } refusal
+            ? SagaDecisions.Refuse(image, refusal)
+            : SagaHoldMachine.Lose(image, claimId, reason, now, by));
     }
 
     public async Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)

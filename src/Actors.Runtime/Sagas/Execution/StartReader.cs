@@ -11,7 +11,7 @@ internal readonly struct StartReader(
     string id, SagaBlueprint blueprint, SagaRegistry registry, ClusterRelease release, SagaOptions options)
 {
     private static readonly Refusal NeedsUpgrade = new(
-        ActorsErrorCode.Unavailable, "The saga has children or locks, which need release 0.5.0. Start it when all silos are upgraded.");
+        ActorsErrorCode.Unavailable, "The saga has steps that need release 0.5.0. Start it when all silos are upgraded.");
 
     /// <param name="request">The start.</param>
     /// <param name="signal">The signal that comes with it, or null.</param>
@@ -29,7 +29,7 @@ internal readonly struct StartReader(
         {
             DerivedNonce = DerivedNonces.Of(blueprint.Plan, id, hash, options.KeySecret),
             OwnKeys = CanHaveOwnKeys(),
-            Chain = SagaChain.Of(CalledBy.Current),
+            Chain = SagaChain.Of(CalledBy.Current, blueprint.Plan),
         };
         if (child is not null) origin = AsChild(origin, child);
         if (blueprint.Plan.Composes && release.IsKnownToLack(ClusterFeature.SagaComposition)) refusal ??= NeedsUpgrade;
@@ -51,9 +51,7 @@ internal readonly struct StartReader(
     {
         DerivedNonce = SagaNonces.OfChild(child.Parent),
         Parent = child.Parent,
-        Recovery = child.Lost is { } lost
-            ? new SagaRecovery(lost.Epoch, Cursor: 0, lost.Since, Refusals: 0) { IsReviewed = lost.IsReviewed }
-            : null,
+        Recovery = child.Lost is { } lost ? new SagaRecovery(lost.Epoch, Cursor: 0, lost.Since, Refusals: 0) : null,
     };
 
     private static long RandomBits() => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));

@@ -52,7 +52,7 @@ internal static class SagaFamily
     internal static ChildReport ReportOf(SagaState child)
     {
         if (child.IsFinal()) return ChildReport.Ended;
-        var waitsForStuckChild = child is { AwaitedNews: SagaWaitReason.Child, LastError.Code: SagaErrorCodes.ChildStuck };
+        var waitsForStuckChild = child is { Children: not null, LastError.Code: SagaErrorCodes.ChildStuck };
         return waitsForStuckChild || child.Phase() == SagaPhase.Stuck ? ChildReport.Stuck : ChildReport.Running;
     }
 

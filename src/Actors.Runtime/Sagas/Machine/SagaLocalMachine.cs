@@ -25,7 +25,9 @@ internal static class SagaLocalMachine
     public static SagaDecision Emit(SagaTurn turn, string type, object data)
     {
         var passed = Pass(turn);
-        return passed with { Events = [new RecordEvent(type, data) { Trace = turn.Image.State!.Trace }, .. passed.Events] };
+        var saga = turn.Image.State!;
+        var emitted = new RecordEvent(type, data) { Trace = saga.Trace, Chain = saga.Chain?.OfEvents() };
+        return passed with { Events = [emitted, .. passed.Events] };
     }
 
     public static SagaDecision Fail(SagaTurn turn, CallOutcome.Failed failure)

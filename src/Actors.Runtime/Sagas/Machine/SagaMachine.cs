@@ -193,6 +193,14 @@ internal static class SagaMachine
         return SagaDecisions.Stuck(image, SagaRequests.PutInDoubt(image.State!), error, now);
     }
 
+    /// <summary>A restored child has refused its parent's cancellation. Unless an operator has let it go on, one must decide.</summary>
+    public static SagaDecision StopRestored(RecordImage<SagaState> image, Moment now)
+    {
+        if (image.State is not { Recovery.IsReviewed: false, Direction: SagaDirection.Forward } saga) return SagaDecisions.Keep(image);
+        if (!saga.Phase().IsActive()) return SagaDecisions.Keep(image);
+        return SagaDecisions.Stuck(image, SagaRequests.Interrupt(saga), SagaLostTime.ExplainTurnBack(saga, SagaErrorCodes.Cancelled), now);
+    }
+
     /// <summary>The saga has ended and is due: deletes it if its retention is over. Replies whether it was deleted.</summary>
     /// <param name="image">The record.</param>
     /// <param name="plan">The plan, which has the retention; null if this build does not have the definition.</param>

@@ -18,7 +18,8 @@ internal static class SagaProgress
 
         // An event belongs to the step before it, which is done however late it is.
         var step = plan.Steps[saga.Cursor];
-        if (saga.IsLate(turn.Now) && step.Event is null) return SagaCompensation.MissDeadline(turn, saga, due);
+        var endsEarlierStep = step.Event is not null && saga.Cursor > 0;
+        if (saga.IsLate(turn.Now) && !endsEarlierStep) return SagaCompensation.MissDeadline(turn, saga, due);
 
         // The pivot is called only after this write, so a deadline can never undo it.
         if (saga.Cursor >= plan.Pivot) saga = saga with { DeadlineAt = null };

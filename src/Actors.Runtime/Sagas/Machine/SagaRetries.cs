@@ -16,7 +16,9 @@ internal static class SagaRetries
         var polled = round.FindAll(failed => failed.Failure.Notifier is null);
         if (polled.Count == 0) return SagaNews.Await(turn, saga, round);
 
-        var shown = polled.Find(failed => !failed.Failure.Kind.IsPending()) ?? polled[0];
+        var shown = polled.Find(failed => !failed.Failure.Kind.IsPending())
+            ?? round.Find(failed => failed.Failure.Code == SagaErrorCodes.ChildStuck)
+            ?? polled[0];
         var step = plan.Steps[shown.Attempt.Step];
         var noted = SagaRequests.NoteDoubts(saga, plan, round);
         var counted = shown.Attempt with

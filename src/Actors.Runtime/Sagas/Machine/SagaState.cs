@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json.Serialization;
+using Actors.Feed;
 using Actors.Records;
 using Actors.Security;
 using Actors.Upgrades;
@@ -306,5 +307,12 @@ internal readonly record struct StepRefusals(int Count, string? Code);
 /// </summary>
 internal sealed record SagaChain(int Hops, int Width, string? Path)
 {
-    internal static SagaChain? Of(CalledBy cause) => cause.Width > 0 ? new SagaChain(cause.Hops, cause.Width, cause.Path) : null;
+    /// <summary>A saga that emits events, or whose children can, could start itself again through a subscription alone.</summary>
+    internal static SagaChain? Of(CalledBy cause, SagaPlan plan)
+    {
+        var staysInChain = cause.Width > 0 || (cause.Hops > 0 && plan.Composes);
+        return staysInChain ? new SagaChain(cause.Hops, cause.Width, cause.Path) : null;
+    }
+
+    internal EventChain OfEvents() => EventChain.Of(new CalledBy(Name: null) { Hops = Hops, Width = Width, Path = Path });
 }

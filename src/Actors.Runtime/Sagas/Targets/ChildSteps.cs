@@ -109,6 +109,6 @@ internal sealed class ChildSteps : StepTarget
     {
         if (call.State.Recovery is not { } recovery || !call.Attempt.InDoubt) return null;
         var since = recovery.FirstChanceOf(call.Blueprint.Plan, call.Attempt.Step, call.State.RefusalsOf(call.Step.Name).Count);
-        return since is null ? null : new LostTime(recovery.Epoch, since.Value, recovery.IsReviewed);
+        return since is null ? null : new LostTime(recovery.Epoch, since.Value);
     }
 }

@@ -36,9 +36,9 @@ internal sealed record ChildRequest([property: Id(0)] ParentLink Parent, [proper
     public LostTime? Lost { get; init; }
 }
 
-/// <summary>The part of a parent's <see cref="SagaRecovery"/> that applies to a child.</summary>
+/// <summary>The part of a parent's <see cref="SagaRecovery"/> that applies to a child. A review of the parent does not.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.LostTime")]
-internal sealed record LostTime([property: Id(0)] long Epoch, [property: Id(1)] DateTimeOffset Since, [property: Id(2)] bool IsReviewed);
+internal sealed record LostTime([property: Id(0)] long Epoch, [property: Id(1)] DateTimeOffset Since);
 
 /// <summary>The edges of a saga in the graph of who waits for whom.</summary>
 /// <param name="Claims">The ids of the claims that it has not given up.</param>
@@ -50,13 +50,20 @@ internal sealed record SagaWaits(
     [property: Id(1)] LockClaim? Awaited,
     [property: Id(2)] ImmutableArray<SagaAddress> Children)
 {
+    /// <summary>The <see cref="ParentLink.Request"/> that has started the saga; null if it is no child.</summary>
+    [Id(3)]
+    public string? StartedBy { get; init; }
+
     internal static SagaWaits? Of(SagaState? saga)
     {
         if (saga is null || saga.IsFinal()) return null;
         return new SagaWaits(
             [.. SagaHolds.Live(saga).Select(hold => hold.Claim.Id)],
             SagaHolds.Live(saga).FirstOrDefault(hold => hold.Token is null)?.Claim,
-            [.. saga.Children?.Values.Select(child => new SagaAddress(child.Kind, child.Id)) ?? []]);
+            [.. saga.Children?.Values.Select(child => new SagaAddress(child.Kind, child.Id)) ?? []])
+        {
+            StartedBy = saga.Parent?.Request,
+        };
     }
 }
 

@@ -122,6 +122,19 @@ public sealed class ChildSagaTests(FamilyHost host) : IClassFixture<FamilyHost>
     }
 
     [Fact]
+    public async Task An_operator_cannot_take_a_running_child_for_done()
+    {
+        var meal = await StartMealAsync("soup");
+        await ActAsync(meal, SagaVerb.Pause);
+
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => ActAsync(meal, SagaVerb.MarkDone));
+        await DishOf("soup").TerminateAsync(cancellationToken: Cancel);
+
+        Assert.Contains($"'dish/{_id}-soup' has not ended", refused.Message);
+        Assert.Equal("serve", (await ActAsync(meal, SagaVerb.MarkDone)).Step);
+    }
+
+    [Fact]
     public async Task A_child_outlasts_its_retention_and_a_purge_while_its_parent_is_paused()
     {
         var meal = await StartMealAsync("soup");
@@ -191,7 +204,7 @@ public sealed class ChildSagaTests(FamilyHost host) : IClassFixture<FamilyHost>
         var request = new ChildRequest(new ParentLink(new SagaParent("meal", _id, "dishes", 0), Request: _id, Depth: 1, Width: 1), stop)
         {
             Start = new StartSaga { Input = "{}" },
-            Lost = new LostTime(Epochs.At(now), Since: now.AddHours(-1), IsReviewed: false),
+            Lost = new LostTime(Epochs.At(now), Since: now.AddHours(-1)),
         };
 
         var reply = await host.Node.Grains.GetRecordGrain<IRelatedSagaGrain>("saga/dish", _id).AskChildAsync(request, Cancel);

@@ -1,5 +1,6 @@
 using Actors.Locks;
 using Actors.Sagas;
+using Actors.Tests.Support;
 using static Actors.Tests.Sagas.FamilyHost;
 
 namespace Actors.Tests.Sagas;
@@ -107,6 +108,23 @@ public sealed class HoldTests(FamilyHost host) : IClassFixture<FamilyHost>
         var signalled = await saga.SignalAsync(Cook.Boiled, new Go(), Cancel);
 
         Assert.Equal(SagaStatus.Stuck, signalled.Status);
+    }
+
+    [Fact]
+    public async Task A_lock_stays_with_a_saga_until_its_children_have_stopped()
+    {
+        var hall = NewId();
+        var banquet = await host.Node.Client.Sagas.StartAsync(NewId(), new BanquetInput(hall, _stove), cancellationToken: Cancel);
+        var child = host.Get("cook", banquet.Id);
+        await TokenAsync(child);
+        var token = (await banquet.DescribeAsync(Cancel)).Locks[0].FencingToken!.Value;
+
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => Locks.BreakAsync(hall, token, "Fire.", Cancel));
+        await banquet.TerminateAsync(cancellationToken: Cancel);
+
+        Assert.Contains($"'cook/{banquet.Id}'", refused.Message);
+        await using var job = await Locks.AcquireAsync(hall, wait: Eventually.DefaultTimeout, cancellationToken: Cancel);
+        Assert.Equal(SagaStatus.Terminated, (await child.DescribeAsync(Cancel)).Status);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
@@ -46,6 +47,19 @@ public sealed class NewsTests
         var noticeOfEnd = SagaDuties.Of(_image.State);
         Assert.Equal(DueChange.In(Plan.Retention!.Value), Commit(SagaDutyMachine.Discharge(_image, noticeOfEnd, Plan, Now)).Due);
         Assert.StartsWith("""{"format":4""", SagaState.Type.Write(_image.State));
+    }
+
+    [Fact]
+    public void A_stuck_child_shows_while_another_request_of_its_round_is_in_progress()
+    {
+        var child = new ChildLink("saga/dish", "1", new ParentLink(new SagaParent("order", "1", "hold", null), "request", 1, 1));
+        var saga = _image.State! with { Children = ImmutableSortedDictionary<string, ChildLink>.Empty.Add("hold", child) };
+        var stuck = StillRunning with { Failure = StillRunning.Failure with { Code = SagaErrorCodes.ChildStuck } };
+        var polled = StillRunning with { Failure = new(FailureKind.InProgress, SagaErrorCodes.UnderWay, "") };
+
+        var next = SagaRetries.Repeat(new SagaTurn(_image, Plan, Now), saga, [polled, stuck], jitter: 0).Next!;
+
+        Assert.Equal(ChildReport.Stuck, SagaFamily.ReportOf(next));
     }
 
     private Decision<SagaState, MachineReply> Apply(string happening) => Commit(happening switch

@@ -34,13 +34,16 @@ public class MoneyHost : IAsyncLifetime
     }
 
     /// <summary>Recovers the store after a time. A saga cannot tell that from a restore of a backup that is as old.</summary>
-    internal async Task RestoreAsync(TimeSpan lost = default)
+    internal static async Task RestoreAsync(ActorsTestHost node, TimeSpan lost = default)
     {
-        var store = Node.Services.GetRequiredService<RecordStore>();
-        await store.RecoverAsync(TimeSpan.Zero, above: Epochs.At(Now + lost), TestContext.Current.CancellationToken);
-        await Node.RestartAsync();
-        await Node.AdvanceAsync(lost + TimeSpan.FromSeconds(1));
+        var store = node.Services.GetRequiredService<RecordStore>();
+        var now = node.Services.GetRequiredService<TimeProvider>().GetUtcNow();
+        await store.RecoverAsync(TimeSpan.Zero, above: Epochs.At(now + lost), TestContext.Current.CancellationToken);
+        await node.RestartAsync();
+        await node.AdvanceAsync(lost + TimeSpan.FromSeconds(1));
     }
+
+    internal Task RestoreAsync(TimeSpan lost = default) => RestoreAsync(Node, lost);
 
     public sealed record Sale(string Service, string[] Payees);
 

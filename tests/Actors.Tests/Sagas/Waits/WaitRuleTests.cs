@@ -1,9 +1,11 @@
+using System.Collections.Immutable;
 using Actors.Entities;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Checks;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
+using Actors.Security;
 using Actors.Storage;
 using static Actors.Tests.Sagas.WaitHost;
 
@@ -34,6 +36,11 @@ public sealed class WaitRuleTests
     [InlineData(Any + "{'a':{},'b':{}}},{'name':'c','emit':'d','body':{'e':'{{results.a}}'}}", "can be missing")]
     [InlineData("{'name':'a','delaySeconds':'5'}", "Use a number, or one placeholder")]
     [InlineData("{'name':'a','delayUntil':'{{input.list}}'}", "no date")]
+    [InlineData("{'name':'a','class':'pivot','do':{'saga':'b','id':'{{id}}'},'retry':{'retriedCodes':['c']}}", "runs once")]
+    [InlineData("{'name':'a','class':'query','do':{'saga':'b','id':'{{id}}'}}", "is a query")]
+    [InlineData("{'name':'a','class':'pivot','do':{'saga':'b','id':'c'}}", "the same id")]
+    [InlineData("{'name':'g','parallel':[{'name':'a','hold':'b','steps':[{'name':'c','emit':'d'}]}]}", "cannot run in parallel")]
+    [InlineData("{'name':'s','signal':{'at':'secret'},'timeoutSeconds':1},{'name':'a','delayUntil':'{{results.s.at}}'}", "is a secret")]
     [InlineData("{'name':'a','delayUntil':'{{id}}','delaySeconds':1}", "Use either")]
     public void A_declaration_that_cannot_hold_is_refused(string steps, string reason)
         => Assert.Contains(reason, Assert.Throws<DefinitionException>(() => RefusalDefinitionTests.Read(steps)).Message);
@@ -76,6 +83,43 @@ public sealed class WaitRuleTests
 
         Assert.Equal(Now.Utc.AddHours(1), saga.State.RetryAt);
         Assert.Equal(Now.Utc, new SagaRecovery(Epoch: 0, Cursor: 0, Now.Utc, Refusals: 0).FirstChanceOf(saga.Plan, step: 1));
+    }
+
+    [Theory]
+    [InlineData("2026-01-05T12:00:00", SagaErrorCodes.InvalidTime)]
+    [InlineData("2026-01-05T12:00:00+09:00", null)]
+    public void A_date_in_a_response_needs_an_offset(string date, string? code)
+    {
+        var saga = new Run(Build(saga => saga
+            .Query("quote", step => step.Do(_ => HttpCommand.Get("https://a.example/")))
+            .DelayUntil("wait", x => x.Result<Quote>("quote").At)));
+
+        saga.Reply($$"""{"unknown":1,"at":"{{date}}"}""");
+
+        Assert.Equal(code, saga.State.Cause?.Code);
+    }
+
+    [Fact]
+    public void An_event_continues_the_chain_that_has_started_its_saga()
+    {
+        var blueprint = Build(saga => saga
+            .Query("quote", step => step.Do(_ => HttpCommand.Get("https://a.example/")))
+            .Emit(_ => new Served()));
+        var origin = new SagaOrigin(1) { Chain = SagaChain.Of(new CalledBy("subscription/again") { Hops = 7 }, blueprint.Plan) };
+
+        var events = new Run(blueprint, origin).Reply("{}");
+
+        Assert.Equal(7, events[0].Chain?.Hops);
+    }
+
+    [Fact]
+    public void A_saga_that_is_late_at_its_start_emits_nothing()
+    {
+        var blueprint = Build(saga => saga.Deadline(new(0, 30, 0)).Emit(_ => new Served()));
+
+        var saga = new Run(blueprint, new SagaOrigin(1) { Deadline = Now.Utc.AddMinutes(-1) });
+
+        Assert.Equal((SagaStatus.Compensated, null), (saga.State.Status, saga.State.ResultOf("emit-served")));
     }
 
     [Fact]
@@ -131,6 +175,8 @@ public sealed class WaitRuleTests
     private static SagaBlueprint Build(Func<SagaBuilder<Placed>, SagaBuilder<Placed>> steps)
         => steps(new SagaBuilder<Placed>()).ToBlueprint(new SagaAttribute("rules"));
 
+    private sealed record Quote(DateTime At);
+
     /// <summary>A started saga without a driver.</summary>
     private sealed class Run
     {
@@ -138,10 +184,10 @@ public sealed class WaitRuleTests
         private readonly SagaBlueprint _blueprint;
         private RecordImage<SagaState> _image;
 
-        internal Run(SagaBlueprint blueprint)
+        internal Run(SagaBlueprint blueprint, SagaOrigin? origin = null)
         {
             _blueprint = blueprint;
-            Commit(SagaMachine.Start(_image, Plan, new StartSaga { Input = "{}" }, "", _options, "silo", Now, new SagaOrigin(1)));
+            Commit(SagaMachine.Start(_image, Plan, new StartSaga { Input = "{}" }, "", _options, "silo", Now, origin ?? new(1)));
         }
 
         internal SagaPlan Plan => _blueprint.Plan;
@@ -155,6 +201,9 @@ public sealed class WaitRuleTests
 
         internal bool Signal(string name)
             => Commit(SagaSignalMachine.Signal(_image, Plan, new(name, "{}"), _options, "silo", Now)).Reply.Refusal is null;
+
+        internal ImmutableArray<RecordEvent> Reply(string result)
+            => Commit(SagaStepMachine.Done(_image, Plan, SagaRounds.NextAttempt(State, State.Cursor), new(result), Now)).Events;
 
         /// <summary>Claims and grants the lock of the first step. Returns the events of the grant's commit.</summary>
         internal IEnumerable<string> Grant()

@@ -121,6 +121,7 @@ public sealed class WaitTests(WaitHost node) : IClassFixture<WaitHost>
     [InlineData("supper", "'wait':'400d','at':'NOW'", "0 s to 365 days")]
     [InlineData("supper", "'at':'NOW'", "no duration")]
     [InlineData("supper", "'wait':'1h','at':'soon'", "is no date")]
+    [InlineData("supper", "'wait':'1h','at':'Jan 5 12:00 GMT'", "is no date")]
     [InlineData("supper", "'wait':'1h','at':'2027-01-01 12:00'", "has no offset")]
     public async Task An_input_that_gives_an_impossible_time_is_refused(string definition, string input, string advice)
     {
