@@ -18,9 +18,9 @@ internal static class DateOffsets
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip,
     };
 
-    // A lambda reads results through its context, and those of children through objects that have none.
+    // What the lambda of a time has read. It reads results through its context, and those of children through objects that have none.
     [ThreadStatic]
-    private static bool _computesTime;
+    private static List<(string Json, Type Type)>? _reads;
 
     /// <summary>Checks the dates of a valid input or payload, if the plan computes any time.</summary>
     /// <exception cref="JsonException">A date has no offset.</exception>
@@ -29,20 +29,19 @@ internal static class DateOffsets
         if (plan.HasComputedDeadline || plan.Steps.Any(step => step.HasComputedTime)) Require(json, type);
     }
 
-    /// <summary>Checks the dates of a result, if the lambda of a time reads it. Other lambdas may not care about their zone.</summary>
-    /// <exception cref="JsonException">A date has no offset.</exception>
-    internal static void RequireForTime(string json, Type type)
-    {
-        if (_computesTime) Require(json, type);
-    }
+    /// <summary>Notes that a lambda has read a result. Only that of a time cares about the zones of its dates.</summary>
+    internal static void NoteRead(string json, Type type) => _reads?.Add((json, type));
 
-    /// <summary>Runs the lambda of a time. The time is invalid if a result that it reads has a date without an offset.</summary>
-    internal static SagaTime Compute(Func<SagaTime> time)
+    /// <summary>Runs the lambda of a time. A date is invalid if a result that it may come from has one without an offset.</summary>
+    internal static SagaTime Compute(Func<SagaTime> lambda)
     {
-        _computesTime = true;
+        var reads = _reads = [];
         try
         {
-            return time();
+            var time = lambda();
+            if (time.Date is null) return time;
+            foreach (var (json, type) in reads) Require(json, type);
+            return time;
         }
         catch (MissingOffsetException exception)
         {
@@ -50,7 +49,7 @@ internal static class DateOffsets
         }
         finally
         {
-            _computesTime = false;
+            _reads = null;
         }
     }
 
@@ -66,17 +65,17 @@ internal static class DateOffsets
         }
     }
 
-    /// <summary>Only checks. Its caller does not use the value.</summary>
     private sealed class Converter<TDate> : JsonConverter<TDate>
         where TDate : struct
     {
         public override TDate Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {
-            var isDate = reader.TryGetDateTimeOffset(out _) || reader.TryGetDateTime(out _);
-            return isDate && !TimeInput.HasOffset(reader.GetString()!) ? throw new MissingOffsetException() : default;
+            var date = JsonSerializer.Deserialize<TDate>(ref reader);
+            return TimeInput.HasOffset(reader.GetString()!) ? date : throw new MissingOffsetException();
         }
 
-        public override void Write(Utf8JsonWriter writer, TDate value, JsonSerializerOptions options) => throw new NotSupportedException();
+        public override void Write(Utf8JsonWriter writer, TDate value, JsonSerializerOptions options)
+            => JsonSerializer.Serialize(writer, value);
     }
 }
 

@@ -179,7 +179,7 @@ public sealed class SagaDataException : Exception
 
     internal static T Read<T>(string what, string json, bool isResponse = false)
     {
-        DateOffsets.RequireForTime(json, typeof(T));
+        DateOffsets.NoteRead(json, typeof(T));
         try
         {
             return StoredJson.Default.Read<T>(json, isResponse ? JsonOrigin.Response : JsonOrigin.Stored);

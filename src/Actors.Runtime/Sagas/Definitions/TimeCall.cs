@@ -58,15 +58,20 @@ internal sealed partial class TimeCall : JsonCall
     private static SagaTime ReadDate(JsonElement value)
     {
         var text = value.ValueKind == JsonValueKind.String ? value.GetString()! : "";
-        if (!TimeInput.TryRead(text, out var date, out _) || !Year().IsMatch(text)) return SagaTime.Invalid($"is no date. {UseDate}");
+        if (!TimeInput.TryRead(text, out var date, out _) || !HasYear(text)) return SagaTime.Invalid($"is no date. {UseDate}");
 
         // To guess the zone would deliver an order hours early or late.
         return TimeInput.HasOffset(text) ? date : SagaTime.Invalid($"has no offset. {UseDate}");
     }
 
-    /// <summary>Four digits that are no offset and no fraction.</summary>
-    [GeneratedRegex(@"(?<![-+.,:\d])\d{4}")]
-    private static partial Regex Year();
+    /// <summary>.NET would take the current year.</summary>
+    private static bool HasYear(string date) => FourDigits().IsMatch(ClockWithZone().Replace(date, " "));
+
+    [GeneratedRegex(@"\d{4}")]
+    private static partial Regex FourDigits();
+
+    [GeneratedRegex(@"\d{1,2}:[\d:.]+ ?[A-Za-z]* ?([-+][\d:]+)?")]
+    private static partial Regex ClockWithZone();
 
     private static SagaTime ReadDuration(JsonElement value)
     {

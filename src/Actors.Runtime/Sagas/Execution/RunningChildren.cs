@@ -33,15 +33,18 @@ internal sealed class RunningChildren
         => DecidesForChildren(action) ? FindAsync(grains, saga, cancellationToken) : Task.FromResult(Unasked);
 
     /// <summary>Returns why an operator may not say how a child's step has ended, or null.</summary>
-    internal Refusal? Refuse(ActOnSaga action, SagaState? saga)
+    internal Refusal? Refuse(ActOnSaga action, SagaState? saga, SagaPlan? plan)
     {
         if (!DecidesForChildren(action) || !saga.Phase().IsHalted()) return null;
+
+        // Before the pivot, a compensation cancels the children and waits for them.
+        if (action.Verb == SagaVerb.Compensate && saga!.Cursor != plan?.Pivot) return null;
 
         // The other members of a group or a batch are still asked afterwards.
         var current = (saga!.Step, SagaLoops.CurrentItem(saga));
         var affected = Of(saga).Where(child => action.Verb != SagaVerb.MarkDone || PlaceOf(child) == current);
         if (affected.FirstOrDefault() is not { } running) return null;
-        return SagaDecisions.Conflict(saga, $"Its child '{NameOf(running)}' has not ended. Cancel or terminate that first.");
+        return SagaDecisions.Conflict(saga, $"Its child '{NameOf(running)}' has not ended. End or terminate that first.");
     }
 
     /// <summary>Returns why the lock of a claim may not be broken, or null.</summary>
@@ -51,8 +54,8 @@ internal sealed class RunningChildren
         if (Of(saga).FirstOrDefault() is not { } running) return null;
         return new Refusal(
             ActorsErrorCode.InvalidRequest,
-            $"The holder's child '{NameOf(running)}' runs under this lock, and would go on without it. "
-            + "Terminate the child first, or cancel or terminate the holder, which releases the lock.");
+            $"The holder's child '{NameOf(running)}' may be running, and would go on without the lock. "
+            + "Try again when it has ended, or terminate the holder, which stops its children and releases the lock.");
     }
 
     private static bool DecidesForChildren(ActOnSaga action)

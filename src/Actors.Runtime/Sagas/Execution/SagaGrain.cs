@@ -124,7 +124,7 @@ internal sealed class SagaGrain(
         var reply = await SagaActionReceipts.ExecuteOnceAsync(Cell, request, Driver.Opening((image, now) =>
         {
             var (action, wrong) = reader.Read(request, image.State);
-            wrong ??= children.Refuse(request, image.State);
+            wrong ??= children.Refuse(request, image.State, blueprint?.Plan);
             var decision = wrong is null
                 ? SagaOperatorMachine.Act(image, blueprint?.Plan, action, _options, Process, now, by)
                 : SagaDecisions.Refuse(image, wrong);

@@ -95,7 +95,8 @@ internal static class SagaDescriptions
     /// <summary>The record counts the attempts of the current request, and each refusal has ended one.</summary>
     private static int RefusalsAtStep(SagaState state) => state.Direction == SagaDirection.Forward ? state.RefusalsOf(state.Step).Count : 0;
 
-    private static bool ShowsCause(SagaState state) => state.Status is SagaStatus.Compensating or SagaStatus.Compensated;
+    private static bool ShowsCause(SagaState state)
+        => state.Status is SagaStatus.Compensating or SagaStatus.Compensated && SagaFamily.ReportOf(state) != ChildReport.Stuck;
 
     internal static string Results(SagaState state)
     {

@@ -30,7 +30,13 @@ internal static class SagaDecisions
     }
 
     public static RecordEvent EventOf(string type, SagaState saga)
-        => new(type, new SagaChanged(WireNames.Of(saga.Status), saga.Step, saga.LastError ?? saga.Cause)) { Trace = saga.Trace };
+        => new(type, new SagaChanged(WireNames.Of(saga.Status), saga.Step, saga.LastError ?? saga.Cause))
+        {
+            Trace = saga.Trace,
+
+            // A subscription to the events of a child could start its parent again.
+            Chain = saga.Parent is null ? null : saga.Chain?.OfEvents(),
+        };
 
     /// <summary>Ends the saga with a final status. Its event is named after the status, such as "saga-completed".</summary>
     public static SagaDecision End(RecordImage<SagaState> image, SagaState saga, SagaStatus status, SagaPlan? plan)

@@ -16,9 +16,9 @@ internal static class SagaRetries
         var polled = round.FindAll(failed => failed.Failure.Notifier is null);
         if (polled.Count == 0) return SagaNews.Await(turn, saga, round);
 
-        var shown = polled.Find(failed => !failed.Failure.Kind.IsPending())
-            ?? round.Find(failed => failed.Failure.Code == SagaErrorCodes.ChildStuck)
-            ?? polled[0];
+        // A stuck child needs an operator, and the other requests only time.
+        var stuckChild = round.Find(failed => failed.Failure is { Code: SagaErrorCodes.ChildStuck, Notifier: not null });
+        var shown = polled.Find(failed => !failed.Failure.Kind.IsPending()) ?? stuckChild ?? polled[0];
         var step = plan.Steps[shown.Attempt.Step];
         var noted = SagaRequests.NoteDoubts(saga, plan, round);
         var counted = shown.Attempt with
@@ -45,7 +45,7 @@ internal static class SagaRetries
             Step = step.Name,
             Attempts = counted.Number,
             InProgressSince = inProgressSince,
-            LastError = shown.ErrorIn(plan),
+            LastError = (stuckChild ?? shown).ErrorIn(plan),
             RetryAt = null,
         };
         return isStored ? turn.Sleep(next, until: turn.Now.Utc + delay) : SagaDecisions.Write(turn.Image, next, wait, DueChange.Keep);

@@ -40,13 +40,15 @@ internal sealed class EntitySteps : StepTarget
         var saga = new CalledBy($"{SagaKeys.Kind(call.State.Definition)}/{call.Id}");
         if (call.State.Chain is not { } chain) return saga;
 
-        // Each command that the saga can send to an entity can continue the chain, so the chain gets that many times as wide.
+        // Each command that the saga can send to an entity or a child can continue the chain, and so widens it.
         var commands = call.Blueprint.Plan.Steps
-            .Where(step => IsEntity(step.Do) || IsEntity(step.Undo))
+            .Where(step => Continues(step.Do) || Continues(step.Undo))
             .Sum(step => (long?)call.State.LoopOf(step.Name)?.Count ?? 1);
-        return saga with { Hops = chain.Hops, Width = (int)Math.Min(chain.Width * commands, int.MaxValue), Path = chain.Path };
+        var width = Math.Max(chain.Width, 1) * commands;
+        return saga with { Hops = chain.Hops, Width = (int)Math.Min(width, int.MaxValue), Path = chain.Path };
 
-        static bool IsEntity(string? kind) => kind?.StartsWith(GrainTypes.Entity, StringComparison.Ordinal) is true;
+        static bool Continues(string? kind)
+            => SagaCommand.IsChild(kind) || kind?.StartsWith(GrainTypes.Entity, StringComparison.Ordinal) is true;
     }
 
     private static ImmutableArray<string> UnstoredRefusals(StepCall call)

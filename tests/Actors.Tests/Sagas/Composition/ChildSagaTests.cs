@@ -1,9 +1,12 @@
 using Actors.Commands;
 using Actors.Erasure;
+using Actors.Feed;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Targets;
+using Actors.Security;
 using Actors.Storage;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using static Actors.Tests.Sagas.FamilyHost;
 
@@ -132,6 +135,9 @@ public sealed class ChildSagaTests(FamilyHost host) : IClassFixture<FamilyHost>
 
         Assert.Contains($"'dish/{_id}-soup' has not ended", refused.Message);
         Assert.Equal("serve", (await ActAsync(meal, SagaVerb.MarkDone)).Step);
+
+        // The step has no result to serve, and would be retried beside the other tests.
+        await meal.TerminateAsync(cancellationToken: Cancel);
     }
 
     [Fact]
@@ -235,6 +241,30 @@ public sealed class ChildSagaTests(FamilyHost host) : IClassFixture<FamilyHost>
 
         Assert.Equal((SagaStatus.Compensated, SagaErrorCodes.TooManyChildren), await EndAsync(root));
         Assert.Equal(2, await Sagas.CountAsync(new ListSagas { Definition = name }, Cancel));
+    }
+
+    [Fact]
+    public async Task Children_continue_and_widen_the_chain_that_has_started_their_parent()
+    {
+        var name = await host.DefineAsync("""
+            {'input':{},'steps':[
+              {'name':'one','class':'pivot','do':{'saga':'refund','id':'{{id}}-1'}},
+              {'name':'two','class':'retriable','do':{'saga':'refund','id':'{{id}}-2'}}]}
+            """);
+
+        await StartInChainAsync();
+
+        Assert.Equal(Completed, await EndAsync(host.Get(name, _id)));
+        using var deadline = new CancellationTokenSource(Eventually.DefaultTimeout);
+        var ends = host.Node.Client.Events.FollowAsync("", kind: "saga/refund", type: "saga-completed");
+        var ended = await ends.FirstAsync(end => end.Key == $"{_id}-1", deadline.Token);
+        Assert.Equal(new EventChain(Hops: 3, Width: 2), EventChain.Of(ended.Id));
+
+        async Task StartInChainAsync()
+        {
+            new CalledBy("subscription/again") { Hops = 3 }.Enter();
+            await host.Node.Grains.GetRecordGrain<ISagaGrain>($"saga/{name}", _id).StartAsync(new StartSaga { Input = "{}" }, Cancel);
+        }
     }
 
     [Fact]

@@ -49,13 +49,15 @@ public sealed class NewsTests
         Assert.StartsWith("""{"format":4""", SagaState.Type.Write(_image.State));
     }
 
-    [Fact]
-    public void A_stuck_child_shows_while_another_request_of_its_round_is_in_progress()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_stuck_child_shows_while_another_request_of_its_round_is_repeated(bool isInProgress)
     {
         var child = new ChildLink("saga/dish", "1", new ParentLink(new SagaParent("order", "1", "hold", null), "request", 1, 1));
         var saga = _image.State! with { Children = ImmutableSortedDictionary<string, ChildLink>.Empty.Add("hold", child) };
         var stuck = StillRunning with { Failure = StillRunning.Failure with { Code = SagaErrorCodes.ChildStuck } };
-        var polled = StillRunning with { Failure = new(FailureKind.InProgress, SagaErrorCodes.UnderWay, "") };
+        var polled = StillRunning with { Failure = new(isInProgress ? FailureKind.InProgress : FailureKind.Unanswered, "other", "") };
 
         var next = SagaRetries.Repeat(new SagaTurn(_image, Plan, Now), saga, [polled, stuck], jitter: 0).Next!;
 

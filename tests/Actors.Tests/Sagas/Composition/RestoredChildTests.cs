@@ -47,6 +47,8 @@ public sealed class RestoredChildTests(FamilyHost host) : IClassFixture<FamilyHo
         await parent.CancelAsync(cancellationToken: Cancel);
 
         Assert.Equal(Restored, await EndAsync(child));
+        var shown = await UntilAsync(parent, now => now.Error?.Code == SagaErrorCodes.ChildStuck);
+        Assert.Equal(SagaErrorCodes.Cancelled, shown.Cause?.Code);
         await ActAsync(child, SagaVerb.Compensate);
         Assert.Equal((SagaStatus.Compensated, SagaErrorCodes.Cancelled), await EndAsync(parent));
         Assert.Equal(["reserve", "release"], host.Log.Of(id));

@@ -15,6 +15,7 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     private readonly SagaDriver _driver;
     private readonly TaskScheduler _turns = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
     private volatile bool _dead;
+    private Task _mayCommit = Task.CompletedTask;
 
     internal SagaNode(SagaWorld world)
     {
@@ -58,10 +59,15 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     /// <summary>Cancels the saga in the turn that takes it over, so that both writes are decided before the driver begins.</summary>
     internal Task TakeOverAndCancelAsync() => Turn(async () =>
     {
+        // On a busy machine, another thread could end the first commit before this one has begun to wait for it.
+        var decided = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _mayCommit = decided.Task;
         var waking = _driver.WakeAsync();
         var cancel = new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = "1" };
-        await _cell.ExecuteAsync((image, now) => SagaOperatorMachine.Act(image, _world.Plan, cancel, SagaWorld.Options, Process, now));
-        await waking;
+        var cancelling = _cell.ExecuteAsync(
+            (image, now) => SagaOperatorMachine.Act(image, _world.Plan, cancel, SagaWorld.Options, Process, now));
+        decided.SetResult();
+        await Task.WhenAll(cancelling, waking);
         _driver.Drive();
         await _driver.Running;
     });
@@ -122,6 +128,7 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     {
         public override async Task<WriteResult> CommitAsync(RecordWrite write)
         {
+            await node._mayCommit;
             world.Pass(node);
             var result = await world.Store.CommitAsync(write);
             world.Pass(node);

@@ -100,6 +100,30 @@ public sealed class WaitRuleTests
     }
 
     [Fact]
+    public void A_duration_does_not_depend_on_the_zones_of_dates_and_a_type_gets_their_real_values()
+    {
+        var saga = new Run(Build(saga => saga
+            .Query("quote", step => step.Do(_ => HttpCommand.Get("https://a.example/")))
+            .Delay("wait", x => x.Result<Window>("quote").Length)));
+
+        saga.Reply("""{"from":"2026-01-05T00:00:00Z","to":"2026-01-06T00:00:00Z","day":"2026-01-05"}""");
+
+        Assert.Equal(TimeSpan.FromDays(1), saga.State.WaitTime);
+    }
+
+    [Theory]
+    [InlineData("Tue, 05-Jan-2027 12:00:00 GMT", true)]
+    [InlineData("20270105T120000Z", true)]
+    [InlineData("Jan 5 12:00 +0200", false)]
+    [InlineData("Jan 5 12:00:00.1234 GMT", false)]
+    public void A_date_in_JSON_needs_a_year(string date, bool isValid)
+    {
+        var blueprint = RefusalDefinitionTests.Read("{'name':'a','delayUntil':'{{id}}'}");
+
+        Assert.Equal(isValid, blueprint.ReadInput(date, """{"list":[]}""").Refusal is null);
+    }
+
+    [Fact]
     public void An_event_continues_the_chain_that_has_started_its_saga()
     {
         var blueprint = Build(saga => saga
@@ -176,6 +200,11 @@ public sealed class WaitRuleTests
         => steps(new SagaBuilder<Placed>()).ToBlueprint(new SagaAttribute("rules"));
 
     private sealed record Quote(DateTime At);
+
+    private sealed record Window(DateTimeOffset From, DateTimeOffset To, DateTime? Day = null)
+    {
+        public TimeSpan Length { get; } = To > From ? To - From : throw new ArgumentException("The window is empty.");
+    }
 
     /// <summary>A started saga without a driver.</summary>
     private sealed class Run
