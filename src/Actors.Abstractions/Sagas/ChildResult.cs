@@ -14,6 +14,12 @@ namespace Actors.Sagas;
 [JsonConverter(typeof(Converter))]
 public sealed class ChildResult
 {
+    /// <summary>
+    /// Lists the steps whose results are responses of services, in which unknown and absent members are normal. In any other result they
+    /// can be a rename. No step has this name.
+    /// </summary>
+    internal const string ResponsesMember = "$responses";
+
     private readonly JsonElement _results;
 
     private ChildResult(JsonElement results) => _results = results;
@@ -30,7 +36,9 @@ public sealed class ChildResult
             throw new InvalidOperationException($"The child has no result '{step}'. Ask HasResult first.");
         }
 
-        return SagaDataException.Read<TResult>($"The child's result '{step}'", result.GetRawText(), isResponse: true);
+        var isResponse = _results.TryGetProperty(ResponsesMember, out var responses)
+            && responses.EnumerateArray().Any(name => name.ValueEquals(step.Name));
+        return SagaDataException.Read<TResult>($"The child's result '{step}'", result.GetRawText(), isResponse);
     }
 
     private sealed class Converter : JsonConverter<ChildResult>

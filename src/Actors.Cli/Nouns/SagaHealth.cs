@@ -55,6 +55,7 @@ internal static class SagaHealth
                 => $"Look up each call at its target, then use mark-done, or retry with --not-executed {Shell.Word(step)}. See: {show}",
             SagaErrorCodes.Restored => $"Check at the targets what was done and undone, then use retry or compensate. See: {show}",
             SagaErrorCodes.RequestChanged => $"Restore the earlier address, key and body of the request, then: {retry}",
+            SagaErrorCodes.ChildTerminated => $"Finish the work of the child yourself, then use mark-done. See: {show}",
             _ => $"Fix the cause, then: {retry}",
         };
     }

@@ -6,9 +6,10 @@ namespace Actors.Sagas;
 /// <summary>What a saga answers the step that takes it for its child.</summary>
 internal static class ChildAnswers
 {
-    internal static bool IsChildOf(SagaState? saga, ChildRequest request) => saga?.Parent?.Request == request.Parent.Request;
+    internal static bool IsChildOf(SagaState? saga, ChildRequest request)
+        => saga?.Parent is { } parent && parent.Request == request.Parent.Request && parent.StartedAt == request.Parent.StartedAt;
 
-    internal static CommandReply Of(string id, SagaState saga, ChildRequest request)
+    internal static CommandReply Of(string id, SagaState saga, SagaPlan? plan, ChildRequest request)
     {
         var child = $"'{saga.Definition}/{id}'";
         if (!IsChildOf(saga, request))
@@ -20,7 +21,7 @@ internal static class ChildAnswers
         var error = SagaDescriptions.ErrorOf(saga);
         return saga.Status switch
         {
-            SagaStatus.Completed => ResultOf(child, saga),
+            SagaStatus.Completed => ResultOf(child, saga, request.ReadsTypes ? plan : null),
             SagaStatus.Compensated => Refuse(error!.Code, $"The child {child} was compensated{Explain(error)}"),
             SagaStatus.Terminated => LeaveOpen(
                 SagaErrorCodes.ChildTerminated,
@@ -37,8 +38,15 @@ internal static class ChildAnswers
         $"The store was restored, and the child '{definition}/{id}' may have run in the lost time. "
         + "Compare it with the records of its services, undo what it has done, and use 'mark-done'.");
 
-    private static CommandReply ResultOf(string child, SagaState saga)
+    private static CommandReply ResultOf(string child, SagaState saga, SagaPlan? plan)
     {
+        var responses = plan?.Steps.Where(step => step.Do == SagaCommand.HttpKind).Select(step => step.Name).ToList();
+        if (responses is [_, ..])
+        {
+            var list = new SagaResult(ChildResult.ResponsesMember, new JsonText(ActorsJson.Write(responses)));
+            saga = saga with { Results = saga.Results.Add(list) };
+        }
+
         var results = new CallOutcome.Done(SagaDescriptions.Results(saga));
         return SagaLoopMachine.Fits(results, SagaState.DataBytesMax)
             ? new CommandReply.Done(results.Result, Version: 0, Replayed: false)

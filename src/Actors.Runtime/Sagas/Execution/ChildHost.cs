@@ -43,7 +43,7 @@ internal sealed class ChildHost(
 
         // The parent sleeps after this answer, so it must not be older than the child's last notice.
         var saga = await cell.ReadAsync(static (image, _) => image.State) ?? throw RecordFaults.Fenced(key, "the saga was deleted");
-        return ChildAnswers.Of(key.Key, saga, request);
+        return ChildAnswers.Of(key.Key, saga, registry.PlanOf(saga), request);
     }
 
     /// <summary>Returns the reply if no row was created.</summary>
@@ -75,7 +75,7 @@ internal sealed class ChildHost(
         if (verb == SagaVerb.Cancel && saga.Direction == SagaDirection.Backward) return null;
         if (verb == SagaVerb.Cancel && registry.PlanOf(saga) is null)
         {
-            var detail = $"The child cannot be cancelled. {registry.ExplainMissing(saga).Detail}";
+            var detail = $"This build cannot cancel the child '{Definition}/{key.Key}', because it does not have that saga's steps.";
             return new Refusal(ActorsErrorCode.UnknownSagaDefinition, detail);
         }
 

@@ -11,6 +11,10 @@ namespace Actors.Sagas;
 internal sealed record ParentLink(
     [property: Id(0)] SagaParent Saga, [property: Id(1)] string Request, [property: Id(2)] int Depth, [property: Id(3)] int Width)
 {
+    /// <summary>When the parent was started. With a key secret, a later saga with its id and input has the same requests.</summary>
+    [Id(7)]
+    public DateTimeOffset StartedAt { get; init; }
+
     /// <summary>What the parent would learn if it asked now.</summary>
     [Id(4)]
     public ChildReport Report { get; init; }

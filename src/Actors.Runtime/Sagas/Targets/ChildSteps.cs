@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Records;
+using Actors.Sagas.Definitions;
 
 namespace Actors.Sagas.Targets;
 
@@ -40,6 +41,7 @@ internal sealed class ChildSteps : StepTarget
         {
             Start = isCancelled ? null : new StartSaga { Input = command.Body, Tags = TagsOf(call) },
             Lost = LostTimeOf(call),
+            ReadsTypes = call.Blueprint is not JsonBlueprint,
         };
         var sent = command with
         {
@@ -71,7 +73,10 @@ internal sealed class ChildSteps : StepTarget
             new SagaParent(saga.Definition, call.Id, call.Step.Name, call.Attempt.Item),
             request,
             Depth: (saga.Parent?.Depth ?? 0) + 1,
-            Width: (int)Math.Min(width, int.MaxValue));
+            Width: (int)Math.Min(width, int.MaxValue))
+        {
+            StartedAt = saga.StartedAt,
+        };
     }
 
     /// <summary>Up to the call's step, so that it is the same in all its attempts.</summary>

@@ -34,6 +34,10 @@ internal sealed record ChildRequest([property: Id(0)] ParentLink Parent, [proper
     /// <summary>The restore in whose lost time the child may have run; null if there is none.</summary>
     [Id(3)]
     public LostTime? Lost { get; init; }
+
+    /// <summary>Whether the parent is a class, which reads the child's results as .NET types.</summary>
+    [Id(4)]
+    public bool ReadsTypes { get; init; }
 }
 
 /// <summary>The part of a parent's <see cref="SagaRecovery"/> that applies to a child. A review of the parent does not.</summary>

@@ -60,10 +60,11 @@ internal static class StepCommands
         var context = StepContexts.Of(call.Id, call.State, call.Attempt.Item, call.Attempt.Undo);
         if (call.Blueprint is JsonBlueprint) return context;
 
-        var responses = call.Blueprint.Plan.Steps
+        var done = call.Blueprint.Plan.Steps.Where(step => context.Results.ContainsKey(step.Name)).ToList();
+        var revealed = done
             .Where(step => step.Do == SagaCommand.HttpKind || SagaCommand.IsChild(step.Do))
-            .Where(step => context.Results.ContainsKey(step.Name))
             .ToDictionary(step => step.Name, step => SecretJson.Reveal(context.Results[step.Name]));
-        return context with { Results = context.Results.SetItems(responses), Responses = [.. responses.Keys] };
+        var responses = done.Where(step => step.Do == SagaCommand.HttpKind).Select(step => step.Name);
+        return context with { Results = context.Results.SetItems(revealed), Responses = [.. responses] };
     }
 }
