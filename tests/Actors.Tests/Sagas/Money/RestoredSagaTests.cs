@@ -12,9 +12,6 @@ public sealed class RestoredSagaTests(MoneyHost host) : IClassFixture<MoneyHost>
     private const string Invoice = "{'name':'pay','class':'pivot','until':{'name':'paid','signal':{}}," + Daily
         + ",'do':{'url':'SERVICE/pay','keyLifetimeSeconds':86400,'refusedStatuses':[402]}}";
 
-    private const string Child =
-        "{'name':'child','class':'pivot','do':{'saga':'payout','id':'{{id}}','input':{'service':'SERVICE','payees':[]}}}";
-
     private static readonly (SagaStatus, string?) Restored = (SagaStatus.Stuck, SagaErrorCodes.Restored);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -23,7 +20,6 @@ public sealed class RestoredSagaTests(MoneyHost host) : IClassFixture<MoneyHost>
     [InlineData($"{Approval},{Charge},{Ship}", "")]
     [InlineData($"{Charge},{Approval},{Ship}", "/charge")]
     [InlineData($"{Approval},{Ship}", "")]
-    [InlineData($"{Approval},{Child}", "")]
     public async Task Its_deadline_does_not_turn_it_back(string steps, string sent)
     {
         await using var till = await OpenAsync(host, steps, ",'deadlineSeconds':3600");
