@@ -256,7 +256,7 @@ public sealed class ChildSagaTests(FamilyHost host) : IClassFixture<FamilyHost>
 
         Assert.Equal(Completed, await EndAsync(host.Get(name, _id)));
         using var deadline = new CancellationTokenSource(Eventually.DefaultTimeout);
-        var ends = host.Node.Client.Events.FollowAsync("", kind: "saga/refund", type: "saga-completed");
+        var ends = host.Node.Client.Events.FollowAsync("", kind: "saga/refund", type: "saga-completed", cancellationToken: deadline.Token);
         var ended = await ends.FirstAsync(end => end.Key == $"{_id}-1", deadline.Token);
         Assert.Equal(new EventChain(Hops: 3, Width: 2), EventChain.Of(ended.Id));
 
