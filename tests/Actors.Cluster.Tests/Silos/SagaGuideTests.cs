@@ -19,7 +19,7 @@ public sealed partial class SagaGuideTests
     public async Task It_works_on_one_node_that_is_killed_and_restarted()
     {
         await using var node = await NodeProcess.StartSiloAsync(new Dictionary<string, string> { ["Actors:Outbound:Allow:0"] = "127.0.0.1" }, Cancel);
-        await FollowAsync([node, node, node, node, node, node], async () =>
+        await FollowAsync([node, node, node, node, node, node, node], async () =>
         {
             node.Kill();
             await node.StartAsync(Cancel);
@@ -40,7 +40,7 @@ public sealed partial class SagaGuideTests
         await using var first = await NodeProcess.StartSiloAsync(settings, Cancel);
         await using var second = await NodeProcess.StartSiloAsync(settings, Cancel);
         await using var third = await NodeProcess.StartSiloAsync(settings, Cancel);
-        await FollowAsync([first, second, first, third, second, third], () => Task.Run(first.Kill));
+        await FollowAsync([first, second, first, third, second, second, third], () => Task.Run(first.Kill));
     }
 
     /// <param name="nodes">The node that each block of commands calls.</param>
@@ -60,7 +60,8 @@ public sealed partial class SagaGuideTests
         Assert.Matches("\"status\":\"compensated\".*\"code\":\"no-rooms\"", end);
         Assert.EndsWith("""[{"passenger":"Ada","number":"F-1"}]""", end, StringComparison.Ordinal);
         Assert.Matches("\"status\":\"completed\".*\"flights\":\\[.*F-.*F-", await RunAsync(4));
-        Assert.Empty(await RunAsync(5));
+        Assert.Matches("\"status\":\"compensated\".*\"code\":\"rejected\".*We are full", await RunAsync(5));
+        Assert.Empty(await RunAsync(6));
 
         async Task<string> RunAsync(int block)
         {
