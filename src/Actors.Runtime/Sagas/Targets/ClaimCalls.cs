@@ -55,7 +55,7 @@ internal static class ClaimCalls
             deadlock ?? new Refusal(ActorsErrorCode.LockHeld, $"The saga waits for the lock '{claim.Lock}'.") { Reason = Queued });
     }
 
-    /// <summary>A lock's refusal is not one of the step that needs the lock, which may plan to go on after its own.</summary>
+    /// <summary>If the lock refuses, the attempt is invalid and not refused, so that the step's ContinueOn does not apply.</summary>
     private static CallOutcome OutcomeOf(CommandReply reply)
     {
         if (reply is not CommandReply.Refused { Refusal: var refusal }) return new CallOutcome.Done(((CommandReply.Done)reply).Body);

@@ -16,7 +16,7 @@ internal sealed class DeadlockSearch(IGrainFactory grains, SagaAddress origin, C
     private readonly HashSet<SagaAddress> _free = [];
     private int _visits;
 
-    /// <summary>Returns a refusal if the claim is the victim of a deadlock. Another victim is told to search by itself.</summary>
+    /// <summary>Returns a refusal if the claim is the victim of a deadlock. Notifies any other victim, which then searches too.</summary>
     internal static async Task<Refusal?> ResolveAsync(IGrainFactory grains, LockClaim claim, CancellationToken cancellationToken)
     {
         var origin = new SagaAddress(claim.Kind, claim.Key);
