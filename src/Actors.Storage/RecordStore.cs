@@ -18,6 +18,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     private readonly IReadOnlyList<CommitQueue> _commits;
     private readonly IReadOnlyList<ReadLane> _readers;
     private readonly IReadOnlyList<QueryRoom> _queries;
+    private readonly IReadOnlyList<QueryRoom> _receipts;
     private readonly StoreFeed _feed;
     private readonly SecretCipher _cipher;
     private readonly StoreMembers _members;
@@ -39,6 +40,9 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         _isInUse = Uses.GetOrCreateValue(FirstMember);
         _readers = [.. databases.Select(database => new ReadLane(database, options.WaitingReadsMax))];
         _queries = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
+
+        // Apart from the others, so that a flood of repeats does not stop the feed.
+        _receipts = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
         _cipher = new SecretCipher(options.SecretKeys, logger);
         _feed = new StoreFeed(databases, _drivers, _queries, _router, _cipher, time);
         _members = new StoreMembers(_drivers, _router, options, time, logger);
@@ -135,7 +139,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         return read.Receipt is { } receipt ? read with { Receipt = ReceiptMarks.Remove(key, _cipher.Decrypt(key, receipt)) } : read;
 
         Task<ReceiptSnapshot> AskAsync(int i)
-            => _queries[i].AskAsync(() => _databases[i].ReadReceiptAsync(key, requestId, cancellationToken));
+            => _receipts[i].AskAsync(() => _databases[i].ReadReceiptAsync(key, requestId, cancellationToken));
     }
 
     public IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanDue(SlotRange slots, int limit, CancellationToken cancellationToken)

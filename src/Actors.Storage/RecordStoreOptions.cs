@@ -47,8 +47,8 @@ public sealed class RecordStoreOptions
     public int WaitingReadsMax { get; set; } = 16384;
 
     /// <summary>
-    /// The maximum number of lists, counts, and reads of events and receipts that run or wait for a connection, per database. Further
-    /// ones are refused at once. 16 to 10,000. Default: 512.
+    /// The maximum number of lists, counts and reads of events that run or wait for a connection, per database. Reads of receipts have
+    /// as many places again. Further ones are refused at once. 16 to 10,000. Default: 512.
     /// </summary>
     public int QueriesMax { get; set; } = 512;
 

@@ -18,6 +18,7 @@ internal sealed record BenchOptions
                           scale or reads, which need redis-server too
           --records <n>   the size of the large store of pages (default 3000000), or queries, backup or memory (1000000), 60000 to 30000000
           --only saga-locks  --waiters <n> sagas wait for one lock, 1 to 100000 (default 10000)
+          --only overload what a silo finishes while it is offered four times its peak; takes --against and --work too
           --only growth   adds a second PostgreSQL server under load; takes --records too (default 1000000)
           --only busy-key drains a database under 16 writers of one key with --records receipts (default 2000000)
           --only rate-limits  the limiter beside RedisRateLimiting, and --records keys (default 1000000); needs redis-server
@@ -68,6 +69,8 @@ internal sealed record BenchOptions
     internal bool Memory => Only is "memory";
 
     internal bool RateLimits => Only is "rate-limits";
+
+    internal bool Overload => Only is "overload";
 
     internal bool Backup => Only is "backup";
 
@@ -133,6 +136,7 @@ internal sealed record BenchOptions
             => Parse(rest) is { } options ? options with { Waiters = waiters } : null,
         ["--only", "growth" or "busy-key" or "saga-locks", .. var rest]
             => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
+        ["--only", "overload", .. var rest] => Parse(rest) is { } options ? options with { Only = "overload" } : null,
         ["--only", "rate-limits", .. var rest] => Parse(rest) is { } options ? options with { Only = "rate-limits" } : null,
         ["--only", "requests", .. var rest] => Parse(rest) is { } options ? options with { Only = "requests" } : null,
         ["--against", var folder, .. var rest]

@@ -14,6 +14,7 @@ namespace Actors.Calls;
 public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOptions> options, TimeProvider time)
 {
     private const int AttemptsBeforeBackoff = 4;
+    private const int AttemptTimeoutsWhenLate = 4;
 
     private const string OtherVersion = "The silos use a version of Actors that is incompatible with this process. "
         + "Use the same version of its packages in both. In an upgrade, update the silos first.";
@@ -40,6 +41,9 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     /// Is cancelled when the application begins to stop. A web server then waits for its requests, also for endless ones.
     /// </summary>
     internal CancellationToken Stopping { get; set; }
+
+    /// <summary>Limits the new work of this process.</summary>
+    internal Admission Admission { get; init; } = new(options.Value, TimeProvider.System);
 
     internal TimeSpan AttemptTimeout => _options.AttemptTimeout;
 
@@ -120,6 +124,7 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     {
         var waits = wait > TimeSpan.Zero;
         var started = time.GetTimestamp();
+        var timeout = _options.CallTimeout + wait - Admission.Waited;
         var unanswered = false;
         Exception? last = null;
         for (var attempt = 0; ; attempt++)
@@ -127,7 +132,7 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
             try
             {
                 var limit = kind is CallKind.Once or CallKind.List || waits ? TimeSpan.MaxValue : AttemptLimit(attempt);
-                return await AttemptAsync(call, attempt, limit < Remaining() ? limit : Remaining(), cancellationToken).ConfigureAwait(false);
+                return await AttemptAsync(call, attempt, limit, Remaining(), cancellationToken).ConfigureAwait(false);
             }
             catch (Exception exception) when (NothingHappened(exception) || NotNow(exception) || OutcomeIsUnknown(exception))
             {
@@ -160,19 +165,20 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
 
         TimeSpan Remaining()
         {
-            var remaining = _options.CallTimeout + wait - time.GetElapsedTime(started);
+            var remaining = timeout - time.GetElapsedTime(started);
             return remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero;
         }
     }
 
-    private async Task<T> AttemptAsync<T>(Func<CancellationToken, Task<T>> call, int attempt, TimeSpan limit, CancellationToken cancellationToken)
+    private async Task<T> AttemptAsync<T>(
+        Func<CancellationToken, Task<T>> call, int attempt, TimeSpan limit, TimeSpan remaining, CancellationToken cancellationToken)
     {
         // Nearly every call succeeds at the first attempt, which therefore does not pay for a token of its own.
         using var ended = attempt == 0 ? null : CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var answer = call(ended?.Token ?? cancellationToken);
         try
         {
-            return await answer.WaitAsync(limit, time, cancellationToken).ConfigureAwait(false);
+            return await AwaitAnswerAsync(answer, limit, remaining, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException) when (!answer.IsFaulted && IsDebugged())
         {
@@ -184,6 +190,24 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
             await ended.CancelAsync().ConfigureAwait(false);
             throw;
         }
+    }
+
+    /// <exception cref="TimeoutException">The call should be sent again, or has no time left.</exception>
+    private async Task<T> AwaitAnswerAsync<T>(Task<T> answer, TimeSpan limit, TimeSpan remaining, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await answer.WaitAsync(Min(limit, remaining), time, cancellationToken).ConfigureAwait(false);
+        }
+        catch (TimeoutException) when (!answer.IsFaulted && Admission.ExpectsLateAnswer)
+        {
+            // A repeat would join the queue that delays the answer, and the answer would be thrown away.
+            var longer = Min(_options.AttemptTimeout * AttemptTimeoutsWhenLate, remaining);
+            if (longer <= limit) throw;
+            return await answer.WaitAsync(longer - limit, time, cancellationToken).ConfigureAwait(false);
+        }
+
+        static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
     }
 
     // Orleans does not report a request that was lost with its silo; the caller only sees a timeout, which must be longer than the longest

@@ -1,3 +1,4 @@
+using Actors.Calls;
 using Actors.Entities;
 using Actors.Hosting;
 using Actors.Telemetry;
@@ -70,6 +71,8 @@ internal sealed partial class DocumentFollower(
 
     private async Task PollAsync(CancellationToken cancellationToken)
     {
+        // A setting may be what ends an overload.
+        Admission.Exempt();
         try
         {
             var document = await client.Entities.DescribeAsync("document", provider.Document, cancellationToken).ConfigureAwait(false);

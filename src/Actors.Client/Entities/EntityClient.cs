@@ -24,7 +24,7 @@ public sealed class EntityClient
     {
         _calls = calls;
         Cache = new EntityCache((type, id) => DescribeAsync(type, id, CancellationToken.None), calls.Options.ReadCacheBytesMax, time);
-        Batches = new EntityBatches(calls, time);
+        Batches = new EntityBatches(calls, Cache, time);
         Observers = new Observers<EntityDescription>(time);
     }
 
@@ -63,8 +63,10 @@ public sealed class EntityClient
         if (Validate(type, id) is { } wrong) throw new EntityRefusedException(type, id, wrong);
         var call = CallOf(command, json, options);
         var attempts = 0;
-        var reply = await _calls.InvokeAsync(AttemptAsync, repeatable: call.RequestId is not null, cancellationToken).ConfigureAwait(false);
+        var reply = await _calls.Admission.RunAsync(new CallTarget(type, id), SendAsync, cancellationToken).ConfigureAwait(false);
         return Accept(type, id, reply);
+
+        Task<CommandReply> SendAsync() => _calls.InvokeAsync(AttemptAsync, repeatable: call.RequestId is not null, cancellationToken);
 
         Task<CommandReply> AttemptAsync(CancellationToken attempt) => Grain(type, id).ExecuteAsync(ForAttempt(call, ++attempts), attempt);
     }
@@ -243,7 +245,7 @@ public sealed class EntityClient
         string type, string id, CancellationToken cancellationToken)
     {
         if (Validate(type, id) is { } wrong) throw new EntityRefusedException(type, id, wrong);
-        var reply = await _calls.ReadAsync(attempt => Grain(type, id).DescribeAsync(attempt), cancellationToken).ConfigureAwait(false);
+        var reply = await _calls.Admission.RunAsync(new CallTarget(type, id), SendAsync, cancellationToken).ConfigureAwait(false);
         return reply switch
         {
             EntityReply.Found found => (found.Entity, found.Entity.Timers),
@@ -251,6 +253,8 @@ public sealed class EntityClient
             EntityReply.Refused refused => throw new EntityRefusedException(type, id, refused.Refusal),
             _ => throw new InvalidOperationException($"Unknown reply {reply.GetType().Name}. Update the client."),
         };
+
+        Task<EntityReply> SendAsync() => _calls.ReadAsync(attempt => Grain(type, id).DescribeAsync(attempt), cancellationToken);
     }
 
     internal static Refusal? Validate(string type, string id) => Names.ValidateType("entity type", type) ?? Names.Validate("entity id", id);

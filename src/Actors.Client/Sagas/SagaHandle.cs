@@ -87,7 +87,7 @@ public sealed class SagaHandle
     {
         ArgumentNullException.ThrowIfNull(payload);
         var request = new SignalSaga(name, ActorsJson.WriteRequest(payload));
-        return (await InvokeAsync((grain, attempt) => grain.SignalAsync(request, attempt), cancellationToken).ConfigureAwait(false)).Saga;
+        return (await SubmitAsync((grain, attempt) => grain.SignalAsync(request, attempt), cancellationToken).ConfigureAwait(false)).Saga;
     }
 
     /// <inheritdoc cref="SignalAsync(string, object, CancellationToken)" path="/summary|/exception"/>
@@ -117,7 +117,7 @@ public sealed class SagaHandle
         ArgumentNullException.ThrowIfNull(input);
         var signal = new SignalSaga(name, ActorsJson.WriteRequest(payload));
         var start = new StartSaga { Input = ActorsJson.WriteRequest(input), Tags = [.. tags ?? []] };
-        var done = await InvokeAsync((grain, attempt) => grain.SignalOrStartAsync(signal, start, attempt), cancellationToken)
+        var done = await SubmitAsync((grain, attempt) => grain.SignalOrStartAsync(signal, start, attempt), cancellationToken)
             .ConfigureAwait(false);
         return done.Saga;
     }
@@ -177,6 +177,11 @@ public sealed class SagaHandle
     }
 
     internal Observer<SagaDescription> Observe(long? seenVersion) => _observers.Join(new ObservedSaga(_calls, Definition, Id), seenVersion);
+
+    /// <summary>Sends what gives the saga new work. An operator's action is not held back like this, because it may end an overload.</summary>
+    internal Task<SagaReply.Done> SubmitAsync(
+        Func<ISagaGrain, CancellationToken, Task<SagaReply>> call, CancellationToken cancellationToken)
+        => _calls.Admission.RunAsync(new CallTarget(Definition, Id), () => InvokeAsync(call, cancellationToken), cancellationToken);
 
     internal async Task<SagaReply.Done> InvokeAsync(
         Func<ISagaGrain, CancellationToken, Task<SagaReply>> call, CancellationToken cancellationToken)

@@ -31,7 +31,7 @@ internal static class EntityEndpoints
             .WithSummary("Streams an entity as server-sent events: as it is now, and after each change. 'absent' says that there is none.")
             .Produces<EntityBody>(StatusCodes.Status200OK, "text/event-stream").ProducesProblems(Purged, VersionAhead)
             .WithMetadata(RequestLoad.Streams);
-        entities.MapPost("/{id}/commands/{command}", ExecuteAsync).WithName("ExecuteCommand")
+        entities.MapPost("/{id}/commands/{command}", ExecuteAsync).WithName("ExecuteCommand").WithMetadata(RequestLoad.NewWork)
             .WithSummary("Sends a command to an entity and returns its reply. Send an 'Idempotency-Key' to make it safe to repeat.")
             .Produces<JsonElement>().ProducesProblems(EntityWrite.Problems)
             .ProducesProblems(UnknownCommand, InvalidCommand, StateUnreadable, TooManyTimers);

@@ -1,5 +1,6 @@
 using Actors.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Requests;
 
@@ -21,7 +22,7 @@ internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate
         }
 
         var load = RequestLoad.Of(context);
-        if (gate.TryEnter(load) is { } full)
+        if ((CheckCalls(context) ?? gate.TryEnter(load)) is { } full)
         {
             await Problems.WriteAsync(context, full).ConfigureAwait(false);
             return;
@@ -49,6 +50,13 @@ internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate
         {
             gate.Leave(allowance?.Load ?? load);
         }
+    }
+
+    /// <summary>The client would refuse the request too, but only after its body has taken processor time from admitted work.</summary>
+    private static Refusal? CheckCalls(HttpContext context)
+    {
+        if (!RequestLoad.IsNewWork(context)) return null;
+        return context.RequestServices.GetRequiredService<ActorsClient>().Entities.Calls.Admission.Check(target: null);
     }
 
     /// <summary>

@@ -23,6 +23,11 @@ internal readonly record struct RequestLoad(bool Waits, string Key, long BodyByt
     /// <summary>Endpoint metadata: the endpoint returns an event stream.</summary>
     internal static object Streams { get; } = new StreamMark();
 
+    /// <summary>Endpoint metadata: its calls need a place in <see cref="Calls.Admission"/>.</summary>
+    internal static object NewWork { get; } = new NewWorkMark();
+
+    internal static bool IsNewWork(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<NewWorkMark>() is not null;
+
     internal static RequestLoad Of(HttpContext context)
     {
         var request = context.Request;
@@ -51,4 +56,6 @@ internal readonly record struct RequestLoad(bool Waits, string Key, long BodyByt
     }
 
     private sealed class StreamMark;
+
+    private sealed class NewWorkMark;
 }

@@ -18,7 +18,7 @@ internal static class SagaEndpoints
     internal static void MapSagas(this IEndpointRouteBuilder v1)
     {
         var sagas = v1.MapGroup("/sagas").WithTags("Sagas").AddEndpointFilter(SagaRights.HideAsync);
-        sagas.MapPut("/{definition}/{id}", StartAsync).WithName("StartSaga")
+        sagas.MapPut("/{definition}/{id}", StartAsync).WithName("StartSaga").WithMetadata(RequestLoad.NewWork)
             .WithSummary("Starts a saga. A repeat with the same input returns the same saga. 'Prefer: wait=N' waits for its end.")
             .Produces<SagaBody>(StatusCodes.Status201Created).ProducesProblems(UnknownSagaDefinition, SagaInputDiffers, Purged, TooLarge);
         sagas.MapGet("/{definition}/{id}", DescribeAsync).WithName("DescribeSaga")

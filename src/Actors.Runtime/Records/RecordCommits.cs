@@ -311,6 +311,12 @@ internal sealed class RecordCommits<TState>(
                 if (await FindReceiptAsync(command) is { } receipt) receipts.Add(command, receipt);
             }
         }
+        catch (StoreOverloadedException exception)
+        {
+            // Ending the activation would make every caller retry at once, and load the record again.
+            GiveUp(batch, RecordFaults.Overloaded(key, exception.Message, exception));
+            return true;
+        }
         catch (Exception)
         {
             // Nothing was written, and the receipts cannot be read. The replies tell the callers to retry, which is correct.

@@ -58,6 +58,21 @@ public sealed class CellOverloadTests : IAsyncDisposable
         Assert.Equal(101, await third.AddAsync(100, "again"));
     }
 
+    [Fact]
+    public async Task A_repeat_whose_receipt_the_store_does_not_look_up_is_refused_and_the_activation_goes_on()
+    {
+        var cell = await ActivateAsync("repeated");
+        await cell.AddAsync(1, "once");
+        _database.RefusesReceipts = true;
+
+        var refused = await Assert.ThrowsAsync<RecordFaultException>(() => cell.AddAsync(1, "once"));
+
+        _database.RefusesReceipts = false;
+        Assert.Equal((ActorsErrorCode.Overloaded, 0), (refused.Code, cell.Deactivations));
+        Assert.Equal(1, await cell.AddAsync(1, "once"));
+        Assert.Equal(2, await cell.AddAsync(1, "other"));
+    }
+
     /// <summary>Leaves no room in the store: one row is with the database, and the one that may wait waits.</summary>
     private async Task<(Task<long> Sent, Task<long> Waiting)> FillAsync()
     {

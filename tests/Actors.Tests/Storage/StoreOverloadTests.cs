@@ -80,7 +80,9 @@ public sealed class StoreOverloadTests : IAsyncLifetime
         await Assert.ThrowsAsync<StoreOverloadedException>(() => _store.ListAsync(query, Cancel));
         await Assert.ThrowsAsync<StoreOverloadedException>(() => _store.CountAsync(query, Cancel));
         await Assert.ThrowsAsync<StoreOverloadedException>(() => _store.FeedEndAsync(Cancel));
-        await Assert.ThrowsAsync<StoreOverloadedException>(() => _store.ReadReceiptAsync(Key("one"), "id", Cancel));
+
+        // Repeats have places of their own.
+        Assert.Null((await _store.ReadReceiptAsync(Key("one"), "id", Cancel)).Receipt);
 
         _database.LetGo();
         await Task.WhenAll(running);

@@ -13,6 +13,9 @@ internal sealed class HeldDatabase() : DatabaseDecorator(new MemoryDatabase(Time
     /// <summary>How many batches and queries have been asked for since it was last held.</summary>
     internal int Asked => Volatile.Read(ref _asked);
 
+    /// <summary>Whether receipts cannot be read, as in a store with too many look-ups.</summary>
+    internal bool RefusesReceipts { get; set; }
+
     internal void Hold()
     {
         _gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -43,6 +46,9 @@ internal sealed class HeldDatabase() : DatabaseDecorator(new MemoryDatabase(Time
         await PassAsync();
         return await Inner.ListAsync(query, cancellationToken);
     }
+
+    public override Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
+        => RefusesReceipts ? throw new StoreOverloadedException("Too many.") : Inner.ReadReceiptAsync(key, requestId, cancellationToken);
 
     private Task PassAsync()
     {

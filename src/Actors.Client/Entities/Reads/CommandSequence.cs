@@ -34,12 +34,15 @@ internal sealed class CommandSequence
         _calls = [.. calls.Select((call, place) => place < commands.Count - 1 ? call with { KeepsReply = true } : call)];
     }
 
+    /// <summary>Whether an earlier call has executed the command at a place.</summary>
+    internal bool HasReply(int place) => _replies[place] is not null;
+
     /// <summary>Executes the command at a place. Call it in order, each time after the last one has ended.</summary>
     /// <exception cref="ActorsException">The command was refused, or the call has failed.</exception>
     internal async Task<Executed> ExecuteAsync(int place, CancellationToken cancellationToken)
     {
         if (EntityClient.Validate(_type, _id) is { } wrong) throw new EntityRefusedException(_type, _id, wrong);
-        if (_replies[place] is null) await SendAsync(place, cancellationToken).ConfigureAwait(false);
+        if (!HasReply(place)) await SendAsync(place, cancellationToken).ConfigureAwait(false);
         return EntityClient.Accept(_type, _id, _replies[place]!);
     }
 

@@ -4,16 +4,24 @@ using Actors.Commands;
 namespace Actors.Entities.Reads;
 
 /// <summary>Runs batches of reads and commands. The HTTP API sends their items with checks of its own.</summary>
-internal sealed class EntityBatches(GrainCalls calls, TimeProvider time)
+internal sealed class EntityBatches(GrainCalls calls, EntityCache cache, TimeProvider time)
 {
     private readonly TimeSpan _timeLimit = calls.Options.CallTimeout * Batch.CallTimeoutsMax;
 
     internal Task<BatchOutcome<EntityDescription?>[]> ReadAsync(
         BatchRead[] items, Func<BatchRead, CancellationToken, Task<EntityDescription?>> read, CancellationToken cancellationToken)
     {
-        var batch = new Batch<EntityDescription?>((index, cancel) => read(items[index], cancel), LengthOf, _timeLimit, time);
+        var refusal = calls.Admission.Check(target: null);
+        var batch = new Batch<EntityDescription?>((index, cancel) => ReadItemAsync(items[index], cancel), LengthOf, _timeLimit, time);
         return batch.RunAsync([.. items.Select(int[] (_, index) => [index])], cancellationToken);
+
+        Task<EntityDescription?> ReadItemAsync(BatchRead item, CancellationToken cancel) => IsCached(item)
+            ? read(item, cancel)
+            : AdmitAsync(refusal, new CallTarget(item.Type, item.Id), () => read(item, cancel), cancel);
     }
+
+    /// <summary>Whether a copy in memory answers the item, so that it need not wait behind items that are sent.</summary>
+    internal bool IsCached(BatchRead item) => item.Options is { } options && cache.Has(item.Type, item.Id, ReadRequirement.Of(options));
 
     /// <param name="items">The commands.</param>
     /// <param name="admit">Gets an item and what sends it, and may refuse it instead.</param>
@@ -33,6 +41,7 @@ internal sealed class EntityBatches(GrainCalls calls, TimeProvider time)
             foreach (var (place, index) in indexes.Index()) places[index] = (sequence, place);
         }
 
+        var refusal = calls.Admission.Check(target: null);
         var batch = new Batch<Executed>(SendAsync, reply => reply.Body.Length, _timeLimit, time)
         {
             HasDerivedId = index => BatchItemId.Parse(items[index].Options?.RequestId) is not null,
@@ -41,9 +50,21 @@ internal sealed class EntityBatches(GrainCalls calls, TimeProvider time)
         return [.. outcomes.Zip(places, (outcome, item) => item.Sequence.Correct(item.Place, outcome))];
 
         Task<Executed> SendAsync(int index, CancellationToken cancel)
-            => admit(items[index], () => places[index].Sequence.ExecuteAsync(places[index].Place, cancel), cancel);
+        {
+            var (item, (sequence, place)) = (items[index], places[index]);
+            if (sequence.HasReply(place)) return ExecuteItemAsync();
+            return AdmitAsync(refusal, new CallTarget(item.Type, item.Id), ExecuteItemAsync, cancel);
+
+            Task<Executed> ExecuteItemAsync() => admit(item, () => sequence.ExecuteAsync(place, cancel), cancel);
+        }
     }
 
     internal static int LengthOf(EntityDescription? entity)
         => entity is null ? 0 : entity.State.Length + entity.Tags.Sum(tag => tag.Length) + entity.Timers.Sum(timer => timer.Body.Length);
+
+    /// <summary>A batch is refused at its beginning or not at all, so that those which have begun can finish.</summary>
+    private Task<T> AdmitAsync<T>(Refusal? refusalOfBatch, CallTarget target, Func<Task<T>> send, CancellationToken cancellationToken)
+        => refusalOfBatch is null
+            ? calls.Admission.RunCheckedAsync(target, send, cancellationToken)
+            : Task.FromException<T>(new ActorsException(refusalOfBatch));
 }

@@ -64,6 +64,7 @@ internal sealed partial class DeliveryRunner(
     private async Task<DeliveryOutcome> AttemptAsync(LaneAction.Deliver delivery, CancellationToken abandoned)
     {
         HandlerName.Set($"{GrainTypes.Subscription}/{settings.Name}");
+        Admission.Exempt();
         using var limit = new CancellationTokenSource(settings.Timeout, time);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, abandoned);
         try

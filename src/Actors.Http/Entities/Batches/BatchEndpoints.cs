@@ -17,7 +17,7 @@ internal static class BatchEndpoints
         var batch = v1.MapGroup("/batch").WithTags("Entities");
         batch.MapPost("/read", ReadAsync).WithName("ReadBatch")
             .WithSummary("Reads up to 10,000 entities, and returns an outcome for each. They are no snapshot.");
-        batch.MapPost("/execute", ExecuteAsync).WithName("ExecuteBatch")
+        batch.MapPost("/execute", ExecuteAsync).WithName("ExecuteBatch").WithMetadata(RequestLoad.NewWork)
             .WithSummary("Sends up to 10,000 commands, and returns an outcome for each. They are no transaction.");
     }
 
@@ -36,10 +36,7 @@ internal static class BatchEndpoints
         Task<EntityDescription?> SendAsync(BatchRead read, CancellationToken cancel)
         {
             guard.Authorize(read.Type, read.Id);
-
-            // A copy is in memory already, so it need not wait behind items that do.
-            var isCached = read.Options is { } options && actors.Entities.Cache.Has(read.Type, read.Id, ReadRequirement.Of(options));
-            if (isCached) return actors.Entities.ReadItemAsync(read, cancel);
+            if (actors.Entities.Batches.IsCached(read)) return actors.Entities.ReadItemAsync(read, cancel);
             return admission.SendAsync(() => actors.Entities.ReadItemAsync(read, cancel), EntityBatches.LengthOf, cancel);
         }
 

@@ -1,3 +1,4 @@
+using Actors.Calls;
 using Actors.Commands;
 using Actors.Records;
 using Actors.Storage;
@@ -18,6 +19,9 @@ internal class SagaTransport(IGrainFactory grains, SagaParticipants participants
         {
             command = command with { Attempt = attempt with { Timeout = Timeout.InfiniteTimeSpan, IsForced = true } };
         }
+
+        // A refusal in a method would use up the attempts of a saga that was admitted.
+        if (command.Kind is SagaCommand.MethodKind) Admission.Exempt();
 
         // A method of the application acts for the whole process, which must be able to use its locks later.
         if (command.Kind is SagaCommand.HttpKind or SagaCommand.MethodKind) return await participants.SendAsync(command, cancellationToken);
