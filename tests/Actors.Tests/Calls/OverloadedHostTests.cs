@@ -1,0 +1,101 @@
+using Actors.Calls;
+using Actors.Entities;
+using Actors.Entities.Counters;
+using Actors.Sagas;
+using Actors.Subscriptions;
+using Actors.Testing;
+using Actors.Tests.Requests;
+using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Actors.Tests.Calls;
+
+/// <summary>What a host refuses, and what it goes on with, while its client's queue is full and never moves.</summary>
+public sealed class OverloadedHostTests
+{
+    private readonly FakeTimeProvider _time = new();
+
+    private static TimeSpan Limit => Eventually.DefaultTimeout;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    [SecondTier]
+    public async Task New_work_is_refused_and_accepted_work_goes_on()
+    {
+        var admission = new Admission(new ActorsClientOptions(), _time);
+        await using var host = await StartAsync(admission);
+        var (entities, sagas) = (host.Client.Entities, host.Client.Sagas);
+        var cached = new ReadOptions { MaxAge = TimeSpan.FromMinutes(5) };
+        await entities.ReadAsync("counter", "cached", cached, Cancel);
+        var saga = await sagas.StartAsync<Paying>("accepted", new Go(), cancellationToken: Cancel);
+        await OverloadAsync(admission);
+
+        await AssertRefusedAsync(entities.Get<Counter>("new").ExecuteAsync(new Counter.Add(1), cancellationToken: Cancel));
+        await AssertRefusedAsync(entities.DescribeAsync("counter", "new", Cancel));
+        await AssertRefusedAsync(sagas.StartAsync<Paying>("new", new Go(), cancellationToken: Cancel));
+        await AssertRefusedAsync(saga.SignalAsync("go", new Go(), Cancel));
+        var commands = await entities.ExecuteManyAsync([BatchCommand.For("new", new Counter.Add(1))], Cancel).WaitAsync(Limit, Cancel);
+        var reads = await entities.ReadManyAsync([new("counter", "cached", cached), new("counter", "new")], Cancel).WaitAsync(Limit, Cancel);
+        Assert.Equal(ActorsErrorCode.Overloaded, commands[0].Error?.Code);
+        Assert.Equal([null, ActorsErrorCode.Overloaded], reads.Select(read => read.Error?.Code));
+
+        // The body is not even read.
+        Assert.Equal(503, (await HttpNode.SendAsync(host, HttpMethod.Post, "/v1/batch/execute", "no JSON")).Status);
+        Assert.Equal(201, (await HttpNode.SendAsync(host, HttpMethod.Post, "/v1/locks/open/leases", """{"owner":"test"}""")).Status);
+
+        // As if another process sent the signal, and looked.
+        Admission.Exempt();
+        await saga.SignalAsync("go", new Go(), Cancel);
+        await Eventually.HoldsAsync(async () => await entities.DescribeAsync("counter", "handled", Cancel) is not null);
+        Assert.Null(await entities.DescribeAsync("counter", "new", Cancel));
+    }
+
+    private static Task<ActorsTestHost> StartAsync(Admission admission) => ActorsTestHost.StartAsync(
+        actors => actors.AddSaga<Paying>(),
+        silo => silo.Services
+            .AddSubscriber<Handler>("after", options => options.On("saga", "saga-completed"))
+            .AddSingleton<Till>()
+            .AddSingleton(provider => new GrainCalls(
+                provider.GetRequiredService<IGrainFactory>(), Options.Create(new ActorsClientOptions()), TimeProvider.System)
+            {
+                Admission = admission,
+            })
+            .AddSingleton(provider => new ActorsClient(provider.GetRequiredService<GrainCalls>(), TimeProvider.System)));
+
+    private static async Task AssertRefusedAsync(Task call)
+        => Assert.Equal(ActorsErrorCode.Overloaded, (await Assert.ThrowsAsync<ActorsException>(() => call.WaitAsync(Limit, Cancel))).Code);
+
+    private async Task OverloadAsync(Admission admission)
+    {
+        var (answer, never) = (new TaskCompletionSource<int>(), new TaskCompletionSource<int>());
+        var first = admission.RunAsync(new CallTarget("counter", "first"), () => answer.Task, Cancel);
+        for (var call = 0; call < 1000; call++) _ = admission.RunAsync(new CallTarget("counter", $"{call}"), () => never.Task, Cancel);
+        _time.Advance(TimeSpan.FromSeconds(1.5));
+        answer.SetResult(0);
+        await first.WaitAsync(Limit, Cancel);
+    }
+
+    internal sealed record Go;
+
+    internal sealed class Till(ActorsClient actors)
+    {
+        internal Task<CounterValue> AddAsync(string id, CancellationToken cancellationToken)
+            => actors.Entities.Get<Counter>(id).ExecuteAsync(new Counter.Add(1), cancellationToken: cancellationToken);
+    }
+
+    internal sealed class Handler(Till till) : ISubscriber
+    {
+        public Task HandleAsync(EventContext context, CancellationToken cancellationToken) => till.AddAsync("handled", cancellationToken);
+    }
+
+    [Saga("paying")]
+    internal sealed class Paying : SagaDefinition<Go>
+    {
+        protected override void Build(SagaBuilder<Go> saga) => saga
+            .WaitFor<Go>("go", TimeSpan.FromDays(1))
+            .Pivot("pay", step => step.Do<Till>((till, _, token) => till.AddAsync("paid", token)));
+    }
+}
