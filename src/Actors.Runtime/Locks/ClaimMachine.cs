@@ -72,13 +72,8 @@ internal static class ClaimMachine
     internal static TimeSpan DueIn(LockState state, ClaimHead head, Moment now, bool isRetry)
     {
         if (now.IsOnHold) return Soon;
-        var mustNotify = state.Holders.Any(lease => lease is { IsClaim: true, IsGrantNotified: false });
-        var mayGrant = state.Queue is not null && !IsFull(state, head);
-        if (mustNotify || mayGrant || state.Queue == ClaimQueueMark.Closing) return isRetry ? Soon : TimeSpan.Zero;
-
-        // A session can end at any time, so it is asked once in each of its TTLs.
-        var ends = state.Holders.Select(lease => lease.IsClaim ? Seldom : LockTimes.EndsIn(lease, now) ?? lease.Ttl);
-        return ends.Min();
+        if (HasWork(state, head)) return isRetry ? Soon : TimeSpan.Zero;
+        return state.Holders.Min(lease => MayEndIn(lease, now));
     }
 
     internal static bool Fits(LockClaim claim, LockState state) => LockModes.Fits(ModeOf(claim), state.Holders, state.Permits);
@@ -118,6 +113,24 @@ internal static class ClaimMachine
         if (state.Holders is not [var first, ..]) return null;
         var request = new AcquireLock { RequestId = claim.Id, Owner = OwnerOf(claim), Mode = ModeOf(claim) };
         return LockModes.Validate(request, first.Mode, state.Permits);
+    }
+
+    /// <summary>Whether a claim must be notified or may be granted, or the mark may be removed.</summary>
+    private static bool HasWork(LockState state, ClaimHead head)
+    {
+        if (state.Holders.Any(lease => lease is { IsClaim: true, IsGrantNotified: false })) return true;
+        if (state.Queue is null) return false;
+        if (state.Queue == ClaimQueueMark.Closing) return true;
+        return !IsFull(state, head);
+    }
+
+    private static TimeSpan MayEndIn(LockLease lease, Moment now)
+    {
+        if (lease.IsClaim) return Seldom;
+        if (LockTimes.EndsIn(lease, now) is { } left) return left;
+
+        // A session can end at any time, so it is asked once in each of its TTLs.
+        return lease.Ttl;
     }
 
     /// <summary>Whether a lease must end before the next claim is granted.</summary>

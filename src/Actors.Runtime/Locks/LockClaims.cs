@@ -40,7 +40,15 @@ internal sealed partial class LockClaims(
 
     private bool IsMarked => cell.Image.State?.Queue is not null;
 
-    private bool NeedsUpkeep => !_isStopped && IsMarked && (_queue.IsLow || IsClosable);
+    private bool NeedsUpkeep
+    {
+        get
+        {
+            if (_isStopped) return false;
+            if (!IsMarked) return false;
+            return _queue.IsLow || IsClosable;
+        }
+    }
 
     private bool IsClosable => Head is { IsComplete: true, Claims.IsEmpty: true } || cell.Image.State?.Queue == ClaimQueueMark.Closing;
 

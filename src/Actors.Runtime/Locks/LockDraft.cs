@@ -53,7 +53,15 @@ internal sealed class LockDraft
 
     private bool IsWorthStoring => !State.Holders.IsEmpty || State.Permits is not null || State.Queue is not null;
 
-    private ClaimHead Claims => State.Queue is null ? _offered ?? ClaimHead.Empty : _turn.Claims ?? ClaimHead.Unread;
+    private ClaimHead Claims
+    {
+        get
+        {
+            // Without the mark, no claim has a row. Only the one that this decision was offered can take a turn.
+            if (State.Queue is null) return _offered ?? ClaimHead.Empty;
+            return _turn.Claims ?? ClaimHead.Unread;
+        }
+    }
 
     /// <summary>Whether a lease was granted before the store was restored.</summary>
     internal bool IsVoid(LockLease lease) => _image.IsVoid(lease.Token);

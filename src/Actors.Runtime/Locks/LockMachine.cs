@@ -160,14 +160,16 @@ internal static class LockMachine
     /// <summary>The record is due: removes a lock that has been idle for long, or sets the next due time.</summary>
     internal static Decision<LockState, LockOutcome> Wake(LockDraft draft)
     {
-        var (now, retention) = (draft.Now, draft.Options.IdleRetention);
+        var retention = draft.Options.IdleRetention;
         draft.GrantReady();
-        if (!draft.State.Holders.IsEmpty) return draft.Decide(LockReply.Done.Instance, DueChange.In(LockTimes.FreeIn(draft.State, now) ?? retention));
-        var idle = draft.State.History is [var last, ..] ? now.Utc - last.EndedAt : retention;
-        var delayed = draft.State.Delay is { } delay && !LockTimes.HasEnded(delay, now);
-        return idle >= retention && draft.Waiting == 0 && draft.State.Queue is null && draft.IsStored && !delayed
-            ? Decide.Remove<LockState, LockOutcome>(new LockOutcome(LockReply.Done.Instance, [], []))
-            : draft.Decide(LockReply.Done.Instance, DueChange.In(idle < retention ? retention - idle : retention));
+        if (!draft.State.Holders.IsEmpty) return WakeAgainIn(LockTimes.FreeIn(draft.State, draft.Now) ?? retention);
+
+        var idle = draft.State.History is [var last, ..] ? draft.Now.Utc - last.EndedAt : retention;
+        if (idle < retention) return WakeAgainIn(retention - idle);
+        if (!IsRemovable(draft)) return WakeAgainIn(retention);
+        return Decide.Remove<LockState, LockOutcome>(new LockOutcome(LockReply.Done.Instance, [], []));
+
+        Decision<LockState, LockOutcome> WakeAgainIn(TimeSpan time) => draft.Decide(LockReply.Done.Instance, DueChange.In(time));
     }
 
     /// <summary>Creates the empty record of a lock that has none.</summary>
@@ -184,6 +186,15 @@ internal static class LockMachine
         if (isAmbiguous) return LockRefusals.Stale(query.FencingToken, image.State!.LastToken);
         if (image.State is { } state && state.Holders.Any(lease => lease.Token == query.FencingToken && !LockTimes.HasEnded(lease, now))) return LockReply.Done.Instance;
         return LockRefusals.Stale(query.FencingToken, image.State?.LastToken ?? image.Version);
+    }
+
+    /// <summary>Whether a lock without holders has a record that no waiter, claim or lock delay needs.</summary>
+    private static bool IsRemovable(LockDraft draft)
+    {
+        if (!draft.IsStored) return false;
+        if (draft.Waiting > 0) return false;
+        if (draft.State.Queue is not null) return false;
+        return draft.State.Delay is not { } delay || LockTimes.HasEnded(delay, draft.Now);
     }
 
     // The holder may not have received the grant, and counts from when it sent this repeat. So the repeat must renew the lease. A lease of a
