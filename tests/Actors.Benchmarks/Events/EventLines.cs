@@ -16,22 +16,40 @@ internal static class EventLines
     /// <summary>How often one writes while delays are measured: far below what either side can do.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>The longest warm-up of a host that a round has started. The process is warm by then.</summary>
+    private static readonly TimeSpan WarmUpMax = TimeSpan.FromSeconds(2);
+
     internal static async Task RunAsync(BenchOptions options, CancellationToken cancellationToken)
     {
         await using var server = await PostgresServer.TryStartAsync(cancellationToken) ?? throw new InvalidOperationException(ServerBinaries.PostgresMissing);
-        var results = new List<EventResult>();
-        await using (var ours = new OurEventSide(await server.CreateDatabaseAsync("ours", cancellationToken)))
-        {
-            results.Add(await RunAsync(ours, options.Length, cancellationToken));
-        }
-
+        EventResult? peer = null;
         if (options.Peers)
         {
             await using var marten = new MartenEventSide(await server.CreateDatabaseAsync("marten", cancellationToken));
-            results.Add(await RunAsync(marten, options.Length, cancellationToken));
+            peer = await RunAsync(marten, options.Length, cancellationToken);
         }
 
-        Console.WriteLine(Reports.EventTables.Of(results));
+        await using var side = new OurEventSide(await server.CreateDatabaseAsync("ours", cancellationToken));
+        var ours = await RunAsync(side, options.Length, cancellationToken);
+        Console.WriteLine(Reports.EventTables.Of(peer is null ? [ours] : [ours, peer]));
+        if (peer is null) return;
+
+        var paced = await PaceAsync(side, peer.Followed.Rate, options.Length, cancellationToken);
+        Console.WriteLine(Reports.EventTables.OfPaced([(side.Name, paced), (peer.Side, peer.Followed)], Many));
+    }
+
+    /// <summary>Writes at a given rate beside the subscribers. Returns the round with the median share of handled events.</summary>
+    private static async Task<EventWrites> PaceAsync(OurEventSide side, double rate, TimeSpan length, CancellationToken cancellationToken)
+    {
+        await side.StartAsync(Many, fromOldest: false, cancellationToken);
+        var gap = TimeSpan.FromSeconds(1 / rate);
+        ICaller[] writers = [.. NewWriters(side).Select((writer, i) => new PacedWriter(writer, gap * i, gap * Writers))];
+
+        // The first round warms up.
+        var rounds = new List<EventWrites>();
+        for (var round = 0; round <= Rounds; round++) rounds.Add(await MeasureAsync(side, writers, length));
+        await side.StopAsync();
+        return rounds.Skip(1).OrderBy(round => round.Handled).ElementAt(Rounds / 2);
     }
 
     private static async Task<EventResult> RunAsync(IEventSide side, TimeSpan length, CancellationToken cancellationToken)
@@ -64,20 +82,22 @@ internal static class EventLines
         async Task<EventWrites> BesideAsync(int subscribers)
         {
             await side.StartAsync(subscribers, fromOldest: false, cancellationToken);
-            await WriteAsync(side, length);
-            var writes = await MeasureAsync(side, length);
+            await WriteAsync(side, length < WarmUpMax ? length : WarmUpMax);
+            var writes = await MeasureAsync(side, NewWriters(side), length);
             await side.StopAsync();
             return writes;
         }
     }
 
-    private static Task<Phase> WriteAsync(IEventSide side, TimeSpan length)
-        => Phase.RunAsync([.. Enumerable.Range(0, Writers).Select(writer => new Writer(side, writer * KeysPerWriter))], length);
+    private static ICaller[] NewWriters(IEventSide side)
+        => [.. Enumerable.Range(0, Writers).Select(writer => new Writer(side, writer * KeysPerWriter))];
 
-    private static async Task<EventWrites> MeasureAsync(IEventSide side, TimeSpan length)
+    private static Task<Phase> WriteAsync(IEventSide side, TimeSpan length) => Phase.RunAsync(NewWriters(side), length);
+
+    private static async Task<EventWrites> MeasureAsync(IEventSide side, ICaller[] writers, TimeSpan length)
     {
         var (before, handled) = (Environment.CpuUsage.TotalTime, side.Arrivals.Count);
-        var phase = await WriteAsync(side, length);
+        var phase = await Phase.RunAsync(writers, length);
         var written = phase.Latencies.Count;
         return new EventWrites(written, phase.Rate, (Environment.CpuUsage.TotalTime - before) / written, (double)(side.Arrivals.Count - handled) / written);
     }

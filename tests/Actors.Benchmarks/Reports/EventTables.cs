@@ -23,5 +23,20 @@ internal static class EventTables
         return text.ToString();
     }
 
+    /// <summary>The share of their events that the subscribers handle, while all sides write at the same rate.</summary>
+    internal static string OfPaced(IEnumerable<(string Side, EventWrites Writes)> results, int subscribers)
+    {
+        var text = new StringBuilder()
+            .AppendLine("| at the peer's rate | writes/s | CPU time of this process for each | share handled meanwhile |")
+            .AppendLine("|---|---:|---:|---:|");
+        foreach (var (side, writes) in results)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"| {side} | {writes.Rate:N0} | {writes.Cost.TotalMicroseconds:0} µs ")
+                .AppendLine(CultureInfo.InvariantCulture, $"| **{100 * writes.Handled / subscribers:0} %** |");
+        }
+
+        return text.ToString();
+    }
+
     private static string Milliseconds(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds:0.0} ms");
 }
