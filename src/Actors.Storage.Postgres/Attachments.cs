@@ -20,17 +20,19 @@ internal static class Attachments
     /// <summary>Inserts the events of the writes <c>i</c> for which <paramref name="isWritten"/> holds.</summary>
     internal static string Events(CommitRows rows, VerifiedServer server, SqlParameters parameters, string isWritten)
     {
-        var events = rows.Events;
-        var columns = parameters.Add(
-            Sql.Texts([.. events.Select(item => item.Write.Key.Kind)]), Sql.Texts([.. events.Select(item => item.Write.Key.Key)]),
-            Sql.Longs([.. events.Select(item => item.Write.NewVersion)]),
-            Sql.Texts([.. events.Select(item => item.Item.Type)]), Sql.Texts([.. events.Select(item => item.Item.Data)]),
-            Sql.Texts([.. events.Select(item => item.Item.By)]), Sql.Ids([.. events.Select(item => item.Item.Id ?? Guid.NewGuid())]));
+        var input = new SqlRows<(RecordWrite Write, NewEvent Item)>(rows.Events, parameters, rows.IsLone)
+            .Text("kind", row => row.Write.Key.Kind)
+            .Text("key", row => row.Write.Key.Key)
+            .Long("version", row => row.Write.NewVersion)
+            .Text("type", row => row.Item.Type)
+            .Text("data", row => row.Item.Data)
+            .Text("by", row => row.Item.By)
+            .Id("id", row => row.Item.Id ?? Guid.NewGuid());
         return $"""
             insert into actors.event (txid, kind, key, version, type, data, by, id)
             select (select (pg_current_xact_id()::text::bigint + {parameters.Add(Sql.Long(server.EventOffset))})::text::xid8),
                 i.kind, i.key, i.version, i.type, i.data, i.by, i.id
-            from unnest({columns}) with ordinality as i (kind, key, version, type, data, by, id, ord) where {isWritten}
+            from {input.NumberedTable} where {isWritten}
             order by i.ord
             """;
     }
@@ -38,19 +40,22 @@ internal static class Attachments
     /// <summary>Inserts the receipts of the writes <c>i</c> for which <paramref name="isWritten"/> holds.</summary>
     internal static string Receipts(CommitRows rows, VerifiedServer server, SqlParameters parameters, string isWritten)
     {
-        var receipts = rows.Receipts;
-        var columns = parameters.Add(
-            Sql.Texts([.. receipts.Select(item => item.Write.Key.Kind)]), Sql.Texts([.. receipts.Select(item => item.Write.Key.Key)]),
-            Sql.Longs([.. receipts.Select(item => item.Write.NewVersion)]), Ids(rows),
-            Sql.Ids([.. receipts.Select(item => item.Item.BodyHash)]), Sql.Texts([.. receipts.Select(item => item.Item.Reply)]),
-            Sql.Longs([.. receipts.Select(item => item.Item.Retention.Ticks / TimeSpan.TicksPerMicrosecond)]));
+        var input = new SqlRows<(RecordWrite Write, NewReceipt Item)>(rows.Receipts, parameters, rows.IsLone)
+            .Text("kind", row => row.Write.Key.Kind)
+            .Text("key", row => row.Write.Key.Key)
+            .Long("version", row => row.Write.NewVersion)
+            .Id("id", row => ReceiptId.Of(row.Write.Key, row.Item.RequestId))
+            .Id("body_hash", row => row.Item.BodyHash)
+            .Text("reply", row => row.Item.Reply)
+            .Long("retention", row => row.Item.Retention.Ticks / TimeSpan.TicksPerMicrosecond);
 
         // A sealed database has the column by which receipts move with their records.
-        var (column, value) = server.Layout is null ? ("", "") : (", unit", $", {parameters.Add(Units(rows))}[i.ord]");
+        if (server.Layout is not null) input.Short("unit", row => (short)UnitSet.UnitOf(row.Write.Key));
+        var (column, value) = server.Layout is null ? ("", "") : (", unit", ", i.unit");
         return $"""
             insert into actors.receipt (id, body_hash, reply, expires_at{column})
             select i.id, i.body_hash, i.reply, now() + i.retention * interval '1 microsecond'{value}
-            from unnest({columns}) with ordinality as i (kind, key, version, id, body_hash, reply, retention, ord)
+            from {input.NumberedTable}
             where {isWritten}
             order by i.ord
             """;
@@ -61,7 +66,4 @@ internal static class Attachments
 
     private static NpgsqlParameter Ids(CommitRows rows)
         => Sql.Ids([.. rows.Receipts.Select(item => ReceiptId.Of(item.Write.Key, item.Item.RequestId))]);
-
-    private static NpgsqlParameter Units(CommitRows rows)
-        => Sql.Shorts([.. rows.Receipts.Select(item => (short)UnitSet.UnitOf(item.Write.Key))]);
 }

@@ -49,6 +49,9 @@ internal sealed class CommitRows
     /// <summary>For every write of the batch, by its position, whether it was written.</summary>
     internal bool[] Written { get; }
 
+    /// <summary>Whether the transaction has only one write.</summary>
+    internal bool IsLone => _places.Count == 1;
+
     /// <summary>Takes a row that <see cref="Update"/> or <see cref="Insert"/> has returned.</summary>
     internal void NoteWritten(NpgsqlDataReader row) => Written[_places[(row.GetString(0), row.GetString(1))]] = true;
 
@@ -62,12 +65,12 @@ internal sealed class CommitRows
     /// <summary>Inserts the rows for which a condition holds too, and returns their kinds and keys. It must check the floors.</summary>
     internal string Insert(SqlParameters parameters, string condition)
     {
-        var (column, value) = HasStarts(Inserts) ? (", start", $", {parameters.Add(Starts(Inserts))}[i.ord]") : ("", "");
+        var input = AllColumns(Inserts, parameters).Short("slot", write => write.Key.Slot);
+        var (column, value) = HasStarts(Inserts) ? (", start", ", i.start") : ("", "");
         return $"""
             insert into actors.record (kind, key, slot, version, state, status, tags, due_at, updated_at{column})
             select i.kind, i.key, i.slot, i.version, i.state, i.status, i.tags::text[], {Due.Instant}, now(){value}
-            from unnest({parameters.Add(Columns(Inserts))}, {parameters.Add(Slots(Inserts))}) with ordinality
-                as i (kind, key, expected, version, state, status, tags, due, receipts, slot, ord)
+            from {input.NumberedTable}
             where {condition} and {NoReceipt}
             order by i.ord
             on conflict (kind, key) do nothing
@@ -88,73 +91,63 @@ internal sealed class CommitRows
         """,
         Kinds(Deletes), Keys(Deletes), NewVersions(Deletes));
 
-    internal static NpgsqlParameter Kinds(List<RecordWrite> writes) => Sql.Texts([.. writes.Select(write => write.Key.Kind)]);
-
-    internal static NpgsqlParameter Slots(List<RecordWrite> writes) => Sql.Shorts([.. writes.Select(write => write.Key.Slot)]);
-
-    internal static NpgsqlParameter Expected(List<RecordWrite> writes) => Sql.Longs([.. writes.Select(write => write.ExpectedVersion)]);
-
     private static bool IsHot(RecordWrite write) => write.Action == WriteAction.Update && write.KeepsFacets && !write.Due.Changes;
 
     // Half the columns to send, read and store, and no trigger to ask.
     private string UpdateStates(SqlParameters parameters)
     {
-        var columns = parameters.Add(StateColumns(Updates));
-        var (array, column, check) = Receipts.Count == 0
-            ? ("", "", "")
-            : ($", {parameters.Add(ReceiptIds(Updates))}", ", receipts", $" and {NoReceipt}");
-        return $"""
-            state = i.state
-            from unnest({columns}{array}) as i (kind, key, expected, version, state{column})
-            where {SameRow} and {AsExpected}{check}
-            """;
+        var input = StateColumns(Updates, parameters);
+        if (Receipts.Count > 0) input.Text("receipts", ReceiptIds);
+        var check = Receipts.Count > 0 ? $" and {NoReceipt}" : "";
+        return $"state = i.state from {input.Table} where {SameRow} and {AsExpected}{check}";
     }
 
     // A delete first only marks its row with its last version. So it takes its lock in the order of the rows, and its events and
     // receipts find their row. The last statement removes the marked rows.
     private string UpdateAll(SqlParameters parameters)
     {
-        var deletes = Deletes.Count == 0 ? null : parameters.Add(Sql.Flags([.. Updates.Select(one => one.Action == WriteAction.Delete)]));
+        var input = AllColumns(Updates, parameters);
+        if (Deletes.Count > 0) input.Flag("deletes", write => write.Action == WriteAction.Delete);
 
         // One write can replace a saga that has expired with a new one.
-        var start = HasStarts(Updates)
-            ? $"start = coalesce(nullif({parameters.Add(Starts(Updates))}[i.ord], {StartQuery.Unknown}), r.start),"
-            : "";
+        var start = HasStarts(Updates) ? $"start = coalesce(nullif(i.start, {StartQuery.Unknown}), r.start)," : "";
         return $"""
             {start} state = {Keeping("state", "i.state")}, status = {Keeping("status", "i.status")},
                 tags = {Keeping("tags", "i.tags::text[]")},
                 due_at = {Keeping("due_at", $"case i.due when {Due.Keep} then r.due_at else {Due.Instant} end")}
-            from unnest({parameters.Add(Columns(Updates))}) with ordinality
-                as i (kind, key, expected, version, state, status, tags, due, receipts, ord)
+            from {input.Table}
             where {SameRow} and {AsExpected} and {NoReceipt}
             """;
 
-        string Keeping(string column, string value)
-            => deletes is null ? value : $"case when {deletes}[i.ord] then r.{column} else {value} end";
+        string Keeping(string column, string value) => Deletes.Count == 0 ? value : $"case when i.deletes then r.{column} else {value} end";
+    }
+
+    private SqlRows<RecordWrite> StateColumns(List<RecordWrite> writes, SqlParameters parameters)
+        => new SqlRows<RecordWrite>(writes, parameters, IsLone)
+            .Text("kind", write => write.Key.Kind)
+            .Text("key", write => write.Key.Key)
+            .Long("expected", write => write.ExpectedVersion)
+            .Long("version", write => write.NewVersion)
+            .Text("state", write => write.State);
+
+    private SqlRows<RecordWrite> AllColumns(List<RecordWrite> writes, SqlParameters parameters)
+    {
+        var input = StateColumns(writes, parameters)
+            .Text("status", write => write.Status)
+            .Text("tags", write => TextArray.Of(write.Tags))
+            .Long("due", write => Due.Of(write.Due))
+            .Text("receipts", ReceiptIds);
+        return HasStarts(writes) ? input.Long("start", write => write.Start) : input;
     }
 
     // Without a start, the statement also works in a database that does not have the column yet.
     private static bool HasStarts(List<RecordWrite> writes) => writes.Exists(write => write.Start != StartQuery.Unknown);
 
-    private static NpgsqlParameter Starts(List<RecordWrite> writes) => Sql.Longs([.. writes.Select(write => write.Start)]);
+    private static NpgsqlParameter Kinds(List<RecordWrite> writes) => Sql.Texts([.. writes.Select(write => write.Key.Kind)]);
 
     private static NpgsqlParameter Keys(List<RecordWrite> writes) => Sql.Texts([.. writes.Select(write => write.Key.Key)]);
 
     private static NpgsqlParameter NewVersions(List<RecordWrite> writes) => Sql.Longs([.. writes.Select(write => write.NewVersion)]);
-
-    private static NpgsqlParameter[] StateColumns(List<RecordWrite> writes)
-        => [Kinds(writes), Keys(writes), Expected(writes), NewVersions(writes), Sql.Texts([.. writes.Select(write => write.State)])];
-
-    private static NpgsqlParameter[] Columns(List<RecordWrite> writes) =>
-    [
-        .. StateColumns(writes),
-        Sql.Texts([.. writes.Select(write => write.Status)]),
-        Sql.Texts([.. writes.Select(write => TextArray.Of(write.Tags))]),
-        Sql.Longs([.. writes.Select(write => Due.Of(write.Due))]),
-        ReceiptIds(writes),
-    ];
-
-    private static NpgsqlParameter ReceiptIds(List<RecordWrite> writes) => Sql.Texts([.. writes.Select(ReceiptIds)]);
 
     private static string? ReceiptIds(RecordWrite write) => write.Receipts.IsEmpty
         ? null

@@ -49,8 +49,9 @@ internal static class SingleCommit
                 written as (table updated union all table inserted)
                 """,
         });
-        if (rows.Events.Count > 0) parts.Add($"events as ({Attachments.Events(rows, server, parameters, IsWritten)})");
-        if (rows.Receipts.Count > 0) parts.Add($"receipts as ({Attachments.Receipts(rows, server, parameters, IsWritten)})");
+        var isWritten = rows.IsLone ? "exists (table written)" : IsWritten;
+        if (rows.Events.Count > 0) parts.Add($"events as ({Attachments.Events(rows, server, parameters, isWritten)})");
+        if (rows.Receipts.Count > 0) parts.Add($"receipts as ({Attachments.Receipts(rows, server, parameters, isWritten)})");
         return $"with {string.Join(", ", parts)} select kind, key, (select {StandbyWitness.LastCommitSql}) from written";
     }
 
@@ -59,14 +60,19 @@ internal static class SingleCommit
     {
         var gate = $"when {CommitGate.TryEnter(parameters.Add(Sql.Text(server.Token)))} is not true then false";
         var announcement = rows.Events.Count > 0 ? $"when not {FeedOrder.TryAnnounce} then false" : "";
-        return $"case {gate} {announcement} else {(rows.Inserts.Count > 0 ? HasFloors(rows.Inserts, parameters) : "true")} end";
+        return $"case {gate} {announcement} else {(rows.Inserts.Count > 0 ? HasFloors(rows, parameters) : "true")} end";
     }
 
-    private static string HasFloors(List<RecordWrite> inserts, SqlParameters parameters) =>
-        $"""
-        (select count(*) from unnest({parameters.Add(CommitRows.Kinds(inserts), CommitRows.Slots(inserts), CommitRows.Expected(inserts))})
-            as i (kind, slot, expected), lateral (
+    private static string HasFloors(CommitRows rows, SqlParameters parameters)
+    {
+        var input = new SqlRows<RecordWrite>(rows.Inserts, parameters, rows.IsLone)
+            .Text("kind", write => write.Key.Kind)
+            .Short("slot", write => write.Key.Slot)
+            .Long("expected", write => write.ExpectedVersion);
+        return $"""
+            (select count(*) from {input.Table}, lateral (
                 select from actors.slot_floor f where f.kind = i.kind and f.slot = i.slot and f.floor <= i.expected for share skip locked) f
-        ) = {parameters.Add(Sql.Long(inserts.Count))}
-        """;
+            ) = {parameters.Add(Sql.Long(rows.Inserts.Count))}
+            """;
+    }
 }

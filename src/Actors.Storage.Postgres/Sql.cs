@@ -33,6 +33,8 @@ internal static class Sql
 
     internal static NpgsqlParameter Long(long value) => Value(value, NpgsqlDbType.Bigint);
 
+    internal static NpgsqlParameter Short(short value) => Value(value, NpgsqlDbType.Smallint);
+
     internal static NpgsqlParameter Transaction(long value) => Value((ulong)value, NpgsqlDbType.Xid8);
 
     /// <summary>Sets how long the next statements of the transaction wait for a lock. Zero disables the limit.</summary>
@@ -85,9 +87,9 @@ internal static class Sql
         return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    private static NpgsqlParameter<T[]> Array<T>(T[] values, NpgsqlDbType type) => Value(values, NpgsqlDbType.Array | type);
+    internal static NpgsqlParameter<T[]> Array<T>(T[] values, NpgsqlDbType type) => Value(values, NpgsqlDbType.Array | type);
 
-    private static NpgsqlParameter<T> Value<T>(T value, NpgsqlDbType type) => new() { TypedValue = value, NpgsqlDbType = type };
+    internal static NpgsqlParameter<T> Value<T>(T value, NpgsqlDbType type) => new() { TypedValue = value, NpgsqlDbType = type };
 }
 
 /// <summary>Formats the tags of a row as a PostgreSQL array, because arrays of arrays must all have the same length.</summary>

@@ -16,16 +16,10 @@ internal sealed class SqlParameters
         return parameters._command;
     }
 
-    /// <summary>Returns the placeholders, such as "$3, $4".</summary>
-    internal string Add(params ReadOnlySpan<NpgsqlParameter> parameters)
+    /// <summary>Returns the placeholder, such as "$3".</summary>
+    internal string Add(NpgsqlParameter parameter)
     {
-        var placeholders = new string[parameters.Length];
-        for (var i = 0; i < parameters.Length; i++)
-        {
-            _command.Parameters.Add(parameters[i]);
-            placeholders[i] = string.Create(CultureInfo.InvariantCulture, $"${_command.Parameters.Count}");
-        }
-
-        return string.Join(", ", placeholders);
+        _command.Parameters.Add(parameter);
+        return string.Create(CultureInfo.InvariantCulture, $"${_command.Parameters.Count}");
     }
 }

@@ -1,4 +1,5 @@
 using Actors.Storage;
+using Actors.Storage.Postgres;
 using Actors.Tests.Support;
 using static Actors.Tests.Storage.OpenStore;
 
@@ -14,13 +15,16 @@ public sealed class ReceiptPlanTests(SharedPostgres postgres)
     public async Task Receipts_are_found_by_their_id_also_if_the_table_was_empty_at_its_last_vacuum()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
-        await using (var silo = await OnPostgresAsync(address))
+        await using var database = new PostgresDatabase(new PostgresStorageOptions { ConnectionString = address });
+        await using (var silo = await OfAsync(TimeProvider.System, database))
         {
             await SqlAsync(address, "vacuum analyze actors.receipt");
             foreach (var request in new[] { "first", "second", "second" })
             {
                 var receipt = new NewReceipt(request, Guid.Empty, "{}", TimeSpan.FromHours(1));
                 await silo.Store.CommitAsync(await silo.DecideAsync("a") with { Receipts = [receipt] });
+                RecordWrite[] batch = [await silo.DecideAsync("b") with { Receipts = [receipt] }, await silo.DecideAsync("c")];
+                await database.CommitAsync(batch);
                 Assert.NotNull((await silo.Store.ReadReceiptAsync(Key("a"), request, Cancel)).Receipt);
             }
         }

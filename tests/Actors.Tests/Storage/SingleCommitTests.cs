@@ -1,4 +1,5 @@
 using Actors.Storage;
+using Actors.Storage.Postgres;
 using Actors.Tests.Support;
 using Npgsql;
 using static Actors.Tests.Storage.OpenStore;
@@ -10,6 +11,7 @@ namespace Actors.Tests.Storage;
 public sealed class SingleCommitTests(SharedPostgres postgres) : IAsyncLifetime
 {
     private string _address = "";
+    private PostgresDatabase _database = null!;
     private OpenStore _silo = null!;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -17,14 +19,19 @@ public sealed class SingleCommitTests(SharedPostgres postgres) : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _address = await postgres.CreateDatabaseAsync(Cancel);
-        _silo = await OnPostgresAsync(_address);
+        _database = new PostgresDatabase(new PostgresStorageOptions { ConnectionString = _address });
+        _silo = await OfAsync(TimeProvider.System, _database);
         await _silo.WriteAsync("first");
     }
 
-    public ValueTask DisposeAsync() => _silo.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _silo.DisposeAsync();
+        await _database.DisposeAsync();
+    }
 
     [Fact]
-    public async Task A_write_with_an_event_and_a_receipt_is_one_statement()
+    public async Task A_write_with_an_event_and_a_receipt_is_one_statement_without_arrays()
     {
         await SqlAsync(_address, "alter table actors.receipt add column statement text default current_query()");
 
@@ -34,17 +41,20 @@ public sealed class SingleCommitTests(SharedPostgres postgres) : IAsyncLifetime
             Assert.Equal(WriteResult.Committed, await _silo.Store.CommitAsync(write));
         }
 
-        Assert.Equal("2", await SqlAsync(_address, "select count(*) from actors.receipt where statement like '%actors.event%'"));
+        const string plain = "select count(*) from actors.receipt where statement like '%actors.event%' and statement not like '%unnest%'";
+        Assert.Equal("2", await SqlAsync(_address, plain));
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task An_insert_sees_a_floor_that_a_delete_raises_after_its_snapshot(bool hasDeleteEnded)
+    [InlineData(true, 1)]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    [InlineData(false, 2)]
+    public async Task An_insert_sees_a_floor_that_a_delete_raises_after_its_snapshot(bool hasDeleteEnded, int writes)
     {
-        var insert = await _silo.DecideAsync("late");
+        var inserts = await Task.WhenAll(Enumerable.Range(0, writes).Select(number => _silo.DecideAsync($"late{number}")));
         await using var holder = await HoldAsync("before insert on actors.record");
-        var commit = _silo.Store.CommitAsync(insert);
+        var commit = _database.CommitAsync(inserts);
         await UntilWaitingAsync("PgSleep");
 
         await RunAsync(holder, $"begin; update actors.slot_floor set floor = 7; {(hasDeleteEnded ? "commit" : "")}");
@@ -55,7 +65,7 @@ public sealed class SingleCommitTests(SharedPostgres postgres) : IAsyncLifetime
             await RunAsync(holder, "commit");
         }
 
-        Assert.Equal(WriteResult.Conflict, await commit.WaitAsync(Eventually.DefaultTimeout, Cancel));
+        Assert.All(await commit.WaitAsync(Eventually.DefaultTimeout, Cancel), result => Assert.Equal(WriteResult.Conflict, result));
     }
 
     [Fact]
