@@ -10,7 +10,7 @@ namespace Actors.Storage.Postgres;
 /// <summary>
 /// Stores records in the schema "actors" of one PostgreSQL database, which many nodes may share. The clock is that of the server.
 /// </summary>
-public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDatabase
+public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDatabase, IVersionReader
 {
     private readonly PostgresSources _sources;
     private readonly PostgresMember _member;
@@ -90,6 +90,10 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
 
     public async Task<IReadOnlyList<RecordSnapshot>> ReadAsync(IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
         => await PostgresReader.ReadAsync(_member.Reads, keys, cancellationToken).ConfigureAwait(false);
+
+    Task<IReadOnlyList<VersionSnapshot>> IVersionReader.ReadVersionsAsync(
+        IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
+        => PostgresReader.ReadVersionsAsync(_member.Reads, keys, cancellationToken);
 
     public Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
         => PostgresReader.ReadReceiptAsync(_member.Reads, key, requestId, cancellationToken);

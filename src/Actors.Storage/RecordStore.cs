@@ -129,6 +129,10 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         return read.Record is { } record ? read with { Record = _cipher.Decrypt(record) } : read;
     }
 
+    /// <summary>Like <see cref="ReadAsync"/>, for a caller that has read the record before and needs only its version.</summary>
+    internal Task<VersionSnapshot> ReadVersionAsync(RecordKey key, CancellationToken cancellationToken)
+        => _router.AskOwnerAsync(key, database => _readers[database].ReadVersionAsync(key, cancellationToken), cancellationToken);
+
     public async Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
     {
         var read = await _router.AskOwnerAsync(key, AskAsync, cancellationToken).ConfigureAwait(false);

@@ -37,6 +37,13 @@ internal sealed class StoreRecords(IRecordStore store, RecordStore wrapped) : St
 
     internal Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken) => Store.ReadAsync(key, cancellationToken);
 
+    internal Task<VersionSnapshot> ReadVersionAsync(RecordKey key, CancellationToken cancellationToken)
+    {
+        return IsOurs ? Ours.ReadVersionAsync(key, cancellationToken) : ReadRowAsync();
+
+        async Task<VersionSnapshot> ReadRowAsync() => VersionSnapshot.Of(await ReadAsync(key, cancellationToken).ConfigureAwait(false));
+    }
+
     internal Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
         => Store.ReadReceiptAsync(key, requestId, cancellationToken);
 }

@@ -26,6 +26,33 @@ internal sealed class GuardedSource(NpgsqlDataSource source, ServerGuard guard)
         NpgsqlBatchCommand query, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
         => QueryAsync(reader => Sql.RowsAsync(reader, read, cancellationToken), cancellationToken, query);
 
+    /// <summary>Reads one row with the guard as its column 0. Both have one snapshot, so the layout cannot change between them.</summary>
+    /// <param name="columns">The statement after "select" and the guard. It must return exactly one row.</param>
+    /// <param name="parameters">Creates its parameters, from $2 on.</param>
+    /// <param name="read">Reads the row.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    internal Task<T> ReadRowAsync<T>(
+        string columns,
+        Func<NpgsqlParameter[]> parameters,
+        Func<NpgsqlDataReader, DatabaseLayout?, T> read,
+        CancellationToken cancellationToken)
+    {
+        return RepeatAsync(SendAsync, cancellationToken);
+
+        Task<T> SendAsync(NpgsqlConnection connection, VerifiedServer server)
+        {
+            var command = ServerGuard.CommandWith(server.Token, columns, parameters());
+            return Sql.RunAsync(connection, [command], reader => TakeAsync(reader, server.Layout), cancellationToken);
+        }
+
+        async Task<T> TakeAsync(NpgsqlDataReader reader, DatabaseLayout? layout)
+        {
+            await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
+            guard.Note(reader);
+            return read(reader, layout);
+        }
+    }
+
     /// <summary>Runs the commands in one transaction, and returns the number of changed rows.</summary>
     internal Task<int> WriteAsync(CancellationToken cancellationToken, params NpgsqlBatchCommand[] commands) => QueryAsync(
         async reader =>

@@ -38,6 +38,10 @@ internal sealed partial class ServerGuard(PostgresSources sources, ServerCheck c
 
     internal static NpgsqlBatchCommand Command(string token) => Sql.Command(Guard, Sql.Text(token));
 
+    /// <summary>The guard as the first column of a statement. The parameters of the other columns begin with $2.</summary>
+    internal static NpgsqlBatchCommand CommandWith(string token, string columns, NpgsqlParameter[] parameters)
+        => Sql.Command($"{Guard}, {columns}", [Sql.Text(token), .. parameters]);
+
     /// <summary>The guard of a query, which also sets the units for <see cref="OwnedRows"/>.</summary>
     internal static NpgsqlBatchCommand Command(VerifiedServer server, UnitSet units)
         => Sql.Command($"{Guard}, set_config('{OwnedRows.Setting}', $2, true)", Sql.Text(server.Token), Sql.Text(units.ToBits()));

@@ -194,13 +194,17 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
     public async Task A_plan_made_while_the_table_was_tiny_still_looks_rows_up_when_it_has_grown()
     {
         const int rows = 5000;
-        var key = Key("a");
-        await CommitAsync(Insert(key));
+        var (key, second, third) = (Key("z1"), Key("z2"), Key("z3"));
+        var versions = (IVersionReader)Database;
+        await CommitAsync(Insert(key), Insert(second), Insert(third));
         await ScalarAsync("analyze actors.record");
-        for (var version = 1; version <= 4; version++) await CommitAsync(Write(version));
+        for (var version = 1; version <= 4; version++) await WriteAndReadAsync(version);
         await ScalarAsync(
-            $"insert into actors.record select kind, 'k' || n, slot, 1, state, status, due_at, tags, updated_at from actors.record, generate_series(1, {rows}) n");
-        for (var version = 5; version <= 8; version++) await CommitAsync(Write(version));
+            $"""
+            insert into actors.record select kind, 'k' || n, slot, 1, state, status, due_at, tags, updated_at
+            from actors.record, generate_series(1, {rows}) n where key = 'z1'
+            """);
+        for (var version = 5; version <= 8; version++) await WriteAndReadAsync(version);
         await CommitAsync(Delete(key, 9));
         // The server's sessions hand their counts in when they end.
         await Store.DisposeAsync();
@@ -208,7 +212,18 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
             async () => await ScalarAsync("select n_tup_del from pg_stat_user_tables where relname = 'record'") is 1L);
         Assert.InRange((long)(await ScalarAsync("select idx_tup_read from pg_stat_user_indexes where indexrelname = 'record_pkey'"))!, 1, rows / 2);
 
-        RecordWrite Write(int version) => Update(key, version) with { KeepsFacets = version % 2 == 0 };
+        // One key and several have different statements.
+        async Task WriteAndReadAsync(int version)
+        {
+            await CommitAsync(Write(key));
+            await Database.CommitAsync([Write(second), Write(third)]);
+            Assert.Equal(version + 1, (await ReadAsync(key)).Record?.Version);
+            Assert.Equal(version + 1, (await Store.ReadVersionAsync(key, Cancel)).Version);
+            var several = await versions.ReadVersionsAsync([Key("missing"), third, second], Cancel);
+            Assert.Equal([0, version + 1, version + 1], several.Select(read => read.Version));
+
+            RecordWrite Write(RecordKey written) => Update(written, version) with { KeepsFacets = version % 2 == 0 };
+        }
     }
 
     [Fact]

@@ -38,6 +38,9 @@ public sealed class SafeguardTests(SharedPostgres postgres)
 
         Assert.Equal(version, (await store.Silo.Store.ReadAsync(Key(key), Cancel)).Record!.Version);
         Assert.Contains("is busy", refusal?.Message, StringComparison.Ordinal);
+
+        // The other silo has not heard of the move, and first asks the former owner.
+        Assert.Equal(await store.Silo.WriteAsync(key), (await slow.Store.ReadVersionAsync(Key(key), Cancel)).Version);
     }
 
     [Fact]

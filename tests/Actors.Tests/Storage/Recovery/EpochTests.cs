@@ -56,6 +56,23 @@ public sealed class EpochTests(SharedPostgres postgres)
 
     [Fact]
     [SecondTier]
+    public async Task A_read_of_one_statement_notices_a_recovery_by_another_silo()
+    {
+        var address = await postgres.CreateDatabaseAsync(Cancel);
+        await using var silo = await OnPostgresAsync(address);
+        await using var other = await OnPostgresAsync(address);
+        Func<Task>[] reads = [() => silo.Store.ReadVersionAsync(Key("a"), Cancel), () => silo.Store.ReadAsync(Key("a"), Cancel)];
+
+        foreach (var read in reads)
+        {
+            var epoch = await other.Store.RecoverAsync(hold: null, above: null, Cancel);
+            await read();
+            Assert.Equal(epoch, silo.EpochOf("a"));
+        }
+    }
+
+    [Fact]
+    [SecondTier]
     public async Task A_commit_that_waits_at_the_gate_sees_the_epoch_that_was_raised_behind_it()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
