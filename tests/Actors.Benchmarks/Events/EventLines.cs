@@ -21,14 +21,8 @@ internal static class EventLines
 
     internal static async Task RunAsync(BenchOptions options, CancellationToken cancellationToken)
     {
-        await using var server = await PostgresServer.TryStartAsync(cancellationToken) ?? throw new InvalidOperationException(ServerBinaries.PostgresMissing);
-        EventResult? peer = null;
-        if (options.Peers)
-        {
-            await using var marten = new MartenEventSide(await server.CreateDatabaseAsync("marten", cancellationToken));
-            peer = await RunAsync(marten, options.Length, cancellationToken);
-        }
-
+        var peer = options.Peers ? await RunPeerAsync(options.Length, cancellationToken) : null;
+        await using var server = await StartServerAsync(cancellationToken);
         await using var side = new OurEventSide(await server.CreateDatabaseAsync("ours", cancellationToken));
         var ours = await RunAsync(side, options.Length, cancellationToken);
         Console.WriteLine(Reports.EventTables.Of(peer is null ? [ours] : [ours, peer]));
@@ -37,6 +31,17 @@ internal static class EventLines
         var paced = await PaceAsync(side, peer.Followed.Rate, options.Length, cancellationToken);
         Console.WriteLine(Reports.EventTables.OfPaced([(side.Name, paced), (peer.Side, peer.Followed)], Many));
     }
+
+    // On a server of its own, so that its connections and its vacuum end with it.
+    private static async Task<EventResult> RunPeerAsync(TimeSpan length, CancellationToken cancellationToken)
+    {
+        await using var server = await StartServerAsync(cancellationToken);
+        await using var marten = new MartenEventSide(await server.CreateDatabaseAsync("marten", cancellationToken));
+        return await RunAsync(marten, length, cancellationToken);
+    }
+
+    private static async Task<PostgresServer> StartServerAsync(CancellationToken cancellationToken)
+        => await PostgresServer.TryStartAsync(cancellationToken) ?? throw new InvalidOperationException(ServerBinaries.PostgresMissing);
 
     /// <summary>Writes at a given rate beside the subscribers. Returns the round with the median share of handled events.</summary>
     private static async Task<EventWrites> PaceAsync(OurEventSide side, double rate, TimeSpan length, CancellationToken cancellationToken)
