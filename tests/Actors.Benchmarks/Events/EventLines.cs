@@ -12,6 +12,10 @@ internal static class EventLines
     private const int KeysPerWriter = 16;
     private const int Many = 10;
     private const int Rounds = 3;
+    private const int ProbesMax = 20;
+
+    /// <summary>Longer than the period at which Marten looks for events.</summary>
+    private static readonly TimeSpan ProbeWait = TimeSpan.FromSeconds(1.5);
 
     /// <summary>How often one writes while delays are measured: far below what either side can do.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
@@ -46,7 +50,7 @@ internal static class EventLines
     /// <summary>Writes at a given rate beside the subscribers. Returns the round with the median share of handled events.</summary>
     private static async Task<EventWrites> PaceAsync(OurEventSide side, double rate, TimeSpan length, CancellationToken cancellationToken)
     {
-        await side.StartAsync(Many, fromOldest: false, cancellationToken);
+        await StartFollowingAsync(side, Many, cancellationToken);
         var gap = TimeSpan.FromSeconds(1 / rate);
         ICaller[] writers = [.. NewWriters(side).Select((writer, i) => new PacedWriter(writer, gap * i, gap * Writers))];
 
@@ -86,12 +90,30 @@ internal static class EventLines
 
         async Task<EventWrites> BesideAsync(int subscribers)
         {
-            await side.StartAsync(subscribers, fromOldest: false, cancellationToken);
+            await StartFollowingAsync(side, subscribers, cancellationToken);
             await WriteAsync(side, length < WarmUpMax ? length : WarmUpMax);
             var writes = await MeasureAsync(side, NewWriters(side), length);
             await side.StopAsync();
             return writes;
         }
+    }
+
+    /// <summary>Returns when all subscribers handle new events. They begin some time after their host has started.</summary>
+    private static async Task StartFollowingAsync(IEventSide side, int subscribers, CancellationToken cancellationToken)
+    {
+        await side.StartAsync(subscribers, fromOldest: false, cancellationToken);
+        for (var attempt = 0; attempt < ProbesMax; attempt++)
+        {
+            var expected = side.Arrivals.Count + (subscribers * Writers);
+            await Task.WhenAll(NewWriters(side).Select(writer => writer.CallAsync()));
+            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            patience.CancelAfter(ProbeWait);
+            await side.Arrivals.WaitAsync(expected, patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+            if (side.Arrivals.Count >= expected) return;
+        }
+
+        throw new TimeoutException($"The subscribers of {side.Name} have not begun to handle events.");
     }
 
     private static ICaller[] NewWriters(IEventSide side)
