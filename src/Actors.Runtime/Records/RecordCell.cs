@@ -109,9 +109,9 @@ internal sealed class RecordCell<TState>(
             }
 
             var sent = _commits.Now;
-            var snapshot = await store.ReadAsync(key, CancellationToken.None);
+            var snapshot = await store.ReadVersionAsync(key, CancellationToken.None);
             _commits.Correct(snapshot.Now, sent);
-            return (answer, snapshot.Record?.Version ?? 0);
+            return (answer, snapshot.Version);
         });
     }
 
