@@ -31,6 +31,7 @@ internal sealed class ShopNode : IAsyncDisposable
             ["Actors:Data"] = _data,
             ["Actors:Silo:Port"] = $"{LoopbackPorts.Next()}",
             ["Actors:Silo:GatewayPort"] = $"{LoopbackPorts.Next()}",
+            ["Actors:Client:CallTimeout"] = SuiteHosts.CallTimeout,
         });
         foreach (var (key, value) in settings) builder.Configuration[key.Replace("__", ":", StringComparison.Ordinal)] = value;
 

@@ -9,9 +9,10 @@ public sealed class ActorsClientOptions
 {
     /// <summary>
     /// The time limit of a call, including all retries. A call that waits, such as for a lock, may take longer by its wait. Longer
-    /// values hide longer failovers; shorter ones fail sooner. 100 ms to 5 min. Default: 10 s.
+    /// values hide longer failovers; shorter ones fail sooner. The default outlasts the failover of a frozen silo. 100 ms to 5 min.
+    /// Default: 25 s.
     /// </summary>
-    public TimeSpan CallTimeout { get; set; } = TimeSpan.FromSeconds(10);
+    public TimeSpan CallTimeout { get; set; } = TimeSpan.FromSeconds(25);
 
     /// <summary>
     /// How long to wait for a response before a repeatable call is sent again with the same request id. From the sixth attempt on, the time

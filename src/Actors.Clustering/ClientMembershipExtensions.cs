@@ -14,7 +14,7 @@ internal static class ClientMembershipExtensions
 {
     /// <summary>
     /// How long a silo or client waits for a response. Calls that wait return after at most 5 s. A call that was lost with its silo must fail
-    /// before <c>ActorsClient</c> gives up after 10 s, so that it is repeated.
+    /// before <c>ActorsClient</c> gives up, so that it is repeated.
     /// </summary>
     internal static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(8);
 

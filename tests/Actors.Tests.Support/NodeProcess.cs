@@ -19,6 +19,7 @@ public sealed class NodeProcess : ServerProcess
             ["Actors__Data"] = Path.Combine(Folder, "data"),
             ["Actors__Silo__Port"] = $"{LoopbackPorts.Next()}",
             ["Actors__Silo__GatewayPort"] = $"{LoopbackPorts.Next()}",
+            ["Actors__Client__CallTimeout"] = SuiteHosts.CallTimeout,
         };
         if (Place != ServerPlace.Loopback)
         {

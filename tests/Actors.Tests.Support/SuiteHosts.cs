@@ -6,6 +6,9 @@ namespace Actors.Tests.Support;
 /// <summary>Where the test hosts of these suites differ from those of users.</summary>
 public static class SuiteHosts
 {
+    /// <summary>Some tests wait for a call to give up. The default would make each of them 15 s longer.</summary>
+    public const string CallTimeout = "00:00:10";
+
     public static void Configure()
     {
         // No other node is about to join, so subscribers need not wait for it.
@@ -13,6 +16,7 @@ public static class SuiteHosts
 
         // A call that is slow on a busy machine would be sent again after a second, and some replies say that they are repeats.
         ActorsTestHost.SuiteSettings["Actors:Client:AttemptTimeout"] = "00:00:10";
+        ActorsTestHost.SuiteSettings["Actors:Client:CallTimeout"] = CallTimeout;
 
         // Orleans allocates a million entries twice in each silo, and the collection at every later start would read them all.
         MemoryServices.DirectoryEntriesMax = 10_000;
