@@ -48,15 +48,15 @@ internal sealed class FaultCluster : IAsyncDisposable
     /// <summary>How often a silo or front end ended by itself and was started again.</summary>
     internal int Revivals { get; private set; }
 
-    internal static async Task<FaultCluster> StartAsync(string scratch, Action<string> say, CancellationToken cancellationToken)
+    internal static async Task<FaultCluster> StartAsync(RobustnessOptions options, Action<string> say, CancellationToken cancellationToken)
     {
         var network = await TestNetwork.CreateAsync();
-        var disk = await SmallDisk.CreateAsync(scratch);
+        var disk = await SmallDisk.CreateAsync(options.Folder);
         var redis = await RedisServer.TryStartAsync(await network.AddHostAsync(2), cancellationToken) ?? throw new InvalidOperationException(ServerBinaries.RedisMissing);
         var store = await PostgresServer.TryStartAsync(await network.AddHostAsync(3, disk.Folder), cancellationToken)
             ?? throw new InvalidOperationException(ServerBinaries.PostgresMissing);
         var cluster = new FaultCluster(network, disk, redis, store, say) { Database = await store.CreateDatabaseAsync("actors", cancellationToken) };
-        var settings = cluster.Settings();
+        var settings = cluster.Settings(options.HasDefaults);
         var withBank = settings.Concat(FastClockStartup.Loading).ToDictionary();
         var silos = new List<Task<NodeProcess>>();
         for (var i = 0; i < SiloCount; i++)
@@ -162,16 +162,28 @@ internal sealed class FaultCluster : IAsyncDisposable
         }
     }
 
-    private Dictionary<string, string> Settings() => new()
+    private Dictionary<string, string> Settings(bool hasDefaults)
     {
-        ["Actors:Clustering:Provider"] = "Redis",
+        var settings = new Dictionary<string, string>
+        {
+            ["Actors:Clustering:Provider"] = "Redis",
+            ["Actors:Storage:Provider"] = "Postgres",
+            ["ConnectionStrings:actors-redis"] = Redis.ConnectionString,
+            ["ConnectionStrings:actors-postgres"] = Database,
+        };
+        if (hasDefaults)
+        {
+            // The processes of the tests otherwise get a shorter one.
+            settings["Actors:Client:CallTimeout"] = $"{new ActorsClientOptions().CallTimeout}";
+        }
+        else
+        {
+            // The freezes are short, and must end with two activations of a grain.
+            settings["Actors:Clustering:SlowSiloTimeout"] = "00:00:00";
+        }
 
-        // The freezes are short, and must end with two activations of a grain.
-        ["Actors:Clustering:SlowSiloTimeout"] = "00:00:00",
-        ["Actors:Storage:Provider"] = "Postgres",
-        ["ConnectionStrings:actors-redis"] = Redis.ConnectionString,
-        ["ConnectionStrings:actors-postgres"] = Database,
-    };
+        return settings;
+    }
 
     private sealed class Hold(SemaphoreSlim hands) : IDisposable
     {

@@ -5,11 +5,8 @@ using Actors.Tests.Support;
 namespace Actors.Faults.Robustness;
 
 /// <summary>What is done to processes.</summary>
-internal sealed partial class Nemeses(FaultCluster cluster, Outages outages, string? otherBuild)
+internal sealed partial class Nemeses(FaultCluster cluster, Outages outages, RobustnessOptions options)
 {
-    /// <summary>Beyond every TTL, and beyond the time in which a silo is given up.</summary>
-    private static readonly TimeSpan Long = TimeSpan.FromSeconds(8);
-
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(4);
 
     private const int BurstCallers = 600;
@@ -19,6 +16,9 @@ internal sealed partial class Nemeses(FaultCluster cluster, Outages outages, str
     internal const string Stalls = "stalls";
     internal const string Network = "network";
     internal const string Servers = "servers";
+
+    /// <summary>Beyond every TTL, and beyond the time in which a silo is given up.</summary>
+    private TimeSpan Long => TimeSpan.FromSeconds(options.HasDefaults ? 16 : 8);
 
     internal IReadOnlyList<Nemesis> All =>
     [
@@ -44,7 +44,7 @@ internal sealed partial class Nemeses(FaultCluster cluster, Outages outages, str
         new("redis-kill", Servers, _ => RestartAsync(cluster.Redis)),
         new("store-kill", Servers, _ => RestartAsync(cluster.Store)),
         new("disk-full", Servers, DiskFullAsync),
-        .. otherBuild is null ? (Nemesis[])[] : [new("mixed-builds", Kills, MixAsync)],
+        .. options.OtherBuild is null ? (Nemesis[])[] : [new("mixed-builds", Kills, MixAsync)],
     ];
 
     private NodeProcess Any(Random random) => cluster.Silos[random.Next(cluster.Silos.Count)];
@@ -137,7 +137,7 @@ internal sealed partial class Nemeses(FaultCluster cluster, Outages outages, str
     private async Task MixAsync(Random random)
     {
         var silo = Any(random);
-        foreach (var build in new[] { otherBuild, null })
+        foreach (var build in new[] { options.OtherBuild, null })
         {
             await RestartAsync(silo, build);
             await Task.Delay(Long);

@@ -19,13 +19,14 @@ internal static class RobustnessCommand
         };
         var build = new Option<DirectoryInfo>("--other-build") { Description = "The folder of another build of the silo, to run beside this one. Default: none." };
         var folder = new Option<DirectoryInfo>("--folder") { Description = "Where histories are kept. Default: a temporary folder, removed after a run without violation." };
+        var defaults = new Option<bool>("--defaults") { Description = "Uses the default timeouts, and faults that outlast them." };
         minutes.Validators.Add(given =>
         {
             if (given.GetValue(minutes) is <= 0) given.AddError("--minutes takes a number above 0.");
         });
         build.AcceptExistingOnly();
         var command = new RootCommand("Runs all workloads on a cluster of real processes, does to it what can happen, and checks the histories. Ends with 1 if anything was violated.");
-        foreach (var option in new Option[] { seed, minutes, only, build, folder }) command.Options.Add(option);
+        foreach (var option in new Option[] { seed, minutes, only, build, folder, defaults }) command.Options.Add(option);
         command.SetAction(async parsed =>
         {
             if (!Sandbox.IsInside) return await OutsideAsync(args);
@@ -35,7 +36,8 @@ internal static class RobustnessCommand
                 parsed.GetValue(minutes) is { } time ? TimeSpan.FromMinutes(time) : null,
                 parsed.GetValue(only)!,
                 parsed.GetValue(build)?.FullName,
-                kept ?? Directory.CreateTempSubdirectory("actors-robustness-").FullName);
+                kept ?? Directory.CreateTempSubdirectory("actors-robustness-").FullName,
+                parsed.GetValue(defaults));
             return await InsideAsync(options, kept is not null);
         });
         return await command.Parse(args).InvokeAsync();

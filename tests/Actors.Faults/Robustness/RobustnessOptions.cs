@@ -6,4 +6,6 @@ namespace Actors.Faults.Robustness;
 /// <param name="Only">The names of the faults to inject, or of groups of them; empty: all.</param>
 /// <param name="OtherBuild">The folder of another build of the silo, to run beside this one.</param>
 /// <param name="Folder">Where histories and logs are kept.</param>
-internal sealed record RobustnessOptions(int Seed, TimeSpan? Time, IReadOnlyList<string> Only, string? OtherBuild, string Folder);
+/// <param name="HasDefaults">Whether the processes have the default timeouts, instead of the short ones of the tests.</param>
+internal sealed record RobustnessOptions(
+    int Seed, TimeSpan? Time, IReadOnlyList<string> Only, string? OtherBuild, string Folder, bool HasDefaults);

@@ -42,7 +42,7 @@ internal sealed class RobustnessRun(RobustnessOptions options, Action<string> sa
         // PostgreSQL has its disk in it, and does not run as root.
         await TestNetwork.RunAsync("chmod", "go+x", options.Folder);
         say($"seed {options.Seed}, {options.Folder}");
-        await using var cluster = await FaultCluster.StartAsync(options.Folder, say, CancellationToken.None);
+        await using var cluster = await FaultCluster.StartAsync(options, say, CancellationToken.None);
         using var client = await ConnectAsync(cluster);
         var outages = new Outages(client.Services.GetRequiredService<IGrainFactory>());
         var doors = cluster.Fronts.Concat(cluster.Silos).Select(node => node.Url).ToList();
@@ -62,7 +62,7 @@ internal sealed class RobustnessRun(RobustnessOptions options, Action<string> sa
             .. Enumerable.Range(0, LockClients).Select(i => LockAsync(i, doors)), OrderAsync(shop, fronts), subscription.RunAsync(),
         ];
 
-        await InjectAsync(new Nemeses(cluster, outages, options.OtherBuild), work.Append(follow));
+        await InjectAsync(new Nemeses(cluster, outages, options), work.Append(follow));
         await cluster.WaitUntilReadyAsync(ReadyWithin);
         await Task.Delay(Calm);
         _ended = true;
