@@ -1,13 +1,16 @@
 # Build from the root of the repository: docker build -f deploy/images/client.Dockerfile -t actors-client:0.5.0 .
 # Nothing runs as root, neither the build nor the result. The result has no shell and no package manager.
-FROM mcr.microsoft.com/dotnet/sdk:10.0-noble AS build
+FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0-noble AS build
+ARG TARGETARCH
 USER app
 WORKDIR /home/app
 ENV DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 COPY --chown=app:app . source/
-RUN dotnet publish source/client/Actors.Web.csproj -c Release -o publish -nologo
+# Compiled ahead of time together with .NET. Otherwise every start compiles the generic code that spans both.
+RUN dotnet publish source/client/Actors.Web.csproj -c Release -o publish -nologo -a $TARGETARCH \
+    --self-contained -p:PublishReadyToRun=true -p:PublishReadyToRunComposite=true
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0-noble-chiseled
+FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
 WORKDIR /app
 COPY --from=build /home/app/publish .
 USER 1654

@@ -1,14 +1,17 @@
 # Build from the root of the repository: docker build -f deploy/images/silo.Dockerfile -t actors-silo:0.5.0 .
 # Nothing runs as root, neither the build nor the result. The result has no shell and no package manager.
-FROM mcr.microsoft.com/dotnet/sdk:10.0-noble AS build
+FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0-noble AS build
+ARG TARGETARCH
 USER app
 WORKDIR /home/app
 ENV DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 COPY --chown=app:app . source/
-RUN dotnet publish source/silo/Actors.Silo.csproj -c Release -o publish -nologo && mkdir data
+# Compiled ahead of time together with .NET. Otherwise every start compiles the generic code that spans both.
+RUN dotnet publish source/silo/Actors.Silo.csproj -c Release -o publish -nologo -a $TARGETARCH \
+    --self-contained -p:PublishReadyToRun=true -p:PublishReadyToRunComposite=true && mkdir data
 
 # "extra" has the time zones that schedules need.
-FROM mcr.microsoft.com/dotnet/aspnet:10.0-noble-chiseled-extra
+FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled-extra
 WORKDIR /app
 COPY --from=build /home/app/publish .
 # The only folder that is written to, and only by an embedded node. The silos of a cluster keep their state in PostgreSQL.

@@ -39,7 +39,8 @@ public sealed partial class DeployTests
         var images = Compose["services"].Values.Select(service => service["image"].Text)
             .Concat(Containers.Select(container => container["image"].Text))
             .Concat(Directory.GetFiles(Path.Combine(Yaml.Folder, "images")).SelectMany(File.ReadAllLines)
-                .Where(line => line.StartsWith("FROM ", StringComparison.Ordinal)).Select(line => line.Split(' ')[1]))
+                .Where(line => line.StartsWith("FROM ", StringComparison.Ordinal))
+                .Select(line => line.Split(' ').Skip(1).First(word => !word.StartsWith("--", StringComparison.Ordinal))))
             .ToList();
         Assert.True(images.Count > 15, $"only {images.Count} images were found");
         Assert.All(images, image => Assert.Matches(@":v?\d+\.\d+", image));
