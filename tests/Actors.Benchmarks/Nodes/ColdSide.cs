@@ -21,7 +21,7 @@ internal sealed class ColdSide(string? build, PostgresServer postgres) : IAsyncD
 
     internal string Name => build is null ? "this build" : new DirectoryInfo(build).Name;
 
-    /// <summary>Leaves the store as a silo finds it that replaces another. This also warms up the callers, which are not measured.</summary>
+    /// <summary>Fills the store, as if a new silo replaced another. This also warms up the callers.</summary>
     internal async Task PrepareAsync(TimeSpan length, CancellationToken cancellationToken)
     {
         _silo.OtherBuild = build is null ? null : Path.GetFullPath(build);
