@@ -24,6 +24,7 @@ internal sealed record BenchOptions
           --only rate-limits  the limiter beside RedisRateLimiting, and --records keys (default 1000000); needs redis-server
           --only requests commands, reads, sagas and batches over HTTP, with 1 and 64 callers, beside hand-written SQL
           --against <folder>  adds the built silo of another commit to the requests; can be repeated
+          --only cold     starts each --against folder in turns: time to ready, and the rate at once and after six phases
           --work <list>   some of the requests: command,read,entity-saga,http-saga,batch-for-one,batch-for-many
           --no-peers      runs the lines about requests, locks, events or sagas with our side alone, to see where its time goes
           --lean-peer     gives AdoNet System.Text.Json and a sparse table too, which it does not ship with
@@ -51,6 +52,8 @@ internal sealed record BenchOptions
     };
 
     internal bool Events => Only is "events";
+
+    internal bool Cold => Only is "cold";
 
     internal bool Timers => Only is "timers";
 
@@ -136,7 +139,7 @@ internal sealed record BenchOptions
             => Parse(rest) is { } options ? options with { Waiters = waiters } : null,
         ["--only", "growth" or "busy-key" or "saga-locks", .. var rest]
             => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
-        ["--only", "overload", .. var rest] => Parse(rest) is { } options ? options with { Only = "overload" } : null,
+        ["--only", "overload" or "cold", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--only", "rate-limits", .. var rest] => Parse(rest) is { } options ? options with { Only = "rate-limits" } : null,
         ["--only", "requests", .. var rest] => Parse(rest) is { } options ? options with { Only = "requests" } : null,
         ["--against", var folder, .. var rest]

@@ -39,6 +39,7 @@ if (options.Steady > TimeSpan.Zero) await SteadyLoad.RunAsync(options.Steady, in
 else if (options.Cluster) await ClusterBench.RunAsync(options.Length, interrupted.Token);
 else if (options.Scale) await ScaleBench.RunAsync(options.Length, interrupted.Token);
 else if (options.Node) await RunNodesAsync(interrupted.Token);
+else if (options.Cold) await ColdLines.RunAsync(options, interrupted.Token);
 else if (options.Events) await EventLines.RunAsync(options, interrupted.Token);
 else if (options.Memory) return await MemoryBench.RunAsync(options, interrupted.Token) ? 0 : 1;
 else if (options.RateLimits) return await RateLimitBench.RunAsync(options, interrupted.Token) ? 0 : 1;

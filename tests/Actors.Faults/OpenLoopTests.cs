@@ -61,6 +61,8 @@ public sealed class OpenLoopTests
             var run = new Run(postgres, silo, works);
             try
             {
+                // The processes of the tests otherwise get a shorter one.
+                silo.Set("Actors:Client:CallTimeout", $"{new ActorsClientOptions().CallTimeout}");
                 silo.OtherBuild = Environment.GetEnvironmentVariable("OTHER");
                 silo.Set("ConnectionStrings:actors-postgres", await postgres.CreateDatabaseAsync("actors", Cancel));
                 if (works.Contains(LoadWork.Commands)) await run.SlowDownStoreAsync();

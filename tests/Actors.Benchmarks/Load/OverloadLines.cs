@@ -33,6 +33,7 @@ internal static class OverloadLines
             await using var postgres = await PostgresServer.TryStartAsync(cancellationToken)
                 ?? throw new InvalidOperationException(ServerBinaries.PostgresMissing);
             await using var silo = NodeProcess.Silo(new Dictionary<string, string> { ["Actors:Storage:Provider"] = "Postgres" });
+            silo.Set("Actors:Client:CallTimeout", $"{new ActorsClientOptions().CallTimeout}");
             silo.OtherBuild = build is null ? null : Path.GetFullPath(build);
             silo.Set("ConnectionStrings:actors-postgres", await postgres.CreateDatabaseAsync("actors", cancellationToken));
             await silo.StartAsync(cancellationToken);
