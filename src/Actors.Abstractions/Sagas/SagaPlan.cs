@@ -209,8 +209,12 @@ public sealed record SagaPlanStep
     {
         get
         {
-            if (SagaCommand.IsChild(Do) || SagaCommand.IsChild(Undo)) return true;
-            return Class == SagaStepClass.Hold || HasComputedTime || AnyOf is not null || IsLocal;
+            if (SagaCommand.IsChild(Do)) return true;
+            if (SagaCommand.IsChild(Undo)) return true;
+            if (Class == SagaStepClass.Hold) return true;
+            if (HasComputedTime) return true;
+            if (AnyOf is not null) return true;
+            return IsLocal;
         }
     }
 

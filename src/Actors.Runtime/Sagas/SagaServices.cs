@@ -1,4 +1,6 @@
+using Actors.Feed;
 using Actors.Hosting;
+using Actors.Records;
 using Actors.Sagas.Checks;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
@@ -13,6 +15,7 @@ internal static class SagaServices
     {
         services.AddActorsOptions<SagaOptions, SagaOptionsValidator>("Actors:Sagas");
         services.TryAddSingleton(RegistryFactory(services));
+        services.TryAddSingleton(CreateRecordType);
         services.TryAddSingleton<SagaCatalog>();
         services.TryAddSingleton<SagaLimits>();
         services.TryAddSingleton<SagaParticipants>();
@@ -22,6 +25,12 @@ internal static class SagaServices
         services.AddGrainService<SagaBuildService>();
         services.AddHostedService<StrandedSagaMonitor>();
         return services;
+    }
+
+    private static RecordType<SagaState> CreateRecordType(IServiceProvider provider)
+    {
+        var eventNames = provider.GetRequiredService<EventNames>();
+        return provider.GetRequiredService<SagaRegistry>().RecordType with { DeclareEvent = eventNames.DeclareAsync };
     }
 
     private static Func<IServiceProvider, SagaRegistry> RegistryFactory(IServiceCollection services)

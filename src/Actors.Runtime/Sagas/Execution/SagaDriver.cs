@@ -83,18 +83,8 @@ internal sealed partial class SagaDriver(
     /// </summary>
     internal async Task<Refusal?> HaltAsync(Func<RecordImage<SagaState>, Moment, SagaDecision> decide)
     {
-        var writes = false;
-        var reply = await cell.ExecuteAsync(Opening((image, now) =>
-        {
-            var decision = decide(image, now);
-            writes = decision.Writes;
-            return decision;
-        }));
-        if (!writes)
-        {
-            await cell.ConfirmAsync();
-            return reply.Refusal;
-        }
+        var decision = await CommitOrConfirmAsync(decide);
+        if (!decision.Writes) return decision.Reply.Refusal;
 
         _delay?.Cancel();
         _rounds.Interrupt();
@@ -105,16 +95,13 @@ internal sealed partial class SagaDriver(
     /// <summary>A child or a lock has news. Returns when the saga is sure to ask for it.</summary>
     internal async Task NotifyAsync()
     {
-        var (writes, wasAsleep) = (false, false);
-        await cell.ExecuteAsync(Opening((image, now) =>
+        var wasAsleep = false;
+        var decision = await CommitOrConfirmAsync((image, now) =>
         {
-            var decision = SagaNews.Notify(image, registry.PlanOf(image.State), options, host.Process, now);
-            writes = decision.Writes;
             wasAsleep = image.State is { } saga && saga.AwaitsNotice();
-            return decision;
-        }));
-        if (!writes) await cell.ConfirmAsync();
-        else if (wasAsleep) Drive();
+            return SagaNews.Notify(image, registry.PlanOf(image.State), options, host.Process, now);
+        });
+        if (decision.Writes && wasAsleep) Drive();
     }
 
     /// <summary>The saga is due: continues it, or moves its due time if this activation already executes it.</summary>
@@ -166,6 +153,15 @@ internal sealed partial class SagaDriver(
             IsWanted = call => SagaRounds.IsWanted(cell.Image.State, call.Blueprint.Plan, call.Attempt with { Undo = !call.IsForward })
                 && SagaHolds.FindMissing(cell.Image.State!, call.Blueprint.Plan, cell.Image.Epoch) is null,
         };
+
+    /// <summary>A decision that writes nothing rests on memory alone, so the store must confirm it.</summary>
+    private async Task<SagaDecision> CommitOrConfirmAsync(Func<RecordImage<SagaState>, Moment, SagaDecision> decide)
+    {
+        SagaDecision decision = default;
+        await cell.ExecuteAsync(Opening((image, now) => decision = decide(image, now)));
+        if (!decision.Writes) await cell.ConfirmAsync();
+        return decision;
+    }
 
     private SagaDecision HandOver(RecordImage<SagaState> image)
     {

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Erasure;
-using Actors.Feed;
 using Actors.Leases;
 using Actors.Records;
 using Actors.Sagas.Definitions;
@@ -25,9 +24,9 @@ internal sealed class SagaGrain(
     IClusterMembershipService membership,
     ILocalSiloDetails local,
     ClusterRelease release,
-    EventNames eventNames,
+    RecordType<SagaState> recordType,
     ILogger<SagaGrain> logger)
-    : RecordGrain<SagaState>(SagaState.Type), ISagaGrain, IObservedSagaGrain, IRelatedSagaGrain, IClaimantGrain, IClearedGrain, ISagaHost,
+    : RecordGrain<SagaState>(recordType), ISagaGrain, IObservedSagaGrain, IRelatedSagaGrain, IClaimantGrain, IClearedGrain, ISagaHost,
         IDisposable
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
@@ -54,8 +53,6 @@ internal sealed class SagaGrain(
     protected override bool IsSpent => Cell.Image.State.Phase() is SagaPhase.Absent or SagaPhase.Ended;
 
     protected override bool IsKeptAwake => _calls > 0;
-
-    protected override RecordType<SagaState> RecordType => registry.RecordType with { DeclareEvent = eventNames.DeclareAsync };
 
     /// <summary>The saga's definition; null if there is no saga, or this build cannot execute it.</summary>
     private SagaBlueprint? Blueprint => Cell.Image.State is { } saga ? registry.BlueprintOf(saga) : null;

@@ -29,11 +29,19 @@ internal static class SagaHolds
 
     /// <summary>The outermost step whose lock the saga needs now and does not hold; null if it may send its round.</summary>
     public static SagaPlanStep? FindMissing(SagaState saga, SagaPlan plan, long epoch)
-        => Needed(saga, plan).LastOrDefault(step => Find(saga, step.Name)?.IsGranted(epoch) is not true);
+    {
+        SagaPlanStep? missing = null;
+        for (var step = Innermost(saga, plan); step is not null; step = Around(step, plan))
+        {
+            if (Find(saga, step.Name)?.IsGranted(epoch) is not true) missing = step;
+        }
+
+        return missing;
+    }
 
     /// <summary>Gives up the claims that the current step does not need.</summary>
     public static SagaState ReleaseUnneeded(SagaState saga, SagaPlan plan)
-        => saga.Holds is null ? saga : Release(saga, hold => !Needed(saga, plan).Any(step => step.Name == hold.Step));
+        => saga.Holds is null ? saga : Release(saga, hold => !IsNeeded(saga, plan, hold));
 
     public static SagaState Release(SagaState saga, Func<SagaHold, bool> which)
     {
@@ -41,17 +49,23 @@ internal static class SagaHolds
         return saga with { Holds = [.. holds.Select(hold => which(hold) ? hold with { IsOver = true } : hold)] };
     }
 
-    /// <summary>Innermost first.</summary>
-    private static IEnumerable<SagaPlanStep> Needed(SagaState saga, SagaPlan plan)
+    private static bool IsNeeded(SagaState saga, SagaPlan plan, SagaHold hold)
     {
-        if (saga.Step is null) yield break;
-
-        var step = SagaPath.StepOf(plan, saga.Step);
-        if (step.Class == SagaStepClass.Hold) yield return step;
-        while (step.Hold is { } outer)
+        for (var step = Innermost(saga, plan); step is not null; step = Around(step, plan))
         {
-            step = SagaPath.StepOf(plan, outer);
-            yield return step;
+            if (step.Name == hold.Step) return true;
         }
+
+        return false;
     }
+
+    /// <summary>The innermost step whose lock the current step needs, or null. Every round asks this, so it allocates nothing.</summary>
+    private static SagaPlanStep? Innermost(SagaState saga, SagaPlan plan)
+    {
+        if (saga.Step is null) return null;
+        var step = SagaPath.StepOf(plan, saga.Step);
+        return step.Class == SagaStepClass.Hold ? step : Around(step, plan);
+    }
+
+    private static SagaPlanStep? Around(SagaPlanStep step, SagaPlan plan) => step.Hold is { } outer ? SagaPath.StepOf(plan, outer) : null;
 }
