@@ -170,30 +170,21 @@ internal sealed partial class RoundRunner(
         return new FinishedAttempt(attempt, outcome, span);
     }
 
-    /// <summary>
-    /// Stores the results first: one write for each step, or one for a batch of items. Then the failures are decided together.
-    /// </summary>
+    /// <summary>Stores the results first, in one write. Then the failures are decided together.</summary>
     private async Task<MachineReply> StoreAsync(SagaPlan plan, FinishedAttempt[] round, BatchReplies? batch)
     {
         await NoteGuessAsync(plan, round);
         await EndDoubtsAsync(plan, round, batch);
 
-        MachineReply? reply = null;
+        var reply = batch is null ? await StoreResultsAsync(plan, round) : null;
         List<FailedAttempt> failures = [];
         foreach (var (attempt, outcome, span) in round)
         {
             // The commit and the log line belong to the span of their step.
             if (span is not null) Activity.Current = span;
-            if (outcome is CallOutcome.Failed failure)
-            {
-                failures.Add(new FailedAttempt(attempt, failure));
-                Log(plan, attempt, failure);
-            }
-            else if (batch is null)
-            {
-                var done = (CallOutcome.Done)outcome;
-                reply = await DecideAsync(plan, attempt, (image, now) => SagaStepMachine.Done(image, plan, attempt, done, now));
-            }
+            if (outcome is not CallOutcome.Failed failure) continue;
+            failures.Add(new FailedAttempt(attempt, failure));
+            Log(plan, attempt, failure);
         }
 
         if (batch is not null)
@@ -207,6 +198,40 @@ internal sealed partial class RoundRunner(
         var jitter = Random.Shared.NextDouble();
         reply = await DecideAsync(plan, failures[0].Attempt, (image, now) => SagaStepMachine.Failed(image, plan, failures, jitter, now));
         return reply.Action is SagaAction.AwaitBuild wait ? await AwaitBuildAsync(wait.Why, wait.LeavesDoubt) : reply;
+    }
+
+    /// <summary>Returns null if no request of the round was done.</summary>
+    private async Task<MachineReply?> StoreResultsAsync(SagaPlan plan, FinishedAttempt[] round)
+    {
+        List<DoneAttempt> results = [];
+        foreach (var (attempt, outcome, span) in round)
+        {
+            if (outcome is not CallOutcome.Done done) continue;
+            if (span is not null) Activity.Current = span;
+            results.Add(new DoneAttempt(attempt, done));
+        }
+
+        if (results.Count < 2) return await StoreEachAsync(plan, results);
+        try
+        {
+            return await cell.ExecuteAsync(writes.Of((image, now) => SagaStepMachine.AllDone(image, plan, results, now)));
+        }
+        catch (RecordTooLargeException)
+        {
+            // This keeps the results that fit, and finds the step whose result does not.
+            return await StoreEachAsync(plan, results);
+        }
+    }
+
+    private async Task<MachineReply?> StoreEachAsync(SagaPlan plan, List<DoneAttempt> results)
+    {
+        MachineReply? reply = null;
+        foreach (var (attempt, done) in results)
+        {
+            reply = await DecideAsync(plan, attempt, (image, now) => SagaStepMachine.Done(image, plan, attempt, done, now));
+        }
+
+        return reply;
     }
 
     private Task NoteGuessAsync(SagaPlan plan, FinishedAttempt[] round)

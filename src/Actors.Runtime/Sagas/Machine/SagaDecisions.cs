@@ -29,6 +29,16 @@ internal static class SagaDecisions
         return Decide.Write(next, reply, eventType is null ? [] : [EventOf(eventType, next)], due);
     }
 
+    /// <summary>Makes one write of two. <paramref name="second"/> was decided on the saga that <paramref name="first"/> leaves.</summary>
+    public static SagaDecision Join(SagaDecision first, SagaDecision second) => first with
+    {
+        Writes = true,
+        Next = second.Next,
+        Reply = first.Reply with { Image = second.Reply.Image, Action = second.Reply.Action },
+        Events = [.. first.Events, .. second.Events],
+        Due = second.Due.Changes ? second.Due : first.Due,
+    };
+
     public static RecordEvent EventOf(string type, SagaState saga)
         => new(type, new SagaChanged(WireNames.Of(saga.Status), saga.Step, saga.LastError ?? saga.Cause))
         {

@@ -15,6 +15,19 @@ internal static class SagaStepMachine
         return attempt.Undo ? SagaCompensation.Advance(turn, image.State!, attempt) : Advance(turn, image.State!, attempt, reply);
     }
 
+    /// <summary>Several members of a group were executed. They are decided one after another, and stored in one write.</summary>
+    public static SagaDecision AllDone(RecordImage<SagaState> image, SagaPlan plan, IReadOnlyList<DoneAttempt> members, Moment now)
+    {
+        var all = new SagaTurn(image, plan, now).Ignore();
+        foreach (var (attempt, reply) in members)
+        {
+            var one = Done(image with { State = all.Reply.Image.State }, plan, attempt, reply, now);
+            if (one.Writes) all = SagaDecisions.Join(all, one);
+        }
+
+        return all;
+    }
+
     /// <summary>The round has requests without a result. They are repeated together, unless the table has another move for one.</summary>
     /// <param name="image">The record, which has the results of the round's other requests.</param>
     /// <param name="plan">The saga's plan.</param>

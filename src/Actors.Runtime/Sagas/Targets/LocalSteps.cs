@@ -20,13 +20,7 @@ internal static class LocalSteps
 
             // The step needs another build. The driver finds that too, and leaves the saga to another silo.
             if (!step.Writes) break;
-            decision = decision with
-            {
-                Next = step.Next,
-                Reply = decision.Reply with { Image = step.Reply.Image, Action = step.Reply.Action },
-                Events = [.. decision.Events, .. step.Events],
-                Due = step.Due.Changes ? step.Due : decision.Due,
-            };
+            decision = SagaDecisions.Join(decision, step);
         }
 
         return decision;

@@ -20,8 +20,9 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     internal SagaNode(SagaWorld world)
     {
         _world = world;
+        var type = world.Registry.RecordType with { ReservedBytes = world.ReservedBytes };
         _cell = new RecordCell<SagaState>(
-            SagaWorld.Key, new StoreRecords(new CrashingStore(this, world), world.Store), world.Registry.RecordType, TimeProvider.System, _ => { });
+            SagaWorld.Key, new StoreRecords(new CrashingStore(this, world), world.Store), type, TimeProvider.System, _ => { });
         _driver = new SagaDriver(
             SagaWorld.Key, _cell, world.Registry, this, SagaWorld.Options, TimeProvider.System, NullLogger.Instance);
     }

@@ -27,6 +27,9 @@ internal sealed class SagaWorld(CrashMode mode, int at, TimeProvider? clock = nu
 
     internal SagaPlan Plan { get; init; } = TripSaga.Plan;
 
+    /// <summary>Room that the saga's row lacks.</summary>
+    internal Func<SagaState, int> ReservedBytes { get; init; } = _ => 0;
+
     internal FakeParticipants Participants { get; } = new();
 
     /// <summary>How many boundaries were passed: an enumeration ends when none was met.</summary>
