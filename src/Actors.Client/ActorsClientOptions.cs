@@ -7,12 +7,18 @@ namespace Actors;
 /// <summary>Options of <see cref="ActorsClient"/>. Section <c>Actors:Client</c>.</summary>
 public sealed class ActorsClientOptions
 {
+    private TimeSpan? _callTimeout;
+
     /// <summary>
     /// The time limit of a call, including all retries. A call that waits, such as for a lock, may take longer by its wait. Longer
     /// values hide longer failovers; shorter ones fail sooner. The default outlasts the failover of a frozen silo. 100 ms to 5 min.
     /// Default: 25 s.
     /// </summary>
-    public TimeSpan CallTimeout { get; set; } = TimeSpan.FromSeconds(25);
+    public TimeSpan CallTimeout
+    {
+        get => _callTimeout ?? TimeSpan.FromSeconds(25);
+        set => _callTimeout = value;
+    }
 
     /// <summary>
     /// How long to wait for a response before a repeatable call is sent again with the same request id. From the sixth attempt on, the time
@@ -33,6 +39,9 @@ public sealed class ActorsClientOptions
     /// 4 MB to 64 GB. Default: 16 MB.
     /// </summary>
     public long ReadCacheBytesMax { get; set; } = 16 * 1024 * 1024;
+
+    /// <summary>A batch starts no item after three call timeouts. Default: 30 s, so that it ends before proxies give up.</summary>
+    internal TimeSpan BatchTimeLimit => _callTimeout * 3 ?? TimeSpan.FromSeconds(30);
 }
 
 internal sealed class ActorsClientOptionsValidator : IValidateOptions<ActorsClientOptions>

@@ -19,6 +19,7 @@ internal sealed record BenchOptions
           --records <n>   the size of the large store of pages (default 3000000), or queries, backup or memory (1000000), 60000 to 30000000
           --only saga-locks  --waiters <n> sagas wait for one lock, 1 to 100000 (default 10000)
           --only overload what a silo finishes while it is offered four times its peak; takes --against and --work too
+          --only saga-silos  what a command and a saga cost on one silo and on three; takes --against; needs redis-server
           --only growth   adds a second PostgreSQL server under load; takes --records too (default 1000000)
           --only busy-key drains a database under 16 writers of one key with --records receipts (default 2000000)
           --only rate-limits  the limiter beside RedisRateLimiting, and --records keys (default 1000000); needs redis-server
@@ -95,6 +96,8 @@ internal sealed record BenchOptions
 
     internal bool SagaLocks => Only is "saga-locks";
 
+    internal bool SagaSilos => Only is "saga-silos";
+
     /// <summary>The number of sagas that wait for one lock.</summary>
     internal int Waiters { get; private init; } = 10_000;
 
@@ -137,7 +140,7 @@ internal sealed record BenchOptions
         ["--waiters", var text, .. var rest]
             when int.TryParse(text, CultureInfo.InvariantCulture, out var waiters) && waiters is >= 1 and <= 100_000
             => Parse(rest) is { } options ? options with { Waiters = waiters } : null,
-        ["--only", "growth" or "busy-key" or "saga-locks", .. var rest]
+        ["--only", "growth" or "busy-key" or "saga-locks" or "saga-silos", .. var rest]
             => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--only", "overload" or "cold", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--only", "rate-limits", .. var rest] => Parse(rest) is { } options ? options with { Only = "rate-limits" } : null,

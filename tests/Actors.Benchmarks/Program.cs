@@ -54,6 +54,7 @@ else if (options.Requests) await RequestLines.RunAsync(options, interrupted.Toke
 else if (options.Timers) await TimerLines.RunAsync(options, interrupted.Token);
 else if (options.Webhooks) await WebhookLines.RunAsync(options.Length, interrupted.Token);
 else if (options.SagaSteps || options.SagaWaits) await RunSagasAsync(options, interrupted.Token);
+else if (options.SagaSilos) await SiloCostLine.RunAsync(options, interrupted.Token);
 else if (options.SagaLocks) await QueueLine.RunAsync(options, interrupted.Token);
 else if (options.Locks != LockWork.None) await LockLines.RunAsync(options, interrupted.Token);
 else await RunLinesAsync(options, interrupted.Token);

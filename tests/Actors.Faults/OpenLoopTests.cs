@@ -63,7 +63,6 @@ public sealed class OpenLoopTests
             {
                 // The processes of the tests otherwise get a shorter one.
                 silo.Set("Actors:Client:CallTimeout", $"{new ActorsClientOptions().CallTimeout}");
-                silo.OtherBuild = Environment.GetEnvironmentVariable("OTHER");
                 silo.Set("ConnectionStrings:actors-postgres", await postgres.CreateDatabaseAsync("actors", Cancel));
                 if (works.Contains(LoadWork.Commands)) await run.SlowDownStoreAsync();
                 await silo.StartAsync(Cancel);

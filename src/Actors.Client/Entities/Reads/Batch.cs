@@ -11,9 +11,6 @@ internal static class Batch
     /// <summary>The items in progress at a time. They can each return 1 MiB.</summary>
     internal const int Concurrency = 32;
 
-    /// <summary>No item is started after this time, or a longer call timeout. By default, a batch so ends before proxies give up.</summary>
-    internal static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(30);
-
     /// <summary>Takes the items of a batch. It does not enumerate beyond the limit.</summary>
     /// <exception cref="ActorsException">There are too many, or one is null.</exception>
     internal static TItem[] Take<TItem>(IEnumerable<TItem?> items)

@@ -6,7 +6,7 @@ namespace Actors.Entities.Reads;
 /// <summary>Runs batches of reads and commands. The HTTP API sends their items with checks of its own.</summary>
 internal sealed class EntityBatches(GrainCalls calls, EntityCache cache, TimeProvider time)
 {
-    private readonly TimeSpan _timeLimit = calls.Options.CallTimeout > Batch.TimeLimit ? calls.Options.CallTimeout : Batch.TimeLimit;
+    private readonly TimeSpan _timeLimit = calls.Options.BatchTimeLimit;
 
     internal Task<BatchOutcome<EntityDescription?>[]> ReadAsync(
         BatchRead[] items, Func<BatchRead, CancellationToken, Task<EntityDescription?>> read, CancellationToken cancellationToken)
