@@ -114,8 +114,8 @@ public sealed class OpenLoopTests
                 await stop.CancelAsync();
                 await Task.WhenAll(tasks);
                 TestContext.Current.TestOutputHelper?.WriteLine(
-                    $"{phase}: {Acknowledged - acknowledged} additions and {Refused - refused} refusals in {began.Elapsed.TotalSeconds:0} s, "
-                    + $"at most {_capacity:0} additions a second");
+                    $"{phase}: {Acknowledged - acknowledged} additions and {Refused - refused} refusals "
+                    + $"in {began.Elapsed.TotalSeconds:0} s, at most {_capacity:0} additions a second");
             }
 
             var wrong = _loads.SelectMany(load => load.Wrong).ToList();
@@ -128,8 +128,8 @@ public sealed class OpenLoopTests
         }
 
         /// <summary>
-        /// A command costs little more than sending and refusing it. With four times the commands that the processors can finish, they would
-        /// do nothing else. So the disk is the limit instead.
+        /// A command costs little more than sending and refusing it. With four times the commands that the processors can finish, they
+        /// would do nothing else. So the disk is the limit instead.
         /// </summary>
         private async Task SlowDownStoreAsync()
         {

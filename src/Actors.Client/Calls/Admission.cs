@@ -17,8 +17,8 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
     private const int WaitingAlwaysMax = 256;
     private const int SecondsOfWorkMax = 2;
 
-    /// <summary>A queue that empties within this time was a burst.</summary>
-    private static readonly TimeSpan BurstMax = TimeSpan.FromSeconds(1);
+    /// <summary>The calls that arrive within this time of the first that has to wait are a burst.</summary>
+    private static readonly TimeSpan BurstOnset = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan WatchPeriod = TimeSpan.FromMilliseconds(100);
     private static readonly AsyncLocal<Place?> Current = new();
@@ -35,6 +35,7 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
     private readonly TimeSpan _waitMax = options.CallTimeout / 2;
     private readonly long _began = time.GetTimestamp();
     private TimeSpan _waitingSince;
+    private int _burstSize;
     private bool _isWatching;
 
     /// <summary>How long the current call has waited for its place. That counts towards its timeout.</summary>
@@ -67,11 +68,8 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
         if (_waiting.Count <= WaitingAlwaysMax || !NeedsPlace(target)) return null;
         lock (_lock)
         {
-            var hasLasted = Advance() - _waitingSince > BurstMax;
             var ahead = target is { } known ? _waiting.CountAhead(known) : _waiting.KeyCount;
-            var aheadMax = Math.Max(WaitingAlwaysMax, SecondsOfWorkMax * _limit.AnswersPerSecond);
-            var isOutage = _limit.AnswersPerSecond == 0;
-            if (!hasLasted || ahead <= aheadMax || isOutage) return null;
+            if (ahead <= CountAllowed(queueAge: Advance() - _waitingSince)) return null;
         }
 
         return Refuse("More requests arrive than the service finishes.");
@@ -119,6 +117,19 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
         return new Refusal(ActorsErrorCode.Overloaded, $"{reason} Nothing was sent. Try again later.").With("retryAfterSeconds", "1");
     }
 
+    /// <summary>Returns how many calls may be ahead of a new one.</summary>
+    private int CountAllowed(TimeSpan queueAge)
+    {
+        if (queueAge <= BurstOnset) return int.MaxValue;
+
+        // That is an outage, and a short one should only delay callers.
+        if (!_limit.HasAnswers) return int.MaxValue;
+
+        // The tasks of a burst may each make further calls.
+        var burst = queueAge <= _waitMax ? _burstSize : 0;
+        return Math.Max(Math.Max(WaitingAlwaysMax, burst), SecondsOfWorkMax * _limit.FreedPerSecond);
+    }
+
     private ValueTask<LinkedListNode<Place>> EnterAsync(CallTarget target, CancellationToken cancellationToken)
     {
         LinkedListNode<Waiter> waiter;
@@ -128,8 +139,9 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
             var now = Advance();
             if (_waiting.Count == 0 && _inProgress.Count < _limit.Value) return new(_inProgress.AddLast(new Place(now, TimeSpan.Zero)));
 
-            if (_waiting.Count == 0) _waitingSince = now;
+            if (_waiting.Count == 0) (_waitingSince, _burstSize) = (now, 0);
             waiter = _waiting.Enqueue(target, new Waiter(now));
+            if (now - _waitingSince <= BurstOnset) _burstSize = Math.Max(_burstSize, _waiting.Count + _inProgress.Count);
             startsWatch = !_isWatching;
             _isWatching = true;
         }
@@ -161,7 +173,7 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
         lock (_lock)
         {
             var now = Advance();
-            if (place.List is not null) _inProgress.Remove(place);
+            if (place.List is not null) Free(place);
             if (isAnswered) _limit.OnAnswered(now - place.Value.Since, othersWait: _waiting.Count > 0);
             AdmitWaiters(now);
         }
@@ -186,9 +198,20 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
     private TimeSpan Advance()
     {
         var now = Now;
-        while (_inProgress.First is { } oldest && now - oldest.Value.Since > _limit.VeryLate) _inProgress.RemoveFirst();
         _limit.AdvanceTo(now, _inProgress.Count);
+        while (_inProgress.First is { } oldest && now - oldest.Value.Since > _limit.StuckAfter)
+        {
+            Free(oldest);
+            _limit.OnStuck(othersWait: _waiting.Count > 0);
+        }
+
         return now;
+    }
+
+    private void Free(LinkedListNode<Place> place)
+    {
+        _inProgress.Remove(place);
+        _limit.OnFreed();
     }
 
     private void AdmitWaiters(TimeSpan now)

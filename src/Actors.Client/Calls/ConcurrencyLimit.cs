@@ -24,15 +24,19 @@ internal sealed class ConcurrencyLimit(TimeSpan attemptTimeout)
 
     internal int Value { get; private set; } = Usual;
 
-    /// <summary>After this time a call counts as stuck.</summary>
-    internal TimeSpan VeryLate => _unit * 2;
+    /// <summary>After this time a call gives up its place. While all answers are quick, a slow call is in no queue with them.</summary>
+    internal TimeSpan StuckAfter => HasAnswers && !HasLateAnswers ? Late * 2 : VeryLate;
 
-    /// <summary>About how many calls are answered in a second.</summary>
-    internal int AnswersPerSecond => Math.Max(_current.Answers, _previous.Answers);
+    /// <summary>About how many places become free in a second.</summary>
+    internal int FreedPerSecond => Math.Max(_current.Freed, _previous.Freed);
+
+    internal bool HasAnswers => _current.HasAnswer || _previous.HasAnswer;
 
     internal bool HasLateAnswers => _current.IsLate || _previous.IsLate;
 
     private TimeSpan Late => _unit / 4;
+
+    private TimeSpan VeryLate => _unit * 2;
 
     /// <summary>Call this before the other members, each time.</summary>
     internal void AdvanceTo(TimeSpan now, int inProgress)
@@ -53,7 +57,7 @@ internal sealed class ConcurrencyLimit(TimeSpan attemptTimeout)
 
     internal void OnAnswered(TimeSpan duration, bool othersWait)
     {
-        _current.Answers++;
+        _current.HasAnswer = true;
         _current.IsLate |= duration > Late;
         if (duration > VeryLate) Value = Math.Max(Least, Value / 2);
         else if (Value < Usual) Value++;
@@ -61,5 +65,15 @@ internal sealed class ConcurrencyLimit(TimeSpan attemptTimeout)
         else if (othersWait) Value++;
     }
 
-    private record struct Tally(int Answers, int Peak, bool IsLate);
+    internal void OnFreed() => _current.Freed++;
+
+    /// <summary>
+    /// Beside answers, a stuck call shows an outage of a part. Calls to that part must not use up the places of the others.
+    /// </summary>
+    internal void OnStuck(bool othersWait)
+    {
+        if (othersWait && HasAnswers) Value++;
+    }
+
+    private record struct Tally(int Freed, int Peak, bool HasAnswer, bool IsLate);
 }

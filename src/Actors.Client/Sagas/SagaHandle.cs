@@ -178,7 +178,9 @@ public sealed class SagaHandle
 
     internal Observer<SagaDescription> Observe(long? seenVersion) => _observers.Join(new ObservedSaga(_calls, Definition, Id), seenVersion);
 
-    /// <summary>Sends what gives the saga new work. An operator's action is not held back like this, because it may end an overload.</summary>
+    /// <summary>
+    /// Sends what gives the saga new work. An operator's action is not held back like this, because it may end an overload.
+    /// </summary>
     internal Task<SagaReply.Done> SubmitAsync(
         Func<ISagaGrain, CancellationToken, Task<SagaReply>> call, CancellationToken cancellationToken)
         => _calls.Admission.RunAsync(new CallTarget(Definition, Id), () => InvokeAsync(call, cancellationToken), cancellationToken);

@@ -37,9 +37,9 @@ public sealed class ActorsHttpOptions
     /// The most concurrent requests, not counting those that wait. More are refused with 503 <c>overloaded</c> and not carried out. At most
     /// half of them can be for one key. A higher value absorbs longer spikes; a lower one keeps responses fast and memory small.
     /// Requests for single locks, roles, groups, sessions and subscriptions have as many places again, and as many bytes.
-    /// 2 to 100,000. Default: 1,000.
+    /// 2 to 100,000. Default: 2,500.
     /// </summary>
-    public int RequestsMax { get; set; } = 1000;
+    public int RequestsMax { get; set; } = 2500;
 
     /// <summary>
     /// The most concurrent requests that wait: long polls (<c>Prefer: wait=N</c>) and event streams. More are refused in the same way.

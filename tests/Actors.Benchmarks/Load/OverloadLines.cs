@@ -85,8 +85,8 @@ internal static class OverloadLines
     /// <summary>Moves all threads of this process, and so the processes that it starts from now on.</summary>
     private static async Task PinAsync(string cores, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo("taskset", ["-a", "-p", "-c", cores, $"{Environment.ProcessId}"]) { RedirectStandardOutput = true };
-        using var taskset = Process.Start(start)!;
+        string[] arguments = ["-a", "-p", "-c", cores, $"{Environment.ProcessId}"];
+        using var taskset = Process.Start(new ProcessStartInfo("taskset", arguments) { RedirectStandardOutput = true })!;
         await taskset.StandardOutput.ReadToEndAsync(cancellationToken);
         await taskset.WaitForExitAsync(cancellationToken);
         if (taskset.ExitCode != 0) throw new InvalidOperationException("This line needs Linux, taskset and at least two cores.");

@@ -55,11 +55,41 @@ public sealed class AdmissionTests
         Assert.Equal((ActorsErrorCode.Overloaded, "1", false), (refused.Code, refused.Refusal.Facts["retryAfterSeconds"], call.IsSent));
     }
 
+    [Theory]
+    [InlineData(1.5, false)]
+    [InlineData(10.5, true)]
+    public async Task The_tasks_of_a_burst_can_make_further_calls_for_a_while(double seconds, bool isRefused)
+    {
+        var first = Send(Usual);
+        _time.Advance(TimeSpan.FromSeconds(0.5));
+        Send(1);
+        _time.Advance(TimeSpan.FromSeconds(0.9));
+        Send(1000);
+        _time.Advance(TimeSpan.FromSeconds(seconds - 0.9));
+        await first[0].AnswerAsync();
+
+        Assert.Equal(isRefused, _admission.Check(target: null) is not null);
+    }
+
+    [Fact]
+    public async Task Calls_to_a_part_that_is_down_soon_leave_room_for_the_others()
+    {
+        await Send(1)[0].AnswerAsync();
+        var stuck = Send(4 * Usual);
+
+        _time.Advance(TimeSpan.FromSeconds(0.6));
+
+        // Each has left its own place, and one more.
+        await Eventually.HoldsAsync(() => stuck[(3 * Usual) - 1].IsSent);
+        Assert.False(stuck[3 * Usual].IsSent);
+    }
+
     [Fact]
     public void Nothing_is_refused_early_while_nothing_is_answered()
     {
-        Send(1000);
+        Send(100);
         _time.Advance(TimeSpan.FromSeconds(1.5));
+        Send(1000);
 
         Assert.Null(_admission.Check(target: null));
     }
@@ -197,11 +227,12 @@ public sealed class AdmissionTests
         return limit;
     }
 
-    /// <summary>A thousand calls have waited for over a second, in which one was answered.</summary>
+    /// <summary>Calls have waited for over a second, a thousand more have come, and one was answered.</summary>
     private async Task<Call[]> OverloadAsync(string? key = null)
     {
-        var calls = Send(1000, key);
+        var calls = Send(100, key);
         _time.Advance(TimeSpan.FromSeconds(1.5));
+        Send(1000, key);
         await calls[0].AnswerAsync();
         return calls;
     }

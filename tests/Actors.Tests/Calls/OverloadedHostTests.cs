@@ -38,7 +38,8 @@ public sealed class OverloadedHostTests
         await AssertRefusedAsync(sagas.StartAsync<Paying>("new", new Go(), cancellationToken: Cancel));
         await AssertRefusedAsync(saga.SignalAsync("go", new Go(), Cancel));
         var commands = await entities.ExecuteManyAsync([BatchCommand.For("new", new Counter.Add(1))], Cancel).WaitAsync(Limit, Cancel);
-        var reads = await entities.ReadManyAsync([new("counter", "cached", cached), new("counter", "new")], Cancel).WaitAsync(Limit, Cancel);
+        BatchRead[] items = [new("counter", "cached", cached), new("counter", "new")];
+        var reads = await entities.ReadManyAsync(items, Cancel).WaitAsync(Limit, Cancel);
         Assert.Equal(ActorsErrorCode.Overloaded, commands[0].Error?.Code);
         Assert.Equal([null, ActorsErrorCode.Overloaded], reads.Select(read => read.Error?.Code));
 
@@ -70,12 +71,20 @@ public sealed class OverloadedHostTests
 
     private async Task OverloadAsync(Admission admission)
     {
+        // The quick answers so far are forgotten.
+        _time.Advance(TimeSpan.FromSeconds(5));
         var (answer, never) = (new TaskCompletionSource<int>(), new TaskCompletionSource<int>());
         var first = admission.RunAsync(new CallTarget("counter", "first"), () => answer.Task, Cancel);
-        for (var call = 0; call < 1000; call++) _ = admission.RunAsync(new CallTarget("counter", $"{call}"), () => never.Task, Cancel);
+        Send(100);
         _time.Advance(TimeSpan.FromSeconds(1.5));
+        Send(1000);
         answer.SetResult(0);
         await first.WaitAsync(Limit, Cancel);
+
+        void Send(int calls)
+        {
+            for (var call = 0; call < calls; call++) _ = admission.RunAsync(new CallTarget("counter", $"{call}"), () => never.Task, Cancel);
+        }
     }
 
     internal sealed record Go;

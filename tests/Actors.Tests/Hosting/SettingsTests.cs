@@ -43,7 +43,7 @@ public sealed class SettingsTests
             silo.Configuration["Actors:Entities:Types:document:Ttl"] = "00:10:00";
         });
         var http = host.Services.GetRequiredService<IOptions<ActorsHttpOptions>>().Value;
-        Assert.Equal((0.5, 77, 1000), (http.DrainSeconds, http.WaitsMax, http.RequestsMax));
+        Assert.Equal((0.5, 77, 2500), (http.DrainSeconds, http.WaitsMax, http.RequestsMax));
         Assert.Equal(TimeSpan.FromMinutes(10), host.Services.GetRequiredService<IOptions<Actors.Entities.EntityOptions>>().Value.Types["document"].Ttl);
     }
 

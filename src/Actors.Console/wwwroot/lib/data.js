@@ -44,7 +44,8 @@ class Resource {
     this.isBusy = true;
     this.due = Infinity;
     const headers = this.etag ? { 'If-None-Match': this.etag } : {};
-    const { status, data, text, etag, problem } = await request('GET', this.path, { headers, seconds: 15 });
+    // Longer than the server's call timeout, so that its own error tells what is wrong.
+    const { status, data, text, etag, problem } = await request('GET', this.path, { headers, seconds: 30 });
     this.isBusy = false;
     this.loadedAt = Date.now();
     const interval = status === 0 ? retryAfter : status === 403 ? refusedAfter : Math.min(...this.users.values(), 60) * 1000;
