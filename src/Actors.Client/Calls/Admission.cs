@@ -35,6 +35,7 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
     private readonly TimeSpan _waitMax = options.CallTimeout / 2;
     private readonly long _began = time.GetTimestamp();
     private TimeSpan _waitingSince;
+    private TimeSpan? _lastAnswer;
     private int _burstSize;
     private bool _isWatching;
 
@@ -61,15 +62,14 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
     internal static void Exempt() => Current.Value = NoPlace;
 
     /// <summary>Returns the refusal of new work that would wait too long, or null.</summary>
-    /// <param name="target">Null if it is not known yet.</param>
-    internal Refusal? Check(CallTarget? target)
+    /// <param name="targets">What it calls at first. None if that is not known yet: it is then taken for a record without a queue.</param>
+    internal Refusal? Check(params ReadOnlySpan<CallTarget> targets)
     {
         // Nearly always, and without the lock. A stale count only lets one more call wait.
-        if (_waiting.Count <= WaitingAlwaysMax || !NeedsPlace(target)) return null;
+        if (_waiting.Count <= WaitingAlwaysMax || Current.Value is not null) return null;
         lock (_lock)
         {
-            var ahead = target is { } known ? _waiting.CountAhead(known) : _waiting.KeyCount;
-            if (ahead <= CountAllowed(queueAge: Advance() - _waitingSince)) return null;
+            if (CountAhead(targets) <= CountAllowed(queueAge: Advance() - _waitingSince)) return null;
         }
 
         return Refuse("More requests arrive than the service finishes.");
@@ -78,9 +78,11 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
     /// <summary>Runs new work when it has a place.</summary>
     /// <exception cref="ActorsException"><see cref="ActorsErrorCode.Overloaded"/>: it was not run.</exception>
     internal Task<T> RunAsync<T>(CallTarget target, Func<Task<T>> work, CancellationToken cancellationToken)
-        => Check(target) is { } refusal
-            ? Task.FromException<T>(new ActorsException(refusal))
-            : RunCheckedAsync(target, work, cancellationToken);
+    {
+        if (!NeedsPlace(target)) return work();
+        if (Check(target) is { } refusal) return Task.FromException<T>(new ActorsException(refusal));
+        return RunCheckedAsync(target, work, cancellationToken);
+    }
 
     /// <summary>Runs a part of work that has passed <see cref="Check"/>, when it has a place.</summary>
     /// <exception cref="ActorsException"><see cref="ActorsErrorCode.Overloaded"/>: it has waited too long, and was not run.</exception>
@@ -109,12 +111,21 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
     }
 
     // A caller's token is read before it may renew a lease.
-    private static bool NeedsPlace(CallTarget? target) => Current.Value is null && !SecurityEntities.Contains(target?.Type);
+    private static bool NeedsPlace(CallTarget target) => Current.Value is null && !SecurityEntities.Contains(target.Type);
 
     private static Refusal Refuse(string reason)
     {
         Refusals.Add(1);
         return new Refusal(ActorsErrorCode.Overloaded, $"{reason} Nothing was sent. Try again later.").With("retryAfterSeconds", "1");
+    }
+
+    /// <summary>The mean, so that one hot record does not get a whole batch refused.</summary>
+    private long CountAhead(ReadOnlySpan<CallTarget> targets)
+    {
+        if (targets.IsEmpty) return _waiting.KeyCount;
+        var sum = 0L;
+        foreach (var target in targets) sum += _waiting.CountAhead(target);
+        return sum / targets.Length;
     }
 
     /// <summary>Returns how many calls may be ahead of a new one.</summary>
@@ -174,7 +185,12 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
         {
             var now = Advance();
             if (place.List is not null) Free(place);
-            if (isAnswered) _limit.OnAnswered(now - place.Value.Since, othersWait: _waiting.Count > 0);
+            if (isAnswered)
+            {
+                _lastAnswer = now;
+                _limit.OnAnswered(now - place.Value.Since, othersWait: _waiting.Count > 0);
+            }
+
             AdmitWaiters(now);
         }
     }
@@ -202,7 +218,7 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
         while (_inProgress.First is { } oldest && now - oldest.Value.Since > _limit.StuckAfter)
         {
             Free(oldest);
-            _limit.OnStuck(othersWait: _waiting.Count > 0);
+            if (_waiting.Count > 0 && _lastAnswer >= oldest.Value.Since) _limit.OnOvertaken();
         }
 
         return now;

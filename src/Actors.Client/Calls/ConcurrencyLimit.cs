@@ -67,13 +67,8 @@ internal sealed class ConcurrencyLimit(TimeSpan attemptTimeout)
 
     internal void OnFreed() => _current.Freed++;
 
-    /// <summary>
-    /// Beside answers, a stuck call shows an outage of a part. Calls to that part must not use up the places of the others.
-    /// </summary>
-    internal void OnStuck(bool othersWait)
-    {
-        if (othersWait && HasAnswers) Value++;
-    }
+    /// <summary>A call was stuck while others were answered, so a part is down. Its calls must not use up the places of the rest.</summary>
+    internal void OnOvertaken() => Value++;
 
     private record struct Tally(int Freed, int Peak, bool HasAnswer, bool IsLate);
 }

@@ -56,7 +56,7 @@ internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate
     private static Refusal? CheckCalls(HttpContext context)
     {
         if (!RequestLoad.IsNewWork(context)) return null;
-        return context.RequestServices.GetRequiredService<ActorsClient>().Entities.Calls.Admission.Check(target: null);
+        return context.RequestServices.GetRequiredService<ActorsClient>().Entities.Calls.Admission.Check();
     }
 
     /// <summary>

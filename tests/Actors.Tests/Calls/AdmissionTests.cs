@@ -68,7 +68,7 @@ public sealed class AdmissionTests
         _time.Advance(TimeSpan.FromSeconds(seconds - 0.9));
         await first[0].AnswerAsync();
 
-        Assert.Equal(isRefused, _admission.Check(target: null) is not null);
+        Assert.Equal(isRefused, _admission.Check() is not null);
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class AdmissionTests
         _time.Advance(TimeSpan.FromSeconds(1.5));
         Send(1000);
 
-        Assert.Null(_admission.Check(target: null));
+        Assert.Null(_admission.Check());
     }
 
     [Fact]
@@ -105,6 +105,28 @@ public sealed class AdmissionTests
 
         Assert.True(more.Result.IsFaulted);
         await Eventually.HoldsAsync(() => other.IsSent);
+    }
+
+    [Fact]
+    public async Task A_batch_is_judged_by_the_queues_of_its_own_records()
+    {
+        await OverloadAsync(key: "hot");
+        var hot = new CallTarget("counter", "hot");
+
+        Assert.NotNull(_admission.Check(hot, new CallTarget("counter", "other")));
+        Assert.Null(_admission.Check([hot, .. Enumerable.Range(0, 31).Select(other => new CallTarget("counter", $"{other}"))]));
+    }
+
+    [Fact]
+    public async Task A_late_answer_also_shows_that_only_a_part_is_down()
+    {
+        var (healthy, stuck) = (Send(1)[0], Send(4 * Usual));
+        _time.Advance(TimeSpan.FromSeconds(0.3));
+        await healthy.AnswerAsync();
+
+        _time.Advance(TimeSpan.FromSeconds(2.1));
+
+        await Eventually.HoldsAsync(() => stuck[(3 * Usual) - 1].IsSent);
     }
 
     [Fact]

@@ -11,7 +11,7 @@ internal sealed class EntityBatches(GrainCalls calls, EntityCache cache, TimePro
     internal Task<BatchOutcome<EntityDescription?>[]> ReadAsync(
         BatchRead[] items, Func<BatchRead, CancellationToken, Task<EntityDescription?>> read, CancellationToken cancellationToken)
     {
-        var refusal = calls.Admission.Check(target: null);
+        var refusal = Check(items.Select(item => new CallTarget(item.Type, item.Id)));
         var batch = new Batch<EntityDescription?>((index, cancel) => ReadItemAsync(items[index], cancel), LengthOf, _timeLimit, time);
         return batch.RunAsync([.. items.Select(int[] (_, index) => [index])], cancellationToken);
 
@@ -41,7 +41,7 @@ internal sealed class EntityBatches(GrainCalls calls, EntityCache cache, TimePro
             foreach (var (place, index) in indexes.Index()) places[index] = (sequence, place);
         }
 
-        var refusal = calls.Admission.Check(target: null);
+        var refusal = Check(items.Select(item => new CallTarget(item.Type, item.Id)));
         var batch = new Batch<Executed>(SendAsync, reply => reply.Body.Length, _timeLimit, time)
         {
             HasDerivedId = index => BatchItemId.Parse(items[index].Options?.RequestId) is not null,
@@ -61,6 +61,8 @@ internal sealed class EntityBatches(GrainCalls calls, EntityCache cache, TimePro
 
     internal static int LengthOf(EntityDescription? entity)
         => entity is null ? 0 : entity.State.Length + entity.Tags.Sum(tag => tag.Length) + entity.Timers.Sum(timer => timer.Body.Length);
+
+    private Refusal? Check(IEnumerable<CallTarget> targets) => calls.Admission.Check([.. targets.Distinct().Take(Batch.Concurrency)]);
 
     /// <summary>A batch is refused at its beginning or not at all, so that those which have begun can finish.</summary>
     private Task<T> AdmitAsync<T>(Refusal? refusalOfBatch, CallTarget target, Func<Task<T>> send, CancellationToken cancellationToken)
