@@ -30,6 +30,9 @@ public sealed class OpenLoad(HttpClient http, LoadWork work)
     private const int BatchCounters = 20_000;
     private const int RepeatDistance = 50;
 
+    // Each open request has a socket. This is far more than a silo admits by default, and less than it accepts.
+    private const int OpenMax = 6000;
+
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
 
     private readonly ConcurrentDictionary<(long Request, int Item), bool> _done = [];
@@ -93,8 +96,11 @@ public sealed class OpenLoad(HttpClient http, LoadWork work)
             // A stall of this process must not end in a burst that it then cannot send either.
             owed += perSecond() * Math.Min(Stopwatch.GetElapsedTime(last, now).TotalSeconds, 0.25);
             last = now;
-            for (; owed >= 1; owed--) open.Add(SendNextAsync());
             open.RemoveAll(request => request.IsCompletedSuccessfully);
+            for (; owed >= 1; owed--)
+            {
+                if (open.Count < OpenMax) open.Add(SendNextAsync());
+            }
         }
 
         await Task.WhenAll(open);

@@ -11,10 +11,10 @@ internal static class OverloadLines
     private const int Overload = 4;
     private const int Rounds = 3;
 
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(40);
 
-    /// <summary>Queues fill during this time, so it is not measured.</summary>
-    private static readonly TimeSpan Onset = TimeSpan.FromSeconds(3);
+    /// <summary>Queues fill during this time, and the first batches end, so it is not measured.</summary>
+    private static readonly TimeSpan Onset = TimeSpan.FromSeconds(8);
 
     private static readonly (RequestWork Name, LoadWork Work, int Callers)[] Lines =
     [
