@@ -4,7 +4,7 @@ namespace Actors.Calls;
 /// How many calls of a process may be in progress. It rises while answers are quick, and falls when they are late. README.md in this folder
 /// has the rules. Not thread-safe.
 /// </summary>
-/// <param name="attemptTimeout">The client's setting. Whoever has a slow store raises it, so it also says what is late.</param>
+/// <param name="attemptTimeout">The client's setting. It is raised for slow stores, so it also defines a late answer.</param>
 internal sealed class ConcurrencyLimit(TimeSpan attemptTimeout)
 {
     /// <summary>So many calls never wait unless answers take seconds. They also fill a commit well.</summary>
