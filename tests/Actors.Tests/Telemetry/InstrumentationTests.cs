@@ -127,6 +127,8 @@ public sealed class InstrumentationTests
         using var tracer = Sdk.CreateTracerProviderBuilder().AddActorsInstrumentation().Build();
         Assert.Equal((true, true), await StoresAsync("heard"));
 
+        // A purge would cancel a send that is still pending, and report that in an event.
+        await host.SettleAsync(cancellationToken: Cancel);
         await host.Client.Entities.Get<Parcel>("heard").PurgeAsync(cancellationToken: Cancel);
         Assert.All(await EventsOfAsync("heard"), one => Assert.Equal((FeedEvent.PurgedType, null), (one.Type, one.TraceParent)));
 
