@@ -52,7 +52,16 @@ internal sealed class Tours : Feature
     {
         var name = choice % 2 == 0 ? Bus : Desk;
         if ((await Client.Locks.DescribeAsync(name)).Holders is not [var holder, ..]) return;
-        await TryAsync(() => Client.Locks.BreakAsync(name, holder.FencingToken, "The model breaks it."));
+        try
+        {
+            await TryAsync(() => Client.Locks.BreakAsync(name, holder.FencingToken, "The model breaks it."));
+        }
+        catch (ActorsException refusal) when (refusal.Code == ActorsErrorCode.InvalidRequest)
+        {
+            var hasChild = name == Bus && refusal.Message.Contains("child 'leg/", StringComparison.Ordinal);
+            World.Require(hasChild, "A break is refused only while a child may run under the lock", refusal.Message);
+        }
+
         await CheckHoldersAsync();
     }
 
