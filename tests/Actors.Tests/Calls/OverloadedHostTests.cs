@@ -8,15 +8,12 @@ using Actors.Tests.Requests;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Actors.Tests.Calls;
 
 /// <summary>What a host refuses, and what it goes on with, while its client's queue is full and never moves.</summary>
 public sealed class OverloadedHostTests
 {
-    private readonly FakeTimeProvider _time = new();
-
     private static TimeSpan Limit => Eventually.DefaultTimeout;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -25,13 +22,13 @@ public sealed class OverloadedHostTests
     [SecondTier]
     public async Task New_work_is_refused_and_accepted_work_goes_on()
     {
-        var admission = new Admission(new ActorsClientOptions(), _time);
-        await using var host = await StartAsync(admission);
+        var congestion = new Congestion();
+        await using var host = await StartAsync(congestion.Admission);
         var (entities, sagas) = (host.Client.Entities, host.Client.Sagas);
         var cached = new ReadOptions { MaxAge = TimeSpan.FromMinutes(5) };
         await entities.ReadAsync("counter", "cached", cached, Cancel);
         var saga = await sagas.StartAsync<Paying>("accepted", new Go(), cancellationToken: Cancel);
-        await OverloadAsync(admission);
+        await congestion.OverloadAsync();
 
         await AssertRefusedAsync(entities.Get<Counter>("new").ExecuteAsync(new Counter.Add(1), cancellationToken: Cancel));
         await AssertRefusedAsync(entities.DescribeAsync("counter", "new", Cancel));
@@ -68,24 +65,6 @@ public sealed class OverloadedHostTests
 
     private static async Task AssertRefusedAsync(Task call)
         => Assert.Equal(ActorsErrorCode.Overloaded, (await Assert.ThrowsAsync<ActorsException>(() => call.WaitAsync(Limit, Cancel))).Code);
-
-    private async Task OverloadAsync(Admission admission)
-    {
-        // The quick answers so far are forgotten.
-        _time.Advance(TimeSpan.FromSeconds(5));
-        var (answer, never) = (new TaskCompletionSource<int>(), new TaskCompletionSource<int>());
-        var first = admission.RunAsync(new CallTarget("counter", "first"), () => answer.Task, Cancel);
-        Send(100);
-        _time.Advance(TimeSpan.FromSeconds(1.5));
-        Send(1000);
-        answer.SetResult(0);
-        await first.WaitAsync(Limit, Cancel);
-
-        void Send(int calls)
-        {
-            for (var call = 0; call < calls; call++) _ = admission.RunAsync(new CallTarget("counter", $"{call}"), () => never.Task, Cancel);
-        }
-    }
 
     internal sealed record Go;
 

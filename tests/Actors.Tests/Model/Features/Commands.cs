@@ -30,12 +30,13 @@ internal sealed class Commands : Feature
         return SendAsync(target, token, choice, new ExecuteOptions { RequestId = token });
     }
 
-    private async Task SendAsync(ModelAccount account, string token, int choice, ExecuteOptions options)
+    /// <summary>Tells the account what the outcome of a command promises. A refused one must not have happened.</summary>
+    internal static async Task JudgeAsync(World world, ModelAccount account, string token, Task outcome)
     {
         var effect = account.Ask(token, Claim);
         try
         {
-            await World.CallerOf(choice).DepositAsync(Client, account.Id, token, options);
+            await outcome;
             effect.Acknowledge();
         }
         catch (ActorsException exception) when (exception.Code == ActorsErrorCode.OutcomeUnknown)
@@ -50,12 +51,15 @@ internal sealed class Commands : Feature
                 "handler-failed" => Bugs.Has(account.Id) && effect.Least == 0,
                 _ => exception.IsTransient,
             };
-            World.Require(hasReason, "A command or its repeat is refused only for a reason", $"{token}: {exception.Message}");
+            world.Require(hasReason, "A command or its repeat is refused only for a reason", $"{token}: {exception.Message}");
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
             effect.Doubt();
-            World.Require(false, $"A caller gets an outcome, and no {exception.GetType().Name}", $"{token}: {exception.Message}");
+            world.Require(false, $"A caller gets an outcome, and no {exception.GetType().Name}", $"{token}: {exception.Message}");
         }
     }
+
+    private Task SendAsync(ModelAccount account, string token, int choice, ExecuteOptions options)
+        => JudgeAsync(World, account, token, World.CallerOf(choice).DepositAsync(Client, account.Id, token, options));
 }
