@@ -23,9 +23,11 @@ internal sealed class Overload : Feature
 
         var call = Send(busy, account, choice);
         var order = World.NewName("refused-order");
-        var start = await Record.ExceptionAsync(() => World.CallerOf(choice).OrderAsync(busy, order, [account.Id]));
+        var start = await RefusalOfAsync(World.CallerOf(choice).OrderAsync(busy, order, [account.Id]));
+        var refusal = await RefusalOfAsync(call.Outcome);
         congestion.Clear();
 
+        World.Require(IsOverloaded(refusal), "An overloaded process refuses new work", $"{call.Token}: {refusal?.Message}");
         await JudgeAsync(call);
         var look = await Record.ExceptionAsync(() => Client.Sagas.Get("order", order).DescribeAsync());
         var isAbsent = look is ActorsException { Code: ActorsErrorCode.NotFound };
@@ -65,6 +67,9 @@ internal sealed class Overload : Feature
     }
 
     private static bool IsOverloaded(Exception? exception) => exception is ActorsException { Code: ActorsErrorCode.Overloaded };
+
+    private static ValueTask<Exception?> RefusalOfAsync(Task call)
+        => Record.ExceptionAsync(() => call.WaitAsync(Eventually.DefaultTimeout));
 
     private ActorsClient ClientOf(Congestion congestion)
     {
