@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Diagnostics;
 using System.Text.Json.Serialization;
 using Actors.Feed;
+using Actors.Requests;
 using Actors.Security;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -129,6 +130,7 @@ public static class Problems
         }
 
         if (row.Status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden) context.RequestServices.GetRequiredService<CallerRefusals>().Report(context, refusal);
+        if (refusal.Code == ActorsErrorCode.Overloaded) ConnectionGate.CloseIfBehind(context);
         var problem = BodyOf(context, refusal, status);
         if (refusal.Facts.TryGetValue("retryAfterSeconds", out var seconds)) context.Response.Headers.RetryAfter = seconds;
         context.Response.StatusCode = problem.Status;

@@ -18,7 +18,6 @@ public static class ActorsApplication
     /// <summary>The exit code when the settings, the storage or the cluster do not allow a start.</summary>
     public const int CannotStart = 2;
 
-    private const int SpareConnections = 4096;
     private const string HostCategory = "Microsoft.Extensions.Hosting.Internal.Host";
 
     /// <summary>
@@ -131,6 +130,7 @@ public static class ActorsApplication
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromSeconds(120));
         builder.WebHost.ConfigureKestrel(Limit);
         builder.Services.Configure<SocketTransportOptions>(sockets => sockets.CreateBoundListenSocket = VanishedCallers.Listen);
+        GatedTransport.AddTo(builder.Services);
     }
 
     /// <summary>
@@ -153,10 +153,6 @@ public static class ActorsApplication
 
         // Accept any byte here. The code that reads a header refuses invalid values with a problem.
         kestrel.RequestHeaderEncodingSelector = static _ => Encoding.Latin1;
-
-        // Leave spare connections, so that refused requests, health checks and metrics still get a response.
-        var http = kestrel.ApplicationServices.GetRequiredService<IOptions<ActorsHttpOptions>>().Value;
-        kestrel.Limits.MaxConcurrentConnections = http.RequestsMax + http.WaitsMax + SpareConnections;
     }
 
     internal static bool IsCancellation(Exception exception) => exception is OperationCanceledException

@@ -1,3 +1,4 @@
+using Actors.Calls;
 using Actors.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -7,7 +8,8 @@ namespace Actors.Requests;
 /// <summary>
 /// Limits the number of concurrent requests to the API and their memory, and sends callers to another process during a shutdown.
 /// </summary>
-internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate, Drain drain, MemoryGuard memory)
+internal sealed class AdmissionMiddleware(
+    RequestDelegate next, RequestGate gate, Drain drain, MemoryGuard memory, ConnectionGate? connections = null)
 {
     // A front end listens before it has joined its cluster. Load balancers that do not check /readyz send requests to it, and even more
     // of them if it refuses quickly, because it looks idle. Joining takes much less than this if a silo is running.
@@ -15,13 +17,13 @@ internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate
 
     public async Task InvokeAsync(HttpContext context)
     {
-        if (drain.IsStopping && context.Request.Protocol.StartsWith("HTTP/1", StringComparison.Ordinal))
-        {
-            // The caller must open a new connection for its next request, and the load balancer sends that to another process.
-            context.Response.Headers.Connection = "close";
-        }
+        // The caller must open a new connection for its next request, and the load balancer sends that to another process.
+        if (drain.IsStopping) ConnectionGate.CloseAfterResponse(context);
 
+        // Idle connections must not take the last places. A lease's holder keeps its connection, or a renewal would wait behind a flood.
         var load = RequestLoad.Of(context);
+        if (connections is { IsNearlyFull: true } && !load.IsEssential) ConnectionGate.CloseAfterResponse(context);
+
         if ((CheckCalls(context) ?? gate.TryEnter(load)) is { } full)
         {
             await Problems.WriteAsync(context, full).ConfigureAwait(false);
@@ -56,7 +58,10 @@ internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate
     private static Refusal? CheckCalls(HttpContext context)
     {
         if (!RequestLoad.IsNewWork(context)) return null;
-        return context.RequestServices.GetRequiredService<ActorsClient>().Entities.Calls.Admission.Check();
+        var admission = context.RequestServices.GetRequiredService<ActorsClient>().Entities.Calls.Admission;
+        var route = context.Request.RouteValues;
+        var kind = route["type"] ?? route["definition"];
+        return kind is string type && route["id"] is string id ? admission.Check(new CallTarget(type, id)) : admission.Check();
     }
 
     /// <summary>

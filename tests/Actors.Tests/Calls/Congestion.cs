@@ -16,12 +16,15 @@ internal sealed class Congestion
 
     internal Admission Admission { get; }
 
+    /// <summary>The record of all these calls. If null, each has its own.</summary>
+    internal CallTarget? Hot { get; init; }
+
     /// <summary>Makes the next calls wait behind these.</summary>
     internal void Queue(int calls)
     {
         for (var call = 0; call < calls; call++)
         {
-            _ = Admission.RunAsync(new CallTarget("congestion", $"{call}"), () => _answer.Task, CancellationToken.None);
+            _ = Admission.RunAsync(Hot ?? new CallTarget("congestion", $"{call}"), () => _answer.Task, CancellationToken.None);
         }
     }
 

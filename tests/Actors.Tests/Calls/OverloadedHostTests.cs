@@ -51,6 +51,25 @@ public sealed class OverloadedHostTests
         Assert.Null(await entities.DescribeAsync("counter", "new", Cancel));
     }
 
+    [Theory]
+    [SecondTier]
+    [InlineData("POST", "counter", "/v1/entities/counter/{id}/commands/add")]
+    [InlineData("PUT", "paying", "/v1/sagas/paying/{id}")]
+    public async Task A_request_for_a_hot_record_is_refused_before_its_body_is_read(string method, string type, string path)
+    {
+        var congestion = new Congestion { Hot = new CallTarget(type, "hot") };
+        await using var host = await StartAsync(congestion.Admission);
+        await congestion.OverloadAsync();
+
+        Assert.Equal((503, 400), (await StatusOfAsync("hot"), await StatusOfAsync("other")));
+
+        async Task<int> StatusOfAsync(string id)
+        {
+            var ofRecord = path.Replace("{id}", id, StringComparison.Ordinal);
+            return (await HttpNode.SendAsync(host, new HttpMethod(method), ofRecord, "no JSON")).Status;
+        }
+    }
+
     private static Task<ActorsTestHost> StartAsync(Admission admission) => ActorsTestHost.StartAsync(
         actors => actors.AddSaga<Paying>(),
         silo => silo.Services

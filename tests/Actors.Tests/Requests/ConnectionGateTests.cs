@@ -1,0 +1,131 @@
+using System.Net;
+using System.Net.Sockets;
+using Actors.Hosting;
+using Actors.Requests;
+using Actors.Tests.Support;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+
+namespace Actors.Tests.Requests;
+
+/// <summary>Which connections a server accepts, and which it keeps.</summary>
+public sealed class ConnectionGateTests(HttpNode node) : IClassFixture<HttpNode>
+{
+    private static TimeSpan Limit => Eventually.DefaultTimeout;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("Max open files            524288               524288               files", 11_596)]
+    [InlineData("Max open files            4096                 524288               files", 3072)]
+    [InlineData("Max open files            unlimited            unlimited            files", 11_596)]
+    public void Connections_leave_files_for_the_rest_of_the_process(string limit, int expected)
+    {
+        var openFiles = OpenFiles.MaxOf(["Max processes             100                  100                  processes", limit]);
+
+        Assert.Equal(expected, ConnectionGate.MaxOf(new ActorsHttpOptions(), openFiles));
+    }
+
+    [Fact]
+    public async Task A_connection_beyond_the_limit_is_accepted_when_another_ends_and_a_stop_ends_its_wait()
+    {
+        var gate = GateOf(1);
+        var transport = new GatedTransport(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance, gate);
+        await using var listener = await transport.BindAsync(new IPEndPoint(IPAddress.Loopback, 0), Cancel);
+        using var first = await ConnectAsync(listener.EndPoint);
+        using var second = await ConnectAsync(listener.EndPoint);
+        await using var open = await listener.AcceptAsync(Cancel).AsTask().WaitAsync(Limit, Cancel);
+
+        var accepting = listener.AcceptAsync(Cancel).AsTask();
+        Assert.False(accepting.IsCompleted);
+        first.Close();
+        await using var next = await accepting.WaitAsync(Limit, Cancel);
+        Assert.NotNull(next);
+
+        var waiting = listener.AcceptAsync(Cancel).AsTask();
+        await listener.UnbindAsync(Cancel);
+        Assert.Null(await waiting.WaitAsync(Limit, Cancel));
+    }
+
+    [Fact]
+    public async Task Other_work_has_a_turn_while_connections_keep_coming()
+    {
+        await using var listener = new GatedListener(new EndlessListener(), GateOf(1000));
+        var turns = new HeldContext();
+        var before = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(turns);
+        var accepted = Enumerable.Range(0, 1000).TakeWhile(_ => listener.AcceptAsync(Cancel).AsTask().IsCompleted).Count();
+        SynchronizationContext.SetSynchronizationContext(before);
+
+        Assert.Equal(GatedListener.AcceptsPerTurn - 1, accepted);
+    }
+
+    [Fact]
+    public async Task A_server_that_is_nearly_full_keeps_only_the_connections_for_leases()
+    {
+        var gate = node.Host.Services.GetRequiredService<ConnectionGate>();
+        Assert.False(await ClosesAsync("/v1/entities/counter/kept"));
+        Assert.True(gate.Count > 0);
+        var taken = 0;
+        for (; !gate.IsNearlyFull; taken++) await gate.EnterAsync(Cancel).WaitAsync(Limit, Cancel);
+
+        bool[] closes = [await ClosesAsync("/v1/locks/kept"), await ClosesAsync("/v1/entities/counter/kept")];
+        for (; taken > 0; taken--) gate.Leave();
+
+        Assert.Equal([false, true], closes);
+    }
+
+    [Theory]
+    [InlineData(ActorsErrorCode.Overloaded, 200, "")]
+    [InlineData(ActorsErrorCode.Overloaded, 300, "close")]
+    [InlineData(ActorsErrorCode.NotFound, 300, "")]
+    public async Task A_server_that_is_behind_closes_the_connections_that_it_refuses(ActorsErrorCode code, int pending, string header)
+    {
+        var gate = new ConnectionGate(1, NullLogger<ConnectionGate>.Instance) { CountPendingWork = () => pending };
+        await using var services = new ServiceCollection().AddSingleton(gate).BuildServiceProvider();
+        var context = new DefaultHttpContext { RequestServices = services, Request = { Protocol = "HTTP/1.1" } };
+
+        await Problems.WriteAsync(context, new Refusal(code, "Not now."));
+
+        Assert.Equal(header, $"{context.Response.Headers.Connection}");
+    }
+
+    private static ConnectionGate GateOf(int max) => new(max, NullLogger<ConnectionGate>.Instance);
+
+    private static async Task<TcpClient> ConnectAsync(EndPoint endpoint)
+    {
+        var client = new TcpClient();
+        await client.ConnectAsync((IPEndPoint)endpoint, Cancel);
+        return client;
+    }
+
+    private async Task<bool> ClosesAsync(string path)
+    {
+        using var response = await node.Host.Http.GetAsync(path, Cancel);
+        return response.Headers.ConnectionClose is true;
+    }
+
+    /// <summary>Never runs what has yielded, so that a yield cannot be missed.</summary>
+    private sealed class HeldContext : SynchronizationContext
+    {
+        public override void Post(SendOrPostCallback d, object? state)
+        {
+        }
+    }
+
+    private sealed class EndlessListener : IConnectionListener
+    {
+        public EndPoint EndPoint { get; } = new IPEndPoint(IPAddress.Loopback, 0);
+
+        public ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
+            => new(new DefaultConnectionContext());
+
+        public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => default;
+
+        public ValueTask DisposeAsync() => default;
+    }
+}
