@@ -1,6 +1,5 @@
 using Actors.Calls;
 using Actors.Entities;
-using Actors.Sagas;
 using Actors.Tests.Calls;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
