@@ -1,6 +1,7 @@
 using System.Net;
 using Actors.Requests;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -25,6 +26,7 @@ internal sealed class GatedTransport(IOptions<SocketTransportOptions> options, I
     internal static void AddTo(IServiceCollection services)
     {
         services.AddSingleton(CreateGate);
+        services.AddSingleton<IStartupFilter>(provider => ActivatorUtilities.CreateInstance<IdleConnections>(provider));
         services.Configure<SocketTransportOptions>(sockets => sockets.Backlog = Math.Max(sockets.Backlog, Backlog));
 
         // In place, because Kestrel prefers later transports, and LoopbackOnly must be asked first.
@@ -37,6 +39,8 @@ internal sealed class GatedTransport(IOptions<SocketTransportOptions> options, I
 
     private static ConnectionGate CreateGate(IServiceProvider services)
     {
+        // The server is created before the host validates its settings. Otherwise only the errors of this section would be reported.
+        services.GetService<IStartupValidator>()?.Validate();
         var max = ConnectionGate.MaxOf(services.GetRequiredService<IOptions<ActorsHttpOptions>>().Value, OpenFiles.ReadMax());
         return new ConnectionGate(max, services.GetRequiredService<ILogger<ConnectionGate>>());
     }

@@ -20,7 +20,7 @@ internal sealed class AdmissionMiddleware(
         // The caller must open a new connection for its next request, and the load balancer sends that to another process.
         if (drain.IsStopping) ConnectionGate.CloseAfterResponse(context);
 
-        // Idle connections must not take the last places. A lease's holder keeps its connection, or a renewal would wait behind a flood.
+        // This leaves room for the holders of leases to keep their connections. Otherwise a renewal would wait behind a flood.
         var load = RequestLoad.Of(context);
         if (connections is { IsNearlyFull: true } && !load.IsEssential) ConnectionGate.CloseAfterResponse(context);
 

@@ -18,8 +18,14 @@ internal sealed partial class ConnectionGate(int max, ILogger<ConnectionGate> lo
     // For refused requests, health checks and metrics.
     private const int Spare = 4096;
 
+    // An idle silo has about 350 open.
+    private const int ReservedFilesMin = 768;
+    private const int Least = 64;
+
     private readonly SemaphoreSlim _places = new(max, max);
     private int _hasWarned;
+
+    internal int Max => max;
 
     /// <summary>Includes one for each address, which the next connection will use.</summary>
     internal int Count => max - _places.CurrentCount;
@@ -29,9 +35,12 @@ internal sealed partial class ConnectionGate(int max, ILogger<ConnectionGate> lo
 
     internal bool IsNearlyFull => Count > max / 4 * 3;
 
-    /// <summary>A quarter of the process's files is left for the store and for .NET, which aborts without them.</summary>
+    /// <summary>Leaves files for the store, the cluster and .NET, which aborts without them.</summary>
     internal static int MaxOf(ActorsHttpOptions http, long openFilesMax)
-        => (int)Math.Min(http.RequestsMax + http.WaitsMax + Spare, openFilesMax / 4 * 3);
+    {
+        var reserved = Math.Max(openFilesMax / 4, ReservedFilesMin);
+        return (int)Math.Clamp(openFilesMax - reserved, Least, http.RequestsMax + http.WaitsMax + Spare);
+    }
 
     /// <summary>HTTP/2 has no such header, and its callers share a connection.</summary>
     internal static void CloseAfterResponse(HttpContext context)

@@ -22,6 +22,7 @@ public sealed class ConnectionGateTests(HttpNode node) : IClassFixture<HttpNode>
     [Theory]
     [InlineData("Max open files            524288               524288               files", 11_596)]
     [InlineData("Max open files            4096                 524288               files", 3072)]
+    [InlineData("Max open files            1024                 1024                 files", 256)]
     [InlineData("Max open files            unlimited            unlimited            files", 11_596)]
     public void Connections_leave_files_for_the_rest_of_the_process(string limit, int expected)
     {
@@ -64,19 +65,24 @@ public sealed class ConnectionGateTests(HttpNode node) : IClassFixture<HttpNode>
         Assert.Equal(GatedListener.AcceptsPerTurn - 1, accepted);
     }
 
-    [Fact]
-    public async Task A_server_that_is_nearly_full_keeps_only_the_connections_for_leases()
+    [Theory]
+    [InlineData(70, "/v1/entities/counter/kept", false)]
+    [InlineData(80, "/v1/entities/counter/kept", true)]
+    [InlineData(80, "/v1/locks/kept", false)]
+    [InlineData(92, "/v1/locks/kept", true)]
+    [InlineData(92, "/livez", true)]
+    public async Task A_server_that_fills_up_closes_connections_and_those_for_leases_last(int percent, string path, bool closes)
     {
         var gate = node.Host.Services.GetRequiredService<ConnectionGate>();
-        Assert.False(await ClosesAsync("/v1/entities/counter/kept"));
-        Assert.True(gate.Count > 0);
-        var taken = 0;
-        for (; !gate.IsNearlyFull; taken++) await gate.EnterAsync(Cancel).WaitAsync(Limit, Cancel);
+        var taken = gate.Max * percent / 100;
+        for (var place = 0; place < taken; place++) await gate.EnterAsync(Cancel).WaitAsync(Limit, Cancel);
 
-        bool[] closes = [await ClosesAsync("/v1/locks/kept"), await ClosesAsync("/v1/entities/counter/kept")];
-        for (; taken > 0; taken--) gate.Leave();
+        using var response = await node.Host.Http.GetAsync(path, Cancel);
+        var open = gate.Count - taken;
+        for (var place = 0; place < taken; place++) gate.Leave();
 
-        Assert.Equal([false, true], closes);
+        Assert.Equal(closes, response.Headers.ConnectionClose is true);
+        Assert.True(open > 0, "The server's own connections have places.");
     }
 
     [Theory]
@@ -94,6 +100,20 @@ public sealed class ConnectionGateTests(HttpNode node) : IClassFixture<HttpNode>
         Assert.Equal(header, $"{context.Response.Headers.Connection}");
     }
 
+    [Fact]
+    public void A_wrong_limit_does_not_hide_other_wrong_settings()
+    {
+        var services = new ServiceCollection().AddLogging();
+        services.AddOptions<ActorsHttpOptions>().Validate(_ => false, "first").ValidateOnStart();
+        services.AddOptions<ActorsClientOptions>().Validate(_ => false, "second").ValidateOnStart();
+        GatedTransport.AddTo(services);
+        using var provider = services.BuildServiceProvider();
+
+        var errors = Assert.Throws<AggregateException>(provider.GetRequiredService<ConnectionGate>);
+
+        Assert.Equal(2, errors.InnerExceptions.Count);
+    }
+
     private static ConnectionGate GateOf(int max) => new(max, NullLogger<ConnectionGate>.Instance);
 
     private static async Task<TcpClient> ConnectAsync(EndPoint endpoint)
@@ -101,12 +121,6 @@ public sealed class ConnectionGateTests(HttpNode node) : IClassFixture<HttpNode>
         var client = new TcpClient();
         await client.ConnectAsync((IPEndPoint)endpoint, Cancel);
         return client;
-    }
-
-    private async Task<bool> ClosesAsync(string path)
-    {
-        using var response = await node.Host.Http.GetAsync(path, Cancel);
-        return response.Headers.ConnectionClose is true;
     }
 
     /// <summary>Never runs what has yielded, so that a yield cannot be missed.</summary>
