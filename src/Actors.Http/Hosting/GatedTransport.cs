@@ -26,7 +26,7 @@ internal sealed class GatedTransport(IOptions<SocketTransportOptions> options, I
     internal static void AddTo(IServiceCollection services)
     {
         services.AddSingleton(CreateGate);
-        services.AddSingleton<IStartupFilter>(provider => ActivatorUtilities.CreateInstance<IdleConnections>(provider));
+        services.AddSingleton<IStartupFilter>(provider => new KeptConnections(provider.GetRequiredService<ConnectionGate>().KeptMax));
         services.Configure<SocketTransportOptions>(sockets => sockets.Backlog = Math.Max(sockets.Backlog, Backlog));
 
         // In place, because Kestrel prefers later transports, and LoopbackOnly must be asked first.

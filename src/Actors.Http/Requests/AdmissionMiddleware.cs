@@ -8,8 +8,7 @@ namespace Actors.Requests;
 /// <summary>
 /// Limits the number of concurrent requests to the API and their memory, and sends callers to another process during a shutdown.
 /// </summary>
-internal sealed class AdmissionMiddleware(
-    RequestDelegate next, RequestGate gate, Drain drain, MemoryGuard memory, ConnectionGate? connections = null)
+internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate, Drain drain, MemoryGuard memory)
 {
     // A front end listens before it has joined its cluster. Load balancers that do not check /readyz send requests to it, and even more
     // of them if it refuses quickly, because it looks idle. Joining takes much less than this if a silo is running.
@@ -20,10 +19,7 @@ internal sealed class AdmissionMiddleware(
         // The caller must open a new connection for its next request, and the load balancer sends that to another process.
         if (drain.IsStopping) ConnectionGate.CloseAfterResponse(context);
 
-        // This leaves room for the holders of leases to keep their connections. Otherwise a renewal would wait behind a flood.
         var load = RequestLoad.Of(context);
-        if (connections is { IsNearlyFull: true } && !load.IsEssential) ConnectionGate.CloseAfterResponse(context);
-
         if ((CheckCalls(context) ?? gate.TryEnter(load)) is { } full)
         {
             await Problems.WriteAsync(context, full).ConfigureAwait(false);

@@ -25,15 +25,10 @@ internal sealed partial class ConnectionGate(int max, ILogger<ConnectionGate> lo
     private readonly SemaphoreSlim _places = new(max, max);
     private int _hasWarned;
 
-    internal int Max => max;
-
-    /// <summary>Includes one for each address, which the next connection will use.</summary>
-    internal int Count => max - _places.CurrentCount;
+    internal int KeptMax => max / 4 * 3;
 
     /// <summary>Returns the length of the thread pool's queue.</summary>
     internal Func<long> CountPendingWork { get; init; } = static () => ThreadPool.PendingWorkItemCount;
-
-    internal bool IsNearlyFull => Count > max / 4 * 3;
 
     /// <summary>Leaves files for the store, the cluster and .NET, which aborts without them.</summary>
     internal static int MaxOf(ActorsHttpOptions http, long openFilesMax)

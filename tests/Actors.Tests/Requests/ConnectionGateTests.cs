@@ -3,7 +3,9 @@ using System.Net.Sockets;
 using Actors.Hosting;
 using Actors.Requests;
 using Actors.Tests.Support;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
@@ -65,24 +67,38 @@ public sealed class ConnectionGateTests(HttpNode node) : IClassFixture<HttpNode>
         Assert.Equal(GatedListener.AcceptsPerTurn - 1, accepted);
     }
 
-    [Theory]
-    [InlineData(70, "/v1/entities/counter/kept", false)]
-    [InlineData(80, "/v1/entities/counter/kept", true)]
-    [InlineData(80, "/v1/locks/kept", false)]
-    [InlineData(92, "/v1/locks/kept", true)]
-    [InlineData(92, "/livez", true)]
-    public async Task A_server_that_fills_up_closes_connections_and_those_for_leases_last(int percent, string path, bool closes)
+    [Fact]
+    public async Task Only_some_connections_are_kept_and_those_stay_until_they_end()
     {
-        var gate = node.Host.Services.GetRequiredService<ConnectionGate>();
-        var taken = gate.Max * percent / 100;
-        for (var place = 0; place < taken; place++) await gate.EnterAsync(Cancel).WaitAsync(Limit, Cancel);
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        builder.Services.AddSingleton<IStartupFilter>(new KeptConnections(1));
+        await using var server = builder.Build();
+        await server.StartAsync(Cancel);
+        using var first = new HttpClient();
+        using var second = new HttpClient();
 
-        using var response = await node.Host.Http.GetAsync(path, Cancel);
-        var open = gate.Count - taken;
-        for (var place = 0; place < taken; place++) gate.Leave();
+        bool[] kept = [await IsKeptAsync(first), await IsKeptAsync(second), await IsKeptAsync(first)];
+        first.Dispose();
 
-        Assert.Equal(closes, response.Headers.ConnectionClose is true);
-        Assert.True(open > 0, "The server's own connections have places.");
+        Assert.Equal([true, false, true], kept);
+        await Eventually.HoldsAsync(() => IsKeptAsync(second));
+
+        async Task<bool> IsKeptAsync(HttpClient client)
+        {
+            using var response = await client.GetAsync(server.Urls.First(), Cancel);
+            return response.Headers.ConnectionClose is not true;
+        }
+    }
+
+    [Fact]
+    public void A_server_of_its_own_has_these_rules()
+    {
+        var services = node.Host.Services;
+
+        Assert.Single(services.GetServices<IStartupFilter>().OfType<KeptConnections>());
+        Assert.Single(services.GetServices<IConnectionListenerFactory>().OfType<GatedTransport>());
+        Assert.Empty(services.GetServices<IConnectionListenerFactory>().OfType<SocketTransportFactory>());
     }
 
     [Theory]
