@@ -8,7 +8,7 @@ namespace Actors.Requests;
 
 /// <summary>Counts the open connections of a server that only serves the API. README.md in this folder has the rules.</summary>
 /// <param name="max">How many may be open.</param>
-/// <param name="logger">Is told when that is first reached.</param>
+/// <param name="logger">Logs a warning when that limit is first reached.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no handle, and connections end after the services are disposed.")]
 internal sealed partial class ConnectionGate(int max, ILogger<ConnectionGate> logger)
 {
