@@ -12,6 +12,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
+using Orleans.Serialization.TypeSystem;
 using Orleans.Statistics;
 
 namespace Actors.Testing;
@@ -30,6 +31,9 @@ public sealed class ActorsTestHost : IAsyncDisposable
 {
     // Orleans allocates its default, a million entries, at the start.
     internal const int DirectoryCacheSize = 10_000;
+
+    // A new one would search all loaded assemblies for each of thousands of names.
+    private static readonly TypeResolver SharedTypes = new CachedTypeResolver();
 
     private readonly Action<ActorsBuilder>? _actors;
     private readonly Action<ISiloBuilder>? _silo;
@@ -65,6 +69,9 @@ public sealed class ActorsTestHost : IAsyncDisposable
 
     /// <summary>Settings for all hosts of a process, which the suites of Actors itself set before their first test.</summary>
     internal static Dictionary<string, string?> SuiteSettings { get; } = [];
+
+    /// <summary>Like <see cref="SuiteSettings"/>, for services.</summary>
+    internal static Action<IServiceCollection>? SuiteServices { get; set; }
 
     /// <summary>Starts a node.</summary>
     /// <param name="actors">Adds your entity types and saga definitions, and can choose a store. Default: the built-in types, in memory.</param>
@@ -217,9 +224,11 @@ public sealed class ActorsTestHost : IAsyncDisposable
         silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = DirectoryCacheSize);
         TestTime.Prepare(silo.Services);
         silo.Services.AddSingleton<IEnvironmentStatisticsProvider, NoEnvironmentStatistics>();
+        silo.Services.AddSingleton(SharedTypes);
 
         // A test may start to listen after the host has started.
         TraceFilter.AddTo(silo.Services);
+        SuiteServices?.Invoke(silo.Services);
         _silo?.Invoke(silo);
         _store.AddTo(silo.Services, _lost.Next);
     }

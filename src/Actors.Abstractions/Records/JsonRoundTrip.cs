@@ -15,6 +15,9 @@ internal sealed class JsonRoundTrip
 {
     private static readonly ImmutableArray<Type> Stacks = [typeof(Stack<>), typeof(ConcurrentStack<>), typeof(ImmutableStack<>), typeof(IImmutableStack<>)];
 
+    // A start asks about each type several times, and most samples cost an exception.
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, ConditionalWeakTable<Type, List<string>>> Explained = [];
+
     private readonly JsonSerializerOptions _options;
     private readonly HashSet<(Type Type, string? Place)> _seen = [];
     private readonly HashSet<Type> _declaring = [];
@@ -24,6 +27,9 @@ internal sealed class JsonRoundTrip
 
     /// <summary>Returns all problems, in one or two sentences each, without the last full stop.</summary>
     internal static IReadOnlyList<string> Explain(Type type, JsonSerializerOptions options)
+        => Explained.GetOrCreateValue(options).GetValue(type, _ => Examine(type, options));
+
+    private static List<string> Examine(Type type, JsonSerializerOptions options)
     {
         var trip = new JsonRoundTrip(options);
         trip.Visit(type, TypeNames.Of(type));

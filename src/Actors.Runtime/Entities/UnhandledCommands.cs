@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Actors.Commands;
 using Actors.Records;
 
@@ -9,15 +10,22 @@ namespace Actors.Entities;
 /// </summary>
 internal static class UnhandledCommands
 {
+    // A test suite starts many hosts, and its assembly has thousands of types.
+    private static readonly ConditionalWeakTable<Assembly, Type[]> Commands = [];
+
     /// <summary>Returns one sentence for each such command in the assemblies of the entity classes.</summary>
     internal static IEnumerable<string> Explain(IReadOnlyCollection<Type> entities)
         => from assembly in entities.Select(entity => entity.Assembly).Distinct()
-           from command in TypesOf(assembly)
-           where !command.IsAbstract && !command.ContainsGenericParameters
+           from command in Commands.GetValue(assembly, FindCommands)
            from needed in HandlersOf(command)
            where entities.Contains(needed.Entity) && !needed.Handler.IsAssignableFrom(needed.Entity)
            select $"The entity class {TypeNames.Full(needed.Entity)} does not handle its command {TypeNames.Of(command)}. "
                + $"Implement {TypeNames.Of(needed.Handler)}, or remove the record.";
+
+    private static Type[] FindCommands(Assembly assembly) => TypesOf(assembly)
+        .Where(type => !type.IsAbstract && !type.ContainsGenericParameters)
+        .Where(type => HandlersOf(type).Any())
+        .ToArray();
 
     private static IEnumerable<(Type Entity, Type Handler)> HandlersOf(Type command)
     {
