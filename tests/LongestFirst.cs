@@ -1,4 +1,3 @@
-using Actors.Tests.Support;
 using Xunit.Sdk;
 using Xunit.v3;
 
@@ -7,7 +6,7 @@ using Xunit.v3;
 namespace Actors;
 
 /// <summary>
-/// Starts the second tier with the classes that take minutes. The tests of a class take turns, so one that started late would run alone
+/// Starts a suite with the classes that take longest. The tests of a class take turns, so one that started late would run alone
 /// at the end. The order of the others stays random.
 /// </summary>
 internal sealed class LongestFirst : ITestCollectionOrderer
@@ -19,8 +18,6 @@ internal sealed class LongestFirst : ITestCollectionOrderer
         where TCollection : ITestCollection
     {
         var shuffled = DefaultTestCollectionOrderer.Instance.OrderTestCollections(testCollections);
-        if (Tier.IsFirst) return shuffled;
-
         return [.. shuffled.OrderByDescending(one => one.TestCollectionDisplayName.StartsWith(Mark, StringComparison.Ordinal))];
     }
 }

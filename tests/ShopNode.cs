@@ -15,7 +15,7 @@ namespace Actors;
 /// </summary>
 internal sealed class ShopNode : IAsyncDisposable
 {
-    private readonly string _data = Directory.CreateTempSubdirectory("actors-shop-").FullName;
+    private readonly TempFolder _data = new();
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task<int> _running;
     private WebApplication? _application;
@@ -28,7 +28,7 @@ internal sealed class ShopNode : IAsyncDisposable
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
         {
             ["Actors:Http:Urls"] = $"http://{Http.BaseAddress!.Authority}",
-            ["Actors:Data"] = _data,
+            ["Actors:Data"] = _data.Path,
             ["Actors:Silo:Port"] = $"{LoopbackPorts.Next()}",
             ["Actors:Silo:GatewayPort"] = $"{LoopbackPorts.Next()}",
             ["Actors:Client:CallTimeout"] = SuiteHosts.CallTimeout,
@@ -78,7 +78,7 @@ internal sealed class ShopNode : IAsyncDisposable
         Http.Dispose();
         if (!_running.IsCompleted) _application?.Lifetime.StopApplication();
         await _running.WaitAsync(Eventually.DefaultTimeout);
-        Directory.Delete(_data, recursive: true);
+        _data.Dispose();
     }
 
     private async Task<bool> IsReadyAsync()

@@ -7,15 +7,10 @@ namespace Actors.Faults;
 /// <summary>Short ways to call the HTTP API and look at what it says.</summary>
 internal static class Api
 {
-    internal static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     internal static async Task<(HttpStatusCode Status, JsonElement Body)> SendAsync(
         this HttpClient http, HttpMethod method, string path, object? body = null, params (string Name, string Value)[] headers)
     {
-        using var request = new HttpRequestMessage(method, path);
-        if (body is not null) request.Content = JsonContent.Create(body);
-        foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
-        using var response = await http.SendAsync(request, Cancel);
+        using var response = await http.RequestAsync(method, path, body, [.. headers]);
         var text = await response.Content.ReadAsStringAsync(Cancel);
         return (response.StatusCode, text.Length == 0 ? default : JsonDocument.Parse(text).RootElement.Clone());
     }
@@ -66,15 +61,5 @@ internal static class Api
         }
         while (cursor is not null);
         return items;
-    }
-
-    /// <summary>Waits until it holds; fails with what is there instead if it does not for long.</summary>
-    internal static async Task WaitForAsync(Func<bool> holds, string what)
-    {
-        for (var tries = 0; !holds(); tries++)
-        {
-            Assert.True(tries < 300, what);
-            await Task.Delay(100, Cancel);
-        }
     }
 }

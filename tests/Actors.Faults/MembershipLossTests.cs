@@ -50,7 +50,7 @@ public sealed class MembershipLossTests
 
         foreach (var node in silos.Append(late).Append(web))
         {
-            while (await ActiveAsync(node) != 4) await Task.Delay(100, cancel);
+            await Eventually.ReadAsync(() => ActiveAsync(node), active => active == 4);
         }
 
         await AddAsync(web, "after");

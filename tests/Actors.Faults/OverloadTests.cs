@@ -139,10 +139,7 @@ public sealed class OverloadTests
     /// <summary>True if it was served. The only other answer is that there is too much to do, and when to come back.</summary>
     private async Task<bool> CallAsync(HttpClient http, HttpMethod method, string path, object? body, int[] hoped, params (string Name, string Value)[] headers)
     {
-        using var request = new HttpRequestMessage(method, path);
-        if (body is not null) request.Content = System.Net.Http.Json.JsonContent.Create(body);
-        foreach (var (name, value) in headers) request.Headers.Add(name, value);
-        using var answer = await http.SendAsync(request, Cancel);
+        using var answer = await http.RequestAsync(method, path, body, [.. headers]);
         var text = await answer.Content.ReadAsStringAsync(Cancel);
         if (hoped.Contains((int)answer.StatusCode))
         {

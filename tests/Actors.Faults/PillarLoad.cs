@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.ServerSentEvents;
 using System.Text.Json;
+using Actors.Tests.Support;
 using static Actors.Faults.Api;
 
 namespace Actors.Faults;
@@ -64,7 +65,7 @@ internal sealed class PillarLoad(HttpClient http, TimeSpan? pause = null) : IDis
             Assert.Equal(_added[i], counter.Number("value"));
 
             // The feed's reader, over all the streams that it has resumed, comes to the same.
-            await WaitForAsync(() => _lastSeen.GetValueOrDefault($"r-{i}") == counter.Number("value"), $"the feed's last event of counter r-{i} is {_lastSeen.GetValueOrDefault($"r-{i}")}");
+            await Eventually.HoldsAsync(() => _lastSeen.GetValueOrDefault($"r-{i}") == counter.Number("value"), $"the feed has the last event of counter r-{i}");
         }
 
         await Parallel.ForEachAsync(_orders, Cancel, async (order, _) =>

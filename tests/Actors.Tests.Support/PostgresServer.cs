@@ -146,7 +146,7 @@ public sealed class PostgresServer : ServerProcess
             AsServerUser([Path.Combine(_programs, "initdb"), "-N", "-D", Data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C"]), cancellationToken);
 
         // initdb lets in callers of this host only.
-        if (Place != ServerPlace.Loopback) await File.AppendAllTextAsync(Path.Combine(Data, "pg_hba.conf"), "host all all samenet trust\n", cancellationToken);
+        if (Place.Address != ServerPlace.Loopback.Address) await File.AppendAllTextAsync(Path.Combine(Data, "pg_hba.conf"), "host all all samenet trust\n", cancellationToken);
     }
 
     private string Children() => File.ReadAllText($"/proc/{ProcessId}/task/{ProcessId}/children");

@@ -11,6 +11,8 @@ public static class SuiteHosts
 
     public static void Configure()
     {
+        ActorsTestHost.SuiteServices = SharedTypeConverters.AddTo;
+
         // No other node is about to join, so subscribers need not wait for it.
         ActorsTestHost.SuiteSettings["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
 

@@ -23,10 +23,8 @@ public sealed class CliServer : IAsyncLifetime
     /// <summary>Waits for a lock as another owner, and returns when it was acquired.</summary>
     internal async Task<DateTimeOffset> AcquireAsync(string name)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"/v1/locks/{name}/leases");
-        request.Content = JsonContent.Create(new { owner = "next", ttlSeconds = 3600 });
-        request.Headers.Add("Prefer", "wait=60");
-        using var response = await Http.SendAsync(request, TestContext.Current.CancellationToken);
+        using var response = await Http.RequestAsync(
+            HttpMethod.Post, $"/v1/locks/{name}/leases", new { owner = "next", ttlSeconds = 3600 }, TestHttp.Wait(60));
         response.EnsureSuccessStatusCode();
         return (await GetAsync($"/v1/locks/{name}"))["holders"]![0]!["acquiredAt"]!.GetValue<DateTimeOffset>();
     }

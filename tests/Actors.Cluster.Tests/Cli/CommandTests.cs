@@ -15,9 +15,9 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
     // A name that means something to shells, to markup and to terminals.
     private const string Odd = "it's $(touch pwned) `id` \"[red]\" ; é😀漢\u202e";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("actors-cli-").FullName;
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task An_operator_finds_a_lock_and_takes_it_away()
@@ -146,7 +146,7 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
         Assert.Equal("""{"value":3}""", await ShellAsync(request));
         var shown = await OutputAsync("entity", "list", "counter", "--prefix", "it's");
         Assert.Contains("\"[red]\" ; é😀漢\\u202e  2  ", shown, StringComparison.Ordinal);
-        Assert.Empty(Directory.GetFiles(_folder));
+        Assert.Empty(Directory.GetFiles(_folder.Path));
     }
 
     [Fact]
@@ -161,7 +161,7 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
             complete 'actors entity get counter $'; complete 'actors saga list --status stu'; complete 'actors lock '
             """;
         Assert.Equal(@"\$\(touch\ pwned\)|stuck|break|get|list|revoke|run|watch|", await ShellAsync(Complete));
-        Assert.Empty(Directory.GetFiles(_folder));
+        Assert.Empty(Directory.GetFiles(_folder.Path));
     }
 
     [Fact]
@@ -209,7 +209,7 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
         var url = new Uri($"http://127.0.0.1:{port}");
         for (var run = 1; run <= 2; run++)
         {
-            using var node = ActorsProcess.Start(url, "dev", "--port", $"{port}", "--data", Path.Combine(_folder, "data"));
+            using var node = ActorsProcess.Start(url, "dev", "--port", $"{port}", "--data", _folder.Combine("data"));
             await node.PrintsAsync($"Actors is ready: http://127.0.0.1:{port}");
             var reply = await ActorsProcess.RunAsync(url, "entity", "send", "counter", "runs", "add", """{"amount":1}""");
             Assert.Equal((0, $"value  {run}\n"), (reply.Code, reply.Output));
@@ -239,9 +239,9 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
     private async Task<string> ShellAsync(string script)
     {
         Requires.Posix("bash");
-        var start = new ProcessStartInfo("bash", ["-euc", $"actors() {{ dotnet '{ActorsProcess.Program}' \"$@\"; }}\n{script}"]) { WorkingDirectory = _folder, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("bash", ["-euc", $"actors() {{ dotnet '{ActorsProcess.Program}' \"$@\"; }}\n{script}"]) { WorkingDirectory = _folder.Path, RedirectStandardOutput = true };
         start.Environment["ACTORS_URL"] = server.Url.AbsoluteUri;
-        start.Environment["XDG_CONFIG_HOME"] = Path.Combine(_folder, "settings");
+        start.Environment["XDG_CONFIG_HOME"] = _folder.Combine("settings");
         using var shell = Process.Start(start)!;
         var output = await shell.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
         await shell.WaitForExitAsync(TestContext.Current.CancellationToken);

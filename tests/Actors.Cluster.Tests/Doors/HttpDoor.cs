@@ -13,14 +13,7 @@ internal sealed class HttpDoor(HttpClient http)
         HttpMethod method, string path, string? json, Func<HttpResponseMessage, JsonNode?, T> read, params (string Name, string? Value)[] headers)
     {
         var cancel = TestContext.Current.CancellationToken;
-        using var request = new HttpRequestMessage(method, path);
-        if (json is not null) request.Content = new StringContent(json, Encoding.UTF8, "application/json");
-        foreach (var (name, value) in headers)
-        {
-            if (value is not null) request.Headers.TryAddWithoutValidation(name, value);
-        }
-
-        using var response = await http.SendAsync(request, cancel);
+        using var response = await http.RequestAsync(method, path, json, headers);
         var text = await response.Content.ReadAsStringAsync(cancel);
         var body = text.Length == 0 ? null : JsonNode.Parse(text);
         if (response.IsSuccessStatusCode) return Answer.Of(read(response, body));

@@ -9,7 +9,7 @@ namespace Actors.Cluster.Tests.Kubernetes;
 /// <summary>Does for one namespace what kubelets and cert-manager would: reports pods as ready, and runs them as local processes.</summary>
 internal sealed class Kubelet(ControlPlane cluster, string space) : IAsyncDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("actors-pods-").FullName;
+    private readonly TempFolder _folder = new();
     private readonly List<PodProcess> _processes = [];
 
     /// <summary>IPv6's loopback address, or IPv4's on a machine without one.</summary>
@@ -68,7 +68,7 @@ internal sealed class Kubelet(ControlPlane cluster, string space) : IAsyncDispos
         {
             var volume = pod.Items("spec/volumes").Single(one => one.Text("name") == mount.Text("name"));
             var owner = volume.At("persistentVolumeClaim/claimName")?.ToString() ?? pod.Text("metadata/name");
-            var folder = Directory.CreateDirectory(Path.Combine(_folder, owner, mount.Text("name"))).FullName;
+            var folder = Directory.CreateDirectory(_folder.Combine(owner, mount.Text("name"))).FullName;
             if (volume["secret"] is { } secret) await WriteSecretAsync(secret, folder);
             container.Mounts[mount.Text("mountPath")] = folder;
         }
@@ -112,7 +112,7 @@ internal sealed class Kubelet(ControlPlane cluster, string space) : IAsyncDispos
             await process.DisposeAsync();
         }
 
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     private async Task ReportAsync(string role)

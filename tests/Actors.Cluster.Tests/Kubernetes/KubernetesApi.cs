@@ -12,8 +12,6 @@ internal sealed class KubernetesApi(string url, string authority, string token) 
 {
     private readonly HttpClient _http = CreateClient(url, authority, token);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>A client that trusts only this authority.</summary>
     public static HttpClient CreateClient(string url, string authority, string? token = null)
     {
@@ -65,8 +63,7 @@ internal sealed class KubernetesApi(string url, string authority, string token) 
 
     private async Task<JsonNode> SendAsync(HttpMethod method, string path, HttpContent? content)
     {
-        using var request = new HttpRequestMessage(method, path) { Content = content };
-        using var response = await _http.SendAsync(request, Cancel);
+        using var response = await _http.RequestAsync(method, path, content);
         var body = await response.Content.ReadAsStringAsync(Cancel);
         Assert.True(response.IsSuccessStatusCode, $"{method} {path}: {body}");
         return JsonNode.Parse(body)!;

@@ -8,7 +8,7 @@ using Actors.Tests.Support;
 namespace Actors.Cluster.Tests.Kubernetes;
 
 /// <summary>Installs the chart and the manifests, and runs real processes with the settings of the pods that Kubernetes creates.</summary>
-[Collection(nameof(ControlPlane))]
+[Collection(LongestFirst.Mark + nameof(ControlPlane))]
 [SecondTier]
 public sealed class RenderedSettingsTests
 {
@@ -21,8 +21,6 @@ public sealed class RenderedSettingsTests
         Requires.Linux(ControlPlane.Programs);
         _cluster = cluster;
     }
-
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_chart_requires_tokens_survives_a_killed_silo_and_backs_up()
@@ -175,10 +173,8 @@ public sealed class RenderedSettingsTests
 
         async Task<HttpStatusCode> SendAsync()
         {
-            using var request = new HttpRequestMessage(HttpMethod.Post, $"{Stock}/commands/restock");
-            request.Content = JsonContent.Create(new { quantity = 5 });
-            request.Headers.Add("Idempotency-Key", key);
-            using var response = await http.SendAsync(request, Cancel);
+            using var response = await http.RequestAsync(
+                HttpMethod.Post, $"{Stock}/commands/restock", new { quantity = 5 }, ("Idempotency-Key", key));
             return response.StatusCode;
         }
     }

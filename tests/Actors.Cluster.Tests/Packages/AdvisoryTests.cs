@@ -9,8 +9,6 @@ namespace Actors.Cluster.Tests.Packages;
 [SecondTier]
 public sealed class AdvisoryTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_advisory_warns_a_user_and_fails_only_the_audit()
     {

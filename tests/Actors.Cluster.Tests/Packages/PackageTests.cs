@@ -8,8 +8,6 @@ namespace Actors.Cluster.Tests.Packages;
 [SecondTier]
 public sealed class PackageTests(PackageFeed feed) : IClassFixture<PackageFeed>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public void Every_library_is_a_complete_package()
     {

@@ -5,8 +5,6 @@ namespace Actors.Cluster.Tests.Silos;
 /// <summary>What a silo knows about the others.</summary>
 public sealed class ClusterDescriptionTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task Every_silo_knows_the_host_and_the_start_of_all_silos()

@@ -8,8 +8,6 @@ namespace Actors.Cluster.Tests.Silos;
 [SecondTier]
 public sealed class ContendedLockTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Every_silo_lists_the_queues_of_all_silos()
     {

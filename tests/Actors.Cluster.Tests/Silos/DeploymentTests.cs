@@ -17,8 +17,6 @@ public sealed class DeploymentTests
 {
     private const int Count = 10;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SagaScenario(13)]
     public async Task No_saga_turns_back_because_its_target_is_of_the_build_before()

@@ -13,8 +13,6 @@ public sealed partial class SagaGuideTests
 
     public SagaGuideTests() => Requires.Posix("bash", "curl", "node");
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task It_works_on_one_node_that_is_killed_and_restarted()
     {

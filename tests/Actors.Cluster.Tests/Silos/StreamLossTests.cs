@@ -14,8 +14,6 @@ public sealed class StreamLossTests
     private const int Scans = 60;
     private static readonly string[] Parcels = [.. Enumerable.Range(0, 12).Select(i => $"parcel-{i}")];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task No_event_is_missing_after_a_silo_was_killed()
     {

@@ -14,8 +14,6 @@ public sealed class SubscriptionLossTests
 {
     private const int Scans = 40;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Each_effect_is_there_once_and_in_order_after_a_silo_was_killed()
     {

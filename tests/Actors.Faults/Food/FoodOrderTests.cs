@@ -17,7 +17,7 @@ public sealed class FoodOrderTests : IDisposable
     private static readonly string[] Restaurants = ["roma", "pho", "taco", "wok"];
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    private readonly DirectoryInfo _tickets = Directory.CreateTempSubdirectory("actors-tickets");
+    private readonly TempFolder _tickets = new();
     private readonly HashSet<string> _left = [];
     private NodeProcess[] _silos = [];
     private int _turn;
@@ -38,7 +38,7 @@ public sealed class FoodOrderTests : IDisposable
             ["Actors:Storage:Provider"] = "Postgres",
             ["ConnectionStrings:actors-postgres"] = await postgres.CreateDatabaseAsync("actors", Cancel),
         };
-        var tickets = _tickets.FullName;
+        var tickets = _tickets.Path;
         await using var one = NodeProcess.Own(settings, FoodSilo.Argument, tickets);
         await using var other = NodeProcess.Own(settings, FoodSilo.Argument, tickets);
         _silos = [one, other];
@@ -59,7 +59,7 @@ public sealed class FoodOrderTests : IDisposable
         Assert.Equal((cooked, cooked), (tokens.Count(), tokens.Distinct().Count()));
     }
 
-    public void Dispose() => _tickets.Delete(recursive: true);
+    public void Dispose() => _tickets.Dispose();
 
     private static string RestaurantOf(int order) => Restaurants[order % Restaurants.Length];
 

@@ -19,10 +19,7 @@ internal sealed class HttpDoors(Random random, IEnumerable<string> urls)
         var key = $"{Guid.NewGuid():N}";
         for (var attempt = 1; ; attempt++)
         {
-            using var request = new HttpRequestMessage(method, path);
-            if (body is not null) request.Content = JsonContent.Create(body);
-            request.Headers.Add("Idempotency-Key", key);
-            foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
+            using var request = TestHttp.CreateRequest(method, path, body, [("Idempotency-Key", key), .. headers]);
             var sent = HistoryClock.Now;
             var (kind, answer) = await SendAsync(request);
             if (kind != HistoryKind.Info || attempt == Attempts) return (kind, answer, sent);

@@ -54,9 +54,8 @@ internal sealed class CounterWorkload(IReadOnlyList<HttpClient> fronts, HistoryL
     {
         try
         {
-            using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = JsonContent.Create(new { amount = 1 }) };
-            request.Headers.Add("Idempotency-Key", $"{Guid.NewGuid():N}");
-            using var response = await front.SendAsync(request);
+            using var response = await front.RequestAsync(
+                HttpMethod.Post, path, new { amount = 1 }, ("Idempotency-Key", $"{Guid.NewGuid():N}"));
             var text = await response.Content.ReadAsStringAsync();
             return ((int)response.StatusCode, response.IsSuccessStatusCode ? System.Text.Json.JsonDocument.Parse(text).RootElement.Number("value") : null, text);
         }

@@ -48,7 +48,7 @@ internal sealed class UnreliableHost : IAsyncDisposable
     {
         await _app!.StopAsync(new CancellationToken(canceled: true));
         await _app.DisposeAsync();
-        await Task.Delay(Late, Api.Cancel);
+        await Task.Delay(Late, Cancel);
         await StartAsync();
     }
 

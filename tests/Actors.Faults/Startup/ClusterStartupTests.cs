@@ -140,7 +140,7 @@ public sealed class ClusterStartupTests(StartupServers servers) : IClassFixture<
             settings["Actors:Clustering:StartTimeout"] = "00:01:00";
             await using var silo = NodeProcess.Silo(settings);
             silo.Launch();
-            while (!silo.Output.Contains("cannot be reached yet", StringComparison.Ordinal)) await Task.Delay(50, cancel);
+            await Eventually.HoldsAsync(() => silo.Output.Contains("cannot be reached yet", StringComparison.Ordinal));
             await servers.Redis.StartAsync(cancel);
             await silo.ReadyAsync(cancel);
         }

@@ -26,7 +26,7 @@ public sealed class DiskTests
         var large = new string('x', 100_000);
         var (status, problem) = await node.Http.SendAsync(HttpMethod.Put, "/v1/entities/document/large", new { large });
         Assert.Equal((HttpStatusCode.ServiceUnavailable, "outcome-unknown"), (status, problem.Text("code")));
-        await WaitForAsync(() => node.Output.Contains("did not confirm the writes of 1 records", StringComparison.Ordinal), "the node's log says nothing");
+        await Eventually.HoldsAsync(() => node.Output.Contains("did not confirm the writes of 1 records", StringComparison.Ordinal), "the node's log names the unconfirmed writes");
         Assert.Contains("database or disk is full", node.Output, StringComparison.Ordinal);
 
         disk.Free();

@@ -103,7 +103,7 @@ public sealed class PostgresStartupTests(StartupServers servers) : IClassFixture
             settings["Actors:Storage:StartTimeout"] = "00:01:00";
             await using var silo = NodeProcess.Silo(settings);
             silo.Launch();
-            while (!silo.Output.Contains("cannot be reached yet", StringComparison.Ordinal)) await Task.Delay(50, cancel);
+            await Eventually.HoldsAsync(() => silo.Output.Contains("cannot be reached yet", StringComparison.Ordinal));
             await servers.Postgres.StartAsync(cancel);
             await silo.ReadyAsync(cancel);
         }

@@ -28,7 +28,7 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     internal static async Task<OtlpReceiver> StartAsync()
     {
         var receiver = new OtlpReceiver();
-        await receiver._application.StartAsync(Api.Cancel);
+        await receiver._application.StartAsync(Cancel);
         return receiver;
     }
 
@@ -47,7 +47,7 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     /// <summary>The spans of a trace, as soon as they are as told; they come from several processes, in any order.</summary>
     internal async Task<IReadOnlyList<Span>> WaitAsync(string traceId, Func<IReadOnlyList<Span>, bool> complete)
     {
-        for (var tries = 0; tries < 300 && !complete(Of(traceId)); tries++) await Task.Delay(100, Api.Cancel);
+        for (var tries = 0; tries < 300 && !complete(Of(traceId)); tries++) await Task.Delay(100, Cancel);
         var spans = Of(traceId);
         Assert.True(complete(spans), $"The trace is not as expected:\n{string.Join('\n', spans)}");
         return spans;

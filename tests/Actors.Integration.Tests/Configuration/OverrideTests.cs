@@ -41,7 +41,7 @@ public sealed class OverrideTests(SettingsNode node) : IClassFixture<SettingsNod
     ];
 
     private readonly string _document = $"settings-{Guid.NewGuid():N}";
-    private readonly string _folder = Directory.CreateTempSubdirectory("actors-settings-").FullName;
+    private readonly TempFolder _folder = new();
     private IHost? _host;
     private ConfigurationManager _settings = null!;
 
@@ -49,7 +49,7 @@ public sealed class OverrideTests(SettingsNode node) : IClassFixture<SettingsNod
     {
         if (_host is not null) await _host.StopAsync();
         _host?.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -208,7 +208,7 @@ public sealed class OverrideTests(SettingsNode node) : IClassFixture<SettingsNod
 
     private Task PutAsync(string document, string json) => node.PutAsync(document, json.Replace('\'', '"'));
 
-    private void WriteFile(string json) => File.WriteAllText(Path.Combine(_folder, "appsettings.json"), json.Replace('\'', '"'));
+    private void WriteFile(string json) => File.WriteAllText(_folder.Combine("appsettings.json"), json.Replace('\'', '"'));
 
     /// <summary>The host borrows the node's client, which saves a connection for each test.</summary>
     private async Task StartAsync(string file, string document, Action<HostApplicationBuilder>? configure = null)
@@ -218,7 +218,7 @@ public sealed class OverrideTests(SettingsNode node) : IClassFixture<SettingsNod
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services.AddSingleton(node.Orleans).AddSingleton<IGrainFactory>(node.Orleans);
         _settings = builder.Configuration;
-        _settings.AddJsonFile(Path.Combine(_folder, "appsettings.json"));
+        _settings.AddJsonFile(_folder.Combine("appsettings.json"));
         builder.AddActorsConfiguration(_document);
         configure?.Invoke(builder);
         _host = builder.Build();

@@ -8,18 +8,18 @@ namespace Actors.Integration.Tests.Samples;
 [SecondTier]
 public sealed class AspireTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-aspire-");
+    private readonly TempFolder _folder = new();
 
     public AspireTests()
     {
         // The orchestrator inherits these. It looks for a container engine, and must not find one of this machine.
-        Environment.SetEnvironmentVariable("DOCKER_HOST", $"unix://{_folder.FullName}/none.sock");
-        Environment.SetEnvironmentVariable("CONTAINER_HOST", $"unix://{_folder.FullName}/none.sock");
+        Environment.SetEnvironmentVariable("DOCKER_HOST", $"unix://{_folder.Path}/none.sock");
+        Environment.SetEnvironmentVariable("CONTAINER_HOST", $"unix://{_folder.Path}/none.sock");
         Environment.SetEnvironmentVariable("DOTNET_CLI_TELEMETRY_OPTOUT", "true");
         Environment.SetEnvironmentVariable("DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE", "true");
     }
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task The_AppHost_runs_a_server_and_a_web_API_with_health_traces_and_a_link_to_the_console()
@@ -30,7 +30,7 @@ public sealed class AspireTests : IDisposable
         await traces.StartAsync();
         string[] settings =
         [
-            $"--Data={_folder.FullName}",
+            $"--Data={_folder.Path}",
             $"--ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL={traces.Url}",
             "--ASPIRE_DASHBOARD_TELEMETRY_OPTOUT=true",
             "--ASPIRE_VERSION_CHECK_DISABLED=true",

@@ -18,8 +18,6 @@ namespace Actors.Integration.Tests.Samples;
 [SecondTier, Collection(typeof(WithProcesses))]
 public sealed class OrdersTests(OrdersTests.Postgres postgres) : IClassFixture<OrdersTests.Postgres>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public void The_page_starts_a_saga_with_at_most_15_lines()
     {

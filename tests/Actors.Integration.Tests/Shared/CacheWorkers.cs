@@ -10,8 +10,6 @@ internal sealed class CacheWorkers(RedisServer redis, IReadOnlyDictionary<string
 
     private readonly List<WebProcess> _workers = [];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     internal Task StartAsync()
     {
         var settings = new Dictionary<string, string>(cluster)

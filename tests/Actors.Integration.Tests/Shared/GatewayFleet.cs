@@ -32,8 +32,6 @@ internal sealed class GatewayFleet : IAsyncDisposable
 
     internal IReadOnlyList<WebProcess> Gateways { get; }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>Stores the sample's own routes, and starts the gateways.</summary>
     internal async Task StartAsync(HttpClient actors)
     {
@@ -60,9 +58,8 @@ internal sealed class GatewayFleet : IAsyncDisposable
         var answers = new List<string>();
         for (var i = 0; i < requests; i++)
         {
-            using var request = new HttpRequestMessage(HttpMethod.Get, "/");
-            if (asTester) request.Headers.Add("X-Canary", "always");
-            using var response = await Gateways[i % Gateways.Count].Http.SendAsync(request, Cancel);
+            using var response = await Gateways[i % Gateways.Count].Http.RequestAsync(
+                HttpMethod.Get, "/", body: null, ("X-Canary", asTester ? "always" : null));
             answers.Add(await response.Content.ReadAsStringAsync(Cancel));
         }
 

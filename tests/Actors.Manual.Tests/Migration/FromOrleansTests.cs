@@ -10,20 +10,11 @@ namespace Actors.Manual.Tests.Migration;
 [SecondTier]
 public sealed class FromOrleansTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_silo_of_your_own_keeps_locks_in_SQLite()
     {
-        var folder = Directory.CreateTempSubdirectory("actors-manual-");
-        try
-        {
-            await AssertLocksAsync(silo => UseFile(silo, Path.Combine(folder.FullName, "actors.db")));
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
+        using var folder = new TempFolder();
+        await AssertLocksAsync(silo => UseFile(silo, folder.Combine("actors.db")));
     }
 
     [Fact]

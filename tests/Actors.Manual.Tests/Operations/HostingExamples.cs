@@ -9,17 +9,15 @@ namespace Actors.Manual.Tests.Operations;
 [SecondTier]
 public sealed class HostingExamples : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
+    private readonly TempFolder _folder = new();
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_cluster_is_configured_in_code()
     {
         await using var database = await StartPostgresAsync();
-        await using var members = await RedisServer.TryStartAsync(Cancellation);
+        await using var members = await RedisServer.TryStartAsync(Cancel);
         Assert.SkipWhen(members is null, "Redis is missing. Install it to run this test.");
         var (postgres, redis) = (database.ConnectionString, members.ConnectionString);
         var builder = CreateSiloBuilder();
@@ -32,7 +30,7 @@ public sealed class HostingExamples : IDisposable
     [Fact]
     public async Task A_single_node_is_configured_in_code()
     {
-        var path = Path.Combine(_folder, "actors.db");
+        var path = _folder.Combine("actors.db");
         var builder = Applications.CreateBuilder();
 
         builder.AddActorsServer(actors => actors.UseSqlite(path));    // a single node
@@ -54,8 +52,8 @@ public sealed class HostingExamples : IDisposable
     public async Task A_callback_gives_the_password()
     {
         await using var database = await StartPostgresAsync();
-        await database.ExecuteAsync("create role app login superuser password 'token-1'", Cancellation);
-        await database.AskForPasswordAsync("app", Cancellation);
+        await database.ExecuteAsync("create role app login superuser password 'token-1'", Cancel);
+        await database.AskForPasswordAsync("app", Cancel);
         var postgres = $"Host=127.0.0.1;Port={database.Port};Username=app;Database=postgres";
         var builder = CreateSiloBuilder();
 
@@ -78,7 +76,7 @@ public sealed class HostingExamples : IDisposable
             ["Actors:Http:DrainSeconds"] = "0",
             ["ConnectionStrings:actors-postgres"] = database.ConnectionString,
         };
-        await using var silo = await NodeProcess.StartSiloAsync(settings, Cancellation);
+        await using var silo = await NodeProcess.StartSiloAsync(settings, Cancel);
         string[] args = [.. Applications.Arguments, .. settings.Select(setting => $"--{setting.Key}={setting.Value}")];
 
         await using var app = BuildFrontEnd(args);
@@ -106,7 +104,7 @@ public sealed class HostingExamples : IDisposable
 
     private static async Task<PostgresServer> StartPostgresAsync()
     {
-        var server = await PostgresServer.TryStartAsync(Cancellation);
+        var server = await PostgresServer.TryStartAsync(Cancel);
         Assert.SkipWhen(server is null, "PostgreSQL is missing. Install it to run this test.");
         return server;
     }

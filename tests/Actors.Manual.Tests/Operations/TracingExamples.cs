@@ -16,12 +16,10 @@ namespace Actors.Manual.Tests.Operations;
 [Collection(nameof(TracingExamples))]
 public sealed class TracingExamples
 {
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_request_is_the_only_trace_of_a_server_on_PostgreSQL()
     {
-        await using var database = await PostgresServer.TryStartAsync(Cancellation);
+        await using var database = await PostgresServer.TryStartAsync(Cancel);
         Assert.SkipWhen(database is null, "PostgreSQL is missing. Install it to run this test.");
         var builder = Applications.CreateBuilder(
             $"--Actors:Silo:Port={LoopbackPorts.Next()}", $"--Actors:Silo:GatewayPort={LoopbackPorts.Next()}");
@@ -35,11 +33,11 @@ public sealed class TracingExamples
         builder.Services.AddOpenTelemetry().WithTracing(tracing => tracing.AddSource("Npgsql").AddProcessor(ended));
         await using var app = builder.Build();
         app.MapActorsApi();
-        await app.StartAsync(Cancellation);
+        await app.StartAsync(Cancel);
         using var http = Applications.ClientOf(app);
-        using var reply = await http.PostAsJsonAsync("/v1/entities/counter/hits/commands/add", new { amount = 1 }, Cancellation);
+        using var reply = await http.PostAsJsonAsync("/v1/entities/counter/hits/commands/add", new { amount = 1 }, Cancel);
         reply.EnsureSuccessStatusCode();
-        await app.StopAsync(Cancellation);
+        await app.StopAsync(Cancel);
 
         var request = Assert.Single(ended.Spans, span => span.Source.Name == "Microsoft.AspNetCore");
         Assert.Contains(ended.Spans, span => span.DisplayName == "commit");

@@ -6,7 +6,7 @@ namespace Actors.Manual.Tests.Pages;
 /// <summary>A reader's shell in an empty folder. Variables and functions last from one command to the next.</summary>
 internal sealed class Terminal : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("actors-manual-").FullName;
+    private readonly TempFolder _folder = new();
     private readonly Uri _server;
     private readonly Process _shell;
 
@@ -15,12 +15,12 @@ internal sealed class Terminal : IDisposable
         _server = server;
         var start = new ProcessStartInfo("bash", ["-euo", "pipefail"])
         {
-            WorkingDirectory = Directory.CreateDirectory(Path.Combine(_folder, "work")).FullName,
+            WorkingDirectory = Directory.CreateDirectory(_folder.Combine("work")).FullName,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         };
         start.Environment["PATH"] = $"{InstallCommand()}:{start.Environment["PATH"]}";
-        start.Environment["XDG_CONFIG_HOME"] = _folder;
+        start.Environment["XDG_CONFIG_HOME"] = _folder.Path;
         start.Environment["ACTORS_URL"] = server.ToString();
         _shell = Process.Start(start)!;
     }
@@ -28,9 +28,9 @@ internal sealed class Terminal : IDisposable
     /// <summary>Returns what the commands print. Throws if one of them fails.</summary>
     internal async Task<string> RunAsync(string commands)
     {
-        var script = Path.Combine(_folder, "commands");
-        var output = Path.Combine(_folder, "output");
-        var errors = Path.Combine(_folder, "errors");
+        var script = _folder.Combine("commands");
+        var output = _folder.Combine("output");
+        var errors = _folder.Combine("errors");
         var local = commands.Replace("localhost:7400", _server.Authority).Replace("127.0.0.1:7400", _server.Authority);
 
         // A response that is discarded must not be an error.
@@ -51,7 +51,7 @@ internal sealed class Terminal : IDisposable
         _shell.Kill(entireProcessTree: true);
         _shell.WaitForExit(Eventually.DefaultTimeout);
         _shell.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     private string InstallCommand()
@@ -59,7 +59,7 @@ internal sealed class Terminal : IDisposable
         // Beside this test's own output: artifacts/bin/<project>/<configuration>/.
         var output = new DirectoryInfo(AppContext.BaseDirectory);
         var program = Path.Combine(output.Parent!.Parent!.FullName, "Actors.Cli", output.Name, "actors.dll");
-        var folder = Directory.CreateDirectory(Path.Combine(_folder, "bin")).FullName;
+        var folder = Directory.CreateDirectory(_folder.Combine("bin")).FullName;
         var command = Path.Combine(folder, "actors");
         File.WriteAllText(command, $"#!/bin/sh\nexec dotnet '{program}' \"$@\"\n");
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(command, UnixFileMode.UserRead | UnixFileMode.UserExecute);

@@ -10,8 +10,6 @@ namespace Actors.Tests.Backups;
 [SecondTier]
 public sealed partial class DrillTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task The_drill_passes_and_uses_only_empty_databases()
     {

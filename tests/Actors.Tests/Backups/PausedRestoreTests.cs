@@ -13,8 +13,6 @@ public sealed class PausedRestoreTests(SharedPostgres server)
 {
     private static readonly Recovery Paused = new(TimeSpan.Zero, Pauses: true);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(0)]
     [SecondTierData(2)]
@@ -121,7 +119,8 @@ public sealed class PausedRestoreTests(SharedPostgres server)
 
         Assert.True(await new StorePause(silo).ResumeAsync(Cancel));
 
-        Assert.DoesNotContain("paused", Assert.Single(await place.MetaAsync(MetaKeys.Hold)));
+        // The hold lasts no time, so the silo may already have removed it.
+        Assert.DoesNotContain(await place.MetaAsync(MetaKeys.Hold), hold => hold.Contains("paused", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -11,8 +11,6 @@ namespace Actors.Tests.Backups;
 /// <summary>The number of databases is that of PostgreSQL. 0 means SQLite.</summary>
 public sealed class RestoreTests(SharedPostgres server)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(0)]
     [SecondTierData(2)]

@@ -3,25 +3,24 @@ using Actors.Storage;
 using Actors.Storage.Backups;
 using Actors.Tests.Releases;
 using Actors.Tests.Storage;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Backups;
 
 /// <summary>The place of a store in one test, with a folder for its backups.</summary>
 internal sealed class TestLocation(StoreCopy[] databases) : IDisposable
 {
-    private readonly string _scratch = Directory.CreateTempSubdirectory("actors-backup-").FullName;
+    private readonly TempFolder _scratch = new();
 
     internal static IProgress<StoreProgress> Silent { get; } = new Steps(_ => { });
 
     internal StoreCopy[] Databases => databases;
 
-    internal string Folder => Path.Combine(_scratch, "backup");
+    internal string Folder => _scratch.Combine("backup");
 
     internal StoreLocation Location => databases[0].Postgres is null
         ? StoreLocation.Find(Path.GetDirectoryName(databases[0].SqlitePath), [])
         : StoreLocation.Find(null, [.. databases.Select(database => database.Postgres!)]);
-
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     /// <param name="count">The number of PostgreSQL databases; 0 for SQLite.</param>
     /// <param name="server">The server of these.</param>
@@ -80,7 +79,7 @@ internal sealed class TestLocation(StoreCopy[] databases) : IDisposable
     public void Dispose()
     {
         foreach (var database in databases) database.Dispose();
-        Directory.Delete(_scratch, recursive: true);
+        _scratch.Dispose();
     }
 
     internal sealed class Steps(Action<string> begins) : IProgress<StoreProgress>

@@ -20,8 +20,6 @@ public sealed class AdmissionTests
 
     public AdmissionTests() => _admission = new Admission(Settings, _time);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_quick_answer_lets_two_waiting_calls_in()
     {

@@ -8,6 +8,7 @@ using Orleans.Serialization;
 namespace Actors.Tests.Calls;
 
 /// <summary>What a call makes of an attempt that failed: repeat it, or say truly what is known.</summary>
+[Collection(LongestFirst.Mark + nameof(GrainCallsTests))]
 public sealed class GrainCallsTests : IAsyncDisposable
 {
     private readonly RunningTime _time = new();
@@ -26,8 +27,6 @@ public sealed class GrainCallsTests : IAsyncDisposable
         new ObjectDisposedException("IServiceProvider"),
         new RecordFaultException(ActorsErrorCode.OutcomeUnknown, "Unknown."),
     ];
-
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     public ValueTask DisposeAsync() => _time.DisposeAsync();
 

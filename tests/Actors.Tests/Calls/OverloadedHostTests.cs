@@ -16,8 +16,6 @@ public sealed class OverloadedHostTests
 {
     private static TimeSpan Limit => Eventually.DefaultTimeout;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task New_work_is_refused_and_accepted_work_goes_on()

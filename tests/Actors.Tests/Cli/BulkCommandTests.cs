@@ -10,8 +10,6 @@ namespace Actors.Tests.Cli;
 [SecondTier]
 public sealed class BulkCommandTests(BulkCommandTests.Node node) : IClassFixture<BulkCommandTests.Node>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ActorsTestHost Host => node.Host;
 
     [Fact]

@@ -1,16 +1,17 @@
 using System.Diagnostics;
 using System.Text;
+using Actors.Tests.Support;
 
 namespace Actors.Tests.Cli;
 
 /// <summary>Runs bash scripts in a folder of their own, with <c>actors</c> on the path.</summary>
 internal sealed class Script : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-script-");
+    private readonly TempFolder _folder = new();
 
     internal TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(2);
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     /// <summary>Returns standard output and error together.</summary>
     internal async Task<string> RunAsync(Uri server, string script)
@@ -24,10 +25,14 @@ internal sealed class Script : IDisposable
             """;
         var start = new ProcessStartInfo("bash", ["-c", $"{setup}\n{script}"])
         {
-            WorkingDirectory = _folder.FullName,
+            WorkingDirectory = _folder.Path,
             RedirectStandardOutput = true,
             StandardOutputEncoding = Encoding.UTF8,
-            Environment = { ["ACTORS_URL"] = server.AbsoluteUri, ["XDG_CONFIG_HOME"] = _folder.CreateSubdirectory("settings").FullName },
+            Environment =
+            {
+                ["ACTORS_URL"] = server.AbsoluteUri,
+                ["XDG_CONFIG_HOME"] = Directory.CreateDirectory(_folder.Combine("settings")).FullName,
+            },
         };
         using var shell = Process.Start(start)!;
         using var deadline = new CancellationTokenSource(Timeout);

@@ -8,8 +8,6 @@ namespace Actors.Tests.Clustering;
 /// <summary>What a caller of a grain is told when the grain directory could not read the membership table on the way to it.</summary>
 public sealed class CallersMembershipTableTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -24,8 +24,6 @@ public sealed class OneClusterTests(SharedPostgres postgres) : IAsyncLifetime
     private readonly List<(WebApplication Silo, IHostApplicationLifetime Lifetime)> _silos = [];
     private string _store = "";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => _store = await postgres.CreateDatabaseAsync(Cancel);
 
     public async ValueTask DisposeAsync()

@@ -19,8 +19,6 @@ public sealed class PostgresMembershipTests(SharedPostgres postgres) : IAsyncLif
 
     private PostgresMembership? _membership;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private PostgresMembership Membership => _membership!;
 
     public async ValueTask InitializeAsync()

@@ -27,18 +27,11 @@ public sealed class SiloEndpointTests
     public void Ports_beyond_loopback_can_have_tls_instead_if_all_connections_use_it()
     {
         using var authority = new TestAuthority("test");
-        var folder = Directory.CreateTempSubdirectory("tls-");
-        try
-        {
-            var files = new TlsFiles(folder.FullName, "silo").Write(authority.Issue("spiffe://actors/silo"), authority.Pem).Settings;
-            Check(files, ("Address", "10.0.0.7"));
-            files["Actors:Security:Tls:Mode"] = "Prefer";
-            Assert.Throws<OptionsValidationException>(() => Check(files, ("Address", "10.0.0.7")));
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
+        using var folder = new TempFolder();
+        var files = new TlsFiles(folder.Path, "silo").Write(authority.Issue("spiffe://actors/silo"), authority.Pem).Settings;
+        Check(files, ("Address", "10.0.0.7"));
+        files["Actors:Security:Tls:Mode"] = "Prefer";
+        Assert.Throws<OptionsValidationException>(() => Check(files, ("Address", "10.0.0.7")));
     }
 
     [Fact]

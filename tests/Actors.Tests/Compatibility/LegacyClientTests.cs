@@ -20,50 +20,48 @@ namespace Actors.Tests.Compatibility;
 
 public sealed class LegacyClientTests(HttpNode node) : IClassFixture<HttpNode>
 {
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     private ActorsClient Client => node.Host.Client;
 
     [Fact]
     public async Task A_lease_is_on_the_page_of_locks()
     {
         var command = new AcquireLock { RequestId = "r-1", Owner = "me", EarlyHandOff = true };
-        LockLease lease = await Client.Locks.AcquireLeaseAsync("listed", command, TimeSpan.Zero, Cancellation);
-        LockPage page = await Client.Locks.ListAsync(new ListLocks { Prefix = "listed" }, Cancellation);
+        LockLease lease = await Client.Locks.AcquireLeaseAsync("listed", command, TimeSpan.Zero, Cancel);
+        LockPage page = await Client.Locks.ListAsync(new ListLocks { Prefix = "listed" }, Cancel);
         Assert.Equal(lease.FencingToken, Assert.Single(page.Items).LastToken);
     }
 
     [Fact]
     public async Task Leaving_gives_up_a_request()
     {
-        await Client.Locks.AcquireLeaseAsync("left", new AcquireLock { RequestId = "r-1", Owner = "me" }, TimeSpan.Zero, Cancellation);
+        await Client.Locks.AcquireLeaseAsync("left", new AcquireLock { RequestId = "r-1", Owner = "me" }, TimeSpan.Zero, Cancel);
         await Client.Locks.LeaveAsync("left", "r-1");
-        Assert.Empty((await Client.Locks.DescribeAsync("left", null, Cancellation)).Holders);
+        Assert.Empty((await Client.Locks.DescribeAsync("left", null, Cancel)).Holders);
     }
 
     [Fact]
     public async Task A_session_counts_its_holds()
     {
-        await using var handle = await Client.Locks.AcquireAsync("held", new LockRequest { EarlyHandOff = true }, default, Cancellation);
-        var holder = Assert.Single((await Client.Locks.DescribeAsync("held", null, Cancellation)).Holders);
-        Assert.Equal(1, (await Client.Sessions.DescribeAsync(holder.Session!, Cancellation))!.Holds);
+        await using var handle = await Client.Locks.AcquireAsync("held", new LockRequest { EarlyHandOff = true }, default, Cancel);
+        var holder = Assert.Single((await Client.Locks.DescribeAsync("held", null, Cancel)).Holders);
+        Assert.Equal(1, (await Client.Sessions.DescribeAsync(holder.Session!, Cancel))!.Holds);
     }
 
     [Fact]
     public async Task A_page_keeps_its_cursor()
     {
-        await Client.Entities.Get<Counter>("paged-1").ExecuteAsync(new Add(1), null, Cancellation);
-        await Client.Entities.Get<Counter>("paged-2").ExecuteAsync(new Add(1), null, Cancellation);
+        await Client.Entities.Get<Counter>("paged-1").ExecuteAsync(new Add(1), null, Cancel);
+        await Client.Entities.Get<Counter>("paged-2").ExecuteAsync(new Add(1), null, Cancel);
         var request = new ListEntities { Type = "counter", Prefix = "paged", Limit = 1 };
-        EntityPage first = await Client.Entities.ListAsync(request, Cancellation);
-        EntityPage second = await Client.Entities.ListAsync(request with { Cursor = first.NextCursor }, Cancellation);
+        EntityPage first = await Client.Entities.ListAsync(request, Cancel);
+        EntityPage second = await Client.Entities.ListAsync(request with { Cursor = first.NextCursor }, Cancel);
         Assert.Equal("paged-2", Assert.Single(second.Items).Id);
     }
 
     [Fact]
     public async Task Events_are_followed_with_the_token_as_fourth_argument()
     {
-        await Client.Entities.Get<Counter>("followed").ExecuteAsync(new Add(1), null, Cancellation);
+        await Client.Entities.Get<Counter>("followed").ExecuteAsync(new Add(1), null, Cancel);
         using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var first = await Client.Events.FollowAsync("", "entity/counter", "followed", deadline.Token).FirstAsync(deadline.Token);
         Assert.Equal("changed", first.Type);

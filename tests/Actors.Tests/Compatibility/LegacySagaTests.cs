@@ -13,8 +13,6 @@ public sealed class LegacySagaTests
 {
     private static readonly SagaBlueprint Blueprint = new Count().ToBlueprint();
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(5, SagaStatus.Completed, 6)]
     [InlineData(0, SagaStatus.Compensated, 100)]
@@ -22,12 +20,12 @@ public sealed class LegacySagaTests
     {
         await using var host = await ActorsTestHost.StartAsync(
             options => options.Configure = actors => actors.AddEntity<Tally>().AddSaga<Count>());
-        var saga = await host.Client.Sagas.StartAsync<Count>("c-1", new Raise(amount), null, Cancellation);
-        await saga.WaitAsync(Eventually.DefaultTimeout, Cancellation);
+        var saga = await host.Client.Sagas.StartAsync<Count>("c-1", new Raise(amount), null, Cancel);
+        await saga.WaitAsync(Eventually.DefaultTimeout, Cancel);
 
-        SagaPage page = await host.Client.Sagas.ListAsync(new ListSagas { Status = status }, Cancellation);
+        SagaPage page = await host.Client.Sagas.ListAsync(new ListSagas { Status = status }, Cancel);
         Assert.Single(page.Items);
-        Assert.Equal(total, (await host.Client.Entities.Get<Tally>("c-1").DescribeAsync(Cancellation))!.State.Total);
+        Assert.Equal(total, (await host.Client.Entities.Get<Tally>("c-1").DescribeAsync(Cancel))!.State.Total);
     }
 
     [Fact]

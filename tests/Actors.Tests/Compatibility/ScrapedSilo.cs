@@ -12,13 +12,11 @@ public sealed partial class ScrapedSilo : IAsyncLifetime
 
     private readonly NodeProcess _silo = NodeProcess.Silo(null);
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         // On a busy machine, a call that is sent again would report the saga as existing.
         _silo.Set("Actors:Client:AttemptTimeout", "00:00:09");
-        await _silo.StartAsync(Cancellation);
+        await _silo.StartAsync(Cancel);
         await SendAsync("POST", "/v1/locks/report/leases", """{"owner":"a","ttlSeconds":300}""", 201);
         await SendAsync("POST", "/v1/locks/report/leases", """{"owner":"b"}""", 409);
         await SendAsync("POST", "/v1/sessions", """{"owner":"a","ttlSeconds":300}""", 201);
@@ -37,9 +35,9 @@ public sealed partial class ScrapedSilo : IAsyncLifetime
         var waited = Stopwatch.StartNew();
         while (true)
         {
-            var series = Parse(await _silo.Http.GetStringAsync("/metrics", Cancellation)).ToHashSet();
+            var series = Parse(await _silo.Http.GetStringAsync("/metrics", Cancel)).ToHashSet();
             if (series.IsSupersetOf(awaited) || waited.Elapsed > WaitMax) return series;
-            await Task.Delay(TimeSpan.FromMilliseconds(200), Cancellation);
+            await Task.Delay(TimeSpan.FromMilliseconds(200), Cancel);
         }
     }
 
@@ -58,10 +56,8 @@ public sealed partial class ScrapedSilo : IAsyncLifetime
 
     private async Task SendAsync(string method, string path, string json, int status)
     {
-        using var request = new HttpRequestMessage(new HttpMethod(method), path);
-        request.Content = new StringContent(json, Encoding.UTF8, "application/json");
-        using var response = await _silo.Http.SendAsync(request, Cancellation);
-        var answer = await response.Content.ReadAsStringAsync(Cancellation);
+        using var response = await _silo.Http.RequestAsync(new HttpMethod(method), path, json);
+        var answer = await response.Content.ReadAsStringAsync(Cancel);
         Assert.True((int)response.StatusCode == status, $"{method} {path} returned {response.StatusCode}, not {status}: {answer}");
     }
 

@@ -12,8 +12,6 @@ namespace Actors.Tests.Contracts;
 [SecondTier]
 public sealed class ChangeLogTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_stored_member_that_is_now_computed_and_the_rules_of_time_zones_are_logged_once()
     {

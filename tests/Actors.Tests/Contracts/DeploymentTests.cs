@@ -24,8 +24,6 @@ public sealed class DeploymentTests : IAsyncLifetime
     private Build _build = Build.First;
     private ActorsTestHost _host = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ActorsClient Client => _host.Client;
 
     public async ValueTask InitializeAsync() => _host = await ActorsTestHost.StartAsync(actors =>

@@ -201,8 +201,6 @@ public sealed class OddCommandHost : SharedHost
 
 public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddCommandHost>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("split", """{"cents":10,"parts":2}""", """{"cents":20,"parts":2}""")]
     [InlineData("tip", """{"cents":5}""", """{"cents":5,"extra":50}""")]

@@ -20,8 +20,6 @@ public sealed class RenameTests
 {
     private static readonly ExecuteOptions Once = new() { RequestId = "once" };
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_entity_refuses_until_its_renames_are_declared_and_then_has_everything()
     {

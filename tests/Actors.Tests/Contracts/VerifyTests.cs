@@ -9,11 +9,11 @@ namespace Actors.Tests.Contracts;
 
 public sealed class VerifyTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("actors-contracts-").FullName;
+    private readonly TempFolder _folder = new();
 
-    private ContractFile Contract => new(Path.Combine(_folder, "contracts.json"));
+    private ContractFile Contract => new(_folder.Combine("contracts.json"));
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void A_missing_file_fails_and_is_recorded_except_in_CI()

@@ -8,8 +8,6 @@ namespace Actors.Tests.DistributedLock;
 /// <summary>One registration gives all providers, and what they make does not meet.</summary>
 public sealed class DistributedLockProviderTests(DistributedLockNode node) : IClassFixture<DistributedLockNode>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Locks_of_different_kinds_do_not_meet_under_one_name()
     {

@@ -26,8 +26,6 @@ public abstract class DistributedLockSpec : IClassFixture<DistributedLockNode>
         _other = other ?? hold;
     }
 
-    private protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private protected static TimeSpan Soon => TimeSpan.FromSeconds(60);
 
     private protected DistributedLockNode Node { get; }

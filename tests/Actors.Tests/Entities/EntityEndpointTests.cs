@@ -7,8 +7,6 @@ namespace Actors.Tests.Entities;
 
 public sealed class EntityEndpointTests(EntityHost host) : IClassFixture<EntityHost>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_document_is_put_read_patched_and_deleted()
     {
@@ -257,13 +255,8 @@ public sealed class EntityEndpointTests(EntityHost host) : IClassFixture<EntityH
     public async Task A_token_that_is_none_is_refused(string token) => await AssertProblemAsync(
         await SendAsync(HttpMethod.Put, "/v1/entities/document/fenced-bad", "1", ("Actors-Fencing-Token", token)), HttpStatusCode.BadRequest, "invalid-request");
 
-    private async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, string? body = null, params (string Name, string Value)[] headers)
-    {
-        using var request = new HttpRequestMessage(method, path);
-        if (body is not null) request.Content = new StringContent(body, Encoding.UTF8, "application/json");
-        foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
-        return await host.Http.SendAsync(request, Cancel);
-    }
+    private Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, string? body = null, params (string Name, string Value)[] headers)
+        => host.Http.RequestAsync(method, path, body, [.. headers]);
 
     private static Task<JsonElement> JsonAsync(HttpResponseMessage response) => response.Content.ReadFromJsonAsync<JsonElement>(Cancel);
 

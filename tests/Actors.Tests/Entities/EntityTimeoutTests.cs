@@ -11,8 +11,6 @@ namespace Actors.Tests.Entities;
 
 public sealed class EntityTimeoutTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>A request lives for as long as its call: one that lived on would be carried out after its caller was told to read the state first.</summary>
     [Fact]
     [SecondTier]

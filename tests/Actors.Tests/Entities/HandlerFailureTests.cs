@@ -70,8 +70,6 @@ public sealed class TillHost : SharedHost
 /// <summary>What callers learn when a handler throws, and what they may then repeat.</summary>
 public sealed class HandlerFailureTests(TillHost node) : IClassFixture<TillHost>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ActorsClient Client => node.Host.Client;
 
     [Fact]

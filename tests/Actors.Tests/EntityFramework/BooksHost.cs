@@ -64,12 +64,12 @@ public abstract class BooksHost : SharedHost
 
 public sealed class SqliteBooks : BooksHost
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-books-");
+    private readonly TempFolder _folder = new();
 
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     internal override Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync()
@@ -79,7 +79,7 @@ public sealed class SqliteBooks : BooksHost
     }
 
     internal void Use(DbContextOptionsBuilder options, string database)
-        => options.UseSqlite($"Data Source={Path.Combine(_folder.FullName, database)};Pooling=False");
+        => options.UseSqlite($"Data Source={_folder.Combine(database)};Pooling=False");
 }
 
 public sealed class PostgresBooks(SharedPostgres postgres) : BooksHost

@@ -14,8 +14,6 @@ namespace Actors.Tests.EntityFramework;
 /// <summary>What the outbox promises on every database.</summary>
 public abstract class OutboxSpec(BooksHost app)
 {
-    protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ActorsClient Client => app.Host.Client;
 
     [Fact]

@@ -7,8 +7,6 @@ namespace Actors.Tests.EntityFramework;
 /// <summary>What <c>ExecuteOnceAsync</c> promises on every database.</summary>
 public abstract class ReceiptSpec(BooksHost app)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_step_that_fails_after_its_commit_writes_once()
     {

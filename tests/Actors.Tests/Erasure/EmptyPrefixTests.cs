@@ -10,8 +10,6 @@ public sealed class EmptyPrefixTests(HttpNode node) : IClassFixture<HttpNode>
 {
     private const string Definition = "place-order";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("POST", "/purge", "&prefix=", 400)]
     [InlineData("POST", "/purge", "&prefix", 400)]

@@ -19,13 +19,13 @@ public sealed class PurgeCanaryTests(SharedPostgres postgres) : IDisposable
     private const string Canary = "canary-7f3a";
     private const string Bystander = "bystander-91c2";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("actors-purge-").FullName;
+    private readonly TempFolder _folder = new();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    private string SqlitePath => Path.Combine(_folder, "actors.db");
+    private string SqlitePath => _folder.Combine("actors.db");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData(false)]

@@ -11,8 +11,6 @@ namespace Actors.Tests.Feed;
 
 public sealed class EventHopTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_event_has_the_hops_of_its_own_call_and_the_plain_name_of_its_caller()
     {

@@ -10,8 +10,6 @@ public sealed class EventNamesTests
 {
     private static readonly RecordKey Key = RecordKey.Create("event-names", "all");
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_running_silo_stores_its_renames_again_if_a_recovery_has_lost_them()
     {

@@ -9,8 +9,6 @@ namespace Actors.Tests.Feed;
 
 public sealed class EventSourceTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Only_an_event_source_is_told_to_reconnect_and_only_after_a_passing_fault()
     {

@@ -6,8 +6,6 @@ namespace Actors.Tests.Feed;
 
 public sealed class FeedGrainTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>A cancellation for a stateless worker keeps a silo from stopping for 3 s, and each subscriber ends with one.</summary>
     [Fact]
     public async Task A_reader_that_is_cancelled_returns_and_sends_the_silo_no_cancellation()

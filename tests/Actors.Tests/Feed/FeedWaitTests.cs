@@ -11,8 +11,6 @@ namespace Actors.Tests.Feed;
 
 public sealed class FeedWaitTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(0)]
     [InlineData(2)]

@@ -20,8 +20,6 @@ public sealed class FenceTests(SharedPostgres postgres) : IAsyncLifetime
     private PostgresDatabase? _database;
     private ActorsTestHost? _host;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ActorsTestHost Host => _host!;
 
     public async ValueTask InitializeAsync()
@@ -192,9 +190,8 @@ public sealed class FenceTests(SharedPostgres postgres) : IAsyncLifetime
 
     private async Task<(string LeaseId, long Token)> AcquireAsync(string owner, double ttlSeconds, int wait = 0)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"/v1/locks/{Lock}/leases") { Content = JsonContent.Create(new { owner, ttlSeconds }) };
-        if (wait > 0) request.Headers.TryAddWithoutValidation("Prefer", $"wait={wait}");
-        var response = await Host.Http.SendAsync(request, Cancel);
+        using var response = await Host.Http.RequestAsync(
+            HttpMethod.Post, $"/v1/locks/{Lock}/leases", new { owner, ttlSeconds }, TestHttp.Wait(wait));
         var body = await response.Content.ReadFromJsonAsync<JsonNode>(Cancel);
         Assert.True(response.StatusCode == HttpStatusCode.Created, body!.ToJsonString());
         return (body["leaseId"]!.GetValue<string>(), body["fencingToken"]!.GetValue<long>());

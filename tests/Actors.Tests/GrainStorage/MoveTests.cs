@@ -13,8 +13,6 @@ namespace Actors.Tests.GrainStorage;
 /// <summary>An application of bare Orleans adds Actors: its grains, and what they had stored, go on.</summary>
 public sealed class MoveTests(SharedPostgres postgres)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task Grains_go_on_with_what_the_previous_provider_kept_until_they_write_or_clear_it()

@@ -11,34 +11,25 @@ namespace Actors.Tests.GrainStorage;
 /// <summary>A user's own grains in a server of Actors, without any configuration for them.</summary>
 public sealed class UsersGrainTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task Their_states_and_reminders_are_there_after_a_restart()
     {
-        var data = Directory.CreateTempSubdirectory("actors-grains-").FullName;
-        try
+        using var data = new TempFolder();
+        await RunAsync(data.Path, async alarm =>
         {
-            await RunAsync(data, async alarm =>
-            {
-                await alarm.SetAsync(20);
-                await Eventually.ReadAsync(alarm.CountAsync, count => count.Rung >= 1);
-                await alarm.SetAsync(2);
-            });
-            await RunAsync(data, async alarm =>
-            {
-                await Eventually.ReadAsync(alarm.CountAsync, count => count.Left == 0 && count.Rung >= 3);
+            await alarm.SetAsync(20);
+            await Eventually.ReadAsync(alarm.CountAsync, count => count.Rung >= 1);
+            await alarm.SetAsync(2);
+        });
+        await RunAsync(data.Path, async alarm =>
+        {
+            await Eventually.ReadAsync(alarm.CountAsync, count => count.Left == 0 && count.Rung >= 3);
 
-                // The grain has removed its reminder.
-                await Task.Delay(TimeSpan.FromSeconds(2.5), TimeProvider.System, Cancel);
-                Assert.Equal(0, (await alarm.CountAsync()).Left);
-            });
-        }
-        finally
-        {
-            Directory.Delete(data, recursive: true);
-        }
+            // The grain has removed its reminder.
+            await Task.Delay(TimeSpan.FromSeconds(2.5), TimeProvider.System, Cancel);
+            Assert.Equal(0, (await alarm.CountAsync()).Left);
+        });
     }
 
     [Theory]

@@ -13,8 +13,6 @@ namespace Actors.Tests.Growth;
 [SecondTier]
 public sealed class GiveUpCommandTests(SharedPostgres postgres)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task The_command_names_the_loss_and_after_its_confirmation_locks_subscriptions_and_purges_go_on()
     {
@@ -61,8 +59,7 @@ public sealed class GiveUpCommandTests(SharedPostgres postgres)
 
         async Task<JsonNode> SendAsync(HttpMethod method, string path, string json)
         {
-            using var request = new HttpRequestMessage(method, $"/v1/{path}") { Content = JsonContent.Create(JsonNode.Parse(json)) };
-            using var response = await host.Http.SendAsync(request, Cancel);
+            using var response = await host.Http.RequestAsync(method, $"/v1/{path}", json);
             var text = await response.Content.ReadAsStringAsync(Cancel);
             Assert.True(response.IsSuccessStatusCode, $"{path}: {text}");
             return JsonNode.Parse(text)!;

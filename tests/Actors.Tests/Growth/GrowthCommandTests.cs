@@ -16,8 +16,6 @@ namespace Actors.Tests.Growth;
 [SecondTier]
 public sealed class GrowthCommandTests(SharedPostgres postgres)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task The_commands_add_a_spare_and_drain_it_again()
     {

@@ -23,7 +23,7 @@ public sealed class SymptomTableTests(SharedPostgres postgres) : IDisposable
         create trigger full_disk before insert on actors.record execute function refuse()
         """;
 
-    private readonly string _backup = Directory.CreateTempSubdirectory("actors-symptoms-").FullName;
+    private readonly TempFolder _backup = new();
     private readonly Script _script = new();
 
     private readonly List<string[]> _rows =
@@ -37,12 +37,10 @@ public sealed class SymptomTableTests(SharedPostgres postgres) : IDisposable
 
     private Uri _server = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose()
     {
         _script.Dispose();
-        Directory.Delete(_backup, recursive: true);
+        _backup.Dispose();
     }
 
     [Fact]
@@ -51,7 +49,7 @@ public sealed class SymptomTableTests(SharedPostgres postgres) : IDisposable
         await using var store = await GrowingStore.CreateAsync(postgres, spares: 2);
         var key = GrowingStore.MovedFirst().First();
         await store.Silo.WriteAsync(key);
-        BackupCommand.Run(StoreLocation.Find(null, [store.Addresses[0]]), _backup, TestLocation.Silent);
+        BackupCommand.Run(StoreLocation.Find(null, [store.Addresses[0]]), _backup.Path, TestLocation.Silent);
         await store.MoveAsync(from: 0, to: 1, UnitSet.Between(1024, 1087));
         await using (var host = await ActorsTestHost.StartAsync(actors => Array.ForEach(store.Addresses, one => actors.UsePostgres(one))))
         {
@@ -63,7 +61,7 @@ public sealed class SymptomTableTests(SharedPostgres postgres) : IDisposable
         await store.LoseAsync(0);
         var restored = await postgres.CreateDatabaseAsync(Cancel);
         var settings = $"export Actors__Storage__Provider=Postgres Actors__Storage__Databases__0='{restored}'";
-        await RunAsync("with slots is lost", "DIR", _backup, settings);
+        await RunAsync("with slots is lost", "DIR", _backup.Path, settings);
 
         var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => OpenStore.OnPostgresAsync(restored, store.Addresses[1]));
         Assert.Contains("changes that were undone", refusal.Message, StringComparison.Ordinal);

@@ -1,3 +1,4 @@
+using Actors.Tests.Support;
 using Actors.Tests.Support.Histories;
 
 namespace Actors.Tests.Histories;
@@ -170,24 +171,17 @@ public sealed class HistoryCheckersTests
     [Fact]
     public void A_log_that_a_kill_cut_in_the_middle_of_a_line_is_read_up_to_there()
     {
-        var folder = Directory.CreateTempSubdirectory("actors-history-");
-        try
+        using var folder = new TempFolder();
+        using (var log = new HistoryLog(folder.Path, "a"))
         {
-            using (var log = new HistoryLog(folder.FullName, "a"))
-            {
-                var invoked = log.Invoke(HistoryActions.Acquire, "lock");
-                log.End(invoked, HistoryKind.Ok, token: 5, deadline: invoked.At + 1);
-            }
+            var invoked = log.Invoke(HistoryActions.Acquire, "lock");
+            log.End(invoked, HistoryKind.Ok, token: 5, deadline: invoked.At + 1);
+        }
 
-            File.AppendAllText(Path.Combine(folder.FullName, "a.jsonl"), "{\"Process\":\"a");
-            var history = History.Read(folder.FullName);
-            Assert.Equal([HistoryKind.Invoke, HistoryKind.Ok], history.Select(item => item.Kind));
-            Assert.Equal((5, history[0].At + 1), (history[1].Token, history[1].Deadline));
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
+        File.AppendAllText(folder.Combine("a.jsonl"), "{\"Process\":\"a");
+        var history = History.Read(folder.Path);
+        Assert.Equal([HistoryKind.Invoke, HistoryKind.Ok], history.Select(item => item.Kind));
+        Assert.Equal((5, history[0].At + 1), (history[1].Token, history[1].Deadline));
     }
 
     private void Acquire(string process, long token, long sent, long answered, long deadline, int together = 1)

@@ -17,8 +17,6 @@ public sealed class TcpProxyTests : IAsyncDisposable
         _wire = new TcpProxy(((IPEndPoint)_server.LocalEndpoint).Port);
     }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task It_carries_both_ways_and_the_end()
     {

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Actors.Hosting;
 using Actors.Testing;
 using Actors.Tests.Entities;
+using Actors.Tests.Support;
 using Microsoft.AspNetCore.Authentication.BearerToken;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
@@ -17,32 +18,23 @@ namespace Actors.Tests.Hosting;
 
 public sealed class ActorsServerTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_users_own_host_serves_its_own_entity_type_and_keeps_it_in_its_data_folder()
     {
         var cancel = TestContext.Current.CancellationToken;
-        var data = Directory.CreateTempSubdirectory("actors-server-").FullName;
-        try
-        {
-            var builder = WebApplication.CreateBuilder(["--Actors:Http:Urls=http://127.0.0.1:0", $"--Actors:Data={data}"]);
-            builder.Logging.ClearProviders();
-            builder.AddActorsServer(actors => actors.AddEntity<Gauge>());
-            await using var app = builder.Build();
-            app.MapActors();
-            await app.StartAsync(cancel);
+        using var data = new TempFolder();
+        var builder = WebApplication.CreateBuilder(["--Actors:Http:Urls=http://127.0.0.1:0", $"--Actors:Data={data.Path}"]);
+        builder.Logging.ClearProviders();
+        builder.AddActorsServer(actors => actors.AddEntity<Gauge>());
+        await using var app = builder.Build();
+        app.MapActors();
+        await app.StartAsync(cancel);
 
-            using var http = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };
-            using var raised = await http.PostAsJsonAsync("/v1/entities/gauge/boiler/commands/raise", new { by = 2.5 }, cancel);
-            Assert.Equal(1, (await raised.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>(cancel)).GetProperty("raises").GetInt32());
-            Assert.True(File.Exists(Path.Combine(data, "actors.db")));
-            await app.StopAsync(cancel);
-        }
-        finally
-        {
-            Directory.Delete(data, recursive: true);
-        }
+        using var http = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };
+        using var raised = await http.PostAsJsonAsync("/v1/entities/gauge/boiler/commands/raise", new { by = 2.5 }, cancel);
+        Assert.Equal(1, (await raised.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>(cancel)).GetProperty("raises").GetInt32());
+        Assert.True(File.Exists(data.Combine("actors.db")));
+        await app.StopAsync(cancel);
     }
 
     [Theory]

@@ -5,8 +5,6 @@ namespace Actors.Tests.Hosting;
 
 public sealed class BackgroundBudgetTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Work_that_never_ends_does_not_hold_back_other_work()
     {

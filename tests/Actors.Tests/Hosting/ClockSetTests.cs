@@ -8,8 +8,6 @@ namespace Actors.Tests.Hosting;
 
 public sealed class ClockSetTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(-60)]
     [InlineData(24 * 60)]

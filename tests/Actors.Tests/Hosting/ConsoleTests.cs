@@ -12,8 +12,6 @@ public sealed class ConsoleTests(HttpNode node) : IClassFixture<HttpNode>
 {
     private const int BytesMax = 150_000;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_browser_loads_all_of_it_in_150_kilobytes()
     {
@@ -98,9 +96,7 @@ public sealed class ConsoleTests(HttpNode node) : IClassFixture<HttpNode>
         // Redirects are not followed.
         using var handler = new SocketsHttpHandler { AllowAutoRedirect = false };
         using var http = new HttpClient(handler) { BaseAddress = node.Host.Http.BaseAddress };
-        using var request = new HttpRequestMessage(HttpMethod.Get, path);
-        foreach (var (name, value) in headers) request.Headers.Add(name, value);
-        var response = await http.SendAsync(request, Cancel);
+        var response = await http.RequestAsync(HttpMethod.Get, path, body: null, [.. headers]);
         await response.Content.LoadIntoBufferAsync(Cancel);
         return response;
     }

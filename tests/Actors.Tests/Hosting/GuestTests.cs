@@ -19,8 +19,6 @@ public sealed class GuestTests(GuestTests.Guest guest) : IClassFixture<GuestTest
     private readonly WebApplication _application = guest.Application;
     private readonly HttpClient _http = guest.Http;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task The_applications_endpoints_are_as_they_were()
     {

@@ -7,8 +7,6 @@ namespace Actors.Tests.Hosting;
 [SecondTier]
 public sealed class OrleansDashboardTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_setting_adds_the_dashboard_of_Orleans()
     {

@@ -12,8 +12,6 @@ public sealed class PeriodicServiceTests : IEventConsumer
 {
     private int _rounds;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_failed_round_is_logged_and_repeated_and_one_that_a_stop_breaks_is_no_fault()
     {

@@ -10,8 +10,6 @@ public sealed class SettingsFilesTests : IDisposable
     private const string Secret = "canary-in-file";
     private readonly string _file = Path.GetTempFileName();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => File.Delete(_file);
 
     [Theory]

@@ -1,5 +1,6 @@
 using System.Text;
 using Actors.Hosting;
+using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -12,13 +13,13 @@ public sealed class SettingsSourcesTests : IDisposable
 {
     private const string Valid = """{ "Actors": { "ClusterId": "Müller", /* why */ }, }""";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
+    private readonly TempFolder _folder = new();
 
-    private string SettingsFile => Path.Combine(_folder, "appsettings.json");
+    private string SettingsFile => _folder.Combine("appsettings.json");
 
-    private WebApplicationOptions Start => new() { ContentRootPath = _folder, Args = ["--hostBuilder:reloadConfigOnChange=false"] };
+    private WebApplicationOptions Start => new() { ContentRootPath = _folder.Path, Args = ["--hostBuilder:reloadConfigOnChange=false"] };
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("utf-8")]
@@ -50,14 +51,14 @@ public sealed class SettingsSourcesTests : IDisposable
 
     [Fact]
     public void An_invalid_argument_is_no_unhandled_exception()
-        => Assert.False(ActorsApplication.TryCreateBuilder(new() { ContentRootPath = _folder, Args = ["-Actors:Data=data"] }, out _));
+        => Assert.False(ActorsApplication.TryCreateBuilder(new() { ContentRootPath = _folder.Path, Args = ["-Actors:Data=data"] }, out _));
 
     [Theory]
     [InlineData(Valid, 1)]
     [InlineData("{}", 0)]
     public async Task A_file_in_the_working_directory_gets_a_warning_unless_it_is_a_copy(string text, int warnings)
     {
-        var working = Directory.CreateDirectory(Path.Combine(_folder, "working")).FullName;
+        var working = Directory.CreateDirectory(_folder.Combine("working")).FullName;
         File.WriteAllText(SettingsFile, "{}");
         File.WriteAllText(Path.Combine(working, "appsettings.json"), text);
         var builder = WebApplication.CreateBuilder(Start);

@@ -13,8 +13,6 @@ namespace Actors.Tests.Hosting;
 [SecondTier]
 public sealed class WebApiTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_web_API_of_its_own_sends_commands_and_returns_refusals_as_problems()
     {

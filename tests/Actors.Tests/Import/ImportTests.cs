@@ -21,8 +21,6 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
     private readonly StoreCopy _file = new(null);
     private StoreCopy _target = new(null);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _target.Dispose();

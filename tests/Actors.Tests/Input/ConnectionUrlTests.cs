@@ -10,8 +10,6 @@ namespace Actors.Tests.Input;
 [SecondTier]
 public sealed class ConnectionUrlTests(SharedPostgres postgres)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_silo_starts_with_URLs_for_Redis_and_PostgreSQL()
     {

@@ -9,8 +9,6 @@ namespace Actors.Tests.Leaders;
 
 public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassFixture<LeaderEndpointTests.Node>
 {
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task The_first_candidate_leads_the_second_follows_and_takes_over_when_the_first_resigns()
     {
@@ -29,8 +27,8 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
         Assert.Equal("b", role.GetProperty("candidates")[0].GetProperty("id").GetString());
         Assert.Equal(2, role.GetProperty("candidates")[0].GetProperty("priority").GetInt32());
 
-        Assert.Equal(HttpStatusCode.NoContent, (await node.Http.DeleteAsync("/v1/roles/tour/candidates/a", Cancellation)).StatusCode);
-        Assert.Equal(HttpStatusCode.NoContent, (await node.Http.DeleteAsync("/v1/roles/tour/candidates/a", Cancellation)).StatusCode);
+        Assert.Equal(HttpStatusCode.NoContent, (await node.Http.DeleteAsync("/v1/roles/tour/candidates/a", Cancel)).StatusCode);
+        Assert.Equal(HttpStatusCode.NoContent, (await node.Http.DeleteAsync("/v1/roles/tour/candidates/a", Cancel)).StatusCode);
         var heir = await CampaignAsync("tour", "b", "{}");
         Assert.True(heir.GetProperty("isLeader").GetBoolean());
         Assert.Equal(term + 1, heir.GetProperty("term").GetInt64());
@@ -45,10 +43,10 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
     [Fact]
     public async Task A_role_that_nobody_has_campaigned_for_is_there_with_term_0()
     {
-        using var response = await node.Http.GetAsync("/v1/roles/nobody", Cancellation);
+        using var response = await node.Http.GetAsync("/v1/roles/nobody", Cancel);
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
         Assert.Equal("\"0\"", response.Headers.ETag!.Tag);
-        var role = await response.Content.ReadFromJsonAsync<JsonElement>(Cancellation);
+        var role = await response.Content.ReadFromJsonAsync<JsonElement>(Cancel);
         Assert.Equal((0L, "nobody"), (role.GetProperty("term").GetInt64(), role.GetProperty("role").GetString()));
         Assert.False(role.TryGetProperty("leader", out _));
         Assert.Equal(0, role.GetProperty("candidates").GetArrayLength());
@@ -58,7 +56,7 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
     public async Task A_wait_for_what_was_seen_ends_with_304_when_nothing_changes_and_with_the_change_when_something_does()
     {
         await CampaignAsync("watched", "a", "{}");
-        using var now = await node.Http.GetAsync("/v1/roles/watched", Cancellation);
+        using var now = await node.Http.GetAsync("/v1/roles/watched", Cancel);
         var tag = now.Headers.ETag!.Tag;
         using var unchanged = await WatchAsync(tag, seconds: 1);
         Assert.Equal(HttpStatusCode.NotModified, unchanged.StatusCode);
@@ -66,10 +64,10 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
 
         var watching = WatchAsync(tag, seconds: 30);
         await CampaignAsync("watched", "a", "{}");
-        await node.Http.DeleteAsync("/v1/roles/watched/candidates/a", Cancellation);
+        await node.Http.DeleteAsync("/v1/roles/watched/candidates/a", Cancel);
         using var changed = await watching;
         Assert.Equal(HttpStatusCode.OK, changed.StatusCode);
-        var role = await changed.Content.ReadFromJsonAsync<JsonElement>(Cancellation);
+        var role = await changed.Content.ReadFromJsonAsync<JsonElement>(Cancel);
         Assert.False(role.TryGetProperty("leader", out _));
         Assert.NotEqual(tag, changed.Headers.ETag!.Tag);
 
@@ -78,7 +76,7 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
             var request = new HttpRequestMessage(HttpMethod.Get, "/v1/roles/watched");
             request.Headers.TryAddWithoutValidation("If-None-Match", seen);
             request.Headers.TryAddWithoutValidation("Prefer", $"wait={seconds}");
-            return node.Http.SendAsync(request, Cancellation);
+            return node.Http.SendAsync(request, Cancel);
         }
     }
 
@@ -100,9 +98,9 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
     {
         await CampaignAsync("silent", "a", """{"ttlSeconds": 1}""");
         await CampaignAsync("silent", "b", """{"ttlSeconds": 30}""");
-        var found = await node.Host.Client.Leaders.ObserveAsync("silent", Cancellation).FirstAsync(role => role.Leader == "b", Cancellation);
+        var found = await node.Host.Client.Leaders.ObserveAsync("silent", Cancel).FirstAsync(role => role.Leader == "b", Cancel);
         Assert.Equal(Actors.Leaders.LeaderTermEnd.Expired, found.Terms[1].End);
-        var events = await node.Host.Client.Events.ReadAsync(new Actors.Feed.ReadFeed { After = "", Kind = "role", Prefix = "silent" }, Cancellation);
+        var events = await node.Host.Client.Events.ReadAsync(new Actors.Feed.ReadFeed { After = "", Kind = "role", Prefix = "silent" }, Cancel);
         Assert.Equal(["leader-elected", "leader-expired", "leader-elected"], events.Events.Select(happened => happened.Type));
     }
 
@@ -175,7 +173,7 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
     {
         using var request = new HttpRequestMessage(new HttpMethod(method), path);
         if (method == "PUT") request.Content = new StringContent("{}", Encoding.UTF8, "application/json");
-        using var response = await node.Http.SendAsync(request, Cancellation);
+        using var response = await node.Http.SendAsync(request, Cancel);
         await AssertProblemAsync(response, 400, code);
     }
 
@@ -187,7 +185,7 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, "/v1/roles/r");
         request.Headers.TryAddWithoutValidation(header, value);
-        using var response = await node.Http.SendAsync(request, Cancellation);
+        using var response = await node.Http.SendAsync(request, Cancel);
         await AssertProblemAsync(response, 400, "invalid-request");
     }
 
@@ -206,11 +204,11 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
         await CampaignAsync("hand-off", "a", "{}");
         await CampaignAsync("hand-off", "b", "{}");
         await CampaignAsync("hand-off", "c", "{}");
-        using var stale = await node.Http.DeleteAsync("/v1/roles/hand-off/candidates/a?term=0&handOffTo=c", Cancellation);
-        Assert.False((await stale.Content.ReadFromJsonAsync<JsonElement>(Cancellation)).TryGetProperty("endedTerm", out _));
-        using var response = await node.Http.DeleteAsync("/v1/roles/hand-off/candidates/a?term=1&handOffTo=c", Cancellation);
+        using var stale = await node.Http.DeleteAsync("/v1/roles/hand-off/candidates/a?term=0&handOffTo=c", Cancel);
+        Assert.False((await stale.Content.ReadFromJsonAsync<JsonElement>(Cancel)).TryGetProperty("endedTerm", out _));
+        using var response = await node.Http.DeleteAsync("/v1/roles/hand-off/candidates/a?term=1&handOffTo=c", Cancel);
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
-        var left = await response.Content.ReadFromJsonAsync<JsonElement>(Cancellation);
+        var left = await response.Content.ReadFromJsonAsync<JsonElement>(Cancel);
         Assert.Equal(
             (1, "c", 2),
             (left.GetProperty("endedTerm").GetInt64(), left.GetProperty("successor").GetString(), left.GetProperty("successorTerm").GetInt64()));
@@ -227,7 +225,7 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
         var role = await GetAsync("/v1/roles/proclaim");
         Assert.Equal("second", role.GetProperty("value").GetString());
         Assert.Equal(
-            role.GetProperty("version").GetInt64(), (await proclaimed.Content.ReadFromJsonAsync<JsonElement>(Cancellation)).GetProperty("version").GetInt64());
+            role.GetProperty("version").GetInt64(), (await proclaimed.Content.ReadFromJsonAsync<JsonElement>(Cancel)).GetProperty("version").GetInt64());
         using var stale = await SendAsync(HttpMethod.Put, "/v1/roles/proclaim/value", """{"candidate": "a", "term": 2, "value": "x"}""");
         await AssertProblemAsync(stale, 409, "not-leader");
         using var other = await SendAsync(HttpMethod.Put, "/v1/roles/proclaim/value", """{"candidate": "b", "term": 1, "value": "x"}""");
@@ -263,7 +261,7 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
         using var late = await SendCampaignAsync("seats", "a", """{"expectedTerm": 7}""");
         await AssertProblemAsync(late, 409, "not-leader");
         using var replaced = await SendAsync(HttpMethod.Put, "/v1/roles/seats/policy", "{}");
-        Assert.Equal(standard.GetRawText(), await replaced.Content.ReadAsStringAsync(Cancellation));
+        Assert.Equal(standard.GetRawText(), await replaced.Content.ReadAsStringAsync(Cancel));
     }
 
     [Theory]
@@ -302,19 +300,19 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
         await CampaignAsync("stream", "a", """{"value": "one"}""");
         using var first = await StreamAsync("stream", lastEventId: null);
         Assert.Equal("text/event-stream", first.Content.Headers.ContentType?.MediaType);
-        using var events = new StreamReader(await first.Content.ReadAsStreamAsync(Cancellation));
+        using var events = new StreamReader(await first.Content.ReadAsStreamAsync(Cancel));
         var (id, role) = await NextEventAsync(events);
         Assert.Equal(("1", "a", "one"), (id, role.GetProperty("leader").GetString(), role.GetProperty("value").GetString()));
         await CampaignAsync("stream", "b", "{}");
-        using var resigned = await node.Http.DeleteAsync("/v1/roles/stream/candidates/a", Cancellation);
+        using var resigned = await node.Http.DeleteAsync("/v1/roles/stream/candidates/a", Cancel);
         var (second, next) = await NextEventAsync(events);
         Assert.Equal((2, "b"), (next.GetProperty("term").GetInt64(), next.GetProperty("leader").GetString()));
 
         using var resumed = await StreamAsync("stream", lastEventId: id);
-        using var again = new StreamReader(await resumed.Content.ReadAsStreamAsync(Cancellation));
+        using var again = new StreamReader(await resumed.Content.ReadAsStreamAsync(Cancel));
         Assert.Equal(second, (await NextEventAsync(again)).Id);
         using var upToDate = await StreamAsync("stream", lastEventId: second);
-        using var later = new StreamReader(await upToDate.Content.ReadAsStreamAsync(Cancellation));
+        using var later = new StreamReader(await upToDate.Content.ReadAsStreamAsync(Cancel));
         var waiting = NextEventAsync(later);
         await CampaignAsync("stream", "b", """{"value": "two"}""");
         Assert.Equal("two", (await waiting).Role.GetProperty("value").GetString());
@@ -329,21 +327,17 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, path);
         request.Headers.TryAddWithoutValidation("Last-Event-ID", lastEventId);
-        using var response = await node.Http.SendAsync(request, Cancellation);
+        using var response = await node.Http.SendAsync(request, Cancel);
         await AssertProblemAsync(response, 400, code);
     }
 
-    private async Task<HttpResponseMessage> StreamAsync(string role, string? lastEventId)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"/v1/roles/{role}/observe");
-        if (lastEventId is not null) request.Headers.TryAddWithoutValidation("Last-Event-ID", lastEventId);
-        return await node.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Cancellation);
-    }
+    private Task<HttpResponseMessage> StreamAsync(string role, string? lastEventId)
+        => node.Http.RequestStreamAsync(HttpMethod.Get, $"/v1/roles/{role}/observe", ("Last-Event-ID", lastEventId));
 
     private static async Task<(string Id, JsonElement Role)> NextEventAsync(StreamReader events)
     {
         var (id, data) = ("", "");
-        while (await events.ReadLineAsync(Cancellation) is { } line)
+        while (await events.ReadLineAsync(Cancel) is { } line)
         {
             if (line.StartsWith("id: ", StringComparison.Ordinal)) id = line[4..];
             if (line.StartsWith("data: ", StringComparison.Ordinal)) data = line[6..];
@@ -353,30 +347,27 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
         throw new EndOfStreamException("The stream ended.");
     }
 
-    private async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, string body)
-    {
-        using var request = new HttpRequestMessage(method, path) { Content = new StringContent(body, Encoding.UTF8, "application/json") };
-        return await node.Http.SendAsync(request, Cancellation);
-    }
+    private Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, string body)
+        => node.Http.RequestAsync(method, path, body);
 
     private async Task<JsonElement> CampaignAsync(string role, string candidate, string body)
     {
         using var response = await SendCampaignAsync(role, candidate, body);
-        Assert.True(response.StatusCode == HttpStatusCode.OK, await response.Content.ReadAsStringAsync(Cancellation));
-        return await response.Content.ReadFromJsonAsync<JsonElement>(Cancellation);
+        Assert.True(response.StatusCode == HttpStatusCode.OK, await response.Content.ReadAsStringAsync(Cancel));
+        return await response.Content.ReadFromJsonAsync<JsonElement>(Cancel);
     }
 
     private async Task<HttpResponseMessage> SendCampaignAsync(string role, string candidate, string body)
     {
         using var content = new StringContent(body, Encoding.UTF8, "application/json");
-        return await node.Http.PutAsync($"/v1/roles/{role}/candidates/{candidate}", content, Cancellation);
+        return await node.Http.PutAsync($"/v1/roles/{role}/candidates/{candidate}", content, Cancel);
     }
 
-    private Task<JsonElement> GetAsync(string path) => node.Http.GetFromJsonAsync<JsonElement>(path, Cancellation);
+    private Task<JsonElement> GetAsync(string path) => node.Http.GetFromJsonAsync<JsonElement>(path, Cancel);
 
     private static async Task AssertProblemAsync(HttpResponseMessage response, int status, string code)
     {
-        var text = await response.Content.ReadAsStringAsync(Cancellation);
+        var text = await response.Content.ReadAsStringAsync(Cancel);
         Assert.True((int)response.StatusCode == status, $"{(int)response.StatusCode}: {text}");
         Assert.Equal("application/problem+json", response.Content.Headers.ContentType?.MediaType);
         Assert.Equal(code, JsonDocument.Parse(text).RootElement.GetProperty("code").GetString());

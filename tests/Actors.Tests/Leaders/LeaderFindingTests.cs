@@ -10,8 +10,6 @@ public sealed class LeaderFindingTests
     private readonly LeaderBench _bench = new();
     private readonly LeaderFakes _fakes = new();
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     /// <summary>etcd#18163: Observe put a leader together from several keys, and could name one that did not lead.</summary>
     [Fact]
     public async Task Etcd_18163_observe_never_reports_a_wrong_leader()
@@ -27,7 +25,7 @@ public sealed class LeaderFindingTests
         ]);
         _fakes.Grain.OnObserve = _ => Task.FromResult(answers.Dequeue());
         var seen = new List<(long, string?)>();
-        await foreach (var role in _fakes.Leaders.ObserveAsync("r", Cancellation))
+        await foreach (var role in _fakes.Leaders.ObserveAsync("r", Cancel))
         {
             seen.Add((role.Term, role.Leader));
             if (answers.Count == 0) break;
@@ -52,20 +50,20 @@ public sealed class LeaderFindingTests
         var leaders = node.Client.Leaders;
         foreach (var role in new[] { "job", "jobs", "job-2", "job{a}" })
         {
-            Assert.IsType<LeaderReply.Leading>(await leaders.HeartbeatAsync(role, new Campaign { Candidate = $"of-{role}" }, Cancellation));
+            Assert.IsType<LeaderReply.Leading>(await leaders.HeartbeatAsync(role, new Campaign { Candidate = $"of-{role}" }, Cancel));
         }
 
-        await leaders.ResignAsync("job", "of-job", cancellationToken: Cancellation);
-        Assert.Null((await leaders.DescribeAsync("job", Cancellation)).Leader);
-        Assert.Equal("of-jobs", (await leaders.DescribeAsync("jobs", Cancellation)).Leader);
-        Assert.Equal("of-job{a}", (await leaders.DescribeAsync("job{a}", Cancellation)).Leader);
+        await leaders.ResignAsync("job", "of-job", cancellationToken: Cancel);
+        Assert.Null((await leaders.DescribeAsync("job", Cancel)).Leader);
+        Assert.Equal("of-jobs", (await leaders.DescribeAsync("jobs", Cancel)).Leader);
+        Assert.Equal("of-job{a}", (await leaders.DescribeAsync("job{a}", Cancel)).Leader);
     }
 
     /// <summary>CURATOR-171: a leader could not be asked to give up leadership.</summary>
     [Fact]
     public async Task Curator_171_a_leader_can_be_asked_to_yield()
     {
-        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", cancellationToken: Cancellation);
+        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", cancellationToken: Cancel);
         await _fakes.PassAsync(6);
         Assert.False(handle.YieldRequested.IsCancellationRequested);
         _fakes.Grain.OnCampaign = (_, _) => Task.FromResult<LeaderReply>(
@@ -73,14 +71,14 @@ public sealed class LeaderFindingTests
         await _fakes.PassAsync(5);
         Assert.True(handle.YieldRequested.IsCancellationRequested);
         Assert.False(handle.Lost.IsCancellationRequested);
-        Assert.Equal("b", await handle.ResignAsync("b", Cancellation));
+        Assert.Equal("b", await handle.ResignAsync("b", Cancel));
     }
 
     /// <summary>CURATOR-653: what came late from before an outage made a leader of one who had been replaced.</summary>
     [Fact]
     public async Task Curator_653_a_heartbeat_that_is_answered_after_the_loss_brings_no_leader_back()
     {
-        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", cancellationToken: Cancellation);
+        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", cancellationToken: Cancel);
         var late = new TaskCompletionSource<LeaderReply>();
         _fakes.Grain.OnCampaign = (_, _) => late.Task;
         await _fakes.PassAsync(16);
@@ -120,7 +118,7 @@ public sealed class LeaderFindingTests
     [Fact]
     public async Task Aurora_1840_a_suspended_connection_is_no_loss_before_the_deadline()
     {
-        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", cancellationToken: Cancellation);
+        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", cancellationToken: Cancel);
         _fakes.Grain.OnCampaign = (_, _) => throw new RecordFaultException(ActorsErrorCode.OutcomeUnknown, "suspended");
 
         // Most of the way to the 12 s at which it would step down, with time for the next heartbeat to come through.
@@ -142,7 +140,7 @@ public sealed class LeaderFindingTests
             FakeLeaderGrain.Describe(21, "d", 21),
         ]);
         _fakes.Grain.OnObserve = _ => Task.FromResult(answers.Dequeue());
-        var seen = await _fakes.Leaders.ObserveAsync("r", seenVersion: 20, Cancellation).Take(2).ToListAsync(Cancellation);
+        var seen = await _fakes.Leaders.ObserveAsync("r", seenVersion: 20, Cancel).Take(2).ToListAsync(Cancel);
         Assert.Equal([(0L, null), (21L, "d")], seen.Select(role => (role.Version, role.Leader)));
     }
 
@@ -151,12 +149,12 @@ public sealed class LeaderFindingTests
     {
         await using var node = await ActorsTestHost.StartAsync();
         var leaders = node.Client.Leaders;
-        await leaders.HeartbeatAsync("r", new Campaign { Candidate = "a" }, Cancellation);
-        var seen = await leaders.DescribeAsync("r", Cancellation);
-        var next = leaders.ObserveAsync("r", seen.Version, Cancellation).FirstAsync(Cancellation);
-        await leaders.ProclaimAsync("r", new Proclaim { Candidate = "a", Term = 1, Value = "here" }, Cancellation);
+        await leaders.HeartbeatAsync("r", new Campaign { Candidate = "a" }, Cancel);
+        var seen = await leaders.DescribeAsync("r", Cancel);
+        var next = leaders.ObserveAsync("r", seen.Version, Cancel).FirstAsync(Cancel);
+        await leaders.ProclaimAsync("r", new Proclaim { Candidate = "a", Term = 1, Value = "here" }, Cancel);
         Assert.Equal("here", (await next).Value);
-        Assert.Equal("here", (await leaders.ObserveAsync("r", seen.Version, Cancellation).FirstAsync(Cancellation)).Value);
+        Assert.Equal("here", (await leaders.ObserveAsync("r", seen.Version, Cancel).FirstAsync(Cancel)).Value);
     }
 
     /// <summary>Curator's and etcd's tests: the one process comes back as another candidate.</summary>

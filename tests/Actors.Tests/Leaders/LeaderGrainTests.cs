@@ -12,22 +12,20 @@ namespace Actors.Tests.Leaders;
 
 public sealed class LeaderGrainTests
 {
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_role_outlives_its_node_and_its_lease_is_counted_anew()
     {
         await using var database = new MemoryDatabase(TimeProvider.System);
         await using (var first = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database)))
         {
-            Assert.IsType<LeaderReply.Leading>(await first.Client.Leaders.HeartbeatAsync("r", For("a"), Cancellation));
+            Assert.IsType<LeaderReply.Leading>(await first.Client.Leaders.HeartbeatAsync("r", For("a"), Cancel));
         }
 
         await using var second = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database));
-        Assert.Equal("a", Assert.IsType<LeaderReply.Following>(await second.Client.Leaders.HeartbeatAsync("r", For("b"), Cancellation)).Leader);
-        await second.Client.Leaders.ResignAsync("r", "b", term: 0, Cancellation);
+        Assert.Equal("a", Assert.IsType<LeaderReply.Following>(await second.Client.Leaders.HeartbeatAsync("r", For("b"), Cancel)).Leader);
+        await second.Client.Leaders.ResignAsync("r", "b", term: 0, Cancel);
         await second.AdvanceAsync(TimeSpan.FromSeconds(70));
-        await using var handle = await second.Client.Leaders.CampaignAsync("r", "b", cancellationToken: Cancellation);
+        await using var handle = await second.Client.Leaders.CampaignAsync("r", "b", cancellationToken: Cancel);
         Assert.Equal(2, handle.Term);
     }
 
@@ -38,22 +36,22 @@ public sealed class LeaderGrainTests
         await using var node = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database));
         var faults = 0;
         database.OnCommit = writes => writes.Any(write => write.Key.Kind == "role") && faults++ == 0 ? CommitFault.ThrowAfter : CommitFault.None;
-        var reply = Assert.IsType<LeaderReply.Leading>(await node.Client.Leaders.HeartbeatAsync("r", For("a"), Cancellation));
+        var reply = Assert.IsType<LeaderReply.Leading>(await node.Client.Leaders.HeartbeatAsync("r", For("a"), Cancel));
         Assert.Equal(1, reply.Term);
         Assert.True(faults >= 2);
-        Assert.Single((await node.Client.Leaders.DescribeAsync("r", Cancellation)).Terms);
+        Assert.Single((await node.Client.Leaders.DescribeAsync("r", Cancel)).Terms);
     }
 
     [Fact]
     public async Task Whoever_watches_is_told_of_a_change_long_before_the_wait_is_over()
     {
         await using var node = await ActorsTestHost.StartAsync(silo: StopClock);
-        await node.Client.Leaders.HeartbeatAsync("r", For("a"), Cancellation);
-        var seen = await node.Client.Leaders.DescribeAsync("r", Cancellation);
+        await node.Client.Leaders.HeartbeatAsync("r", For("a"), Cancel);
+        var seen = await node.Client.Leaders.DescribeAsync("r", Cancel);
         var watching = WatchAsync(node, seen);
-        await node.Client.Leaders.DescribeAsync("r", Cancellation);
-        await node.Client.Leaders.SetPolicyAsync("r", new LeaderPolicy { Seats = 2 }, Cancellation);
-        Assert.NotEqual(seen.Version, (await watching.WaitAsync(Eventually.DefaultTimeout, Cancellation)).Version);
+        await node.Client.Leaders.DescribeAsync("r", Cancel);
+        await node.Client.Leaders.SetPolicyAsync("r", new LeaderPolicy { Seats = 2 }, Cancel);
+        Assert.NotEqual(seen.Version, (await watching.WaitAsync(Eventually.DefaultTimeout, Cancel)).Version);
     }
 
     [Fact]
@@ -61,13 +59,13 @@ public sealed class LeaderGrainTests
     {
         await using var database = new MemoryDatabase(TimeProvider.System);
         await using var node = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database));
-        await node.Client.Leaders.HeartbeatAsync("r", For("a"), Cancellation);
-        var seen = await node.Client.Leaders.DescribeAsync("r", Cancellation);
-        var watching = node.Client.Leaders.WaitAsync("r", seen.Version, TimeSpan.FromSeconds(60), Cancellation);
-        await node.Client.Leaders.DescribeAsync("r", Cancellation);
+        await node.Client.Leaders.HeartbeatAsync("r", For("a"), Cancel);
+        var seen = await node.Client.Leaders.DescribeAsync("r", Cancel);
+        var watching = node.Client.Leaders.WaitAsync("r", seen.Version, TimeSpan.FromSeconds(60), Cancel);
+        await node.Client.Leaders.DescribeAsync("r", Cancel);
 
         var key = RecordKey.Create("role", "r");
-        var row = (await database.ReadAsync([key], Cancellation))[0].Record!;
+        var row = (await database.ReadAsync([key], Cancel))[0].Record!;
         var foreign = new RecordWrite
         {
             Key = key,
@@ -79,9 +77,9 @@ public sealed class LeaderGrainTests
         Assert.Equal([WriteResult.Committed], await database.CommitAsync([foreign]));
 
         // The leader's heartbeat is a write, so it finds out at once.
-        var reply = Assert.IsType<LeaderReply.Leading>(await node.Client.Leaders.HeartbeatAsync("r", For("a"), Cancellation));
+        var reply = Assert.IsType<LeaderReply.Leading>(await node.Client.Leaders.HeartbeatAsync("r", For("a"), Cancel));
         Assert.Equal(2, reply.Term);
-        Assert.NotEqual(seen.Version, (await watching.WaitAsync(TimeSpan.FromSeconds(4), Cancellation)).Version);
+        Assert.NotEqual(seen.Version, (await watching.WaitAsync(TimeSpan.FromSeconds(4), Cancel)).Version);
     }
 
     [Fact]
@@ -89,11 +87,11 @@ public sealed class LeaderGrainTests
     {
         await using var node = await ActorsTestHost.StartAsync();
         var leaders = node.Client.Leaders;
-        await leaders.SetPolicyAsync("r", new LeaderPolicy { Seats = 2 }, Cancellation);
-        await leaders.HeartbeatAsync("r", For("kept"), Cancellation);
-        await leaders.HeartbeatAsync("r", For("silent") with { Ttl = TimeSpan.FromSeconds(1) }, Cancellation);
-        await leaders.HeartbeatAsync("r", For("next"), Cancellation);
-        var seen = await leaders.ObserveAsync("r", Cancellation).FirstAsync(role => role.Leader == "next", Cancellation);
+        await leaders.SetPolicyAsync("r", new LeaderPolicy { Seats = 2 }, Cancel);
+        await leaders.HeartbeatAsync("r", For("kept"), Cancel);
+        await leaders.HeartbeatAsync("r", For("silent") with { Ttl = TimeSpan.FromSeconds(1) }, Cancel);
+        await leaders.HeartbeatAsync("r", For("next"), Cancel);
+        var seen = await leaders.ObserveAsync("r", Cancel).FirstAsync(role => role.Leader == "next", Cancel);
         Assert.Equal([("kept", 1L), ("next", 3L)], seen.Leaders.Select(leader => (leader.Candidate, leader.Term)));
         Assert.Equal(("silent", LeaderTermEnd.Expired), (seen.Terms[1].Leader, seen.Terms[1].End));
     }
@@ -106,9 +104,9 @@ public sealed class LeaderGrainTests
         var faults = 0;
         database.OnCommit = writes => writes.Any(write => write.Key.Kind == "role") && faults++ == 0 ? CommitFault.ThrowAfter : CommitFault.None;
         var policy = new LeaderPolicy { Seats = 2, Preemption = true };
-        await node.Client.Leaders.SetPolicyAsync("r", policy, Cancellation);
+        await node.Client.Leaders.SetPolicyAsync("r", policy, Cancel);
         Assert.True(faults > 0);
-        Assert.Equal(policy, await node.Client.Leaders.GetPolicyAsync("r", Cancellation));
+        Assert.Equal(policy, await node.Client.Leaders.GetPolicyAsync("r", Cancel));
     }
 
     [Theory]
@@ -130,6 +128,6 @@ public sealed class LeaderGrainTests
     private static Task<LeaderDescription> WatchAsync(ActorsTestHost node, LeaderDescription seen)
     {
         var request = new ObserveRole { SeenVersion = seen.Version, Wait = ObserveRole.WaitMax };
-        return node.Grains.GetRecordGrain<ILeaderGrain>("role", "r").ObserveAsync(request, Cancellation);
+        return node.Grains.GetRecordGrain<ILeaderGrain>("role", "r").ObserveAsync(request, Cancel);
     }
 }

@@ -10,12 +10,10 @@ public sealed class LeaderHandleTests
 
     private readonly LeaderFakes _fakes = new();
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_leader_heartbeats_each_third_of_its_TTL_for_its_term_and_is_not_lost()
     {
-        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation);
+        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel);
         Assert.Equal(1, handle.Term);
         await _fakes.PassAsync(60);
         Assert.False(handle.Lost.IsCancellationRequested);
@@ -29,7 +27,7 @@ public sealed class LeaderHandleTests
     [Fact]
     public async Task A_heartbeat_that_hangs_does_not_hold_up_the_loss()
     {
-        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation);
+        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel);
         _fakes.Grain.OnCampaign = (_, _) => new TaskCompletionSource<LeaderReply>().Task;
         await _fakes.PassAsync(10.5);
         Assert.False(handle.SteppingDown.IsCancellationRequested);
@@ -51,7 +49,7 @@ public sealed class LeaderHandleTests
             await Task.Delay(TimeSpan.FromSeconds(4), _fakes.Time, cancellation);
             return FakeLeaderGrain.Leading(1);
         };
-        var campaigning = _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation);
+        var campaigning = _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel);
         await _fakes.PassAsync(4);
         await using var handle = await campaigning;
         Assert.Equal(TimeSpan.FromSeconds(11), handle.Remaining);
@@ -70,7 +68,7 @@ public sealed class LeaderHandleTests
     [Fact]
     public async Task Disposing_after_a_loss_in_silence_waits_for_no_service()
     {
-        var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation);
+        var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel);
         _fakes.Grain.OnCampaign = (_, _) => new TaskCompletionSource<LeaderReply>().Task;
         await _fakes.PassAsync(16);
         Assert.True(handle.Lost.IsCancellationRequested);
@@ -87,7 +85,7 @@ public sealed class LeaderHandleTests
             if (answers++ == 0) await Task.Delay(TimeSpan.FromSeconds(3), _fakes.Time, cancellation);
             return FakeLeaderGrain.Leading(answers);
         };
-        var campaigning = _fakes.Leaders.CampaignAsync("r", "a", new CampaignOptions { Ttl = TimeSpan.FromSeconds(2) }, Cancellation);
+        var campaigning = _fakes.Leaders.CampaignAsync("r", "a", new CampaignOptions { Ttl = TimeSpan.FromSeconds(2) }, Cancel);
         await _fakes.PassAsync(3);
         await using var handle = await campaigning;
         Assert.Equal(2, handle.Term);
@@ -98,7 +96,7 @@ public sealed class LeaderHandleTests
     [InlineData(false)]
     public async Task A_heartbeat_that_is_told_of_no_or_another_term_loses_at_once(bool refused)
     {
-        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation);
+        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel);
         _fakes.Grain.OnCampaign = (_, _) => Task.FromResult<LeaderReply>(refused
             ? new LeaderReply.Refused(new Refusal(ActorsErrorCode.NotLeader, "no"))
             : FakeLeaderGrain.Leading(2));
@@ -110,7 +108,7 @@ public sealed class LeaderHandleTests
     [Fact]
     public async Task Heartbeats_of_unknown_fate_are_repeated_until_one_is_answered()
     {
-        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation);
+        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel);
         var failing = true;
         _fakes.Grain.OnCampaign = (_, _) => failing
             ? throw new RecordFaultException(ActorsErrorCode.OutcomeUnknown, "unknown")
@@ -124,7 +122,7 @@ public sealed class LeaderHandleTests
     [Fact]
     public async Task Disposing_resigns_its_own_term_once_and_is_no_loss()
     {
-        var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation);
+        var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel);
         await handle.DisposeAsync();
         await handle.DisposeAsync();
         var resignation = Assert.Single(_fakes.Grain.Resignations);
@@ -147,7 +145,7 @@ public sealed class LeaderHandleTests
             await Task.Delay(request.Wait, _fakes.Time);
             return FakeLeaderGrain.Describe(7, "b", 11);
         };
-        var campaigning = _fakes.Leaders.CampaignAsync("r", "a", Options with { Ttl = TimeSpan.FromSeconds(6), StopAllowance = null }, Cancellation);
+        var campaigning = _fakes.Leaders.CampaignAsync("r", "a", Options with { Ttl = TimeSpan.FromSeconds(6), StopAllowance = null }, Cancel);
         await _fakes.PassAsync(7);
         await using var handle = await campaigning;
         Assert.Equal(8, handle.Term);
@@ -180,7 +178,7 @@ public sealed class LeaderHandleTests
     public async Task Trying_once_without_success_leaves_no_candidate_behind()
     {
         _fakes.Grain.OnCampaign = (_, _) => Task.FromResult<LeaderReply>(new LeaderReply.Following(7, "b", DateTimeOffset.UnixEpoch, 11));
-        Assert.Null(await _fakes.Leaders.TryCampaignAsync("r", "c", Options, Cancellation));
+        Assert.Null(await _fakes.Leaders.TryCampaignAsync("r", "c", Options, Cancel));
         Assert.Equal(_fakes.Grain.Campaigns[0].Instance, Assert.Single(_fakes.Grain.Resignations).Instance);
     }
 
@@ -203,20 +201,20 @@ public sealed class LeaderHandleTests
     [Fact]
     public async Task Resigning_tells_whether_a_term_has_ended()
     {
-        Assert.True(await _fakes.Leaders.ResignAsync("r", "a", 5, Cancellation));
-        Assert.False(await _fakes.Leaders.ResignAsync("r", "a", cancellationToken: Cancellation));
+        Assert.True(await _fakes.Leaders.ResignAsync("r", "a", 5, Cancel));
+        Assert.False(await _fakes.Leaders.ResignAsync("r", "a", cancellationToken: Cancel));
     }
 
     [Fact]
     public async Task Refusals_and_bad_options_are_exceptions_with_their_code()
     {
         _fakes.Grain.OnCampaign = (_, _) => Task.FromResult<LeaderReply>(new LeaderReply.Refused(new Refusal(ActorsErrorCode.TooManyCandidates, "full")));
-        var full = await Assert.ThrowsAsync<ActorsException>(() => _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation));
+        var full = await Assert.ThrowsAsync<ActorsException>(() => _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel));
         Assert.Equal(ActorsErrorCode.TooManyCandidates, full.Code);
-        var name = await Assert.ThrowsAsync<ActorsException>(() => _fakes.Leaders.CampaignAsync("a/b", "a", Options, Cancellation));
+        var name = await Assert.ThrowsAsync<ActorsException>(() => _fakes.Leaders.CampaignAsync("a/b", "a", Options, Cancel));
         Assert.Equal(ActorsErrorCode.InvalidKey, name.Code);
         var late = Options with { StopAllowance = TimeSpan.FromSeconds(8) };
-        var allowance = await Assert.ThrowsAsync<ActorsException>(() => _fakes.Leaders.CampaignAsync("r", "a", late, Cancellation));
+        var allowance = await Assert.ThrowsAsync<ActorsException>(() => _fakes.Leaders.CampaignAsync("r", "a", late, Cancel));
         Assert.Equal(ActorsErrorCode.InvalidRequest, allowance.Code);
     }
 
@@ -234,7 +232,7 @@ public sealed class LeaderHandleTests
         ]);
         _fakes.Grain.OnObserve = _ => Task.FromResult(answers.Dequeue());
         var seen = new List<(long, string?)>();
-        await foreach (var role in _fakes.Leaders.ObserveAsync("r", Cancellation))
+        await foreach (var role in _fakes.Leaders.ObserveAsync("r", Cancel))
         {
             seen.Add((role.Term, role.Leader));
             if (answers.Count == 0) break;
@@ -247,8 +245,8 @@ public sealed class LeaderHandleTests
     public async Task Heartbeats_do_not_take_back_what_was_proclaimed_since_the_election()
     {
         var options = Options with { Value = "first", Labels = Options.Labels.Add("zone", "x"), Metadata = Options.Metadata.Add("k", "v") };
-        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", options, Cancellation);
-        await handle.ProclaimAsync("second", Cancellation);
+        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", options, Cancel);
+        await handle.ProclaimAsync("second", Cancel);
         Assert.Equal(new Proclaim { Candidate = "a", Term = 1, Value = "second" }, Assert.Single(_fakes.Grain.Proclamations));
         await _fakes.PassAsync(11);
         Assert.Equal(("first", "x"), (_fakes.Grain.Campaigns[0].Value, _fakes.Grain.Campaigns[0].Labels!["zone"]));
@@ -260,15 +258,15 @@ public sealed class LeaderHandleTests
     public async Task A_proclamation_that_is_refused_is_an_exception_with_its_code()
     {
         _fakes.Grain.OnProclaim = _ => new LeaderReply.Refused(new Refusal(ActorsErrorCode.NotLeader, "no"));
-        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation);
-        var refused = await Assert.ThrowsAsync<ActorsException>(() => handle.ProclaimAsync("v", Cancellation));
+        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel);
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => handle.ProclaimAsync("v", Cancel));
         Assert.Equal(ActorsErrorCode.NotLeader, refused.Code);
     }
 
     [Fact]
     public async Task Disposing_after_a_refusal_resigns_the_term_so_that_nobody_waits_for_its_lease()
     {
-        var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation);
+        var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel);
         _fakes.Grain.OnCampaign = (_, _) => Task.FromResult<LeaderReply>(new LeaderReply.Refused(new Refusal(ActorsErrorCode.NotLeader, "asked to yield")));
         await _fakes.PassAsync(5);
         Assert.True(handle.Lost.IsCancellationRequested);
@@ -280,8 +278,8 @@ public sealed class LeaderHandleTests
     [Fact]
     public async Task A_leader_that_has_resigned_heartbeats_no_more_and_resigns_only_once()
     {
-        var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation);
-        await handle.ResignAsync("b", Cancellation);
+        var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel);
+        await handle.ResignAsync("b", Cancel);
         await _fakes.PassAsync(10);
         Assert.Single(_fakes.Grain.Campaigns);
         await handle.DisposeAsync();
@@ -291,11 +289,11 @@ public sealed class LeaderHandleTests
     [Fact]
     public async Task A_resignation_that_does_not_get_through_is_no_error_of_disposing()
     {
-        var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation);
+        var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel);
         _fakes.Grain.OnResign = _ => throw new RecordFaultException(ActorsErrorCode.Fenced, "Fenced.");
         var disposing = handle.DisposeAsync().AsTask();
         await _fakes.PassAsync(15);
-        await disposing.WaitAsync(Eventually.DefaultTimeout, Cancellation);
+        await disposing.WaitAsync(Eventually.DefaultTimeout, Cancel);
     }
 
     [Fact]
@@ -303,7 +301,7 @@ public sealed class LeaderHandleTests
     {
         _fakes.Grain.OnCampaign = (_, _) => Task.FromResult<LeaderReply>(
             FakeLeaderGrain.Leading(1) with { YieldRequested = new LeaderYield(LeaderYieldReason.Preempted, Until: null) });
-        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation);
+        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel);
         Assert.True(handle.YieldRequested.IsCancellationRequested);
         Assert.False(handle.Lost.IsCancellationRequested);
     }
@@ -318,16 +316,16 @@ public sealed class LeaderHandleTests
             if (request.Wait > TimeSpan.Zero) await Task.Delay(request.Wait, _fakes.Time);
             return FakeLeaderGrain.Describe(1, "a", 4);
         };
-        var waiting = _fakes.Leaders.WaitAsync("r", 4, ObserveRole.WaitMax + TimeSpan.FromSeconds(2), Cancellation);
+        var waiting = _fakes.Leaders.WaitAsync("r", 4, ObserveRole.WaitMax + TimeSpan.FromSeconds(2), Cancel);
         await _fakes.PassAsync(7);
-        Assert.Equal(4, (await waiting.WaitAsync(Eventually.DefaultTimeout, Cancellation)).Version);
+        Assert.Equal(4, (await waiting.WaitAsync(Eventually.DefaultTimeout, Cancel)).Version);
         Assert.Equal([ObserveRole.WaitMax, TimeSpan.FromSeconds(2), TimeSpan.Zero], waits);
     }
 
     [Fact]
     public async Task The_deadline_is_the_wall_clock_and_what_remains()
     {
-        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancellation);
+        await using var handle = await _fakes.Leaders.CampaignAsync("r", "a", Options, Cancel);
         Assert.Equal(_fakes.Time.GetUtcNow() + TimeSpan.FromSeconds(15), handle.Deadline);
     }
 }

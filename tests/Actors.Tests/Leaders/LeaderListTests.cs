@@ -9,8 +9,6 @@ namespace Actors.Tests.Leaders;
 [SecondTier]
 public sealed class LeaderListTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Roles_are_listed_with_their_candidates_and_terms_if_wanted()
     {

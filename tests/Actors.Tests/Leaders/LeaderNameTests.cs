@@ -12,8 +12,6 @@ public sealed class LeaderNameTests
 
     private readonly LeaderBench _bench = new();
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Fact]
     public void Of_two_processes_under_one_name_only_one_leads()
     {
@@ -120,22 +118,22 @@ public sealed class LeaderNameTests
     {
         await using var node = await ActorsTestHost.StartAsync();
         var options = new CampaignOptions { Ttl = TimeSpan.FromMinutes(10) };
-        await using var first = await node.Client.Leaders.CampaignAsync("job", "a", options, Cancellation);
-        Assert.Null(await node.Client.Leaders.TryCampaignAsync("job", "a", options, Cancellation));
-        var next = node.Client.Leaders.CampaignAsync("job", "a", options, Cancellation);
-        await Eventually.HoldsAsync(async () => !(await node.Client.Leaders.DescribeAsync("job", Cancellation)).Candidates.IsEmpty);
+        await using var first = await node.Client.Leaders.CampaignAsync("job", "a", options, Cancel);
+        Assert.Null(await node.Client.Leaders.TryCampaignAsync("job", "a", options, Cancel));
+        var next = node.Client.Leaders.CampaignAsync("job", "a", options, Cancel);
+        await Eventually.HoldsAsync(async () => !(await node.Client.Leaders.DescribeAsync("job", Cancel)).Candidates.IsEmpty);
         Assert.False(next.IsCompleted);
 
         Assert.Equal(428, await SendAsync(node, HttpMethod.Post, "handovers", ifMatch: null));
         Assert.Equal(412, await SendAsync(node, HttpMethod.Post, "handovers", "\"7\""));
         Assert.Equal(202, await SendAsync(node, HttpMethod.Post, "handovers", "\"1\""));
-        Assert.Equal("it hangs", (await node.Client.Leaders.DescribeAsync("job", Cancellation)).Leaders[0].YieldRequested!.Detail);
+        Assert.Equal("it hangs", (await node.Client.Leaders.DescribeAsync("job", Cancel)).Leaders[0].YieldRequested!.Detail);
         Assert.Equal(428, await BreakAsync(node, ifMatch: null));
         Assert.Equal(412, await BreakAsync(node, "\"7\""));
         Assert.Equal(204, await BreakAsync(node, "\"1\""));
         await using var second = await next;
         Assert.Equal(2, second.Term);
-        var terms = await node.Http.GetStringAsync("/v1/roles/job/terms", Cancellation);
+        var terms = await node.Http.GetStringAsync("/v1/roles/job/terms", Cancel);
         Assert.Contains("\"end\":\"broken\"", terms, StringComparison.Ordinal);
         Assert.Contains("\"reason\":\"it hangs\"", terms, StringComparison.Ordinal);
     }
@@ -144,10 +142,7 @@ public sealed class LeaderNameTests
 
     private static async Task<int> SendAsync(ActorsTestHost node, HttpMethod method, string what, string? ifMatch)
     {
-        using var request = new HttpRequestMessage(method, $"/v1/roles/job/{what}");
-        request.Content = new StringContent("""{"reason": "it hangs"}""", null, "application/json");
-        if (ifMatch is not null) request.Headers.TryAddWithoutValidation("If-Match", ifMatch);
-        using var answer = await node.Http.SendAsync(request, Cancellation);
+        using var answer = await node.Http.RequestAsync(method, $"/v1/roles/job/{what}", new { reason = "it hangs" }, ("If-Match", ifMatch));
         return (int)answer.StatusCode;
     }
 }

@@ -10,8 +10,6 @@ namespace Actors.Tests.Leaders;
 
 public sealed class LeaderServiceClockTests
 {
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     /// <summary>The client's clock counts while the machine sleeps; the process's own does not, and would trust a term that another leads.</summary>
     [Fact]
     public async Task A_service_holds_its_term_by_the_clients_clock()
@@ -29,14 +27,14 @@ public sealed class LeaderServiceClockTests
             .AddLeaderService<Work>("work")
             .BuildServiceProvider();
         var host = services.GetRequiredService<IHostedService>();
-        await host.StartAsync(Cancellation);
-        await work.Started.Task.WaitAsync(Eventually.DefaultTimeout, Cancellation);
+        await host.StartAsync(Cancel);
+        await work.Started.Task.WaitAsync(Eventually.DefaultTimeout, Cancel);
         grain.OnCampaign = (_, _) => new TaskCompletionSource<LeaderReply>().Task;
 
         await clientTime.PassAsync(seconds: 15);
 
-        await work.Ended.Task.WaitAsync(Eventually.DefaultTimeout, Cancellation);
-        await host.StopAsync(Cancellation);
+        await work.Ended.Task.WaitAsync(Eventually.DefaultTimeout, Cancel);
+        await host.StopAsync(Cancel);
     }
 
     private sealed class Work : ILeaderService

@@ -7,8 +7,6 @@ namespace Actors.Tests.Leaders;
 
 public sealed class LeaderServiceOutageTests
 {
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     /// <summary>Whoever reads the role anew after an outage gives the old term its whole lease again.</summary>
     [Fact]
     public async Task A_service_leads_again_after_an_outage_without_waiting_for_its_own_former_term()
@@ -18,7 +16,7 @@ public sealed class LeaderServiceOutageTests
         await using var services = new ServiceCollection().AddSingleton(work).BuildServiceProvider();
         using var host = new LeaderServiceHost<Work>(
             "work", new LeaderServiceOptions { Candidate = "a" }, fakes.Leaders, services.GetRequiredService<IServiceScopeFactory>(), fakes.Time, NullLogger<LeaderServiceHost<Work>>.Instance);
-        await host.StartAsync(Cancellation);
+        await host.StartAsync(Cancel);
         await Eventually.HoldsAsync(() => work.Terms.Count > 0);
         fakes.Grain.OnCampaign = (_, _) => Task.FromException<LeaderReply>(new TimeoutException());
         fakes.Grain.OnResign = _ => Task.FromException<LeaderReply>(new TimeoutException());
@@ -39,7 +37,7 @@ public sealed class LeaderServiceOutageTests
             isFree ? FakeLeaderGrain.Leading(2) : new LeaderReply.Following(1, "a", DateTimeOffset.UnixEpoch, 1));
         for (var i = 0; i < 30 && work.Terms.Count == 1; i++) await fakes.PassAsync(1);
         Assert.Equal([1, 2], work.Terms);
-        await host.StopAsync(Cancellation);
+        await host.StopAsync(Cancel);
     }
 
     private sealed class Work : ILeaderService

@@ -15,8 +15,6 @@ public sealed class LeaderServiceTests
     // Long enough that nothing in these tests happens because a lease ran out.
     private static readonly CampaignOptions Patient = new() { Ttl = TimeSpan.FromMinutes(10) };
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     /// <summary>dotnet/runtime#40280, dotNext#7, Conduit#820: a background service that runs on one of many instances.</summary>
     [Fact]
     public async Task Stopping_the_leading_host_hands_over_at_once_and_only_after_its_work_has_ended()
@@ -24,20 +22,20 @@ public sealed class LeaderServiceTests
         await using var node = await ActorsTestHost.StartAsync();
         var board = new Board();
         using var first = await StartAsync(node, board, "first");
-        await board.WaitAsync("first starts in 1", Cancellation);
+        await board.WaitAsync("first starts in 1", Cancel);
         using var second = await StartAsync(node, board, "second");
         await WaitForCandidateAsync(node, "second");
 
-        var stopping = first.StopAsync(Cancellation);
-        await board.WaitAsync("first is told to stop", Cancellation);
-        Assert.Equal("first", (await node.Client.Leaders.DescribeAsync("work", Cancellation)).Leader);
+        var stopping = first.StopAsync(Cancel);
+        await board.WaitAsync("first is told to stop", Cancel);
+        Assert.Equal("first", (await node.Client.Leaders.DescribeAsync("work", Cancel)).Leader);
         board.MayEnd.SetResult();
         await stopping;
-        await board.WaitAsync("second starts in 2", Cancellation);
+        await board.WaitAsync("second starts in 2", Cancel);
         Assert.Equal(["first starts in 1", "first is told to stop", "first ends", "second starts in 2"], board.Lines);
-        var terms = (await node.Client.Leaders.DescribeAsync("work", Cancellation)).Terms;
+        var terms = (await node.Client.Leaders.DescribeAsync("work", Cancel)).Terms;
         Assert.Equal(LeaderTermEnd.Resigned, terms[1].End);
-        await second.StopAsync(Cancellation);
+        await second.StopAsync(Cancel);
     }
 
     [Fact]
@@ -47,9 +45,9 @@ public sealed class LeaderServiceTests
         var board = new Board { Throws = true };
         board.MayEnd.SetResult();
         using var host = await StartAsync(node, board, "only");
-        await board.WaitAsync("only starts in 3", Cancellation);
-        await host.StopAsync(Cancellation);
-        Assert.Null((await node.Client.Leaders.DescribeAsync("work", Cancellation)).Leader);
+        await board.WaitAsync("only starts in 3", Cancel);
+        await host.StopAsync(Cancel);
+        Assert.Null((await node.Client.Leaders.DescribeAsync("work", Cancel)).Leader);
     }
 
     [Fact]
@@ -59,24 +57,24 @@ public sealed class LeaderServiceTests
         var board = new Board();
         await using var services = new ServiceCollection().AddSingleton(board).BuildServiceProvider();
         using var host = HostOf(fakes, services, new LeaderServiceOptions());
-        await host.StartAsync(Cancellation);
-        await board.WaitAsync("a starts in 1", Cancellation);
+        await host.StartAsync(Cancel);
+        await board.WaitAsync("a starts in 1", Cancel);
         fakes.Grain.OnCampaign = (_, _) => new TaskCompletionSource<LeaderReply>().Task;
         await fakes.PassAsync(10.5);
         Assert.DoesNotContain("a is told to stop", board.Lines);
         await fakes.PassAsync(0.5);
-        await board.WaitAsync("a is told to stop", Cancellation);
+        await board.WaitAsync("a is told to stop", Cancel);
         Assert.Equal(TimeSpan.FromSeconds(4), board.RemainingAtStop);
         Assert.Empty(fakes.Grain.Resignations);
         board.MayEnd.SetResult();
-        await board.WaitAsync("a ends", Cancellation);
+        await board.WaitAsync("a ends", Cancel);
 
         // No time passes meanwhile: a term that ran out before it was given up would not be given up at all.
         await Eventually.HoldsAsync(() => fakes.Grain.Resignations.Count > 0);
         Assert.Equal(1, fakes.Grain.Resignations[0].Term);
         fakes.Grain.OnCampaign = (_, _) => Task.FromResult<LeaderReply>(FakeLeaderGrain.Leading(2));
         await Eventually.StepAsync(() => board.Lines.Contains("a starts in 2"), () => fakes.PassAsync(0.5));
-        await host.StopAsync(Cancellation);
+        await host.StopAsync(Cancel);
     }
 
     [Theory]
@@ -90,23 +88,23 @@ public sealed class LeaderServiceTests
         var ended = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var logger = new Lines();
         using var host = HostOf(fakes, services, new LeaderServiceOptions { OnOverrun = onOverrun, FailFast = ended.SetResult }, logger);
-        await host.StartAsync(Cancellation);
-        await board.WaitAsync("a starts in 1", Cancellation);
+        await host.StartAsync(Cancel);
+        await board.WaitAsync("a starts in 1", Cancel);
         fakes.Grain.OnCampaign = (_, _) => new TaskCompletionSource<LeaderReply>().Task;
         await fakes.PassAsync(14.5);
-        await board.WaitAsync("a is told to stop", Cancellation);
+        await board.WaitAsync("a is told to stop", Cancel);
         Assert.False(ended.Task.IsCompleted);
         Assert.DoesNotContain(logger.Written, line => IsOverrun(line));
         await fakes.PassAsync(0.5);
         if (onOverrun == OverrunAction.FailFast)
         {
-            Assert.Contains("'work'", await ended.Task.WaitAsync(Eventually.DefaultTimeout, Cancellation), StringComparison.Ordinal);
+            Assert.Contains("'work'", await ended.Task.WaitAsync(Eventually.DefaultTimeout, Cancel), StringComparison.Ordinal);
         }
 
         await Eventually.HoldsAsync(() => logger.Written.Any(IsOverrun));
         board.MayEnd.SetResult();
-        await board.WaitAsync("a ends", Cancellation);
-        await host.StopAsync(Cancellation);
+        await board.WaitAsync("a ends", Cancel);
+        await host.StopAsync(Cancel);
         Assert.Equal(onOverrun == OverrunAction.FailFast, ended.Task.IsCompleted);
         Assert.Single(logger.Written, line => IsOverrun(line));
 
@@ -122,13 +120,13 @@ public sealed class LeaderServiceTests
         await using var services = new ServiceCollection().AddSingleton(board).BuildServiceProvider();
         var failed = false;
         using var host = HostOf(fakes, services, new LeaderServiceOptions { OnOverrun = OverrunAction.FailFast, FailFast = _ => failed = true });
-        await host.StartAsync(Cancellation);
-        await board.WaitAsync("a starts in 1", Cancellation);
+        await host.StartAsync(Cancel);
+        await board.WaitAsync("a starts in 1", Cancel);
         fakes.Grain.OnCampaign = (_, _) => new TaskCompletionSource<LeaderReply>().Task;
         await fakes.PassAsync(11);
-        await board.WaitAsync("a ends", Cancellation);
+        await board.WaitAsync("a ends", Cancel);
         await fakes.PassAsync(10);
-        await host.StopAsync(Cancellation);
+        await host.StopAsync(Cancel);
         Assert.False(failed);
     }
 
@@ -153,13 +151,13 @@ public sealed class LeaderServiceTests
         await using var services = new ServiceCollection().AddSingleton(board).BuildServiceProvider();
         var logger = new Lines();
         using var host = HostOf(fakes, services, new LeaderServiceOptions(), logger);
-        await host.StartAsync(Cancellation);
-        await board.WaitAsync("a starts in 1", Cancellation);
+        await host.StartAsync(Cancel);
+        await board.WaitAsync("a starts in 1", Cancel);
         fakes.Grain.OnCampaign = (_, _) => Task.FromResult<LeaderReply>(
             FakeLeaderGrain.Leading(1) with { YieldRequested = new LeaderYield(LeaderYieldReason.Preempted, Until: null) });
         await fakes.PassAsync(5);
         Assert.EndsWith($"in term 1 has ended: {end}.", await logger.WaitAsync("has ended"), StringComparison.Ordinal);
-        await host.StopAsync(Cancellation);
+        await host.StopAsync(Cancel);
         Assert.Equal(what == "throws", logger.Written.Any(line => line.Level == LogLevel.Error));
     }
 
@@ -175,13 +173,13 @@ public sealed class LeaderServiceTests
             ? new LeaderReply.Refused(new Refusal(ActorsErrorCode.TooManyCandidates, "full"))
             : FakeLeaderGrain.Leading(1));
         using var host = HostOf(fakes, services, new LeaderServiceOptions { Pause = TimeSpan.FromSeconds(3) }, logger);
-        await host.StartAsync(Cancellation);
+        await host.StartAsync(Cancel);
         await logger.WaitAsync("could not campaign");
         await fakes.PassAsync(2.5);
         Assert.Single(fakes.Grain.Campaigns);
         await fakes.PassAsync(1);
-        await board.WaitAsync("a starts in 1", Cancellation);
-        await host.StopAsync(Cancellation);
+        await board.WaitAsync("a starts in 1", Cancel);
+        await host.StopAsync(Cancel);
     }
 
     [Fact]
@@ -189,17 +187,17 @@ public sealed class LeaderServiceTests
     public async Task A_leader_that_is_asked_to_yield_stops_and_the_better_candidate_follows()
     {
         await using var node = await ActorsTestHost.StartAsync();
-        await node.Client.Leaders.SetPolicyAsync("work", new LeaderPolicy { Preemption = true, YieldGrace = TimeSpan.FromMinutes(10) }, Cancellation);
+        await node.Client.Leaders.SetPolicyAsync("work", new LeaderPolicy { Preemption = true, YieldGrace = TimeSpan.FromMinutes(10) }, Cancel);
         var board = new Board();
         board.MayEnd.SetResult();
         using var first = await StartAsync(node, board, "first", Patient with { Ttl = TimeSpan.FromSeconds(3) });
-        await board.WaitAsync("first starts in 1", Cancellation);
+        await board.WaitAsync("first starts in 1", Cancel);
         using var second = await StartAsync(node, board, "second", Patient with { Priority = 1 });
-        await board.WaitAsync("second starts in 2", Cancellation);
+        await board.WaitAsync("second starts in 2", Cancel);
         Assert.Equal(["first starts in 1", "first is told to stop", "first ends", "second starts in 2"], board.Lines);
         await WaitForCandidateAsync(node, "first");
-        await second.StopAsync(Cancellation);
-        await first.StopAsync(Cancellation);
+        await second.StopAsync(Cancel);
+        await first.StopAsync(Cancel);
     }
 
     /// <summary>client-go's ReleaseOnCancel releases when the context ends, whatever still runs; controller-runtime#1132.</summary>
@@ -210,10 +208,10 @@ public sealed class LeaderServiceTests
         var board = new Board();
         await using var services = new ServiceCollection().AddSingleton(board).BuildServiceProvider();
         using var host = HostOf(fakes, services, new LeaderServiceOptions());
-        await host.StartAsync(Cancellation);
-        await board.WaitAsync("a starts in 1", Cancellation);
-        var stopping = host.StopAsync(Cancellation);
-        await board.WaitAsync("a is told to stop", Cancellation);
+        await host.StartAsync(Cancel);
+        await board.WaitAsync("a starts in 1", Cancel);
+        var stopping = host.StopAsync(Cancel);
+        await board.WaitAsync("a is told to stop", Cancel);
         await fakes.PassAsync(60);
         Assert.Empty(fakes.Grain.Resignations);
 
@@ -238,9 +236,9 @@ public sealed class LeaderServiceTests
         var board = new Board();
         await using var services = new ServiceCollection().AddSingleton(board).BuildServiceProvider();
         using var host = HostOf(fakes, services, new LeaderServiceOptions());
-        await host.StartAsync(Cancellation);
+        await host.StartAsync(Cancel);
         await Eventually.StepAsync(() => fakes.Grain.Campaigns.Count >= 3, () => fakes.PassAsync(1));
-        await host.StopAsync(Cancellation);
+        await host.StopAsync(Cancel);
         Assert.Empty(board.Lines);
         Assert.Null(Assert.Single(fakes.Grain.Resignations).Term);
     }
@@ -254,7 +252,7 @@ public sealed class LeaderServiceTests
         var board = new Board();
         board.MayEnd.SetResult();
         using var first = await StartAsync(node, board, "first");
-        await board.WaitAsync("first starts in 1", Cancellation);
+        await board.WaitAsync("first starts in 1", Cancel);
         using var second = await StartAsync(node, board, "second");
         await WaitForCandidateAsync(node, "second");
         var states = new ConcurrentQueue<string>();
@@ -263,12 +261,12 @@ public sealed class LeaderServiceTests
             foreach (var write in writes.Where(write => write.Key.Kind == "role")) states.Enqueue(write.State ?? "");
             return CommitFault.None;
         };
-        await first.StopAsync(Cancellation);
-        Assert.Equal("second", (await node.Client.Leaders.DescribeAsync("work", Cancellation)).Leader);
-        await board.WaitAsync("second starts in 2", Cancellation);
+        await first.StopAsync(Cancel);
+        Assert.Equal("second", (await node.Client.Leaders.DescribeAsync("work", Cancel)).Leader);
+        await board.WaitAsync("second starts in 2", Cancel);
         Assert.Contains("\"lastTerm\":2", states.First(), StringComparison.Ordinal);
-        Assert.Equal([0L, null], (await node.Client.Leaders.DescribeAsync("work", Cancellation)).Terms.Select(term => term.GapMs));
-        await second.StopAsync(Cancellation);
+        Assert.Equal([0L, null], (await node.Client.Leaders.DescribeAsync("work", Cancel)).Terms.Select(term => term.GapMs));
+        await second.StopAsync(Cancel);
     }
 
     [Fact]
@@ -303,12 +301,12 @@ public sealed class LeaderServiceTests
             options.Pause = TimeSpan.FromMilliseconds(10);
         });
         var host = builder.Build();
-        await host.StartAsync(Cancellation);
+        await host.StartAsync(Cancel);
         return host;
     }
 
     private static async Task WaitForCandidateAsync(ActorsTestHost node, string candidate) => await Eventually.ReadAsync(
-        () => node.Client.Leaders.DescribeAsync("work", Cancellation),
+        () => node.Client.Leaders.DescribeAsync("work", Cancel),
         role => role.Candidates.Any(waiting => waiting.Id == candidate));
 
     /// <summary>What the workers did, in order.</summary>
@@ -381,10 +379,9 @@ public sealed class LeaderServiceTests
 
         internal async Task<string> WaitAsync(string words)
         {
-            using var limited = new CancellationTokenSource(Eventually.DefaultTimeout);
-            string? line;
-            while ((line = Written.FirstOrDefault(one => one.Text.Contains(words, StringComparison.Ordinal)).Text) is null) await Task.Delay(10, limited.Token);
-            return line;
+            var lines = Written.Select(one => one.Text).Where(text => text.Contains(words, StringComparison.Ordinal));
+            await Eventually.HoldsAsync(() => lines.Any(), $"the log has '{words}'");
+            return lines.First();
         }
 
         public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;

@@ -13,8 +13,6 @@ public sealed class ClaimFaultTests(ClaimNode node)
 {
     private readonly string _name = LockNode.Name();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -18,8 +18,6 @@ public sealed class ClaimNode : ICollectionFixture<ClaimNode>, IAsyncLifetime
 
     internal StoreRecords Records => Host.Services.GetRequiredService<StoreRecords>();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => Host = SchemaHandler.Watch(await ActorsTestHost.StartAsync());
 
     public ValueTask DisposeAsync() => Host.DisposeAsync();

@@ -13,8 +13,6 @@ public sealed class ClaimTests(ClaimNode node)
 {
     private readonly string _name = LockNode.Name();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Claims_and_processes_are_served_in_the_order_of_their_arrival()
     {

@@ -18,8 +18,6 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
 {
     private readonly string _name = LockNode.Name();
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     private ActorsClient Actors => node.Host.Client;
 
     private ActorsClient Other => node.Other;
@@ -31,8 +29,8 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
     [Fact]
     public async Task A_release_and_the_next_acquire_are_one_commit_and_others_get_the_lock_at_once()
     {
-        await (await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancellation)).DisposeAsync();
-        await using var next = await Other.Locks.TryAcquireAsync(_name, cancellationToken: Cancellation);
+        await (await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancel)).DisposeAsync();
+        await using var next = await Other.Locks.TryAcquireAsync(_name, cancellationToken: Cancel);
         Assert.NotNull(next);
         Assert.Equal(2, Commits);
     }
@@ -40,7 +38,7 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
     [Fact]
     public async Task A_release_that_nothing_follows_is_written_by_itself()
     {
-        await (await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancellation)).DisposeAsync();
+        await (await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancel)).DisposeAsync();
         await Eventually.HoldsAsync(async () => (await StoredAsync()).Holders.IsEmpty);
         Assert.Equal(2, Commits);
     }
@@ -48,9 +46,9 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
     [Fact]
     public async Task An_activation_that_ends_writes_it_first()
     {
-        await (await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancellation)).DisposeAsync();
-        await node.Host.Grains.GetRecordGrain<ILockGrain>(GrainTypes.Lock, _name).AsReference<IGrainManagementExtension>().DeactivateOnIdle(Cancellation);
-        await using var next = await Other.Locks.TryAcquireAsync(_name, cancellationToken: Cancellation);
+        await (await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancel)).DisposeAsync();
+        await node.Host.Grains.GetRecordGrain<ILockGrain>(GrainTypes.Lock, _name).AsReference<IGrainManagementExtension>().DeactivateOnIdle(Cancel);
+        await using var next = await Other.Locks.TryAcquireAsync(_name, cancellationToken: Cancel);
         Assert.NotNull(next);
     }
 
@@ -58,9 +56,9 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
     public async Task A_release_over_HTTP_is_durable_before_it_is_answered()
     {
         var session = $"session-of-{_name}";
-        await Actors.Sessions.OpenAsync(session, new OpenSession { Owner = "me" }, Cancellation);
-        var lease = await Actors.Locks.AcquireLeaseAsync(_name, new AcquireLock { RequestId = "1", Owner = "me", Session = session }, TimeSpan.Zero, Cancellation);
-        using var released = await node.Host.Http.DeleteAsync($"/v1/locks/{_name}/leases/{lease.LeaseId}", Cancellation);
+        await Actors.Sessions.OpenAsync(session, new OpenSession { Owner = "me" }, Cancel);
+        var lease = await Actors.Locks.AcquireLeaseAsync(_name, new AcquireLock { RequestId = "1", Owner = "me", Session = session }, TimeSpan.Zero, Cancel);
+        using var released = await node.Host.Http.DeleteAsync($"/v1/locks/{_name}/leases/{lease.LeaseId}", Cancel);
         Assert.True(released.IsSuccessStatusCode);
         Assert.Equal(2, Commits);
         Assert.Empty((await StoredAsync()).Holders);
@@ -69,10 +67,10 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
     [Fact]
     public async Task The_holder_is_told_to_be_gone_and_its_token_refused_as_soon_as_it_is_answered()
     {
-        var handle = await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancellation);
+        var handle = await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancel);
         await handle.DisposeAsync();
-        Assert.NotNull(await Actors.Locks.CheckAsync(_name, handle.FencingToken, Cancellation));
-        Assert.Empty((await Actors.Locks.DescribeAsync(_name, cancellationToken: Cancellation)).Holders);
+        Assert.NotNull(await Actors.Locks.CheckAsync(_name, handle.FencingToken, Cancel));
+        Assert.Empty((await Actors.Locks.DescribeAsync(_name, cancellationToken: Cancel)).Holders);
     }
 
     /// <summary>What a crash does: the release was answered, and the next activation reads a record with the hold.</summary>
@@ -81,11 +79,11 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
     [InlineData(true)]
     public async Task A_release_that_was_lost_is_repeated_when_somebody_wants_the_lock(bool holdsAnother)
     {
-        await using var another = holdsAnother ? await Actors.Locks.AcquireAsync($"{_name}-another", cancellationToken: Cancellation) : null;
-        var handle = await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancellation);
+        await using var another = holdsAnother ? await Actors.Locks.AcquireAsync($"{_name}-another", cancellationToken: Cancel) : null;
+        var handle = await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancel);
         await LoseReleaseAsync(handle);
         Assert.Equal(handle.LeaseId, Assert.Single((await StoredAsync()).Holders).Id);
-        await using var next = await Other.Locks.AcquireAsync(_name, wait: TimeSpan.FromSeconds(30), cancellationToken: Cancellation);
+        await using var next = await Other.Locks.AcquireAsync(_name, wait: TimeSpan.FromSeconds(30), cancellationToken: Cancel);
         Assert.True(next.FencingToken > handle.FencingToken);
         Assert.False(another?.Lost.IsCancellationRequested ?? false);
     }
@@ -93,24 +91,21 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
     [Fact]
     public async Task A_try_has_a_lost_release_repeated_too()
     {
-        var handle = await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancellation);
+        var handle = await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancel);
         await LoseReleaseAsync(handle);
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        late.CancelAfter(Eventually.DefaultTimeout);
-        LockHandle? next = null;
-        while ((next = await Other.Locks.TryAcquireAsync(_name, cancellationToken: late.Token)) is null) await Task.Delay(20, late.Token);
-        await next.DisposeAsync();
+        await using var next = await Eventually.ReadAsync(
+            async () => await Other.Locks.TryAcquireAsync(_name, cancellationToken: Cancel), acquired => acquired is not null);
     }
 
     [Fact]
     public async Task A_holder_that_is_asked_after_a_fail_over_keeps_its_lock()
     {
-        await using var handle = await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancellation);
+        await using var handle = await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancel);
         await OverwriteAsync();
-        Assert.Null(await Other.Locks.TryAcquireAsync(_name, cancellationToken: Cancellation));
-        Assert.Null(await Other.Locks.TryAcquireAsync(_name, wait: TimeSpan.FromSeconds(1), cancellationToken: Cancellation));
+        Assert.Null(await Other.Locks.TryAcquireAsync(_name, cancellationToken: Cancel));
+        Assert.Null(await Other.Locks.TryAcquireAsync(_name, wait: TimeSpan.FromSeconds(1), cancellationToken: Cancel));
         Assert.False(handle.Lost.IsCancellationRequested || handle.RevokeRequested.IsCancellationRequested);
-        Assert.Null(await Actors.Locks.CheckAsync(_name, handle.FencingToken, Cancellation));
+        Assert.Null(await Actors.Locks.CheckAsync(_name, handle.FencingToken, Cancel));
     }
 
     [Fact]
@@ -120,17 +115,17 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
         string[] sessions = [.. Enumerable.Range(0, 4).Select(i => $"session-{i}-of-{_name}")];
         foreach (var session in sessions)
         {
-            await Actors.Sessions.OpenAsync(session, new OpenSession { Owner = "me" }, Cancellation);
+            await Actors.Sessions.OpenAsync(session, new OpenSession { Owner = "me" }, Cancel);
             await Actors.Locks.AcquireLeaseAsync(
-                _name, new AcquireLock { RequestId = session, Owner = "me", Session = session, Mode = LockMode.Semaphore, Permits = sessions.Length }, TimeSpan.Zero, Cancellation);
+                _name, new AcquireLock { RequestId = session, Owner = "me", Session = session, Mode = LockMode.Semaphore, Permits = sessions.Length }, TimeSpan.Zero, Cancel);
         }
 
         await OverwriteAsync();
         Assert.Null(await Other.Locks.TryAcquireAsync(
-            _name, new LockRequest { Mode = LockMode.Semaphore, Permits = sessions.Length }, TimeSpan.FromSeconds(2), Cancellation));
+            _name, new LockRequest { Mode = LockMode.Semaphore, Permits = sessions.Length }, TimeSpan.FromSeconds(2), Cancel));
         foreach (var session in sessions)
         {
-            var note = Assert.Single((await Actors.Sessions.ListenAsync(session, seenNote: 0, TimeSpan.FromSeconds(10), Cancellation)).Notes);
+            var note = Assert.Single((await Actors.Sessions.ListenAsync(session, seenNote: 0, TimeSpan.FromSeconds(10), Cancel)).Notes);
             Assert.Equal((1, SessionNoteKind.Confirm, session), (note.Sequence, note.Kind, note.LeaseId));
         }
     }
@@ -139,13 +134,13 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
     [SecondTier]
     public async Task Who_waits_at_an_activation_that_was_overtaken_is_sent_on()
     {
-        await using var handle = await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancellation);
-        var waiting = Other.Locks.AcquireAsync(_name, wait: TimeSpan.FromSeconds(60), cancellationToken: Cancellation);
-        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_name, cancellationToken: Cancellation)).Waiting > 0);
+        await using var handle = await Actors.Locks.AcquireAsync(_name, cancellationToken: Cancel);
+        var waiting = Other.Locks.AcquireAsync(_name, wait: TimeSpan.FromSeconds(60), cancellationToken: Cancel);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_name, cancellationToken: Cancel)).Waiting > 0);
 
         // The lock is released elsewhere, and this activation hears nothing of it.
         await node.OverwriteAsync(Key, await StoredAsync() with { Holders = [] });
-        await using var next = await waiting.WaitAsync(Eventually.DefaultTimeout, Cancellation);
+        await using var next = await waiting.WaitAsync(Eventually.DefaultTimeout, Cancel);
         Assert.True(next.FencingToken > handle.FencingToken);
     }
 
@@ -187,7 +182,7 @@ public sealed class EarlyReleaseTests(EarlyReleaseTests.Node node) : IClassFixtu
             Assert.Equal([WriteResult.Committed], await Database.CommitAsync([foreign]));
         }
 
-        internal async Task<StoredRecord> RowAsync(RecordKey key) => (await Database.ReadAsync([key], Cancellation))[0].Record!;
+        internal async Task<StoredRecord> RowAsync(RecordKey key) => (await Database.ReadAsync([key], Cancel))[0].Record!;
 
         public async ValueTask InitializeAsync()
         {

@@ -22,18 +22,16 @@ public sealed class HeldLockTests
         _locks = new ActorsClient(new GrainCalls(FakeGrainFactory.For(_lock), options, _time), _time).Locks;
     }
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_lock_that_was_lost_is_asked_for_anew_in_its_scope()
     {
         _lock.OnRenew = _ => Task.FromResult<LockReply>(new LockReply.Refused(new Refusal(ActorsErrorCode.LeaseExpired, "gone")));
         using var scope = LockScope.Begin();
-        await using var lost = await _locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
-        await using var shared = await _locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        await using var lost = await _locks.AcquireAsync("a", Request, cancellationToken: Cancel);
+        await using var shared = await _locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         Assert.Equal(lost.LeaseId, shared.LeaseId);
         await UntilAsync(() => lost.Lost.IsCancellationRequested);
-        await using var next = await _locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        await using var next = await _locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         Assert.NotEqual(lost.LeaseId, next.LeaseId);
     }
 
@@ -59,7 +57,7 @@ public sealed class HeldLockTests
         await GiveUpAsync(handle);
         await UntilAsync(() => _conversions.Count == 2);
         _lock.OnConvert = command => Task.FromResult(Granted(command, token: 11));
-        Assert.True(await handle.TryUpgradeAsync(cancellationToken: Cancellation));
+        Assert.True(await handle.TryUpgradeAsync(cancellationToken: Cancel));
         late.SetResult(Granted(_conversions[1], token: 9) is LockReply.Granted old ? old with { Mode = LockMode.Shared } : null!);
         await _time.PassAsync(seconds: 1);
         Assert.Equal((11L, LockMode.Exclusive), (handle.FencingToken, handle.Mode));
@@ -76,7 +74,7 @@ public sealed class HeldLockTests
             if (polls.Count == 1) return Task.FromResult<LockReply>(new LockReply.Waiting(new LockTicket(1, 2, default), 1));
             return _time.GetUtcNow() < failsUntil ? Task.FromException<LockReply>(new TimeoutException()) : Task.FromResult(ScriptedLock.Granted(command.RequestId, command.Ttl));
         };
-        var acquiring = _locks.AcquireAsync("a", Request, TimeSpan.FromSeconds(60), Cancellation);
+        var acquiring = _locks.AcquireAsync("a", Request, TimeSpan.FromSeconds(60), Cancel);
         await UntilAsync(() => acquiring.IsCompleted);
         await using var handle = await acquiring;
         Assert.All(polls.Skip(1), poll => Assert.Equal((new LockTicket(1, 2, default), polls[0].RequestId), (poll.Ticket, poll.RequestId)));
@@ -92,7 +90,7 @@ public sealed class HeldLockTests
             asked.Add(command.RequestId);
             return Task.FromException<LockReply>(new TimeoutException());
         };
-        var acquiring = _locks.AcquireAsync("a", Request, TimeSpan.FromSeconds(60), Cancellation);
+        var acquiring = _locks.AcquireAsync("a", Request, TimeSpan.FromSeconds(60), Cancel);
         await UntilAsync(() => acquiring.IsCompleted && _lock.Released.Count > 0);
         Assert.Equal(ActorsErrorCode.OutcomeUnknown, (await Assert.ThrowsAsync<ActorsException>(() => acquiring)).Code);
         Assert.Equal(Assert.Single(asked), Assert.Single(_lock.Released));
@@ -108,12 +106,12 @@ public sealed class HeldLockTests
             released.TrySetResult(command.LeaseId);
             return new TaskCompletionSource<LockReply>().Task;
         };
-        var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         await UntilAsync(() => handle.Lost.IsCancellationRequested);
 
         // The clock stands still, so a release that were waited for would never be given up.
-        await handle.DisposeAsync().AsTask().WaitAsync(Eventually.DefaultTimeout, Cancellation);
-        Assert.Equal(handle.LeaseId, await released.Task.WaitAsync(Eventually.DefaultTimeout, Cancellation));
+        await handle.DisposeAsync().AsTask().WaitAsync(Eventually.DefaultTimeout, Cancel);
+        Assert.Equal(handle.LeaseId, await released.Task.WaitAsync(Eventually.DefaultTimeout, Cancel));
     }
 
     [Fact]
@@ -126,7 +124,7 @@ public sealed class HeldLockTests
             Interlocked.Increment(ref asked);
             return answer.Task;
         };
-        var handle = await _locks.AcquireAllAsync(["a", "b", "c", "d", "e"], Request, cancellationToken: Cancellation);
+        var handle = await _locks.AcquireAllAsync(["a", "b", "c", "d", "e"], Request, cancellationToken: Cancel);
 
         var leaving = handle.DisposeAsync().AsTask();
 
@@ -143,13 +141,13 @@ public sealed class HeldLockTests
     {
         _lock.OnAcquire = command => Task.FromResult<LockReply>(
             (LockReply.Granted)ScriptedLock.Granted(command.RequestId, command.Ttl) with { Mode = command.Mode });
-        return _locks.AcquireAsync("a", Request with { Mode = LockMode.Upgradeable }, cancellationToken: Cancellation);
+        return _locks.AcquireAsync("a", Request with { Mode = LockMode.Upgradeable }, cancellationToken: Cancel);
     }
 
     /// <summary>Wants to upgrade, and cancels that while it waits.</summary>
     private async Task GiveUpAsync(LockHandle handle)
     {
-        using var given = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
+        using var given = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         var upgrading = handle.TryUpgradeAsync(Timeout.InfiniteTimeSpan, given.Token);
         await UntilAsync(() => _conversions.Count == 1);
         await given.CancelAsync();

@@ -54,16 +54,14 @@ public sealed class LockBadInputTests(LockNode node)
         { Large, 413, "too-large" },
     };
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Theory]
     [MemberData(nameof(Bodies))]
     public async Task A_bad_body_is_refused_without_effect(string body, int status, string code)
     {
         var name = LockNode.Name();
-        var (response, problem) = await node.SendAsync(HttpMethod.Post, $"/v1/locks/{name}/leases", body, Cancellation);
+        var (response, problem) = await node.SendAsync(HttpMethod.Post, $"/v1/locks/{name}/leases", body, Cancel);
         AssertProblem(response, problem, status, code);
-        var (_, untouched) = await node.SendAsync(HttpMethod.Get, $"/v1/locks/{name}", null, Cancellation);
+        var (_, untouched) = await node.SendAsync(HttpMethod.Get, $"/v1/locks/{name}", null, Cancel);
         Assert.Equal("free", (string)untouched!["state"]!);
     }
 
@@ -75,7 +73,7 @@ public sealed class LockBadInputTests(LockNode node)
     public async Task A_bad_header_is_refused(string header, string value)
     {
         var (response, problem) = await node.SendAsync(
-            HttpMethod.Post, $"/v1/locks/{LockNode.Name()}/leases", new { owner = "me" }, Cancellation, (header, value));
+            HttpMethod.Post, $"/v1/locks/{LockNode.Name()}/leases", new { owner = "me" }, Cancel, (header, value));
         AssertProblem(response, problem, 400, "invalid-request");
     }
 
@@ -99,7 +97,7 @@ public sealed class LockBadInputTests(LockNode node)
     [InlineData("PATCH", "/v1/locks/a", 405, "not-supported")]
     public async Task A_bad_path_or_query_is_refused(string method, string path, int status, string code)
     {
-        var (response, problem) = await node.SendAsync(new HttpMethod(method), path, null, Cancellation);
+        var (response, problem) = await node.SendAsync(new HttpMethod(method), path, null, Cancel);
         AssertProblem(response, problem, status, code);
     }
 
@@ -109,7 +107,7 @@ public sealed class LockBadInputTests(LockNode node)
     [InlineData("/v1/cluster?colour=red", "None is allowed here.")]
     public async Task An_unknown_query_parameter_is_told_what_is_taken(string path, string detail)
     {
-        var (response, problem) = await node.SendAsync(HttpMethod.Get, path, null, Cancellation);
+        var (response, problem) = await node.SendAsync(HttpMethod.Get, path, null, Cancel);
         AssertProblem(response, problem, 400, "invalid-request");
         Assert.Equal($"Unknown query parameter 'colour'. {detail}", (string?)problem!["detail"]);
     }
@@ -119,11 +117,11 @@ public sealed class LockBadInputTests(LockNode node)
     {
         var name = string.Concat(Enumerable.Repeat("🔒", 128));
         var path = $"/v1/locks/{Uri.EscapeDataString(name)}";
-        var (response, _) = await node.SendAsync(HttpMethod.Post, $"{path}/leases", new { owner = "me" }, Cancellation);
+        var (response, _) = await node.SendAsync(HttpMethod.Post, $"{path}/leases", new { owner = "me" }, Cancel);
         Assert.Equal(HttpStatusCode.Created, response.StatusCode);
-        var (_, held) = await node.SendAsync(HttpMethod.Get, path, null, Cancellation);
+        var (_, held) = await node.SendAsync(HttpMethod.Get, path, null, Cancel);
         Assert.Equal(name, (string)held!["name"]!);
-        var (tooLong, problem) = await node.SendAsync(HttpMethod.Get, $"{path}x", null, Cancellation);
+        var (tooLong, problem) = await node.SendAsync(HttpMethod.Get, $"{path}x", null, Cancel);
         AssertProblem(tooLong, problem, 400, "invalid-key");
     }
 
@@ -131,7 +129,7 @@ public sealed class LockBadInputTests(LockNode node)
     public async Task A_body_that_is_not_json_by_its_type_is_refused()
     {
         using var content = new StringContent("""{"owner":"me"}""", Encoding.UTF8, "text/plain");
-        var response = await node.Host.Http.PostAsync(new Uri($"/v1/locks/{LockNode.Name()}/leases", UriKind.Relative), content, Cancellation);
+        var response = await node.Host.Http.PostAsync(new Uri($"/v1/locks/{LockNode.Name()}/leases", UriKind.Relative), content, Cancel);
         Assert.Equal(HttpStatusCode.UnsupportedMediaType, response.StatusCode);
     }
 

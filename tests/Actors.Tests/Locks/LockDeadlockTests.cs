@@ -10,8 +10,6 @@ namespace Actors.Tests.Locks;
 [Collection(nameof(LockNode))]
 public sealed class LockDeadlockTests(LockNode node)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Of_owners_that_wait_for_each_other_one_is_told_the_whole_circle_and_the_other_goes_on()
     {

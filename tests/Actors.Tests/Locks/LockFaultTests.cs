@@ -14,8 +14,6 @@ public sealed class LockFaultTests : IAsyncLifetime
     private readonly FaultyDatabase _database = new(new MemoryDatabase(TimeProvider.System), TimeProvider.System);
     private ActorsTestHost _host = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => _host = await ActorsTestHost.StartAsync(
         actors => actors.UseDatabase(_database),
         silo =>

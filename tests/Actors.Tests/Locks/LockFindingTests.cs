@@ -14,8 +14,6 @@ public sealed class LockFindingTests
     private static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly OpenSession Process = new() { Owner = "p", Ttl = TimeSpan.FromSeconds(60) };
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     /// <summary>Orleans' own tables count versions in 32 bits: a lock written 1,000 times a second is over in 25 days.</summary>
     [Fact]
     public void Orleans_versions_and_tokens_go_on_beyond_32_bits()
@@ -62,9 +60,9 @@ public sealed class LockFindingTests
         var (got, gaveUp) = (0, 0);
         for (var round = 0; round < 70; round++)
         {
-            var held = await locks.AcquireAsync("a", cancellationToken: Cancellation);
-            var waiting = locks.TryAcquireAsync("a", wait: TimeSpan.FromMilliseconds(1 + (round % 5)), cancellationToken: Cancellation);
-            await Task.Delay(round % 7, Cancellation);
+            var held = await locks.AcquireAsync("a", cancellationToken: Cancel);
+            var waiting = locks.TryAcquireAsync("a", wait: TimeSpan.FromMilliseconds(1 + (round % 5)), cancellationToken: Cancel);
+            await Task.Delay(round % 7, Cancel);
             await held.DisposeAsync();
             if (await waiting is { } next)
             {
@@ -77,7 +75,7 @@ public sealed class LockFindingTests
             }
 
             // Whatever a wait leaves, it leaves at once: a hold that nobody knows of would stay for its TTL of 15 s.
-            await using var free = await locks.AcquireAsync("a", wait: TimeSpan.FromSeconds(5), cancellationToken: Cancellation);
+            await using var free = await locks.AcquireAsync("a", wait: TimeSpan.FromSeconds(5), cancellationToken: Cancel);
         }
 
         Assert.True(got > 0 && gaveUp > 0, $"{got} waits had their turn and {gaveUp} gave up: they did not meet.");
@@ -89,12 +87,12 @@ public sealed class LockFindingTests
     {
         await using var host = await ActorsTestHost.StartAsync();
         var locks = host.Client.Locks;
-        foreach (var name in new[] { "job", "jobs", "job-2", "job{a}" }) await locks.AcquireLeaseAsync(name, Call($"of-{name}"), TimeSpan.Zero, Cancellation);
-        await locks.ReleaseLeaseAsync("job", "of-job", Cancellation);
-        Assert.Empty((await locks.DescribeAsync("job", cancellationToken: Cancellation)).Holders);
+        foreach (var name in new[] { "job", "jobs", "job-2", "job{a}" }) await locks.AcquireLeaseAsync(name, Call($"of-{name}"), TimeSpan.Zero, Cancel);
+        await locks.ReleaseLeaseAsync("job", "of-job", Cancel);
+        Assert.Empty((await locks.DescribeAsync("job", cancellationToken: Cancel)).Holders);
         foreach (var name in new[] { "jobs", "job-2", "job{a}" })
         {
-            Assert.Equal($"of-{name}", Assert.Single((await locks.DescribeAsync(name, cancellationToken: Cancellation)).Holders).LeaseId);
+            Assert.Equal($"of-{name}", Assert.Single((await locks.DescribeAsync(name, cancellationToken: Cancel)).Holders).LeaseId);
         }
     }
 
@@ -107,14 +105,14 @@ public sealed class LockFindingTests
         long token;
         await using (var host = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database)))
         {
-            await host.Client.Sessions.OpenAsync("s", Process, Cancellation);
-            token = (await host.Client.Locks.AcquireLeaseAsync("a", Call("a") with { Session = "s" }, TimeSpan.Zero, Cancellation)).FencingToken;
+            await host.Client.Sessions.OpenAsync("s", Process, Cancel);
+            token = (await host.Client.Locks.AcquireLeaseAsync("a", Call("a") with { Session = "s" }, TimeSpan.Zero, Cancel)).FencingToken;
         }
 
         await using var restarted = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database));
-        await restarted.Client.Sessions.RenewAsync("s", cancellationToken: Cancellation);
-        Assert.Null(await restarted.Client.Locks.CheckAsync("a", token, Cancellation));
-        var refused = await Assert.ThrowsAsync<ActorsException>(() => restarted.Client.Locks.AcquireLeaseAsync("a", Call("b"), TimeSpan.Zero, Cancellation));
+        await restarted.Client.Sessions.RenewAsync("s", cancellationToken: Cancel);
+        Assert.Null(await restarted.Client.Locks.CheckAsync("a", token, Cancel));
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => restarted.Client.Locks.AcquireLeaseAsync("a", Call("b"), TimeSpan.Zero, Cancel));
         Assert.Equal(ActorsErrorCode.LockHeld, refused.Code);
     }
 
@@ -124,8 +122,8 @@ public sealed class LockFindingTests
     {
         await using var host = await ActorsTestHost.StartAsync(silo: silo => silo.Configuration["Actors:Sessions:LeasesMax"] = "1");
         var locks = host.Client.Locks;
-        await host.Client.Sessions.OpenAsync("s", Process, Cancellation);
-        await locks.AcquireLeaseAsync("held", Call("other"), TimeSpan.Zero, Cancellation);
+        await host.Client.Sessions.OpenAsync("s", Process, Cancel);
+        await locks.AcquireLeaseAsync("held", Call("other"), TimeSpan.Zero, Cancel);
         for (var i = 0; i < 5; i++) Assert.Equal(ActorsErrorCode.LockHeld, await WithRoomAsync($"try-{i}", "held"));
         Assert.Null(await WithRoomAsync("last", "free"));
 
@@ -137,7 +135,7 @@ public sealed class LockFindingTests
             {
                 try
                 {
-                    await locks.AcquireLeaseAsync(name, Call($"{id}-{attempt}") with { Session = "s" }, TimeSpan.Zero, Cancellation);
+                    await locks.AcquireLeaseAsync(name, Call($"{id}-{attempt}") with { Session = "s" }, TimeSpan.Zero, Cancel);
                     return null;
                 }
                 catch (ActorsException refused) when (refused.Code != ActorsErrorCode.TooManyLocks || started.Elapsed > TimeSpan.FromSeconds(30))
@@ -146,7 +144,7 @@ public sealed class LockFindingTests
                 }
                 catch (ActorsException)
                 {
-                    await Task.Delay(10, Cancellation);
+                    await Task.Delay(10, Cancel);
                 }
             }
         }
@@ -158,14 +156,14 @@ public sealed class LockFindingTests
     {
         await using var host = await ActorsTestHost.StartAsync();
         var locks = host.Client.Locks;
-        var held = await locks.AcquireLeaseAsync("a", Call("holder") with { Owner = "backup" }, TimeSpan.Zero, Cancellation);
-        var waiting = locks.AcquireLeaseAsync("a", Call("waiter") with { Owner = "restore" }, TimeSpan.FromSeconds(60), Cancellation);
+        var held = await locks.AcquireLeaseAsync("a", Call("holder") with { Owner = "backup" }, TimeSpan.Zero, Cancel);
+        var waiting = locks.AcquireLeaseAsync("a", Call("waiter") with { Owner = "restore" }, TimeSpan.FromSeconds(60), Cancel);
         await WaitForLineAsync(locks, "a", 1);
-        var seen = await locks.DescribeAsync("a", new DescribeLock(Waiters: true), Cancellation);
+        var seen = await locks.DescribeAsync("a", new DescribeLock(Waiters: true), Cancel);
         Assert.Equal(("backup", "restore"), (Assert.Single(seen.Holders).Owner, Assert.Single(seen.Waiters).Owner));
-        await locks.BreakAsync("a", held.FencingToken, "its host is gone", Cancellation);
+        await locks.BreakAsync("a", held.FencingToken, "its host is gone", Cancel);
         Assert.True((await waiting).FencingToken > held.FencingToken);
-        var broken = Assert.Single((await locks.DescribeAsync("a", new DescribeLock(History: true), Cancellation)).History);
+        var broken = Assert.Single((await locks.DescribeAsync("a", new DescribeLock(History: true), Cancel)).History);
         Assert.Equal(("backup", LockEnd.Broken, "its host is gone"), (broken.Owner, broken.How, broken.Reason));
     }
 
@@ -183,10 +181,10 @@ public sealed class LockFindingTests
     private static async Task WaitForLineAsync(Actors.Locks.LockClient locks, string name, int waiting)
     {
         var started = Stopwatch.StartNew();
-        while ((await locks.DescribeAsync(name, cancellationToken: Cancellation)).Waiting is var now && now != waiting)
+        while ((await locks.DescribeAsync(name, cancellationToken: Cancel)).Waiting is var now && now != waiting)
         {
             Assert.True(started.Elapsed < TimeSpan.FromSeconds(60), $"{now} stand in line for '{name}', not {waiting}.");
-            await Task.Delay(5, Cancellation);
+            await Task.Delay(5, Cancel);
         }
     }
 }

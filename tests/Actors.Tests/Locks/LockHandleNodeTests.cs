@@ -10,8 +10,6 @@ public sealed class LockHandleNodeTests(LockHandleNodeTests.Node node) : IClassF
     private readonly string _a = LockNode.Name();
     private readonly string _b = LockNode.Name();
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     private ActorsClient Actors => node.Host.Client;
 
     [Fact]
@@ -26,12 +24,12 @@ public sealed class LockHandleNodeTests(LockHandleNodeTests.Node node) : IClassF
             silo.Configuration["Actors:Client:SessionTtl"] = "00:00:05";
         });
         var locks = host.Client.Locks;
-        await using var handle = await locks.AcquireAsync(_a, cancellationToken: Cancellation);
-        await Task.Delay(TimeSpan.FromSeconds(11), time.Clock, Cancellation);
+        await using var handle = await locks.AcquireAsync(_a, cancellationToken: Cancel);
+        await Task.Delay(TimeSpan.FromSeconds(11), time.Clock, Cancel);
         Assert.False(handle.Lost.IsCancellationRequested);
-        Assert.Null(await locks.CheckAsync(_a, handle.FencingToken, Cancellation));
-        Assert.Null(await locks.TryAcquireAsync(_a, cancellationToken: Cancellation));
-        var waiting = locks.AcquireAsync(_a, wait: Timeout.InfiniteTimeSpan, cancellationToken: Cancellation);
+        Assert.Null(await locks.CheckAsync(_a, handle.FencingToken, Cancel));
+        Assert.Null(await locks.TryAcquireAsync(_a, cancellationToken: Cancel));
+        var waiting = locks.AcquireAsync(_a, wait: Timeout.InfiniteTimeSpan, cancellationToken: Cancel);
         await handle.DisposeAsync();
         await using var next = await waiting;
         Assert.True(next.FencingToken > handle.FencingToken);
@@ -40,10 +38,10 @@ public sealed class LockHandleNodeTests(LockHandleNodeTests.Node node) : IClassF
     [Fact]
     public async Task A_lock_that_is_broken_or_asked_back_tells_its_holder()
     {
-        await using var broken = await Actors.Locks.AcquireAsync(_a, cancellationToken: Cancellation);
-        await using var asked = await Actors.Locks.AcquireAsync(_b, cancellationToken: Cancellation);
-        await Actors.Locks.RevokeAsync(_b, asked.FencingToken, "tidy up", TimeSpan.FromMinutes(1), Cancellation);
-        await Actors.Locks.BreakAsync(_a, broken.FencingToken, "stuck", Cancellation);
+        await using var broken = await Actors.Locks.AcquireAsync(_a, cancellationToken: Cancel);
+        await using var asked = await Actors.Locks.AcquireAsync(_b, cancellationToken: Cancel);
+        await Actors.Locks.RevokeAsync(_b, asked.FencingToken, "tidy up", TimeSpan.FromMinutes(1), Cancel);
+        await Actors.Locks.BreakAsync(_a, broken.FencingToken, "stuck", Cancel);
         await Eventually.HoldsAsync(() => broken.Lost.IsCancellationRequested && asked.RevokeRequested.IsCancellationRequested);
         Assert.Equal(("stuck", "tidy up"), (broken.Reason, asked.Reason));
         Assert.False(asked.Lost.IsCancellationRequested);
@@ -55,21 +53,21 @@ public sealed class LockHandleNodeTests(LockHandleNodeTests.Node node) : IClassF
     public async Task The_set_is_lost_if_any_is(string broken, string kept)
     {
         (broken, kept) = (_a + broken, _a + kept);
-        await using var all = await Actors.Locks.AcquireAllAsync([_a + "1", _a + "2"], cancellationToken: Cancellation);
-        var holder = Assert.Single((await Actors.Locks.DescribeAsync(broken, cancellationToken: Cancellation)).Holders);
-        await Actors.Locks.BreakAsync(broken, holder.FencingToken, "stuck", Cancellation);
+        await using var all = await Actors.Locks.AcquireAllAsync([_a + "1", _a + "2"], cancellationToken: Cancel);
+        var holder = Assert.Single((await Actors.Locks.DescribeAsync(broken, cancellationToken: Cancel)).Holders);
+        await Actors.Locks.BreakAsync(broken, holder.FencingToken, "stuck", Cancel);
         await Eventually.HoldsAsync(() => all.Lost.IsCancellationRequested, "the set reports its loss");
-        Assert.Single((await Actors.Locks.DescribeAsync(kept, cancellationToken: Cancellation)).Holders);
+        Assert.Single((await Actors.Locks.DescribeAsync(kept, cancellationToken: Cancel)).Holders);
     }
 
     /// <summary>CURATOR-620, CURATOR-696: two holders after a session was lost and another opened.</summary>
     [Fact]
     public async Task A_session_that_ends_takes_its_locks_along_and_others_get_them()
     {
-        await using var lost = await Actors.Locks.AcquireAsync(_a, cancellationToken: Cancellation);
-        var session = (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancellation)).Holders[0].Session!;
-        await Actors.Sessions.EndAsync(session, Cancellation);
-        await using var next = await Actors.Locks.AcquireAsync(_a, wait: TimeSpan.FromSeconds(30), cancellationToken: Cancellation);
+        await using var lost = await Actors.Locks.AcquireAsync(_a, cancellationToken: Cancel);
+        var session = (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancel)).Holders[0].Session!;
+        await Actors.Sessions.EndAsync(session, Cancel);
+        await using var next = await Actors.Locks.AcquireAsync(_a, wait: TimeSpan.FromSeconds(30), cancellationToken: Cancel);
         Assert.True(lost.Lost.IsCancellationRequested);
         Assert.True(next.FencingToken > lost.FencingToken);
     }
@@ -78,21 +76,21 @@ public sealed class LockHandleNodeTests(LockHandleNodeTests.Node node) : IClassF
     public async Task Readers_are_upgraded_and_downgraded_without_letting_go()
     {
         var shared = new LockRequest { Mode = LockMode.Shared };
-        await using var one = await Actors.Locks.AcquireAsync(_a, new LockRequest { Mode = LockMode.Upgradeable }, cancellationToken: Cancellation);
-        var other = await Actors.Locks.AcquireAsync(_a, shared, cancellationToken: Cancellation);
+        await using var one = await Actors.Locks.AcquireAsync(_a, new LockRequest { Mode = LockMode.Upgradeable }, cancellationToken: Cancel);
+        var other = await Actors.Locks.AcquireAsync(_a, shared, cancellationToken: Cancel);
         var token = one.FencingToken;
-        Assert.False(await one.TryUpgradeAsync(cancellationToken: Cancellation));
-        await Assert.ThrowsAsync<TimeoutException>(() => one.UpgradeAsync(cancellationToken: Cancellation));
+        Assert.False(await one.TryUpgradeAsync(cancellationToken: Cancel));
+        await Assert.ThrowsAsync<TimeoutException>(() => one.UpgradeAsync(cancellationToken: Cancel));
         Assert.Equal(LockMode.Upgradeable, one.Mode);
-        var upgrading = one.UpgradeAsync(Timeout.InfiniteTimeSpan, Cancellation);
+        var upgrading = one.UpgradeAsync(Timeout.InfiniteTimeSpan, Cancel);
         await other.DisposeAsync();
         await upgrading;
         Assert.Equal(LockMode.Exclusive, one.Mode);
         Assert.True(one.FencingToken > token);
-        Assert.Null(await Actors.Locks.CheckAsync(_a, one.FencingToken, Cancellation));
-        Assert.Null(await Actors.Locks.TryAcquireAsync(_a, shared, cancellationToken: Cancellation));
-        await one.DowngradeAsync(cancellationToken: Cancellation);
-        await using var reader = await Actors.Locks.AcquireAsync(_a, shared, cancellationToken: Cancellation);
+        Assert.Null(await Actors.Locks.CheckAsync(_a, one.FencingToken, Cancel));
+        Assert.Null(await Actors.Locks.TryAcquireAsync(_a, shared, cancellationToken: Cancel));
+        await one.DowngradeAsync(cancellationToken: Cancel);
+        await using var reader = await Actors.Locks.AcquireAsync(_a, shared, cancellationToken: Cancel);
         Assert.Equal(LockMode.Shared, one.Mode);
     }
 
@@ -100,42 +98,42 @@ public sealed class LockHandleNodeTests(LockHandleNodeTests.Node node) : IClassF
     public async Task An_upgrade_that_is_given_up_leaves_the_line_and_the_lock_as_it_was()
     {
         var upgradeable = new LockRequest { Mode = LockMode.Upgradeable };
-        await using var one = await Actors.Locks.AcquireAsync(_a, upgradeable, cancellationToken: Cancellation);
-        var other = await Actors.Locks.AcquireAsync(_a, new LockRequest { Mode = LockMode.Shared }, cancellationToken: Cancellation);
+        await using var one = await Actors.Locks.AcquireAsync(_a, upgradeable, cancellationToken: Cancel);
+        var other = await Actors.Locks.AcquireAsync(_a, new LockRequest { Mode = LockMode.Shared }, cancellationToken: Cancel);
         var token = one.FencingToken;
         using var giveUp = new CancellationTokenSource();
         var upgrading = one.UpgradeAsync(Timeout.InfiniteTimeSpan, giveUp.Token);
-        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancellation)).Waiting == 1);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancel)).Waiting == 1);
         await giveUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => upgrading);
-        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancellation)).Waiting == 0);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancel)).Waiting == 0);
         Assert.Equal((LockMode.Upgradeable, token), (one.Mode, one.FencingToken));
         await other.DisposeAsync();
-        Assert.True(await one.TryUpgradeAsync(cancellationToken: Cancellation));
+        Assert.True(await one.TryUpgradeAsync(cancellationToken: Cancel));
     }
 
     [Fact]
     public async Task A_semaphore_gives_as_many_as_it_has()
     {
         var request = new LockRequest { Mode = LockMode.Semaphore, Permits = 2 };
-        await using var one = await Actors.Locks.AcquireAsync(_a, request, cancellationToken: Cancellation);
-        await using var two = await Actors.Locks.AcquireAsync(_a, request, cancellationToken: Cancellation);
+        await using var one = await Actors.Locks.AcquireAsync(_a, request, cancellationToken: Cancel);
+        await using var two = await Actors.Locks.AcquireAsync(_a, request, cancellationToken: Cancel);
         Assert.NotEqual(one.FencingToken, two.FencingToken);
-        Assert.Null(await Actors.Locks.TryAcquireAsync(_a, request, cancellationToken: Cancellation));
+        Assert.Null(await Actors.Locks.TryAcquireAsync(_a, request, cancellationToken: Cancel));
     }
 
     [Fact]
     public async Task A_wait_that_is_cancelled_is_not_in_the_line_any_more()
     {
-        await using var held = await Actors.Locks.AcquireAsync(_a, cancellationToken: Cancellation);
+        await using var held = await Actors.Locks.AcquireAsync(_a, cancellationToken: Cancel);
         using var giveUp = new CancellationTokenSource();
         var waiting = Actors.Locks.AcquireAsync(_a, wait: Timeout.InfiniteTimeSpan, cancellationToken: giveUp.Token);
-        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancellation)).Waiting == 1);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancel)).Waiting == 1);
         await giveUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
-        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancellation)).Waiting == 0);
+        await Eventually.HoldsAsync(async () => (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancel)).Waiting == 0);
         await held.DisposeAsync();
-        Assert.Empty((await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancellation)).Holders);
+        Assert.Empty((await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancel)).Holders);
     }
 
     [Fact]
@@ -145,7 +143,7 @@ public sealed class LockHandleNodeTests(LockHandleNodeTests.Node node) : IClassF
         var tokens = new List<long>();
         await Task.WhenAll(Enumerable.Range(0, 100).Select(async _ =>
         {
-            await using var handle = await Actors.Locks.AcquireAsync(_a, wait: TimeSpan.FromSeconds(60), cancellationToken: Cancellation);
+            await using var handle = await Actors.Locks.AcquireAsync(_a, wait: TimeSpan.FromSeconds(60), cancellationToken: Cancel);
             Assert.Equal(1, Interlocked.Increment(ref inside));
             tokens.Add(handle.FencingToken);
             await Task.Yield();

@@ -21,8 +21,6 @@ public sealed class LockHandleTests
         _locks = new ActorsClient(new GrainCalls(FakeGrainFactory.For(_lock), options, _time), _time).Locks;
     }
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     /// <summary>DistributedLock's LeaseMonitor counts from the answer, so a holder believes longer than the server does.</summary>
     [Fact]
     public async Task The_deadline_counts_from_the_sending_and_not_from_the_answer()
@@ -33,7 +31,7 @@ public sealed class LockHandleTests
             return Task.FromResult(ScriptedLock.Granted(command.RequestId, command.Ttl));
         };
         _lock.OnRenew = _ => new TaskCompletionSource<LockReply>().Task;
-        await using var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        await using var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         _time.Advance(TimeSpan.FromSeconds(10.9));
         Assert.False(handle.Lost.IsCancellationRequested);
         _time.Advance(TimeSpan.FromSeconds(0.1));
@@ -49,7 +47,7 @@ public sealed class LockHandleTests
             return Task.FromResult(ScriptedLock.Granted(command.RequestId, command.Ttl, waited: 4));
         };
         _lock.OnRenew = _ => new TaskCompletionSource<LockReply>().Task;
-        await using var handle = await _locks.AcquireAsync("a", Request, TimeSpan.FromSeconds(30), Cancellation);
+        await using var handle = await _locks.AcquireAsync("a", Request, TimeSpan.FromSeconds(30), Cancel);
         _time.Advance(TimeSpan.FromSeconds(14.7));
         Assert.False(handle.Lost.IsCancellationRequested);
         _time.Advance(TimeSpan.FromSeconds(0.1));
@@ -61,7 +59,7 @@ public sealed class LockHandleTests
     public async Task Loss_is_told_while_a_renewal_hangs()
     {
         _lock.OnRenew = _ => new TaskCompletionSource<LockReply>().Task;
-        await using var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        await using var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         for (var i = 0; i < 15; i++)
         {
             Assert.False(handle.Lost.IsCancellationRequested);
@@ -75,7 +73,7 @@ public sealed class LockHandleTests
     [Fact]
     public async Task Renewals_each_third_keep_the_lock()
     {
-        var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         for (var renewals = 1; renewals <= 12; renewals++)
         {
             _time.Advance(TimeSpan.FromSeconds(5));
@@ -83,7 +81,7 @@ public sealed class LockHandleTests
             // The loop may not have come to its next pause when the clock was moved: then it needs another push.
             for (var looks = 1; _lock.Renewals < renewals; looks++)
             {
-                await Task.Delay(1, Cancellation);
+                await Task.Delay(1, Cancel);
                 if (looks % 100 == 0) _time.Advance(TimeSpan.FromSeconds(1));
             }
         }
@@ -96,7 +94,7 @@ public sealed class LockHandleTests
     public async Task A_refused_renewal_is_told_at_once()
     {
         _lock.OnRenew = _ => Task.FromResult<LockReply>(new LockReply.Refused(new Refusal(ActorsErrorCode.LeaseExpired, "gone")));
-        await using var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        await using var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         _time.Advance(TimeSpan.FromSeconds(5));
         await Eventually.HoldsAsync(() => handle.Lost.IsCancellationRequested);
     }
@@ -105,13 +103,13 @@ public sealed class LockHandleTests
     public async Task A_renewal_that_ends_in_a_fault_nobody_foresaw_is_made_again_and_the_lock_is_given_back()
     {
         _lock.OnRenew = _ => Task.FromException<LockReply>(new FormatException());
-        var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         _time.Advance(TimeSpan.FromSeconds(5));
         for (var looks = 1; _lock.Renewals < 2; looks++)
         {
             Assert.True(looks < 1000, "The renewal was not made again.");
             if (looks % 100 == 0) _time.Advance(TimeSpan.FromSeconds(1));
-            await Task.Delay(1, Cancellation);
+            await Task.Delay(1, Cancel);
         }
 
         await handle.DisposeAsync();
@@ -121,7 +119,7 @@ public sealed class LockHandleTests
     [Fact]
     public async Task A_release_is_no_loss()
     {
-        var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        var handle = await _locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         await handle.DisposeAsync();
         await handle.DisposeAsync();
         _time.Advance(TimeSpan.FromSeconds(60));
@@ -138,7 +136,7 @@ public sealed class LockHandleTests
             _time.Advance(TimeSpan.FromSeconds(9));
             return Task.FromResult(ScriptedLock.Granted(command.RequestId, command.Ttl));
         };
-        Assert.Null(await _locks.TryAcquireAsync("a", Request with { Ttl = TimeSpan.FromSeconds(5) }, cancellationToken: Cancellation));
+        Assert.Null(await _locks.TryAcquireAsync("a", Request with { Ttl = TimeSpan.FromSeconds(5) }, cancellationToken: Cancel));
         Assert.Single(_lock.Released);
     }
 
@@ -154,7 +152,7 @@ public sealed class LockHandleTests
                 ? new LockReply.Waiting(new LockTicket(1, 2, default), 1)
                 : new LockReply.Refused(new Refusal(ActorsErrorCode.LockHeld, "held")));
         };
-        await Assert.ThrowsAsync<TimeoutException>(() => _locks.AcquireAsync("a", Request, TimeSpan.FromSeconds(12), Cancellation));
+        await Assert.ThrowsAsync<TimeoutException>(() => _locks.AcquireAsync("a", Request, TimeSpan.FromSeconds(12), Cancel));
         Assert.Equal([5, 5, 2, 0], polls.Select(poll => poll.Wait.TotalSeconds));
         Assert.Equal([null, new LockTicket(1, 2, default), new LockTicket(1, 2, default), new LockTicket(1, 2, default)], polls.Select(poll => poll.Ticket));
         Assert.Single(polls.Select(poll => poll.RequestId).Distinct());

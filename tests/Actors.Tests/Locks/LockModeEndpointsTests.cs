@@ -10,8 +10,6 @@ public sealed class LockModeEndpointsTests(LockNode node)
 {
     private readonly string _name = LockNode.Name();
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Readers_share_and_are_shown_with_their_mode()
     {
@@ -234,7 +232,7 @@ public sealed class LockModeEndpointsTests(LockNode node)
         await EndSessionAsync(session);
 
         // Longer than a look at the session is trusted.
-        await Task.Delay(TimeSpan.FromSeconds(1), Cancellation);
+        await Task.Delay(TimeSpan.FromSeconds(1), Cancel);
         await ReleaseAsync(lease);
         var (response, problem) = await waiting;
         Assert.True(response.StatusCode == HttpStatusCode.Gone, problem?.ToJsonString());
@@ -248,10 +246,10 @@ public sealed class LockModeEndpointsTests(LockNode node)
         var session = await OpenSessionAsync();
         var lease = await TakeAsync(new { owner = "p", session });
         var (broken, _) = await node.SendAsync(
-            HttpMethod.Delete, $"/v1/locks/{_name}/holder", new { reason = "stuck" }, Cancellation, ("If-Match", $"\"{lease["fencingToken"]}\""));
+            HttpMethod.Delete, $"/v1/locks/{_name}/holder", new { reason = "stuck" }, Cancel, ("If-Match", $"\"{lease["fencingToken"]}\""));
         Assert.Equal(HttpStatusCode.NoContent, broken.StatusCode);
         await TakeAsync(new { owner = "q" });
-        var (_, renewed) = await node.SendAsync(HttpMethod.Put, $"/v1/sessions/{session}", null, Cancellation);
+        var (_, renewed) = await node.SendAsync(HttpMethod.Put, $"/v1/sessions/{session}", null, Cancel);
         var note = Assert.Single(renewed!["notes"]!.AsArray())!;
         Assert.Equal("lost", (string)note["kind"]!);
         Assert.Equal((string)lease["leaseId"]!, (string)note["leaseId"]!);
@@ -273,13 +271,13 @@ public sealed class LockModeEndpointsTests(LockNode node)
 
     private async Task<string> OpenSessionAsync()
     {
-        var (response, session) = await node.SendAsync(HttpMethod.Post, "/v1/sessions", new { owner = "p", ttlSeconds = 60 }, Cancellation);
+        var (response, session) = await node.SendAsync(HttpMethod.Post, "/v1/sessions", new { owner = "p", ttlSeconds = 60 }, Cancel);
         Assert.Equal(HttpStatusCode.Created, response.StatusCode);
         return (string)session!["sessionId"]!;
     }
 
     private async Task EndSessionAsync(string session)
-        => Assert.Equal(HttpStatusCode.NoContent, (await node.SendAsync(HttpMethod.Delete, $"/v1/sessions/{session}", null, Cancellation)).Response.StatusCode);
+        => Assert.Equal(HttpStatusCode.NoContent, (await node.SendAsync(HttpMethod.Delete, $"/v1/sessions/{session}", null, Cancel)).Response.StatusCode);
 
     private async Task<JsonNode> TakeAsync(object body, int wait = 0)
     {
@@ -300,11 +298,11 @@ public sealed class LockModeEndpointsTests(LockNode node)
     private async Task<int> StatusAsync(HttpMethod method, string path, object? body = null) => (int)(await SendAsync(method, path, body)).Response.StatusCode;
 
     private Task<(HttpResponseMessage Response, JsonNode? Body)> SendAsync(HttpMethod method, string path, object? body, int wait = 0)
-        => node.SendAsync(method, $"/v1/locks/{_name}/{path}", body, Cancellation, wait > 0 ? [("Prefer", $"wait={wait}")] : []);
+        => node.SendAsync(method, $"/v1/locks/{_name}/{path}", body, Cancel, wait > 0 ? [("Prefer", $"wait={wait}")] : []);
 
     private async Task<JsonNode> GetAsync(string path)
     {
-        var (response, body) = await node.SendAsync(HttpMethod.Get, $"/v1/locks/{_name}{path}", null, Cancellation);
+        var (response, body) = await node.SendAsync(HttpMethod.Get, $"/v1/locks/{_name}{path}", null, Cancel);
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
         return body!;
     }

@@ -24,10 +24,7 @@ public sealed class LockNode : ICollectionFixture<LockNode>, IAsyncLifetime
     internal async Task<(HttpResponseMessage Response, JsonNode? Body)> SendAsync(
         HttpMethod method, string path, object? body = null, CancellationToken cancellationToken = default, params (string Name, string Value)[] headers)
     {
-        using var request = new HttpRequestMessage(method, path);
-        if (body is string raw) request.Content = new StringContent(raw, System.Text.Encoding.UTF8, "application/json");
-        else if (body is not null) request.Content = JsonContent.Create(body);
-        foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
+        using var request = TestHttp.CreateRequest(method, path, body, [.. headers]);
         var response = await Host.Http.SendAsync(request, cancellationToken);
         var text = await response.Content.ReadAsStringAsync(cancellationToken);
         return (response, text.Length == 0 ? null : JsonNode.Parse(text));

@@ -21,8 +21,6 @@ public sealed class LockOrderedTrafficTests(LockNode node, ITestOutputHelper out
     private int _longWaits;
     private int _notGot;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task Locks_that_all_take_in_one_order_have_no_deadlock_victim()

@@ -31,16 +31,14 @@ public sealed class LockScopeTests : IAsyncDisposable
         };
     }
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     public ValueTask DisposeAsync() => _actors.DisposeAsync();
 
     /// <summary>etcd's v3lock.proto: locking twice under one lease is a no-op, so two tasks of one process are both inside.</summary>
     [Fact]
     public async Task Without_a_scope_nothing_is_reentrant()
     {
-        await using var one = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancellation);
-        await using var other = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancellation);
+        await using var one = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancel);
+        await using var other = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancel);
         Assert.NotEqual(one.FencingToken, other.FencingToken);
         Assert.All(_asked, command => Assert.Null(command.Scope));
     }
@@ -49,7 +47,7 @@ public sealed class LockScopeTests : IAsyncDisposable
     public async Task In_a_scope_a_lock_that_is_held_is_shared_and_the_last_handle_releases_it()
     {
         using var scope = LockScope.Begin();
-        var outer = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancellation);
+        var outer = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancel);
         var inner = await NestedAsync("a");
         Assert.Equal((outer.FencingToken, outer.LeaseId), (inner.FencingToken, inner.LeaseId));
         Assert.Equal(scope.Id, Assert.Single(_asked).Scope);
@@ -58,7 +56,7 @@ public sealed class LockScopeTests : IAsyncDisposable
         Assert.Empty(_lock.Released);
         await inner.DisposeAsync();
         Assert.Equal([outer.LeaseId], _lock.Released);
-        await using var next = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancellation);
+        await using var next = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancel);
         Assert.NotEqual(outer.FencingToken, next.FencingToken);
     }
 
@@ -67,10 +65,10 @@ public sealed class LockScopeTests : IAsyncDisposable
     {
         _lock.OnConvert = command => Task.FromResult<LockReply>(((LockReply.Granted)ScriptedLock.Granted(command.LeaseId, TimeSpan.FromSeconds(15))) with { Mode = command.Mode });
         using var scope = LockScope.Begin();
-        await using var outer = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancellation);
-        await outer.DowngradeAsync(cancellationToken: Cancellation);
+        await using var outer = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancel);
+        await outer.DowngradeAsync(cancellationToken: Cancel);
         Assert.Equal(LockMode.Shared, outer.Mode);
-        await using var inner = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancellation);
+        await using var inner = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancel);
         Assert.Equal(2, _asked.Count);
     }
 
@@ -79,7 +77,7 @@ public sealed class LockScopeTests : IAsyncDisposable
     {
         using var outer = LockScope.Begin();
         var inner = LockScope.Begin();
-        await Task.Run(inner.Dispose, Cancellation);
+        await Task.Run(inner.Dispose, Cancel);
         Assert.Same(outer, LockScope.Current);
     }
 
@@ -88,12 +86,12 @@ public sealed class LockScopeTests : IAsyncDisposable
     {
         using (LockScope.Begin())
         {
-            await using var a = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancellation);
-            await using var b = await _actors.Locks.AcquireAsync("b", cancellationToken: Cancellation);
-            await using var shared = await _actors.Locks.AcquireAsync("a", new LockRequest { Mode = LockMode.Shared }, cancellationToken: Cancellation);
+            await using var a = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancel);
+            await using var b = await _actors.Locks.AcquireAsync("b", cancellationToken: Cancel);
+            await using var shared = await _actors.Locks.AcquireAsync("a", new LockRequest { Mode = LockMode.Shared }, cancellationToken: Cancel);
             using (LockScope.Begin())
             {
-                await using var nested = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancellation);
+                await using var nested = await _actors.Locks.AcquireAsync("a", cancellationToken: Cancel);
                 Assert.Equal(4, _asked.Count);
             }
         }
@@ -106,7 +104,7 @@ public sealed class LockScopeTests : IAsyncDisposable
     {
         // In UTF-16 the surrogates of the last come before U+FF5E; in UTF-8 they do not.
         string[] names = ["\U0001F512", "b", "\uFF5E", "a", "b"];
-        await using (var all = await _actors.Locks.AcquireAllAsync(names, cancellationToken: Cancellation))
+        await using (var all = await _actors.Locks.AcquireAllAsync(names, cancellationToken: Cancel))
         {
             Assert.Equal([("a", 1L), ("b", 2L), ("\uFF5E", 3L), ("\U0001F512", 4L)], all.Tokens.OrderBy(pair => pair.Value).Select(pair => (pair.Key, pair.Value)));
             Assert.Single(_asked.Select(command => command.Scope).Distinct());
@@ -121,7 +119,7 @@ public sealed class LockScopeTests : IAsyncDisposable
     [Fact]
     public async Task A_name_that_is_given_twice_is_taken_once_also_as_a_semaphore()
     {
-        await using var all = await _actors.Locks.AcquireAllAsync(["b", "a", "b"], new LockRequest { Mode = LockMode.Semaphore, Permits = 2 }, cancellationToken: Cancellation);
+        await using var all = await _actors.Locks.AcquireAllAsync(["b", "a", "b"], new LockRequest { Mode = LockMode.Semaphore, Permits = 2 }, cancellationToken: Cancel);
         Assert.Equal(2, _asked.Count);
     }
 
@@ -134,7 +132,7 @@ public sealed class LockScopeTests : IAsyncDisposable
             _time.Advance(TimeSpan.FromSeconds(1));
             return Task.FromResult(ScriptedLock.Granted(command.RequestId, command.Ttl));
         };
-        await using var all = await _actors.Locks.AcquireAllAsync(["a", "b", "c"], wait: TimeSpan.FromSeconds(4), cancellationToken: Cancellation);
+        await using var all = await _actors.Locks.AcquireAllAsync(["a", "b", "c"], wait: TimeSpan.FromSeconds(4), cancellationToken: Cancel);
         Assert.Equal([4.0, 3.0, 2.0], _asked.Select(command => command.Wait.TotalSeconds));
     }
 
@@ -148,17 +146,17 @@ public sealed class LockScopeTests : IAsyncDisposable
                 ? ScriptedLock.Granted(command.RequestId, command.Ttl)
                 : new LockReply.Refused(new Refusal(ActorsErrorCode.LockHeld, "held")));
         };
-        Assert.Null(await _actors.Locks.TryAcquireAllAsync(["a", "b", "c"], cancellationToken: Cancellation));
+        Assert.Null(await _actors.Locks.TryAcquireAllAsync(["a", "b", "c"], cancellationToken: Cancel));
         Assert.Equal(_asked.Take(2).Select(command => command.RequestId).Order(), _lock.Released.Order());
         _asked.Clear();
-        await Assert.ThrowsAsync<TimeoutException>(() => _actors.Locks.AcquireAllAsync(["a", "b", "c"], cancellationToken: Cancellation));
+        await Assert.ThrowsAsync<TimeoutException>(() => _actors.Locks.AcquireAllAsync(["a", "b", "c"], cancellationToken: Cancel));
     }
 
     [Fact]
     public async Task The_set_is_lost_when_its_session_expires()
     {
         _session.OnRenew = () => new TaskCompletionSource<SessionReply>().Task;
-        await using var all = await _actors.Locks.AcquireAllAsync(["a", "b"], cancellationToken: Cancellation);
+        await using var all = await _actors.Locks.AcquireAllAsync(["a", "b"], cancellationToken: Cancel);
         _time.Advance(TimeSpan.FromSeconds(15));
         await Eventually.HoldsAsync(() => all.Lost.IsCancellationRequested);
     }
@@ -169,8 +167,8 @@ public sealed class LockScopeTests : IAsyncDisposable
     public void A_wait_out_of_range_is_thrown_at_once(double milliseconds)
     {
         var wait = TimeSpan.FromMilliseconds(milliseconds);
-        Assert.Throws<ArgumentOutOfRangeException>(() => { _ = _actors.Locks.TryAcquireAsync("a", wait: wait, cancellationToken: Cancellation); });
-        Assert.Throws<ArgumentOutOfRangeException>(() => { _ = _actors.Locks.AcquireAllAsync(["a"], wait: wait, cancellationToken: Cancellation); });
+        Assert.Throws<ArgumentOutOfRangeException>(() => { _ = _actors.Locks.TryAcquireAsync("a", wait: wait, cancellationToken: Cancel); });
+        Assert.Throws<ArgumentOutOfRangeException>(() => { _ = _actors.Locks.AcquireAllAsync(["a"], wait: wait, cancellationToken: Cancel); });
         Assert.Empty(_asked);
     }
 
@@ -189,13 +187,13 @@ public sealed class LockScopeTests : IAsyncDisposable
     [Fact]
     public void No_name_or_no_names_are_thrown_at_once()
     {
-        Assert.Throws<ArgumentNullException>(() => { _ = _actors.Locks.TryAcquireAsync(null!, cancellationToken: Cancellation); });
-        Assert.Throws<ArgumentException>(() => { _ = _actors.Locks.TryAcquireAllAsync([], cancellationToken: Cancellation); });
+        Assert.Throws<ArgumentNullException>(() => { _ = _actors.Locks.TryAcquireAsync(null!, cancellationToken: Cancel); });
+        Assert.Throws<ArgumentException>(() => { _ = _actors.Locks.TryAcquireAllAsync([], cancellationToken: Cancel); });
     }
 
     private async Task<LockHandle> NestedAsync(string name)
     {
         await Task.Yield();
-        return await _actors.Locks.AcquireAsync(name, cancellationToken: Cancellation);
+        return await _actors.Locks.AcquireAsync(name, cancellationToken: Cancel);
     }
 }

@@ -26,8 +26,6 @@ public sealed class SessionLockTests : IAsyncDisposable
         _actors = new ActorsClient(new GrainCalls(FakeGrainFactory.For(Find), options, _time), _time);
     }
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     private ScriptedSession Session => _sessions[^1];
 
     public ValueTask DisposeAsync() => _actors.DisposeAsync();
@@ -36,7 +34,7 @@ public sealed class SessionLockTests : IAsyncDisposable
     public async Task Any_number_of_locks_hang_on_one_session_and_are_not_renewed_one_by_one()
     {
         var handles = new List<LockHandle>();
-        for (var i = 0; i < 100; i++) handles.Add(await _actors.Locks.AcquireAsync($"lock-{i}", Request, cancellationToken: Cancellation));
+        for (var i = 0; i < 100; i++) handles.Add(await _actors.Locks.AcquireAsync($"lock-{i}", Request, cancellationToken: Cancel));
         await PassAsync(seconds: 60);
         Assert.Single(_sessions);
         Assert.Equal(1, Session.Opens);
@@ -53,12 +51,12 @@ public sealed class SessionLockTests : IAsyncDisposable
         var granting = false;
         _lock.OnAcquire = async command =>
         {
-            await Task.Delay(5, Cancellation);
+            await Task.Delay(5, Cancel);
             if (!granting) return new LockReply.Waiting(new LockTicket(1, 1, default), 0);
             late ??= command;
             return ScriptedLock.Granted(command.RequestId, command.Ttl);
         };
-        var acquiring = _actors.Locks.AcquireAsync("a", Request, Timeout.InfiniteTimeSpan, Cancellation);
+        var acquiring = _actors.Locks.AcquireAsync("a", Request, Timeout.InfiniteTimeSpan, Cancel);
         await UntilAsync(() => _sessions.Count == 1 && Session.Opens == 1);
         Session.OnRenew = () => new TaskCompletionSource<SessionReply>().Task;
         await PassAsync(seconds: 16);
@@ -76,7 +74,7 @@ public sealed class SessionLockTests : IAsyncDisposable
     {
         _opening = TimeSpan.FromMilliseconds(100);
         var handles = await Task.WhenAll(Enumerable.Range(0, 100).Select(i => Task.Run(
-            () => _actors.Locks.AcquireAsync($"lock-{i}", Request, cancellationToken: Cancellation), Cancellation)));
+            () => _actors.Locks.AcquireAsync($"lock-{i}", Request, cancellationToken: Cancel), Cancel)));
         Assert.Single(_sessions);
         Assert.Equal(1, Session.Opens);
         await PassAsync(seconds: 30);
@@ -87,8 +85,8 @@ public sealed class SessionLockTests : IAsyncDisposable
     [Fact]
     public async Task Loss_of_the_session_is_told_to_every_holder_while_a_renewal_hangs()
     {
-        await using var first = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
-        await using var second = await _actors.Locks.AcquireAsync("b", Request, cancellationToken: Cancellation);
+        await using var first = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancel);
+        await using var second = await _actors.Locks.AcquireAsync("b", Request, cancellationToken: Cancel);
         Session.OnRenew = () => new TaskCompletionSource<SessionReply>().Task;
         _time.Advance(TimeSpan.FromSeconds(14.9));
         Assert.False(first.Lost.IsCancellationRequested);
@@ -99,7 +97,7 @@ public sealed class SessionLockTests : IAsyncDisposable
     [Fact]
     public async Task Loss_is_told_after_the_machine_slept()
     {
-        await using var handle = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        await using var handle = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         Session.OnRenew = () => new TaskCompletionSource<SessionReply>().Task;
         _time.Sleep(TimeSpan.FromMinutes(10));
         _time.Advance(TimeSpan.FromSeconds(1));
@@ -109,10 +107,10 @@ public sealed class SessionLockTests : IAsyncDisposable
     [Fact]
     public async Task A_lock_after_the_loss_hangs_on_a_new_session()
     {
-        await using var lost = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        await using var lost = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         Session.Tell(ScriptedSession.Ended());
         await UntilAsync(() => lost.Lost.IsCancellationRequested);
-        await using var next = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        await using var next = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         Assert.Equal(2, _sessions.Count);
         Assert.False(next.Lost.IsCancellationRequested);
     }
@@ -124,7 +122,7 @@ public sealed class SessionLockTests : IAsyncDisposable
         _lock.OnAcquire = command => Task.FromResult(asked++ == 0
             ? new LockReply.Refused(new Refusal(ActorsErrorCode.SessionEnded, "ended"))
             : ScriptedLock.Granted(command.RequestId, command.Ttl));
-        await using var handle = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        await using var handle = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         Assert.Equal(2, _sessions.Count);
     }
 
@@ -132,7 +130,7 @@ public sealed class SessionLockTests : IAsyncDisposable
     public async Task A_request_under_which_every_session_ends_is_given_up_after_the_third()
     {
         _lock.OnAcquire = _ => Task.FromResult<LockReply>(new LockReply.Refused(new Refusal(ActorsErrorCode.SessionEnded, "ended")));
-        var refused = await Assert.ThrowsAsync<ActorsException>(() => _actors.Locks.AcquireAsync("a", Request, Timeout.InfiniteTimeSpan, Cancellation));
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => _actors.Locks.AcquireAsync("a", Request, Timeout.InfiniteTimeSpan, Cancel));
         Assert.Equal((ActorsErrorCode.SessionEnded, 3), (refused.Code, _sessions.Count));
     }
 
@@ -147,7 +145,7 @@ public sealed class SessionLockTests : IAsyncDisposable
                 ? new LockReply.Refused(new Refusal(ActorsErrorCode.LeaseExpired, "expired"))
                 : ScriptedLock.Granted(command.RequestId, command.Ttl));
         };
-        await using var handle = await _actors.Locks.AcquireAsync("a", Request, TimeSpan.FromSeconds(4), Cancellation);
+        await using var handle = await _actors.Locks.AcquireAsync("a", Request, TimeSpan.FromSeconds(4), Cancel);
         Assert.Equal(asked[1], handle.LeaseId);
         Assert.NotEqual(asked[0], asked[1]);
     }
@@ -163,7 +161,7 @@ public sealed class SessionLockTests : IAsyncDisposable
             released.Add(command.Early);
             return Task.FromResult<LockReply>(LockReply.Done.Instance);
         };
-        await (await _actors.Locks.AcquireAsync("a", Request with { Lease = kind }, cancellationToken: Cancellation)).DisposeAsync();
+        await (await _actors.Locks.AcquireAsync("a", Request with { Lease = kind }, cancellationToken: Cancel)).DisposeAsync();
         Assert.Equal([early], released);
     }
 
@@ -175,7 +173,7 @@ public sealed class SessionLockTests : IAsyncDisposable
         _lock.OnAcquire = _ => asked++ == 0
             ? Task.FromResult<LockReply>(new LockReply.Waiting(new LockTicket(1, 1, default), 0))
             : Task.FromException<LockReply>(new RecordFaultException(ActorsErrorCode.Fenced, "Fenced."));
-        var acquiring = _actors.Locks.AcquireLeaseAsync("a", new AcquireLock { RequestId = "1", Owner = "one" }, TimeSpan.FromSeconds(3), Cancellation);
+        var acquiring = _actors.Locks.AcquireLeaseAsync("a", new AcquireLock { RequestId = "1", Owner = "one" }, TimeSpan.FromSeconds(3), Cancel);
         await UntilAsync(() => acquiring.IsCompleted, 0.5);
         Assert.Equal(ActorsErrorCode.OutcomeUnknown, (await Assert.ThrowsAsync<ActorsException>(() => acquiring)).Code);
     }
@@ -191,7 +189,7 @@ public sealed class SessionLockTests : IAsyncDisposable
             _time.Advance(TimeSpan.FromSeconds(1));
             return Task.FromResult<LockReply>(new LockReply.Refused(new Refusal(ActorsErrorCode.SessionEnded, "ended")));
         };
-        await using var handle = await _actors.Locks.AcquireAsync("a", Request, TimeSpan.FromSeconds(4), Cancellation);
+        await using var handle = await _actors.Locks.AcquireAsync("a", Request, TimeSpan.FromSeconds(4), Cancel);
         Assert.Equal([4.0, 3.0], waits);
     }
 
@@ -199,7 +197,7 @@ public sealed class SessionLockTests : IAsyncDisposable
     public async Task Nothing_is_listened_for_on_account_of_a_lock_that_was_not_got()
     {
         _lock.OnAcquire = _ => Task.FromResult<LockReply>(new LockReply.Refused(new Refusal(ActorsErrorCode.LockHeld, "held")));
-        Assert.Null(await _actors.Locks.TryAcquireAsync("a", Request, cancellationToken: Cancellation));
+        Assert.Null(await _actors.Locks.TryAcquireAsync("a", Request, cancellationToken: Cancel));
         await PassAsync(seconds: 1);
         Session.Tell(ScriptedSession.Opened(new SessionNote(1, "b", "0", SessionNoteKind.Lost, "late")));
         await PassAsync(seconds: 5);
@@ -219,7 +217,7 @@ public sealed class SessionLockTests : IAsyncDisposable
             if (unanswered && asked.Count == 1) throw new TimeoutException();
             return Task.FromResult<LockReply>(new LockReply.Refused(new Refusal(code, "no")));
         };
-        Task acquiring = _actors.Locks.TryAcquireAsync("a", Request, cancellationToken: Cancellation);
+        Task acquiring = _actors.Locks.TryAcquireAsync("a", Request, cancellationToken: Cancel);
         await UntilAsync(() => acquiring.IsCompleted, 0.1);
         await acquiring.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await PassAsync(seconds: 1);
@@ -229,8 +227,8 @@ public sealed class SessionLockTests : IAsyncDisposable
     [Fact]
     public async Task Notes_tell_of_one_lock_and_are_said_to_have_been_seen()
     {
-        await using var revoked = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
-        await using var lost = await _actors.Locks.AcquireAsync("b", Request, cancellationToken: Cancellation);
+        await using var revoked = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancel);
+        await using var lost = await _actors.Locks.AcquireAsync("b", Request, cancellationToken: Cancel);
         Session.Tell(ScriptedSession.Opened(new SessionNote(1, "a", revoked.LeaseId, SessionNoteKind.Revoked, "tidy up")));
         await UntilAsync(() => revoked.RevokeRequested.IsCancellationRequested);
         Assert.Equal("tidy up", revoked.Reason);
@@ -253,7 +251,7 @@ public sealed class SessionLockTests : IAsyncDisposable
             asked = command;
             return granted.Task;
         };
-        var acquiring = _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        var acquiring = _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         await UntilAsync(() => asked is not null);
         Session.Tell(ScriptedSession.Opened(new SessionNote(1, "a", asked!.RequestId, SessionNoteKind.Revoked, "tidy up")));
         await PassAsync(seconds: 0);
@@ -265,7 +263,7 @@ public sealed class SessionLockTests : IAsyncDisposable
     [Fact]
     public async Task A_release_that_did_not_get_through_is_repeated()
     {
-        var handle = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        var handle = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         var attempts = 0;
         _lock.OnRelease = _ => attempts++ < 3 ? Task.FromException<LockReply>(new TimeoutException()) : new TaskCompletionSource<LockReply>().Task;
         var releasing = handle.DisposeAsync().AsTask();
@@ -341,7 +339,7 @@ public sealed class SessionLockTests : IAsyncDisposable
     [Fact]
     public async Task A_client_that_is_disposed_of_tells_its_holders_and_ends_its_session()
     {
-        var handle = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancellation);
+        var handle = await _actors.Locks.AcquireAsync("a", Request, cancellationToken: Cancel);
         await _actors.DisposeAsync();
         Assert.True(handle.Lost.IsCancellationRequested);
         Assert.Equal(1, Session.Ends);
@@ -357,12 +355,12 @@ public sealed class SessionLockTests : IAsyncDisposable
 
     private async Task<SessionReply> OpenSlowlyAsync()
     {
-        await Task.Delay(_opening, Cancellation);
+        await Task.Delay(_opening, Cancel);
         return ScriptedSession.Opened();
     }
 
     private async Task<string> ForgetAsync(LockLeaseKind kind)
-        => (await _actors.Locks.AcquireAsync("a", Request with { Lease = kind }, cancellationToken: Cancellation)).LeaseId;
+        => (await _actors.Locks.AcquireAsync("a", Request with { Lease = kind }, cancellationToken: Cancel)).LeaseId;
 
     private object Find(GrainId id)
     {
@@ -383,7 +381,7 @@ public sealed class SessionLockTests : IAsyncDisposable
         for (var passed = 0.0; passed <= seconds; passed += 0.5)
         {
             _time.Advance(TimeSpan.FromSeconds(passed == 0 ? 0 : 0.5));
-            await Task.Delay(5, Cancellation);
+            await Task.Delay(5, Cancel);
         }
     }
 
@@ -391,6 +389,6 @@ public sealed class SessionLockTests : IAsyncDisposable
         => Eventually.StepAsync(condition, () =>
         {
             _time.Advance(TimeSpan.FromSeconds(stepSeconds));
-            return Task.Delay(5, Cancellation);
+            return Task.Delay(5, Cancel);
         });
 }

@@ -21,8 +21,6 @@ public sealed class AddressServer : IAsyncLifetime
 
     internal string Folder { get; private set; } = "";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         if (!OperatingSystem.IsLinux()) return;

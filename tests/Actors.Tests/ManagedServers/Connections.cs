@@ -10,8 +10,6 @@ namespace Actors.Tests.ManagedServers;
 /// <summary>Starts the two users of PostgreSQL, the record store and membership, as a silo does.</summary>
 internal static class Connections
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     internal static RecordWrite Insert(string kind, string key, string state = "{}")
         => new() { Key = RecordKey.Create(kind, key), Action = WriteAction.Insert, ExpectedVersion = 0, State = state };
 

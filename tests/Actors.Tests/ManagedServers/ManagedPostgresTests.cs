@@ -16,8 +16,6 @@ namespace Actors.Tests.ManagedServers;
 [SecondTier]
 public sealed class ManagedPostgresTests(ManagedPostgresTests.Servers servers) : IClassFixture<ManagedPostgresTests.Servers>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_start_waits_while_the_name_leads_to_a_standby()
     {

@@ -12,8 +12,6 @@ namespace Actors.Tests.ManagedServers;
 /// <summary>What a silo says about a provider's Redis.</summary>
 public sealed class ManagedRedisTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_untrusted_certificate_is_named()
     {

@@ -10,8 +10,6 @@ namespace Actors.Tests.ManagedServers;
 [SecondTier]
 public sealed class NeonTests(SharedPostgres postgres)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Only_the_settings_that_Neon_has_off_by_design_are_accepted()
     {

@@ -21,11 +21,9 @@ public sealed class NewestDependencyTests(SharedPostgres postgres) : IDisposable
 
     private static readonly string Newest = Path.Combine(AppContext.BaseDirectory, "newest");
 
-    private readonly string _silo = Directory.CreateTempSubdirectory("actors-newest-").FullName;
+    private readonly TempFolder _silo = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
-    public void Dispose() => Directory.Delete(_silo, recursive: true);
+    public void Dispose() => _silo.Dispose();
 
     // A commit also uses the private members that CommitConnection names.
     [Theory]
@@ -45,7 +43,7 @@ public sealed class NewestDependencyTests(SharedPostgres postgres) : IDisposable
         };
         if (redis is not null) settings["ConnectionStrings:actors-redis"] = redis.ConnectionString;
         await using var silo = NodeProcess.Silo(settings);
-        silo.OtherBuild = _silo;
+        silo.OtherBuild = _silo.Path;
         await silo.StartAsync(Cancel);
 
         using var written = await silo.Http.PutAsJsonAsync("/v1/entities/document/a", new { n = 1 }, Cancel);
@@ -105,13 +103,13 @@ public sealed class NewestDependencyTests(SharedPostgres postgres) : IDisposable
     {
         var output = new DirectoryInfo(AppContext.BaseDirectory);
         var built = Path.Combine(output.Parent!.Parent!.FullName, "Actors.Silo", output.Name);
-        foreach (var file in Directory.GetFiles(built)) File.Copy(file, Path.Combine(_silo, Path.GetFileName(file)));
+        foreach (var file in Directory.GetFiles(built)) File.Copy(file, _silo.Combine(Path.GetFileName(file)));
 
         // The host prefers a file of the application to that of the shared framework only if the manifest lists a higher version.
         var assemblies = new JsonObject();
         foreach (var file in Directory.GetFiles(Newest))
         {
-            File.Copy(file, Path.Combine(_silo, Path.GetFileName(file)), overwrite: true);
+            File.Copy(file, _silo.Combine(Path.GetFileName(file)), overwrite: true);
             assemblies[Path.GetFileName(file)] = new JsonObject
             {
                 ["assemblyVersion"] = $"{AssemblyName.GetAssemblyName(file).Version}",
@@ -119,7 +117,7 @@ public sealed class NewestDependencyTests(SharedPostgres postgres) : IDisposable
             };
         }
 
-        var path = Path.Combine(_silo, "Actors.Silo.deps.json");
+        var path = _silo.Combine("Actors.Silo.deps.json");
         var manifest = JsonNode.Parse(File.ReadAllText(path))!;
         var packages = manifest["targets"]!.AsObject().Single().Value!.AsObject();
         PackageOf(Npgsql)["runtime"] = assemblies;

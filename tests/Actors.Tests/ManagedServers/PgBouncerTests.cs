@@ -12,8 +12,6 @@ namespace Actors.Tests.ManagedServers;
 [SecondTier]
 public sealed class PgBouncerTests(SharedPostgres postgres)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("")]
     [InlineData("ignore_startup_parameters = options,search_path")]

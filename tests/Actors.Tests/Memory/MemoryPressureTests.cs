@@ -22,8 +22,6 @@ public sealed class MemoryPressureTests : IAsyncLifetime
     private readonly SlowCalls _calls = new();
     private ActorsTestHost _host = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => _host = await ActorsTestHost.StartAsync(silo: silo =>
     {
         silo.Services.AddSingleton<IHeap>(_heap);
@@ -139,7 +137,7 @@ public sealed class MemoryPressureTests : IAsyncLifetime
     }
 
     private Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, object? body)
-        => _host.Http.SendAsync(new HttpRequestMessage(method, path) { Content = body is null ? null : JsonContent.Create(body) }, Cancel);
+        => _host.Http.RequestAsync(method, path, body);
 
     private async Task<JsonElement> OkAsync(HttpMethod method, string path, object? body = null)
     {

@@ -12,8 +12,6 @@ public sealed class BrowserTests
 {
     private static readonly NodeJs Node = new("console");
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_page_shows_the_status_of_a_saga_and_open_streams_do_not_delay_a_shutdown()
     {

@@ -42,13 +42,8 @@ internal static class Followers
     internal static Follower<T> Follow<T>(this IAsyncEnumerable<T> items) => new(items);
 
     /// <summary>Returns when the headers of a stream have arrived.</summary>
-    internal static async Task<HttpResponseMessage> OpenAsync(this HttpClient http, string path, string? last = null, string? token = null)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Get, path);
-        if (last is not null) request.Headers.Add("Last-Event-ID", last);
-        if (token is not null) request.Headers.Authorization = new("Bearer", token);
-        return await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, TestContext.Current.CancellationToken);
-    }
+    internal static Task<HttpResponseMessage> OpenAsync(this HttpClient http, string path, string? last = null, string? token = null)
+        => http.RequestStreamAsync(HttpMethod.Get, path, ("Last-Event-ID", last), TestHttp.Bearer(token));
 
     internal static async Task<Follower<SseItem<string>>> FollowAsync(
         this HttpClient http, string path, string? last = null, string? token = null)

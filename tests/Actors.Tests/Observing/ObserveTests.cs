@@ -8,8 +8,6 @@ namespace Actors.Tests.Observing;
 
 public sealed class ObserveTests(ObservedNode node) : IClassFixture<ObservedNode>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ActorsClient Client => node.Host.Client;
 
     [Fact]

@@ -6,8 +6,6 @@ namespace Actors.Tests.Observing;
 [SecondTier]
 public sealed class RestoredObserverTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_observer_is_told_that_its_version_was_lost_and_a_new_one_gets_the_restored_state()
     {

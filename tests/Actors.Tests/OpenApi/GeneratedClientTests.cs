@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
+using Actors.Tests.Support;
 using NJsonSchema.CodeGeneration.CSharp;
 using NSwag.CodeGeneration.CSharp;
 using NSwag.CodeGeneration.OperationNameGenerators;
@@ -51,11 +52,9 @@ public sealed class GeneratedClientTests(DescribedNode node) : IClassFixture<Des
         }
         """;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("actors-nswag-").FullName;
+    private readonly TempFolder _folder = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task It_sends_and_reads_large_numbers_exact_decimals_and_derived_types()
@@ -94,22 +93,22 @@ public sealed class GeneratedClientTests(DescribedNode node) : IClassFixture<Des
 
     private async Task<Assembly> CompileAsync(string client)
     {
-        await File.WriteAllTextAsync(Path.Combine(_folder, "Client.cs"), client, Cancel);
-        await File.WriteAllTextAsync(Path.Combine(_folder, "Caller.cs"), Caller, Cancel);
+        await File.WriteAllTextAsync(_folder.Combine("Client.cs"), client, Cancel);
+        await File.WriteAllTextAsync(_folder.Combine("Caller.cs"), Caller, Cancel);
         var framework = Directory.GetFiles(RuntimeEnvironment.GetRuntimeDirectory(), "System.*.dll")
             .Where(file => !file.EndsWith(".Native.dll", StringComparison.Ordinal));
-        await File.WriteAllLinesAsync(Path.Combine(_folder, "references"), framework.Select(file => $"-reference:\"{file}\""), Cancel);
+        await File.WriteAllLinesAsync(_folder.Combine("references"), framework.Select(file => $"-reference:\"{file}\""), Cancel);
 
         var compiler = GetType().Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(one => one.Key == "Compiler").Value!;
         string[] arguments = [compiler, "-warn:0", "-target:library", "-out:Client.dll", "@references", "Client.cs", "Caller.cs"];
         using var process = Process.Start(new ProcessStartInfo("dotnet", arguments)
         {
-            WorkingDirectory = _folder,
+            WorkingDirectory = _folder.Path,
             RedirectStandardOutput = true,
         })!;
         var errors = await process.StandardOutput.ReadToEndAsync(Cancel);
         await process.WaitForExitAsync(Cancel);
         Assert.True(process.ExitCode == 0, errors);
-        return Assembly.Load(await File.ReadAllBytesAsync(Path.Combine(_folder, "Client.dll"), Cancel));
+        return Assembly.Load(await File.ReadAllBytesAsync(_folder.Combine("Client.dll"), Cancel));
     }
 }

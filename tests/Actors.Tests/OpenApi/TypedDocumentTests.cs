@@ -16,8 +16,6 @@ public sealed partial class TypedDocumentTests(DescribedNode node) : IClassFixtu
 
     private readonly TaskCompletionSource _ended = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose()
     {
         node.OnList = null;

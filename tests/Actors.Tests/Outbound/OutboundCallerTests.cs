@@ -8,8 +8,6 @@ namespace Actors.Tests.Outbound;
 
 public sealed class OutboundCallerTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("127.0.0.1")]
     [InlineData("127.1")]

@@ -77,9 +77,7 @@ public sealed class OverviewTests
 
     private static async Task SendAsync(ActorsTestHost host, HttpMethod method, string path, object? body = null, params (string Name, string Value)[] headers)
     {
-        using var request = new HttpRequestMessage(method, path) { Content = body is null ? null : JsonContent.Create(body) };
-        foreach (var (name, value) in headers) request.Headers.Add(name, value);
-        using var response = await host.Http.SendAsync(request, Cancel);
+        using var response = await host.Http.RequestAsync(method, path, body, [.. headers]);
         Assert.True(response.IsSuccessStatusCode || headers.Length > 0, await response.Content.ReadAsStringAsync(Cancel));
     }
 

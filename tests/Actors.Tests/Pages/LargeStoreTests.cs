@@ -11,8 +11,6 @@ public sealed class LargeStoreTests(SharedPostgres postgres)
 {
     private const int Sagas = 12_000;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("sqlite")]
     [InlineData("postgres")]

@@ -15,8 +15,6 @@ public sealed class ListIndexUpgradeTests(SharedPostgres postgres)
     private const string Mark = "select value from meta where key = 'list_indexes'";
     private const string Kind = "entity/tagged";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_open_transaction_delays_the_indexes_but_not_the_start_or_writes()
     {

@@ -30,8 +30,6 @@ internal sealed class ListedNode : IAsyncDisposable
     /// <summary>The records in all counts by status so far.</summary>
     internal long Counted => _databases.Sum(database => database.Counted);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <param name="providers">Such as "sqlite" or "memory,postgres".</param>
     /// <param name="postgres">The server.</param>
     internal static async Task<ListedNode> StartAsync(string providers, SharedPostgres postgres)

@@ -15,8 +15,6 @@ public sealed class PageTests(SharedPostgres postgres)
     private const int LargeCharacters = 200_000;
     private const int ReadMax = (4 * 1024 * 1024) + LargeCharacters + 1000;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("memory")]
     [InlineData("sqlite")]

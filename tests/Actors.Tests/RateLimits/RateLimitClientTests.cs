@@ -18,8 +18,6 @@ public sealed class RateLimitClientTests
 
     public RateLimitClientTests() => _client = new RateLimitClient(CallAsync, TimeSpan.FromSeconds(1), _time);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Requests_that_arrive_during_a_call_share_the_next_and_get_their_own_replies()
     {

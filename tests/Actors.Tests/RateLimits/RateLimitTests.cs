@@ -24,8 +24,6 @@ public sealed class RateLimitNode : IAsyncLifetime
 
 public sealed class RateLimitTests(RateLimitNode node) : IClassFixture<RateLimitNode>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private RateLimitClient Limits => node.Host.Client.RateLimits;
 
     [Fact]

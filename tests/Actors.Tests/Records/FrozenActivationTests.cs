@@ -24,8 +24,6 @@ public sealed class FrozenActivationTests : IAsyncLifetime
 
     public FrozenActivationTests() => _stuck = new StuckDatabase(_database);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ILockGrain OldLock => _old.Grains.GetRecordGrain<ILockGrain>(GrainTypes.Lock, "a");
 
     public async ValueTask InitializeAsync()

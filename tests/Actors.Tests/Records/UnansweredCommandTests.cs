@@ -10,8 +10,6 @@ public sealed class UnansweredCommandTests : IAsyncLifetime
 {
     private readonly CellBench _bench = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => await _bench.StartAsync();
 
     public ValueTask DisposeAsync() => _bench.DisposeAsync();

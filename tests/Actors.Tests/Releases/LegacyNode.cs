@@ -55,10 +55,7 @@ public sealed class LegacyNode : IAsyncLifetime
     /// <summary>Sends a request, checks the status of its response, and returns the body.</summary>
     internal async Task<JsonNode> SendAsync(int status, string method, string path, object? body = null, string? requestId = null)
     {
-        using var request = new HttpRequestMessage(new HttpMethod(method), $"/v1/{path}");
-        if (body is not null) request.Content = JsonContent.Create(body);
-        if (requestId is not null) request.Headers.Add("Idempotency-Key", requestId);
-        using var response = await Host.Http.SendAsync(request, TestContext.Current.CancellationToken);
+        using var response = await Host.Http.RequestAsync(new HttpMethod(method), $"/v1/{path}", body, ("Idempotency-Key", requestId));
         var text = await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.True((int)response.StatusCode == status, $"{method} {path}: {(int)response.StatusCode} {text}");
         return text.Length == 0 ? new JsonObject() : JsonNode.Parse(text)!;

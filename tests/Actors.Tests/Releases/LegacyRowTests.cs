@@ -9,8 +9,6 @@ namespace Actors.Tests.Releases;
 /// <summary>Entities, receipts and locks of 0.1.0 in states that its recorded stores do not have.</summary>
 public sealed class LegacyRowTests(LegacyNode node) : IClassFixture<LegacyNode>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_entity_that_was_rewritten_with_version_0_is_listed_with_the_version_of_its_row()
     {
@@ -48,7 +46,7 @@ public sealed class LegacyRowTests(LegacyNode node) : IClassFixture<LegacyNode>
     {
         await node.PutEntityAsync("document", "other", "\"a, b\"", LegacyNode.Receipt("put", "put\0" + """{"value":"a, b"}"""));
 
-        var problem = await node.SendAsync(422, "PUT", "entities/document/other", "a,b", "put");
+        var problem = await node.SendAsync(422, "PUT", "entities/document/other", "\"a,b\"", "put");
 
         Assert.Equal("request-id-reused", (string?)problem["code"]);
     }

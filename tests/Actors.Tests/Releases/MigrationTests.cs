@@ -34,8 +34,6 @@ public sealed class MigrationTests(SharedPostgres postgres)
         union select prosrc from pg_proc where pronamespace = 'actors'::regnamespace and proname <> 'mark_unindexed' order by 1
         """;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [MemberData(nameof(Recording.StoresByTier), MemberType = typeof(Recording))]
     public async Task A_migrated_store_has_the_tables_of_a_new_one(string store)

@@ -8,8 +8,6 @@ namespace Actors.Tests.Releases;
 /// <summary>The program in silo/ with the settings of a recording.</summary>
 internal static class RecordedSilo
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>Returns a silo on these databases. It is not started yet.</summary>
     internal static NodeProcess Create(IReadOnlyList<StoreCopy> databases, Recording recording)
     {
@@ -83,9 +81,8 @@ internal static class RecordedSilo
     private static async Task<List<(DateTimeOffset StartedAt, string Id)>> ListSagasAsync(
         HttpClient http, Recording recording, string order)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"/v1/sagas?view=summary&limit=1000{order}");
-        if (recording.OwnerToken is { } token) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
-        using var response = await http.SendAsync(request, Cancel);
+        using var response = await http.RequestAsync(
+            HttpMethod.Get, $"/v1/sagas?view=summary&limit=1000{order}", body: null, TestHttp.Bearer(recording.OwnerToken));
         var page = JsonNode.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(Cancel))!;
         return [.. page["items"]!.AsArray().Select(saga => ((DateTimeOffset)saga!["startedAt"]!, (string)saga["id"]!))];
     }

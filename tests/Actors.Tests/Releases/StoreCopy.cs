@@ -4,6 +4,7 @@ using Actors.Storage;
 using Actors.Storage.Postgres;
 using Actors.Storage.Sqlite;
 using Actors.Tests.Storage;
+using Actors.Tests.Support;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
@@ -12,14 +13,12 @@ namespace Actors.Tests.Releases;
 /// <summary>A SQLite or PostgreSQL store of one test: empty, or a copy of one that a release has written.</summary>
 internal sealed class StoreCopy(string? postgres) : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("actors-release-").FullName;
+    private readonly TempFolder _folder = new();
 
     /// <summary>The connection string; null for SQLite.</summary>
     internal string? Postgres => postgres;
 
-    internal string SqlitePath => Path.Combine(_folder, "actors.db");
-
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+    internal string SqlitePath => _folder.Combine("actors.db");
 
     internal static async Task<StoreCopy> EmptyAsync(string provider, SharedPostgres server)
         => new(provider == "postgres" ? await server.CreateDatabaseAsync(Cancel) : null);
@@ -92,5 +91,5 @@ internal sealed class StoreCopy(string? postgres) : IDisposable
         return rows;
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 }

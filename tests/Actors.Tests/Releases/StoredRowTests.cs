@@ -48,8 +48,6 @@ public sealed class StoredRowTests(SharedPostgres postgres)
         .Select(folder => Path.GetFileName(folder))
         .Where(release => release != "0.1.0")];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [MemberData(nameof(Releases))]
     public void Every_member_that_a_release_could_store_is_still_read(string release)

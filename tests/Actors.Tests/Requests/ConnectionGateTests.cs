@@ -19,8 +19,6 @@ public sealed class ConnectionGateTests(HttpNode node) : IClassFixture<HttpNode>
 {
     private static TimeSpan Limit => Eventually.DefaultTimeout;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("Max open files            524288               524288               files", 11_596)]
     [InlineData("Max open files            4096                 524288               files", 3072)]

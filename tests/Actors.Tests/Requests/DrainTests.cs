@@ -9,8 +9,6 @@ namespace Actors.Tests.Requests;
 /// <summary>A node that is told to stop serves on for a while, sends callers elsewhere, and keeps nobody waiting.</summary>
 public sealed class DrainTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task A_node_that_stops_is_not_ready_serves_on_and_lets_go_of_those_who_wait()
@@ -42,12 +40,8 @@ public sealed class DrainTests
         await stopping;
     }
 
-    private static async Task<HttpResponseMessage> AcquireAsync(HttpClient http, int wait)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Post, "/v1/locks/held/leases") { Content = JsonContent.Create(new { owner = "second" }) };
-        request.Headers.Add("Prefer", $"wait={wait}");
-        return await http.SendAsync(request, Cancel);
-    }
+    private static Task<HttpResponseMessage> AcquireAsync(HttpClient http, int wait)
+        => http.RequestAsync(HttpMethod.Post, "/v1/locks/held/leases", new { owner = "second" }, ("Prefer", $"wait={wait}"));
 
     private static async Task<int> WaitingAsync(HttpClient http)
         => (await http.GetFromJsonAsync<JsonElement>("/v1/locks/held", Cancel)).GetProperty("waiting").GetInt32();

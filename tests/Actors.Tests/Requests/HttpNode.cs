@@ -20,17 +20,9 @@ public sealed class HttpNode : IAsyncLifetime
     public ValueTask DisposeAsync() => _host!.DisposeAsync();
 
     /// <summary>Sends a request through any HTTP client.</summary>
-    internal static async Task<(int Status, JsonNode? Body)> SendAsync(
+    internal static Task<(int Status, JsonNode? Body)> SendAsync(
         ActorsTestHost host, HttpMethod method, string path, string? json, params (string Name, string Value)[] headers)
-    {
-        var cancel = TestContext.Current.CancellationToken;
-        using var request = new HttpRequestMessage(method, path);
-        if (json is not null) request.Content = new StringContent(json, Encoding.UTF8, "application/json");
-        foreach (var (name, value) in headers) Assert.True(request.Headers.TryAddWithoutValidation(name, value));
-        using var response = await host.Http.SendAsync(request, cancel);
-        var text = await response.Content.ReadAsStringAsync(cancel);
-        return ((int)response.StatusCode, text.Length == 0 ? null : JsonNode.Parse(text));
-    }
+        => host.Http.RequestJsonAsync(method, path, json, [.. headers]);
 
     internal Task<(int Status, JsonNode? Body)> SendAsync(HttpMethod method, string path, string? json, params (string Name, string Value)[] headers)
         => SendAsync(Host, method, path, json, headers);

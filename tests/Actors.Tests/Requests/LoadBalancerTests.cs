@@ -21,8 +21,6 @@ public sealed class LoadBalancerTests
 
     private readonly ConcurrentQueue<(string Line, string Key, string Body)> _attempts = [];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(Leases, 2, HttpStatusCode.OK, 3)]
     [InlineData("/v1/tokens", 1, HttpStatusCode.GatewayTimeout, 1)]

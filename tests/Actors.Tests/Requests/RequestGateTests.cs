@@ -15,8 +15,6 @@ public sealed class RequestGateTests : IAsyncLifetime
     private readonly HeldDatabase _database = new();
     private ActorsTestHost _host = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => _host = await ActorsTestHost.StartAsync(
         actors => actors.UseDatabase(_database),
         silo =>
@@ -106,12 +104,8 @@ public sealed class RequestGateTests : IAsyncLifetime
     private Task<HttpResponseMessage> PutAsync(string key, int length)
         => _host.Http.PutAsync($"/v1/entities/document/{key}", new StringContent($"{{\"text\":\"{new string('x', length)}\"}}", Encoding.UTF8, "application/json"), Cancel);
 
-    private async Task<HttpResponseMessage> AcquireAsync(string name, int wait)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"/v1/locks/{name}/leases") { Content = JsonContent.Create(new { owner = "me" }) };
-        if (wait > 0) request.Headers.Add("Prefer", $"wait={wait}");
-        return await _host.Http.SendAsync(request, Cancel);
-    }
+    private Task<HttpResponseMessage> AcquireAsync(string name, int wait)
+        => _host.Http.RequestAsync(HttpMethod.Post, $"/v1/locks/{name}/leases", new { owner = "me" }, TestHttp.Wait(wait));
 
     private async Task<long> ValueAsync(string key)
     {

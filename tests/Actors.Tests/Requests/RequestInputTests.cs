@@ -10,8 +10,6 @@ public sealed class RequestInputTests(HttpNode node) : IClassFixture<HttpNode>
 
     private readonly string _document = $"/v1/entities/document/{Guid.NewGuid():N}";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("PATCH", "application/json-patch+json", JsonPatch)]
     [InlineData("PATCH", "application/json", JsonPatch)]

@@ -15,11 +15,10 @@ using Microsoft.Extensions.Hosting;
 namespace Actors.Tests.Restores;
 
 /// <summary>What applications and operators see of a store that was restored with --paused.</summary>
+[Collection(LongestFirst.Mark + nameof(PausedStoreTests))]
 public sealed class PausedStoreTests
 {
     private static readonly TimeSpan Hours = TimeSpan.FromHours(3);
-
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Timers_schedules_and_sagas_wait_for_the_resumption_and_then_run_once()

@@ -20,8 +20,6 @@ public sealed class RestoreTests
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Patience = Eventually.DefaultTimeout;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task No_number_repeats_even_if_one_backup_is_restored_twice_or_lacks_the_record()

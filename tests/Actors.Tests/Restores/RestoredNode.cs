@@ -4,6 +4,7 @@ using Actors.Cli.Store;
 using Actors.Storage;
 using Actors.Testing;
 using Actors.Tests.Subscriptions;
+using Actors.Tests.Support;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -15,18 +16,16 @@ internal sealed class RestoredNode : IAsyncDisposable
     /// <summary>Longer than any test, so that only <see cref="EndHoldAsync"/> ends it.</summary>
     internal static readonly TimeSpan Hold = TimeSpan.FromMinutes(10);
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-restore-");
+    private readonly TempFolder _folder = new();
     private Action<ISiloBuilder>? _configure;
 
     internal ActorsTestHost Host { get; private set; } = null!;
 
     internal ActorsClient Client => Host.Client;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+    private string Live => _folder.Combine("actors.db");
 
-    private string Live => Path.Combine(_folder.FullName, "actors.db");
-
-    private string Backup => Path.Combine(_folder.FullName, "backup.db");
+    private string Backup => _folder.Combine("backup.db");
 
     internal static async Task<RestoredNode> StartAsync(Action<ISiloBuilder>? configure = null)
     {
@@ -38,7 +37,7 @@ internal sealed class RestoredNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Host.DisposeAsync();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     internal void BackUp() => Execute($"vacuum into '{Backup}'");
@@ -47,7 +46,7 @@ internal sealed class RestoredNode : IAsyncDisposable
     internal async Task RestoreAsync()
     {
         await Host.DisposeAsync();
-        foreach (var file in _folder.GetFiles("actors.db*")) file.Delete();
+        foreach (var file in new DirectoryInfo(_folder.Path).GetFiles("actors.db*")) file.Delete();
         File.Copy(Backup, Live);
         Execute($"insert into meta values ('{MetaKeys.Restored}', 'yes')");
         await StartHostAsync();
@@ -57,10 +56,10 @@ internal sealed class RestoredNode : IAsyncDisposable
     internal async Task RestorePausedAsync()
     {
         await Host.DisposeAsync();
-        foreach (var file in _folder.GetFiles("actors.db*")) file.Delete();
+        foreach (var file in new DirectoryInfo(_folder.Path).GetFiles("actors.db*")) file.Delete();
         File.Copy(Backup, Live);
         var recovery = new Recovery(TimeSpan.Zero, Pauses: true);
-        await RestoredCommand.RunAsync(StoreLocation.Find(_folder.FullName, []), recovery, Backups.TestLocation.Silent);
+        await RestoredCommand.RunAsync(StoreLocation.Find(_folder.Path, []), recovery, Backups.TestLocation.Silent);
         await StartHostAsync();
     }
 
@@ -96,9 +95,7 @@ internal sealed class RestoredNode : IAsyncDisposable
 
     internal async Task<Answer> SendAsync(HttpMethod method, string path, object? body = null, string? ifMatch = null)
     {
-        using var request = new HttpRequestMessage(method, $"/v1/{path}") { Content = body is null ? null : JsonContent.Create(body) };
-        if (ifMatch is not null) request.Headers.Add("If-Match", ifMatch);
-        using var response = await Host.Http.SendAsync(request, Cancel);
+        using var response = await Host.Http.RequestAsync(method, $"/v1/{path}", body, ("If-Match", ifMatch));
         var text = await response.Content.ReadAsStringAsync(Cancel);
         var json = JsonNode.Parse(text.Length == 0 ? "{}" : text)!;
         return new Answer((int)response.StatusCode, json, response.Headers.ETag?.Tag, response.Headers.RetryAfter?.Delta);

@@ -14,18 +14,16 @@ namespace Actors.Tests.Restores;
 /// <summary>What a store notices about its past without being told.</summary>
 public sealed class UnmarkedRestoreTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-unmarked-");
+    private readonly TempFolder _folder = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+    private string Live => _folder.Combine("actors.db");
 
-    private string Live => Path.Combine(_folder.FullName, "actors.db");
-
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task An_older_copy_of_the_file_is_recovered_and_an_equal_one_is_not()
     {
-        var copy = Path.Combine(_folder.FullName, "copy");
+        var copy = _folder.Combine("copy");
         await WriteAsync();
         File.Copy(Live, copy);
         File.Copy(copy, Live, overwrite: true);

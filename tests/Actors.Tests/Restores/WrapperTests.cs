@@ -6,6 +6,7 @@ using Actors.Storage.Postgres;
 using Actors.Storage.Sqlite;
 using Actors.Testing;
 using Actors.Tests.Storage;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Testing;
@@ -15,11 +16,9 @@ namespace Actors.Tests.Restores;
 /// <summary>Users' own databases and stores keep the safeguards of ours that they wrap, or are refused at the start.</summary>
 public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-wrapper-");
+    private readonly TempFolder _folder = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("the database")]
@@ -291,7 +290,7 @@ public sealed class WrapperTests(SharedPostgres postgres) : IDisposable
     private static Action<ISiloBuilder> WrapStore(Func<IServiceProvider, IRecordStore> inner)
         => silo => silo.Services.AddSingleton<IRecordStore>(provider => new StoreWrapper(inner(provider)));
 
-    private SqliteDatabase Sqlite() => new(new SqliteStorageOptions { Path = Path.Combine(_folder.FullName, "a.db") }, TimeProvider.System);
+    private SqliteDatabase Sqlite() => new(new SqliteStorageOptions { Path = _folder.Combine("a.db") }, TimeProvider.System);
 
     private sealed class OwnId(IRecordDatabase inner) : DatabaseWrapper(inner)
     {

@@ -22,8 +22,6 @@ public sealed class ScheduleTests : IAsyncLifetime
     private ActorsTestHost _host = null!;
     private bool _lacksJob;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ScheduleClient Schedules => _host.Client.Schedules;
 
     public async ValueTask InitializeAsync() => _host = SchemaHandler.Watch(

@@ -14,13 +14,11 @@ public sealed class CallerCertificateTests : IDisposable
     private readonly TestAuthority _servers = new("servers");
     private readonly TestAuthority _callers = new("callers");
     private readonly TestAuthority _others = new("others");
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("callers-");
-
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+    private readonly TempFolder _folder = new();
 
     public void Dispose()
     {
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
         foreach (var authority in new[] { _servers, _callers, _others }) authority.Dispose();
     }
 
@@ -60,7 +58,7 @@ public sealed class CallerCertificateTests : IDisposable
     private async Task<ActorsTestHost> StartAsync(string? authorities = null, string right = "locks:write:orders.*")
     {
         var (certificate, key) = _servers.Issue("spiffe://example.com/actors");
-        var files = new[] { certificate, key, authorities ?? _callers.Pem }.Select((text, i) => (Path: Path.Combine(_folder.FullName, $"{i}.pem"), Text: text)).ToList();
+        var files = new[] { certificate, key, authorities ?? _callers.Pem }.Select((text, i) => (Path: _folder.Combine($"{i}.pem"), Text: text)).ToList();
         foreach (var file in files) await File.WriteAllTextAsync(file.Path, file.Text, Cancel);
         return await ActorsTestHost.StartAsync(silo: silo =>
         {

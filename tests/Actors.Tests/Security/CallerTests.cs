@@ -78,9 +78,7 @@ public sealed class CallerTests(GuardedNode node) : IClassFixture<GuardedNode>
     /// <summary>Some responses never end.</summary>
     private async Task<int> StatusAsync(string? token, string method, string address)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Parse(method), address);
-        if (token is not null) request.Headers.Authorization = new("Bearer", token);
-        using var response = await node.Host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, TestContext.Current.CancellationToken);
+        using var response = await node.Host.Http.RequestStreamAsync(HttpMethod.Parse(method), address, TestHttp.Bearer(token));
         return (int)response.StatusCode;
     }
 

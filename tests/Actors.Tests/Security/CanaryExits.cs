@@ -24,8 +24,6 @@ internal sealed partial class CanaryExits(GuardedSagaNode node, string[] events)
         ["subscriptions/{name}"] = ["subscriptions/webhook", "subscriptions/pull", "subscriptions/dead", "subscriptions/command"],
     };
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     internal static async Task<CanaryExits> OfAsync(GuardedSagaNode node)
     {
         var feed = await node.Host.Client.Events.ReadAsync(new ReadFeed { After = "", Limit = 1000 }, Cancel);
@@ -85,8 +83,7 @@ internal sealed partial class CanaryExits(GuardedSagaNode node, string[] events)
     /// <summary>Reads an answer. The feed is read up to its last event, and another stream up to its first.</summary>
     private async Task<string> GetAsync(string path, string token)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, path) { Headers = { { "Authorization", $"Bearer {token}" } } };
-        using var response = await node.Host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Cancel);
+        using var response = await node.Host.Http.RequestStreamAsync(HttpMethod.Get, path, TestHttp.Bearer(token));
         Assert.True((int)response.StatusCode is not (400 or 401 or 500), $"{path}: {response.StatusCode}");
         if (response.Content.Headers.ContentType?.MediaType != "text/event-stream") return await response.Content.ReadAsStringAsync(Cancel);
 

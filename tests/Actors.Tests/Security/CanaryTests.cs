@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Actors.Tests.Sagas;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Shop;
@@ -25,7 +26,7 @@ public sealed class CanaryTests : IAsyncLifetime
         ["signals:write:*"] = ["READ-", "OPERATE-"],
     };
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("canary-").FullName;
+    private readonly TempFolder _folder = new();
     private readonly Telltale _telltale = new();
     private readonly GuardedSagaNode _node = new();
     private readonly List<string> _secrets = ["HIDDEN-", GuardedNode.Owner, SigningKey, StorageKey];
@@ -34,7 +35,7 @@ public sealed class CanaryTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var shop = typeof(Stock).Assembly;
-        await _node.InitializeAsync(actors => actors.UseSqlite(Path.Combine(_folder, "actors.db")).AddEntities(shop).AddSagas(shop), silo =>
+        await _node.InitializeAsync(actors => actors.UseSqlite(_folder.Combine("actors.db")).AddEntities(shop).AddSagas(shop), silo =>
         {
             silo.Configuration["Actors:Outbound:SigningKeys:0"] = SigningKey;
             silo.Configuration["Actors:Storage:SecretKeys:0"] = StorageKey;
@@ -49,7 +50,7 @@ public sealed class CanaryTests : IAsyncLifetime
     {
         await _node.DisposeAsync();
         _telltale.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -77,7 +78,7 @@ public sealed class CanaryTests : IAsyncLifetime
 
         // Latin-1 keeps each byte.
         await _node.Host.DisposeAsync();
-        var stored = Directory.GetFiles(_folder).Select(file => $"file: {File.ReadAllText(file, Encoding.Latin1)}").ToList();
+        var stored = Directory.GetFiles(_folder.Path).Select(file => $"file: {File.ReadAllText(file, Encoding.Latin1)}").ToList();
         AssertHas(stored, "entity/vault");
         Search("database", stored);
         Assert.True(_leaks.Count == 0, string.Join('\n', _leaks));

@@ -26,13 +26,11 @@ public sealed class ClusterTlsTests : IDisposable
 
     private readonly TestAuthority _authority = new("first");
     private readonly TestAuthority _other = new("other");
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("tls-");
-
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+    private readonly TempFolder _folder = new();
 
     public void Dispose()
     {
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
         _authority.Dispose();
         _other.Dispose();
     }
@@ -94,7 +92,7 @@ public sealed class ClusterTlsTests : IDisposable
     {
         var (port, gateway) = (LoopbackPorts.Next(), LoopbackPorts.Next());
         await using var host = await StartAsync(port, gateway);
-        var files = new TlsFiles(_folder.FullName, $"silo-{port}");
+        var files = new TlsFiles(_folder.Path, $"silo-{port}");
         var first = ConnectAsync(gateway, _authority.Certificate(Front));
 
         // A second authority, but the new certificate is without its key for now.
@@ -218,7 +216,7 @@ public sealed class ClusterTlsTests : IDisposable
         return builder.Build();
     }
 
-    private TlsFiles Write(string name, (string Certificate, string Key) pair, string authorities) => new TlsFiles(_folder.FullName, name).Write(pair, authorities);
+    private TlsFiles Write(string name, (string Certificate, string Key) pair, string authorities) => new TlsFiles(_folder.Path, name).Write(pair, authorities);
 
     /// <summary>Waits for the disconnect: on a busy machine, a short silence says nothing.</summary>
     private async Task<bool> IsRefusedAsync(int port, SslStreamCertificateContext? certificate, bool isPlain = false)

@@ -19,7 +19,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
 {
     private const string Credential = "of-the-pod";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
+    private readonly TempFolder _folder = new();
     private readonly List<ECDsaSecurityKey> _keys = [NewKey("one")];
     private WebApplication? _issuer;
     private int _fetches;
@@ -53,7 +53,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     {
         await _issuer!.StopAsync();
         await _issuer.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -184,7 +184,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     private static async Task<int> StatusAsync(ActorsTestHost host, string token)
         => (await HttpNode.SendAsync(host, HttpMethod.Get, "/v1/caller", null, ("Authorization", $"Bearer {token}"))).Status;
 
-    private string PathOf(string file) => Path.Combine(_folder, file);
+    private string PathOf(string file) => _folder.Combine(file);
 
     private static ECDsaSecurityKey NewKey(string id) => new(ECDsa.Create(ECCurve.NamedCurves.nistP256)) { KeyId = id };
 }

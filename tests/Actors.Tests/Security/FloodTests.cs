@@ -9,8 +9,6 @@ namespace Actors.Tests.Security;
 
 public sealed class FloodTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task API4_forged_tokens_do_not_shut_out_a_caller_whose_token_is_checked_again()
     {

@@ -74,8 +74,6 @@ public sealed class HostUserTests(HostWithLogin host) : IClassFixture<HostWithLo
 {
     private static readonly object Permit = new { key = "k", limit = 1000, periodSeconds = 1 };
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_caller_who_is_not_signed_in_is_refused()
         => Assert.Equal(401, (await SendAsync(HttpMethod.Get, "/v1/cluster", null)).Status);

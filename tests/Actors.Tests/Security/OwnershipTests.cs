@@ -80,8 +80,6 @@ public sealed class OwnershipTests(GuardedNode node) : IClassFixture<GuardedNode
         await RefuseAsync(mallory, HttpMethod.Delete, $"{role}/candidates/b");
     }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private async Task<(string Alice, string Mallory)> CallersAsync()
     {
         string[] rights = ["locks:write:*", "sessions:write:*", "roles:write:*", "groups:write:*"];

@@ -9,8 +9,6 @@ namespace Actors.Tests.Security;
 /// <summary>Callers and the background rotation handle only <see cref="HttpRequestException"/>.</summary>
 public sealed class ServiceDirectoryTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(200, "text/html", "<h1>Back soon</h1>")]
     [InlineData(200, "application/json", "[]")]

@@ -11,8 +11,6 @@ namespace Actors.Tests.Security;
 
 public sealed class ServiceTokenSchemeTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task The_status_tells_a_bad_token_from_one_that_cannot_be_checked()
@@ -41,8 +39,7 @@ public sealed class ServiceTokenSchemeTests
 
         async Task<string> AskAsync(string authorization)
         {
-            using var request = new HttpRequestMessage(HttpMethod.Get, "/") { Headers = { { "Authorization", authorization } } };
-            using var response = await http.SendAsync(request, Cancel);
+            using var response = await http.RequestAsync(HttpMethod.Get, "/", body: null, ("Authorization", authorization));
             return $"{(int)response.StatusCode} {await response.Content.ReadAsStringAsync(Cancel)}";
         }
     }

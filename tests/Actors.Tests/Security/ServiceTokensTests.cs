@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Actors.Testing;
 using Actors.Tests.Requests;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.IdentityModel.JsonWebTokens;
@@ -11,7 +12,7 @@ namespace Actors.Tests.Security;
 /// <summary>The services "orders" and "billing", each with a token that allows no more than its own name, and a key of "orders" that the tests can sign with.</summary>
 public sealed class TwoServices : IAsyncLifetime
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
+    private readonly TempFolder _folder = new();
     private readonly List<IHost> _running = [];
 
     internal GuardedNode Node { get; } = new();
@@ -41,7 +42,7 @@ public sealed class TwoServices : IAsyncLifetime
     {
         foreach (var host in _running) await host.StopAsync();
         await Node.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     internal async Task<(int Status, string? Code)> AcceptAsync(string token)
@@ -53,7 +54,7 @@ public sealed class TwoServices : IAsyncLifetime
     private async Task<(ServiceTokens Tokens, string Token)> StartAsync(string name)
     {
         var token = await Node.TokenAsync(name, $"services:write:{name}", "services:see:*");
-        var file = Path.Combine(_folder, name);
+        var file = _folder.Combine(name);
         await File.WriteAllTextAsync(file, token);
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration["Actors:ServiceTokens:Url"] = Node.Host.Http.BaseAddress!.AbsoluteUri;

@@ -6,8 +6,6 @@ namespace Actors.Tests.Sends;
 [SecondTier]
 public sealed class SendBacklogTests(SendTests.Node node) : IClassFixture<SendTests.Node>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(SendList.CountMax, 1)]
     [InlineData(2, 400_000)]

@@ -12,8 +12,6 @@ namespace Actors.Tests.Sends;
 
 public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Node>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ActorsTestHost Host => node.Host;
 
     private EntityClient Entities => Host.Client.Entities;

@@ -30,8 +30,6 @@ public sealed class ClientSessionTests
         }
     }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task It_listens_while_something_hangs_on_it_and_no_longer()
     {

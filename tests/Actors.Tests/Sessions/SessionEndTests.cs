@@ -12,8 +12,6 @@ public sealed class SessionEndTests
 {
     private static readonly TimeSpan Quickly = TimeSpan.FromMilliseconds(500);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task With_several_databases_a_session_frees_the_locks_that_it_took_before_a_restart()
     {

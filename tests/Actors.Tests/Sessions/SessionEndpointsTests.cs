@@ -24,8 +24,6 @@ public sealed class SessionEndpointsTests(SessionNode node)
         { "", 400, "malformed-json" },
     };
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_session_is_opened_renewed_seen_and_ended()
     {
@@ -88,9 +86,9 @@ public sealed class SessionEndpointsTests(SessionNode node)
     {
         var id = await node.OpenAsync();
         var listening = node.SendAsync("GET", $"/v1/sessions/{id}/notes?seen=0", null, ("Prefer", "wait=30"));
-        var open = Assert.IsType<SessionReply.Open>(await node.Grain(id).JoinAsync(new JoinSession("a", "l"), Cancellation));
+        var open = Assert.IsType<SessionReply.Open>(await node.Grain(id).JoinAsync(new JoinSession("a", "l"), Cancel));
         using var notes = new MetricCollector<long>(null, SessionInstruments.MeterName, "actors.session.notes");
-        await node.Grain(id).NoteAsync(new NoteForSession(open.Token, "a", "l", SessionNoteKind.Lost, "because"), Cancellation);
+        await node.Grain(id).NoteAsync(new NoteForSession(open.Token, "a", "l", SessionNoteKind.Lost, "because"), Cancel);
         Assert.Contains(notes.GetMeasurementSnapshot(), counted => counted.Value == 1);
         var note = (await listening).Body!["items"]![0]!;
         Assert.Equal("""{"sequence":1,"subject":"a","leaseId":"l","kind":"lost","reason":"because"}""", note.ToJsonString());

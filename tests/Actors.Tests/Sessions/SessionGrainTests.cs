@@ -11,8 +11,6 @@ namespace Actors.Tests.Sessions;
 [Collection(nameof(SessionNode))]
 public sealed class SessionGrainTests(SessionNode node)
 {
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_silent_session_ends_although_nobody_asks()
     {
@@ -27,7 +25,7 @@ public sealed class SessionGrainTests(SessionNode node)
         await using var database = new MemoryDatabase(TimeProvider.System);
         await using (var first = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database)))
         {
-            await first.Client.Sessions.OpenAsync("s", new OpenSession { Owner = "me", Ttl = TimeSpan.FromSeconds(1) }, Cancellation);
+            await first.Client.Sessions.OpenAsync("s", new OpenSession { Owner = "me", Ttl = TimeSpan.FromSeconds(1) }, Cancel);
         }
 
         await using var second = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database));
@@ -38,11 +36,11 @@ public sealed class SessionGrainTests(SessionNode node)
     public async Task Those_who_watch_are_told_of_the_end_when_it_is_stored()
     {
         var id = await node.OpenAsync();
-        var open = await node.Host.Client.Sessions.OpenAsync(id, new OpenSession { Owner = "me", Ttl = TimeSpan.FromSeconds(60) }, Cancellation);
-        var asked = await node.Grain(id).WatchAsync(new WatchSession(open.Token, TimeSpan.Zero), Cancellation);
+        var open = await node.Host.Client.Sessions.OpenAsync(id, new OpenSession { Owner = "me", Ttl = TimeSpan.FromSeconds(60) }, Cancel);
+        var asked = await node.Grain(id).WatchAsync(new WatchSession(open.Token, TimeSpan.Zero), Cancel);
         Assert.IsType<SessionReply.Open>(asked);
-        var watching = node.Grain(id).WatchAsync(new WatchSession(open.Token, TimeSpan.FromMinutes(1)), Cancellation);
-        await node.Host.Client.Sessions.EndAsync(id, Cancellation);
+        var watching = node.Grain(id).WatchAsync(new WatchSession(open.Token, TimeSpan.FromMinutes(1)), Cancel);
+        await node.Host.Client.Sessions.EndAsync(id, Cancel);
         var told = await watching;
         Assert.Equal(ActorsErrorCode.SessionEnded, Assert.IsType<SessionReply.Refused>(told).Refusal.Code);
         Assert.Equal("ended", await StatusAsync(node.Database, id));
@@ -52,14 +50,14 @@ public sealed class SessionGrainTests(SessionNode node)
     public async Task Holds_are_counted_and_bounded()
     {
         var id = await node.OpenAsync();
-        await node.Grain(id).JoinAsync(new JoinSession("a", "1"), Cancellation);
-        await node.Grain(id).JoinAsync(new JoinSession("b", "2"), Cancellation);
-        var third = await node.Grain(id).JoinAsync(new JoinSession("c", "3"), Cancellation);
+        await node.Grain(id).JoinAsync(new JoinSession("a", "1"), Cancel);
+        await node.Grain(id).JoinAsync(new JoinSession("b", "2"), Cancel);
+        var third = await node.Grain(id).JoinAsync(new JoinSession("c", "3"), Cancel);
         Assert.Equal(ActorsErrorCode.TooManyLocks, Assert.IsType<SessionReply.Refused>(third).Refusal.Code);
-        await node.Grain(id).LeaveAsync(new LeaveSession("a", "1"), Cancellation);
+        await node.Grain(id).LeaveAsync(new LeaveSession("a", "1"), Cancel);
         await Eventually.HoldsAsync(
-            async () => await node.Grain(id).JoinAsync(new JoinSession("c", "3"), Cancellation) is not SessionReply.Refused);
-        Assert.Equal(2, (await node.Host.Client.Sessions.DescribeAsync(id, Cancellation))!.Leases);
+            async () => await node.Grain(id).JoinAsync(new JoinSession("c", "3"), Cancel) is not SessionReply.Refused);
+        Assert.Equal(2, (await node.Host.Client.Sessions.DescribeAsync(id, Cancel))!.Leases);
     }
 
     [Fact]
@@ -69,9 +67,9 @@ public sealed class SessionGrainTests(SessionNode node)
         await OverwriteAsync(id);
 
         // The store refuses the first activation's renewal; a repeat finds the next one.
-        var fault = await Assert.ThrowsAsync<RecordFaultException>(() => node.Grain(id).RenewAsync(new RenewSession(), Cancellation));
+        var fault = await Assert.ThrowsAsync<RecordFaultException>(() => node.Grain(id).RenewAsync(new RenewSession(), Cancel));
         Assert.Equal(ActorsErrorCode.Fenced, fault.Code);
-        Assert.Equal(1, (await node.Host.Client.Sessions.RenewAsync(id, cancellationToken: Cancellation)).Token);
+        Assert.Equal(1, (await node.Host.Client.Sessions.RenewAsync(id, cancellationToken: Cancel)).Token);
     }
 
     [Fact]
@@ -80,7 +78,7 @@ public sealed class SessionGrainTests(SessionNode node)
         var id = await node.OpenAsync();
         var faults = 0;
         node.Database.OnCommit = writes => writes.Any(write => write.Key.Key == id) && faults++ == 0 ? CommitFault.ThrowAfter : CommitFault.None;
-        await node.Host.Client.Sessions.RenewAsync(id, cancellationToken: Cancellation);
+        await node.Host.Client.Sessions.RenewAsync(id, cancellationToken: Cancel);
         Assert.True(faults >= 2);
         node.Database.OnCommit = _ => CommitFault.None;
     }
@@ -97,12 +95,12 @@ public sealed class SessionGrainTests(SessionNode node)
     }
 
     private static async Task<string?> StatusAsync(IRecordDatabase database, string id)
-        => (await database.ReadAsync([RecordKey.Create(GrainTypes.Session, id)], Cancellation))[0].Record?.Status;
+        => (await database.ReadAsync([RecordKey.Create(GrainTypes.Session, id)], Cancel))[0].Record?.Status;
 
     private async Task OverwriteAsync(string id)
     {
         var key = RecordKey.Create(GrainTypes.Session, id);
-        var row = (await node.Database.ReadAsync([key], Cancellation))[0].Record!;
+        var row = (await node.Database.ReadAsync([key], Cancel))[0].Record!;
         var foreign = new RecordWrite
         {
             Key = key,

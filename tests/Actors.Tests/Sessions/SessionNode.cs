@@ -32,16 +32,8 @@ public sealed class SessionNode : ICollectionFixture<SessionNode>, IAsyncLifetim
     internal ISessionGrain Grain(string id) => Host.Grains.GetGrain<ISessionGrain>(GrainIds.Of(GrainTypes.Session, id));
 
     /// <summary>Sends a request; the answer's body is null if it has none.</summary>
-    internal async Task<(int Status, JsonNode? Body)> SendAsync(string method, string path, object? body = null, params (string Name, string Value)[] headers)
-    {
-        using var request = new HttpRequestMessage(new HttpMethod(method), path);
-        if (body is string raw) request.Content = new StringContent(raw, System.Text.Encoding.UTF8, "application/json");
-        else if (body is not null) request.Content = JsonContent.Create(body);
-        foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
-        using var response = await Host.Http.SendAsync(request, TestContext.Current.CancellationToken);
-        var text = await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
-        return ((int)response.StatusCode, text.Length == 0 ? null : JsonNode.Parse(text));
-    }
+    internal Task<(int Status, JsonNode? Body)> SendAsync(string method, string path, object? body = null, params (string Name, string Value)[] headers)
+        => Host.Http.RequestJsonAsync(new HttpMethod(method), path, body, [.. headers]);
 
     internal async Task<string> OpenAsync(double ttlSeconds = 60)
     {

@@ -15,8 +15,6 @@ public sealed class BacklogPagesTests : IAsyncLifetime
 
     private readonly CountedDatabase _database = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => await _database.CommitAsync(
     [
         .. Enumerable.Range(0, Events).Select(number => new RecordWrite

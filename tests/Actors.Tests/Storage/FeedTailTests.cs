@@ -7,8 +7,6 @@ namespace Actors.Tests.Storage;
 
 public sealed class FeedTailTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_reader_has_not_caught_up_while_the_database_is_ahead_of_the_tail()
     {

@@ -10,8 +10,6 @@ public sealed class PostgresCrashTests
 {
     private static readonly int Kills = Effort.Times(2);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task After_a_kill_of_the_server_every_acknowledged_unit_is_there_whole_and_no_half_of_one()
     {

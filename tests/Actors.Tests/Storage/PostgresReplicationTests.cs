@@ -11,8 +11,6 @@ public sealed class PostgresReplicationTests : IAsyncLifetime
 {
     private PostgresServer _server = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => _server = await StartServerAsync();
 
     public async ValueTask DisposeAsync()

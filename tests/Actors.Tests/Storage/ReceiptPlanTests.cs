@@ -9,8 +9,6 @@ namespace Actors.Tests.Storage;
 [SecondTier]
 public sealed class ReceiptPlanTests(SharedPostgres postgres)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Receipts_are_found_by_their_id_also_if_the_table_was_empty_at_its_last_vacuum()
     {

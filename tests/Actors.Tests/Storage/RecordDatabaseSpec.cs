@@ -12,8 +12,6 @@ public abstract partial class RecordDatabaseSpec : IAsyncLifetime
 
     private readonly List<RecordStore> _stores = [];
 
-    protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     protected IRecordDatabase Database { get; private set; } = null!;
 
     protected RecordStore Store { get; private set; } = null!;

@@ -9,8 +9,6 @@ public sealed class RecordStoreTests : IAsyncLifetime
     private readonly MemoryDatabase[] _databases = [new(TimeProvider.System), new(TimeProvider.System), new(TimeProvider.System)];
     private RecordStore _store = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _store = new RecordStore(_databases, new RecordStoreOptions(), TimeProvider.System);

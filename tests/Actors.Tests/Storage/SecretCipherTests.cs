@@ -9,8 +9,6 @@ public sealed class SecretCipherTests
 {
     private const string Json = """{"card":{"$actors-secret":"4242-é"}}""";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SagaScenario(80)]
     public async Task Secrets_are_read_with_any_of_the_keys_and_never_without_their_own()

@@ -1,6 +1,7 @@
 using Actors.Storage;
 using Actors.Storage.Memory;
 using Actors.Storage.Sqlite;
+using Actors.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Actors.Tests.Storage;
@@ -10,12 +11,10 @@ public sealed class SetClockTests : IDisposable
 {
     private static readonly RecordKey Key = RecordKey.Create("entity/thing", "a");
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("actors-clock-").FullName;
+    private readonly TempFolder _folder = new();
     private readonly SetClock _time = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData(true)]
@@ -69,7 +68,7 @@ public sealed class SetClockTests : IDisposable
     private async Task<IRecordDatabase> OpenAsync(bool sqlite)
     {
         IRecordDatabase database = sqlite
-            ? new SqliteDatabase(new SqliteStorageOptions { Path = Path.Combine(_folder, "actors.db") }, _time)
+            ? new SqliteDatabase(new SqliteStorageOptions { Path = _folder.Combine("actors.db") }, _time)
             : new MemoryDatabase(_time);
         await database.MigrateAsync(SlotRange.All, Cancel);
         return database;

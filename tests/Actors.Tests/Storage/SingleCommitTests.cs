@@ -14,8 +14,6 @@ public sealed class SingleCommitTests(SharedPostgres postgres) : IAsyncLifetime
     private PostgresDatabase _database = null!;
     private OpenStore _silo = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _address = await postgres.CreateDatabaseAsync(Cancel);

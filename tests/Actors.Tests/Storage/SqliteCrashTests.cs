@@ -12,13 +12,11 @@ public sealed class SqliteCrashTests : IDisposable
 {
     private static readonly int Kills = Effort.Times(5);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("actors-crash-").FullName;
+    private readonly TempFolder _folder = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+    private string File => _folder.Combine("actors.db");
 
-    private string File => Path.Combine(_folder, "actors.db");
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task After_a_kill_every_acknowledged_unit_is_there_whole_and_no_half_of_one()

@@ -1,13 +1,15 @@
 using Actors.Hosting;
 using Actors.Storage;
 using Actors.Storage.Sqlite;
+using Actors.Tests.Support;
 using Microsoft.Data.Sqlite;
 
 namespace Actors.Tests.Storage;
 
+[Collection(LongestFirst.Mark + nameof(SqliteDatabaseTests))]
 public sealed class SqliteDatabaseTests : RecordDatabaseSpec
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("actors-sqlite-").FullName;
+    private readonly TempFolder _folder = new();
     private readonly SqliteDatabase _database;
 
     public SqliteDatabaseTests() => _database = On("new/actors.db");
@@ -15,7 +17,7 @@ public sealed class SqliteDatabaseTests : RecordDatabaseSpec
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -40,7 +42,7 @@ public sealed class SqliteDatabaseTests : RecordDatabaseSpec
             Assert.Contains("slots 0-1023", slots.Message, StringComparison.Ordinal);
         }
 
-        await using (var connection = new SqliteConnection($"Data Source={Path.Combine(_folder, "new/actors.db")};Pooling=false"))
+        await using (var connection = new SqliteConnection($"Data Source={_folder.Combine("new/actors.db")};Pooling=false"))
         {
             await connection.OpenAsync(Cancel);
             await using var command = connection.CreateCommand();
@@ -56,7 +58,7 @@ public sealed class SqliteDatabaseTests : RecordDatabaseSpec
     [Fact]
     public async Task What_is_no_database_is_refused_with_what_to_do()
     {
-        await File.WriteAllTextAsync(Path.Combine(_folder, "text.db"), new string('x', 5000), Cancel);
+        await File.WriteAllTextAsync(_folder.Combine("text.db"), new string('x', 5000), Cancel);
         await using var text = On("text.db");
         Assert.Contains("Check that it is a SQLite file", (await Assert.ThrowsAsync<ActorsSetupException>(() => text.MigrateAsync(SlotRange.All, Cancel))).Message, StringComparison.Ordinal);
         await using var below = On("text.db/below/actors.db");
@@ -73,12 +75,12 @@ public sealed class SqliteDatabaseTests : RecordDatabaseSpec
         }
 
         await CommitAsync(Insert(Key("a")));
-        var folder = Path.Combine(_folder, "new");
+        var folder = _folder.Combine("new");
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(folder));
         foreach (var file in Directory.GetFiles(folder)) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
     }
 
     protected override Task<IRecordDatabase> OpenAsync() => Task.FromResult<IRecordDatabase>(_database);
 
-    private SqliteDatabase On(string path) => new(new SqliteStorageOptions { Path = Path.Combine(_folder, path) }, TimeProvider.System);
+    private SqliteDatabase On(string path) => new(new SqliteStorageOptions { Path = _folder.Combine(path) }, TimeProvider.System);
 }

@@ -11,8 +11,6 @@ public sealed class StoreOverloadTests : IAsyncLifetime
     private readonly HeldDatabase _database = new();
     private RecordStore _store = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _store = new RecordStore(

@@ -9,8 +9,6 @@ namespace Actors.Tests.Storage;
 /// <summary>How the store answers callers that need only a version.</summary>
 public sealed class VersionReadTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_database_that_reads_versions_is_not_asked_for_the_row()
     {

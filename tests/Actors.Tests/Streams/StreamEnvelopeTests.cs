@@ -14,8 +14,6 @@ public sealed class StreamEnvelopeTests
 {
     private readonly OtherSilo _other = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_derived_event_is_refused_until_the_last_silo_of_0_2_0_has_left()
     {

@@ -12,8 +12,6 @@ public sealed class StreamSubscriberTests
     private readonly Inbox _inbox = new();
     private Action<ISiloBuilder>? _configure;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task An_event_waits_while_no_silo_has_the_class_of_its_grain()

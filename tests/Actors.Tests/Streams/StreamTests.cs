@@ -12,8 +12,6 @@ public sealed class StreamTests
 {
     private readonly Readings _readings = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task A_grain_gets_all_events_of_its_key_in_order_and_again_after_everything_was_down()

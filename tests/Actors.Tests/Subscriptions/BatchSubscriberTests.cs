@@ -13,8 +13,6 @@ public sealed class BatchSubscriberTests
 
     private static readonly TimeSpan Never = TimeSpan.FromHours(1);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_batch_waits_until_it_is_full()
     {

@@ -10,8 +10,6 @@ internal static class Copies
 {
     private const int ClosingNumber = -1;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     internal static async Task<FailedEvent> DeadLetterAsync(ActorsTestHost host, string name)
     {
         var blocked = await Eventually.ReadAsync(

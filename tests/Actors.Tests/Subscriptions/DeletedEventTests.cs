@@ -17,8 +17,6 @@ public sealed class DeletedEventTests : IAsyncLifetime
     private readonly ConcurrentQueue<Guid> _handled = new();
     private ActorsTestHost _host = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _host = await ActorsTestHost.StartAsync(actors => actors.Services

@@ -19,8 +19,6 @@ public sealed class DeliveryNode : IAsyncLifetime
 
     internal OtherSilo Other { get; } = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => Host = await ActorsTestHost.StartAsync(
         actors => actors.AddEntity<Note>().AddEntity<Copy>().AddSaga<ArchiveNote>(),
         silo =>

@@ -15,10 +15,9 @@ using Microsoft.AspNetCore.Http;
 namespace Actors.Tests.Subscriptions;
 
 /// <summary>Subscriptions that are created over HTTP, and whose events the silos deliver.</summary>
+[Collection(LongestFirst.Mark + nameof(DestinationTests))]
 public sealed class DestinationTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ActorsTestHost Host => node.Host;
 
     [Fact]
@@ -299,8 +298,7 @@ public sealed class DestinationTests(DeliveryNode node) : IClassFixture<Delivery
 
     private async Task<JsonElement> PostAsync(string path, object body, HttpStatusCode expected, int wait = 0)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"/v1/subscriptions/{path}") { Content = JsonContent.Create(body), Headers = { { "Prefer", $"wait={wait}" } } };
-        using var reply = await Host.Http.SendAsync(request, Cancel);
+        using var reply = await Host.Http.RequestAsync(HttpMethod.Post, $"/v1/subscriptions/{path}", body, ("Prefer", $"wait={wait}"));
         Assert.Equal(expected, reply.StatusCode);
         return await reply.Content.ReadFromJsonAsync<JsonElement>(Cancel);
     }

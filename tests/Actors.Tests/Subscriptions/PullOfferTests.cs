@@ -6,6 +6,7 @@ using static Actors.Tests.Subscriptions.DeliveryNode;
 namespace Actors.Tests.Subscriptions;
 
 /// <summary>What becomes of the events that wait for a consumer, or that one has taken.</summary>
+[Collection(LongestFirst.Mark + nameof(PullOfferTests))]
 public sealed class PullOfferTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
     private static readonly object Pull = new { pull = new { } };
@@ -21,8 +22,6 @@ public sealed class PullOfferTests(DeliveryNode node) : IClassFixture<DeliveryNo
         At = default,
         Data = "{}",
     };
-
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     private SubscriptionClient Subscriptions => node.Host.Client.Subscriptions;
 

@@ -10,8 +10,6 @@ namespace Actors.Tests.Subscriptions;
 /// <summary>An event that its saga cannot use holds back nothing, but leaves a trace.</summary>
 public sealed class RefusedEventTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ActorsClient Client => node.Host.Client;
 
     [Fact]

@@ -14,8 +14,6 @@ public sealed class RetentionTests
 {
     private const string Name = "forgotten";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [SecondTier]
     [InlineData(false)]

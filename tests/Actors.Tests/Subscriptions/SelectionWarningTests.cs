@@ -5,8 +5,6 @@ namespace Actors.Tests.Subscriptions;
 
 public sealed class SelectionWarningTests(TillHost node) : IClassFixture<TillHost>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ActorsClient Client => node.Host.Client;
 
     [Theory]

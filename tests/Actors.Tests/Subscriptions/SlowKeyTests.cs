@@ -11,8 +11,6 @@ namespace Actors.Tests.Subscriptions;
 [SecondTier]
 public sealed class SlowKeyTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private SubscriptionClient Subscriptions => node.Host.Client.Subscriptions;
 
     [Fact]

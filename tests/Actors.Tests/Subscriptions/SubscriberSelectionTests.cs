@@ -10,8 +10,6 @@ public sealed class SubscriberSelectionTests(DeliveryNode node) : IClassFixture<
 {
     private readonly ConcurrentQueue<EventContext> _handled = [];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ActorsTestHost Host => node.Host;
 
     [Theory]

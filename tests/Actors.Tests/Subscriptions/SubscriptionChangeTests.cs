@@ -7,8 +7,6 @@ namespace Actors.Tests.Subscriptions;
 [SecondTier]
 public sealed class SubscriptionChangeTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Events_after_a_change_follow_the_new_selection()
     {

@@ -14,8 +14,6 @@ public sealed class SubscriptionMonitorTests
 {
     private static readonly EventSelection Notes = new("entity/note", []);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task The_subscription_after_the_first_thousand_keeps_its_events()

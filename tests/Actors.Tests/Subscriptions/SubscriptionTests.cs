@@ -20,8 +20,6 @@ public sealed class SubscriptionTests
 
     private readonly GrainCallLog _calls = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task Each_event_has_its_effect_once_and_in_the_order_of_its_key_also_over_crashes()
@@ -151,10 +149,9 @@ public sealed class SubscriptionTests
 
         async Task<HttpStatusCode> SkipAsync(string key)
         {
-            using var request = new HttpRequestMessage(HttpMethod.Post, $"/v1/subscriptions/{Name}/actions/skip") { Content = JsonContent.Create(new { @event = failed.Id }) };
-            request.Headers.Add("Idempotency-Key", key);
-            request.Headers.Add("If-Match", $"\"{version}\"");
-            using var response = await host.Http.SendAsync(request, Cancel);
+            var path = $"/v1/subscriptions/{Name}/actions/skip";
+            using var response = await host.Http.RequestAsync(
+                HttpMethod.Post, path, new { @event = failed.Id }, ("Idempotency-Key", key), ("If-Match", $"\"{version}\""));
             return response.StatusCode;
         }
     }

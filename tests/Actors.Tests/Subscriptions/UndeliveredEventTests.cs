@@ -15,8 +15,6 @@ namespace Actors.Tests.Subscriptions;
 [SecondTier]
 public sealed class UndeliveredEventTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Lag_counts_failed_events_and_those_behind_them()
     {

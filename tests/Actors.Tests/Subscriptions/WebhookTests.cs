@@ -9,10 +9,9 @@ using static Actors.Tests.Subscriptions.DeliveryNode;
 
 namespace Actors.Tests.Subscriptions;
 
+[Collection(LongestFirst.Mark + nameof(WebhookTests))]
 public sealed class WebhookTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_request_to_wait_holds_only_its_subscription_and_a_retry_ends_it()
     {

@@ -6,8 +6,6 @@ namespace Actors.Tests.Support;
 [SecondTier]
 public sealed class RedisServerTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_server_that_is_killed_comes_back_with_what_it_was_told()
     {

@@ -11,8 +11,6 @@ namespace Actors.Tests.Sweeping;
 
 public sealed class SweeperTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_purge_that_takes_long_holds_up_nothing_that_is_due()
     {

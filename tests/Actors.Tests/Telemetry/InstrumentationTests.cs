@@ -28,8 +28,6 @@ public sealed class InstrumentationTests
     private readonly Parcels _parcels = new();
     private readonly ConcurrentQueue<Activity> _exported = [];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [SecondTier]
     [InlineData(false)]

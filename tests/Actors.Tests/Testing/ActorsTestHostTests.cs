@@ -9,8 +9,6 @@ namespace Actors.Tests.Testing;
 
 public sealed class ActorsTestHostTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_graceful_restart_releases_locks_and_a_crash_does_not()
     {
@@ -48,19 +46,12 @@ public sealed class ActorsTestHostTests
     [SecondTier]
     public async Task A_file_is_opened_again_after_a_crash()
     {
-        var folder = Directory.CreateTempSubdirectory("actors-testing-").FullName;
-        try
-        {
-            await using var host = await ActorsTestHost.StartAsync(actors => actors.UseSqlite(Path.Combine(folder, "actors.db")).AddEntity<Account>());
-            await OpenAsync(host, "alice", 10);
-            await host.RestartAsync(crash: true);
-            await host.RestartAsync();
-            Assert.Equal(11, (await host.Client.Entities.Get<Account>("alice").ExecuteAsync(new Deposit(1), cancellationToken: Cancel)).Balance);
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
+        using var folder = new TempFolder();
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseSqlite(folder.Combine("actors.db")).AddEntity<Account>());
+        await OpenAsync(host, "alice", 10);
+        await host.RestartAsync(crash: true);
+        await host.RestartAsync();
+        Assert.Equal(11, (await host.Client.Entities.Get<Account>("alice").ExecuteAsync(new Deposit(1), cancellationToken: Cancel)).Balance);
     }
 
     [Fact]

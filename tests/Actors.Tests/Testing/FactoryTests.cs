@@ -10,8 +10,6 @@ namespace Actors.Tests.Testing;
 [SecondTier]
 public sealed class FactoryTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>The example of docs/testing.md.</summary>
     [Fact]
     public async Task A_test_has_the_endpoints_of_the_application_and_the_clock()

@@ -11,8 +11,6 @@ namespace Actors.Tests.Testing;
 
 public sealed class HostLifetimeTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>A suite starts hundreds of hosts, and each has some 20 MB.</summary>
     [Fact]
     public async Task A_stopped_host_leaves_no_silo_in_memory()

@@ -15,8 +15,6 @@ public sealed class SettleTests
 {
     private const int Rounds = 3;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task It_waits_for_a_chain_of_events_subscribers_sagas_and_timers()

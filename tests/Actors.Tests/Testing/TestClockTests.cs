@@ -9,8 +9,6 @@ public sealed class TestClockTests
 
     private readonly TestClock _clock = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public void Both_of_its_readings_move()
     {

@@ -113,8 +113,7 @@ public sealed class TestPaymentProviderTests : IAsyncLifetime
 
     private async Task<string> PostAsync(string path, string key, HttpContent content)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"{_provider.Url}/{path}") { Content = content };
-        request.Headers.Add("Idempotency-Key", key);
+        using var request = TestHttp.CreateRequest(HttpMethod.Post, $"{_provider.Url}/{path}", content, ("Idempotency-Key", key));
         try
         {
             using var response = await _http.SendAsync(request);

@@ -15,8 +15,6 @@ public sealed class DueAlarmTests : IAsyncLifetime
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UtcNow);
     private ActorsTestHost _host = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => _host = await ActorsTestHost.StartAsync(
         actors => actors.AddEntity<Alarm>(),
         silo =>

@@ -19,8 +19,6 @@ public sealed class TimerTests : IAsyncLifetime
     private ActorsTestHost _host = null!;
     private bool _lacksRing;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => _host = SchemaHandler.Watch(
         await ActorsTestHost.StartAsync(actors => _ = _lacksRing ? actors.AddEntity<MuteAlarm>() : actors.AddEntity<Alarm>()));
 

@@ -7,8 +7,6 @@ namespace Actors.Cluster.Tests.Doors.Entities;
 /// <summary>Entities by their grains.</summary>
 internal sealed class EntityInSilo(IGrainFactory grains) : IEntityDoor
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async Task<Answer<Carried>> ExecuteAsync(EntityAsk ask)
     {
         var call = new CommandCall { Command = ask.Command, Body = ask.Body, RequestId = ask.RequestId, IfVersion = ask.IfVersion };

@@ -5,8 +5,6 @@ namespace Actors.Cluster.Tests.Doors.Entities;
 /// <summary>Entities by the .NET client.</summary>
 internal sealed class EntityThroughClient(ActorsClient actors) : IEntityDoor
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public Task<Answer<Carried>> ExecuteAsync(EntityAsk ask) => Answer.CatchAsync(async () =>
     {
         var options = new ExecuteOptions { RequestId = ask.RequestId, AtMostOnce = ask.RequestId is null, IfVersion = ask.IfVersion };

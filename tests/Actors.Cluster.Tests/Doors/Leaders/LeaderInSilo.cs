@@ -6,8 +6,6 @@ namespace Actors.Cluster.Tests.Doors.Leaders;
 /// <summary>Roles by their grains.</summary>
 internal sealed class LeaderInSilo(IGrainFactory grains) : ILeaderDoor
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async Task<Answer<Standing>> CampaignAsync(string role, string candidate, double ttlSeconds = 30, string? value = null)
     {
         var campaign = new Campaign { Candidate = candidate, Ttl = TimeSpan.FromSeconds(ttlSeconds), Value = value };

@@ -5,8 +5,6 @@ namespace Actors.Cluster.Tests.Doors.Leaders;
 /// <summary>Roles by the .NET client.</summary>
 internal sealed class LeaderThroughClient(ActorsClient actors) : ILeaderDoor
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async Task<Answer<Standing>> CampaignAsync(string role, string candidate, double ttlSeconds = 30, string? value = null)
     {
         var campaign = new Campaign { Candidate = candidate, Ttl = TimeSpan.FromSeconds(ttlSeconds), Value = value };

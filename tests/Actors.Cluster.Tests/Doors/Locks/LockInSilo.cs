@@ -6,8 +6,6 @@ namespace Actors.Cluster.Tests.Doors.Locks;
 /// <summary>Locks by their grains.</summary>
 internal sealed class LockInSilo(IGrainFactory grains) : ILockDoor
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async Task<Answer<LockGranted>> AcquireAsync(LockAsk ask)
     {
         var started = TimeProvider.System.GetTimestamp();

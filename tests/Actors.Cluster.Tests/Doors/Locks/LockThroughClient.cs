@@ -5,8 +5,6 @@ namespace Actors.Cluster.Tests.Doors.Locks;
 /// <summary>Locks by the .NET client.</summary>
 internal sealed class LockThroughClient(ActorsClient actors) : ILockDoor
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public Task<Answer<LockGranted>> AcquireAsync(LockAsk ask) => Answer.CatchAsync(async () => Granted(await actors.Locks.AcquireLeaseAsync(
         ask.Name,
         new AcquireLock { RequestId = ask.RequestId, Owner = ask.Owner, Ttl = TimeSpan.FromSeconds(ask.TtlSeconds), Mode = ask.Mode, Permits = ask.Permits },

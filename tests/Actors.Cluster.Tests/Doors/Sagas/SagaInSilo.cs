@@ -7,8 +7,6 @@ namespace Actors.Cluster.Tests.Doors.Sagas;
 /// <summary>Sagas by their grains.</summary>
 internal sealed class SagaInSilo(IGrainFactory grains) : ISagaDoor
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async Task<Answer<SagaSeen>> StartAsync(string definition, string id, string input)
         => Of(await Grain(definition, id).StartAsync(new StartSaga { Input = input }, Cancel));
 

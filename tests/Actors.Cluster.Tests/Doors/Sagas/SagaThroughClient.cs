@@ -5,8 +5,6 @@ namespace Actors.Cluster.Tests.Doors.Sagas;
 /// <summary>Sagas by the .NET client.</summary>
 internal sealed class SagaThroughClient(ActorsClient actors) : ISagaDoor
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public Task<Answer<SagaSeen>> StartAsync(string definition, string id, string input) => Answer.CatchAsync(async () =>
     {
         var start = await actors.Sagas.StartAsync(definition, id, input, cancellationToken: Cancel);

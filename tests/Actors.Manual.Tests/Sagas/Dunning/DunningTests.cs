@@ -13,7 +13,7 @@ public sealed class DunningTests : IAsyncLifetime
 {
     private static readonly PaymentBooks ChargedOnce = new() { Charges = 1, Balance = 900 };
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-dunning-");
+    private readonly TempFolder _folder = new();
     private TestPaymentProvider _provider = null!;
 
     public static TheoryData<string> Languages => ["C#", "JSON"];
@@ -23,7 +23,7 @@ public sealed class DunningTests : IAsyncLifetime
     public async ValueTask DisposeAsync()
     {
         await _provider.DisposeAsync();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     [Theory]
@@ -256,7 +256,7 @@ public sealed class DunningTests : IAsyncLifetime
         await host.SettleAsync();
     }
 
-    private string PathOf(string name) => Path.Combine(_folder.FullName, name);
+    private string PathOf(string name) => _folder.Combine(name);
 
     private async Task<ActorsTestHost> StartAsync(string language)
     {

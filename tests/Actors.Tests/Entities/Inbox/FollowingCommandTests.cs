@@ -12,8 +12,6 @@ public sealed class FollowingCommandTests(TillHost node) : IClassFixture<TillHos
     private readonly string _id = $"{Guid.NewGuid()}";
     private readonly ConcurrentQueue<RecordWrite> _writes = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

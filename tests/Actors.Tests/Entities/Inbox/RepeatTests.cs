@@ -10,8 +10,6 @@ namespace Actors.Tests.Entities.Inbox;
 /// <summary>What a caller or an operator learns when a request is repeated, or a state cannot be restored as it is.</summary>
 public sealed class RepeatTests(RepeatTests.Node node) : IClassFixture<RepeatTests.Node>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private EntityClient Entities => node.Host.Client.Entities;
 
     [Theory]

@@ -15,8 +15,6 @@ namespace Actors.Tests.Entities.Queries;
 /// <summary>Tries to break the argument in src/Actors.Runtime/Entities/Queries/README.md.</summary>
 public sealed class IndexBuildTests(SharedPostgres postgres)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("memory")]
     [InlineData("sqlite")]

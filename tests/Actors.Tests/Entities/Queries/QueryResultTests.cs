@@ -10,6 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors.Tests.Entities.Queries;
 
 /// <summary>Every store gives the results that LINQ gives for the same conditions.</summary>
+[Collection(LongestFirst.Mark + nameof(QueryResultTests))]
 public sealed class QueryResultTests(SharedPostgres postgres)
 {
     private static readonly DateTimeOffset Noon = new(2026, 1, 31, 12, 0, 0, TimeSpan.Zero);
@@ -20,8 +21,6 @@ public sealed class QueryResultTests(SharedPostgres postgres)
 
     private static readonly Comparer<string?> ByBytes = Comparer<string?>.Create(
         (x, y) => x is null || y is null ? (x is not null).CompareTo(y is not null) : Bytes(x).SequenceCompareTo(Bytes(y)));
-
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     internal static Guid GuidOf(Random random)
     {

@@ -21,8 +21,6 @@ internal sealed class ShowStore : IAsyncDisposable
 
     internal IRecordDatabase Database => _databases[0];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <param name="providers">Such as "sqlite" or "memory,postgres".</param>
     /// <param name="postgres">The server.</param>
     internal static async Task<ShowStore> CreateAsync(string providers, SharedPostgres postgres)

@@ -19,8 +19,6 @@ public sealed class EntityCacheTests
 
     public EntityCacheTests() => _cache = new EntityCache(Load, BytesMax, _time);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_hundred_readers_share_one_load()
     {

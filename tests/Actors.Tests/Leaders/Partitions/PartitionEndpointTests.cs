@@ -10,8 +10,6 @@ namespace Actors.Tests.Leaders.Partitions;
 
 public sealed class PartitionEndpointTests(PartitionEndpointTests.Node node) : IClassFixture<PartitionEndpointTests.Node>
 {
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Members_share_what_is_revoked_acknowledged_and_assigned_again()
     {
@@ -29,15 +27,15 @@ public sealed class PartitionEndpointTests(PartitionEndpointTests.Node node) : I
             told.GetProperty("revoking").EnumerateArray().Select(one => one.GetProperty("partition").GetInt32()),
             taken.GetProperty("assigned").EnumerateArray().Select(one => one.GetProperty("partition").GetInt32()));
 
-        using var response = await node.Http.GetAsync("/v1/groups/tour", Cancellation);
-        var group = await response.Content.ReadFromJsonAsync<JsonElement>(Cancellation);
+        using var response = await node.Http.GetAsync("/v1/groups/tour", Cancel);
+        var group = await response.Content.ReadFromJsonAsync<JsonElement>(Cancel);
         Assert.Equal($"\"{group.GetProperty("generation").GetInt64()}\"", response.Headers.ETag!.Tag);
         Assert.Equal(["a", "b"], group.GetProperty("members").EnumerateArray().Select(member => member.GetProperty("id").GetString()));
         Assert.All(group.GetProperty("partitions").EnumerateArray(), one => Assert.Equal("owned", one.GetProperty("status").GetString()));
         Assert.Equal("x", group.GetProperty("members")[0].GetProperty("metadata").GetProperty("zone").GetString());
 
         var watching = WatchAsync("tour", response.Headers.ETag.Tag, 30);
-        for (var i = 0; i < 2; i++) Assert.Equal(HttpStatusCode.NoContent, (await node.Http.DeleteAsync("/v1/groups/tour/members/b", Cancellation)).StatusCode);
+        for (var i = 0; i < 2; i++) Assert.Equal(HttpStatusCode.NoContent, (await node.Http.DeleteAsync("/v1/groups/tour/members/b", Cancel)).StatusCode);
         using var changed = await watching;
         Assert.Equal(HttpStatusCode.OK, changed.StatusCode);
         await Eventually.ReadAsync(() => PutAsync("tour", "a", "{}"), joined => joined.GetProperty("assigned").GetArrayLength() == 4);
@@ -46,21 +44,21 @@ public sealed class PartitionEndpointTests(PartitionEndpointTests.Node node) : I
     [Fact]
     public async Task A_group_that_nobody_has_joined_is_there_with_generation_0_and_a_wait_for_it_ends_with_304()
     {
-        var group = await node.Http.GetFromJsonAsync<JsonElement>("/v1/groups/nobody", Cancellation);
+        var group = await node.Http.GetFromJsonAsync<JsonElement>("/v1/groups/nobody", Cancel);
         Assert.Equal((0L, 0), (group.GetProperty("generation").GetInt64(), group.GetProperty("partitions").GetArrayLength()));
         using var unchanged = await WatchAsync("nobody", "\"0\"", 1);
         Assert.Equal(HttpStatusCode.NotModified, unchanged.StatusCode);
-        Assert.Equal(HttpStatusCode.NoContent, (await node.Http.DeleteAsync("/v1/groups/nobody/members/x?membership=7", Cancellation)).StatusCode);
+        Assert.Equal(HttpStatusCode.NoContent, (await node.Http.DeleteAsync("/v1/groups/nobody/members/x?membership=7", Cancel)).StatusCode);
     }
 
     [Fact]
     public async Task Groups_are_listed_by_name_in_pages()
     {
         foreach (var name in new[] { "list-a", "list-b", "list-ü" }) await PutAsync(name, "me", """{"partitions": 2}""");
-        var first = await node.Http.GetFromJsonAsync<JsonElement>("/v1/groups?prefix=list-&limit=2", Cancellation);
+        var first = await node.Http.GetFromJsonAsync<JsonElement>("/v1/groups?prefix=list-&limit=2", Cancel);
         Assert.Equal(["list-a", "list-b"], first.GetProperty("items").EnumerateArray().Select(group => group.GetProperty("group").GetString()));
         var second = await node.Http.GetFromJsonAsync<JsonElement>(
-            $"/v1/groups?prefix=list-&limit=2&cursor={first.GetProperty("nextCursor").GetString()}", Cancellation);
+            $"/v1/groups?prefix=list-&limit=2&cursor={first.GetProperty("nextCursor").GetString()}", Cancel);
         Assert.Equal("list-ü", second.GetProperty("items")[0].GetProperty("group").GetString());
     }
 
@@ -82,7 +80,7 @@ public sealed class PartitionEndpointTests(PartitionEndpointTests.Node node) : I
     public async Task A_heartbeat_that_does_not_fit_is_refused_and_nobody_joins(string body, int status, string code)
     {
         await AssertProblemAsync(await SendAsync("bad-input", "a", body), status, code);
-        Assert.Equal(0, (await node.Http.GetFromJsonAsync<JsonElement>("/v1/groups/bad-input", Cancellation)).GetProperty("generation").GetInt64());
+        Assert.Equal(0, (await node.Http.GetFromJsonAsync<JsonElement>("/v1/groups/bad-input", Cancel)).GetProperty("generation").GetInt64());
     }
 
     [Fact]
@@ -105,7 +103,7 @@ public sealed class PartitionEndpointTests(PartitionEndpointTests.Node node) : I
     {
         using var request = new HttpRequestMessage(new HttpMethod(method), path);
         if (method == "PUT") request.Content = new StringContent("{}", Encoding.UTF8, "application/json");
-        await AssertProblemAsync(await node.Http.SendAsync(request, Cancellation), 400, code);
+        await AssertProblemAsync(await node.Http.SendAsync(request, Cancel), 400, code);
     }
 
     /// <summary>knative/pkg#1813, kubevela#4596: one leader does all the work, and the others none.</summary>
@@ -130,9 +128,9 @@ public sealed class PartitionEndpointTests(PartitionEndpointTests.Node node) : I
 
         var partitions = node.Host.Client.Leaders.Partitions;
         var options = new JoinOptions { Partitions = 6 };
-        await using var first = await partitions.JoinAsync("run", "a", options, WorkAsync, Cancellation);
+        await using var first = await partitions.JoinAsync("run", "a", options, WorkAsync, Cancel);
         await Eventually.HoldsAsync(() => first.Owned.Length == 6);
-        await using (var second = await partitions.JoinAsync("run", "b", options, WorkAsync, Cancellation))
+        await using (var second = await partitions.JoinAsync("run", "b", options, WorkAsync, Cancel))
         {
             await Eventually.HoldsAsync(() => first.Owned.Length == 3 && second.Owned.Length == 3);
         }
@@ -141,43 +139,38 @@ public sealed class PartitionEndpointTests(PartitionEndpointTests.Node node) : I
         Assert.Equal(0, overlaps);
         await first.LeaveAsync();
         Assert.All(running, count => Assert.Equal(0, count));
-        Assert.Empty((await partitions.DescribeAsync("run", Cancellation)).Members);
+        Assert.Empty((await partitions.DescribeAsync("run", Cancel)).Members);
     }
 
     [Fact]
     public async Task A_work_that_throws_ends_the_membership_and_is_thrown_from_its_completion()
     {
         await using var membership = await node.Host.Client.Leaders.Partitions.JoinAsync(
-            "throws", "a", new JoinOptions { Partitions = 2 }, (_, _) => throw new InvalidOperationException("mine"), Cancellation);
-        var thrown = await Assert.ThrowsAsync<InvalidOperationException>(() => membership.Completion.WaitAsync(TimeSpan.FromSeconds(60), Cancellation));
+            "throws", "a", new JoinOptions { Partitions = 2 }, (_, _) => throw new InvalidOperationException("mine"), Cancel);
+        var thrown = await Assert.ThrowsAsync<InvalidOperationException>(() => membership.Completion.WaitAsync(TimeSpan.FromSeconds(60), Cancel));
         Assert.Equal("mine", thrown.Message);
-        Assert.Empty((await node.Host.Client.Leaders.Partitions.DescribeAsync("throws", Cancellation)).Members);
+        Assert.Empty((await node.Host.Client.Leaders.Partitions.DescribeAsync("throws", Cancel)).Members);
     }
 
     private async Task<JsonElement> PutAsync(string group, string member, string body)
     {
         using var response = await SendAsync(group, member, body);
-        Assert.True(response.StatusCode == HttpStatusCode.OK, await response.Content.ReadAsStringAsync(Cancellation));
-        return await response.Content.ReadFromJsonAsync<JsonElement>(Cancellation);
+        Assert.True(response.StatusCode == HttpStatusCode.OK, await response.Content.ReadAsStringAsync(Cancel));
+        return await response.Content.ReadFromJsonAsync<JsonElement>(Cancel);
     }
 
     private async Task<HttpResponseMessage> SendAsync(string group, string member, string body)
     {
         using var content = new StringContent(body, Encoding.UTF8, "application/json");
-        return await node.Http.PutAsync($"/v1/groups/{Uri.EscapeDataString(group)}/members/{member}", content, Cancellation);
+        return await node.Http.PutAsync($"/v1/groups/{Uri.EscapeDataString(group)}/members/{member}", content, Cancel);
     }
 
-    private async Task<HttpResponseMessage> WatchAsync(string group, string seen, int seconds)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"/v1/groups/{group}");
-        request.Headers.TryAddWithoutValidation("If-None-Match", seen);
-        request.Headers.TryAddWithoutValidation("Prefer", $"wait={seconds}");
-        return await node.Http.SendAsync(request, Cancellation);
-    }
+    private Task<HttpResponseMessage> WatchAsync(string group, string seen, int seconds)
+        => node.Http.RequestAsync(HttpMethod.Get, $"/v1/groups/{group}", null, ("If-None-Match", seen), ("Prefer", $"wait={seconds}"));
 
     private static async Task<JsonElement> AssertProblemAsync(HttpResponseMessage response, int status, string code)
     {
-        var text = await response.Content.ReadAsStringAsync(Cancellation);
+        var text = await response.Content.ReadAsStringAsync(Cancel);
         Assert.True((int)response.StatusCode == status, $"{(int)response.StatusCode}: {text}");
         var problem = JsonDocument.Parse(text).RootElement;
         Assert.Equal(code, problem.GetProperty("code").GetString());

@@ -9,19 +9,17 @@ namespace Actors.Tests.Leaders.Partitions;
 
 public sealed class PartitionGrainTests
 {
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Whoever_watches_is_told_of_a_change_long_before_the_wait_is_over()
     {
         await using var node = await ActorsTestHost.StartAsync();
         var groups = node.Client.Leaders.Partitions;
-        await groups.HeartbeatAsync("g", For("a"), Cancellation);
-        var seen = await groups.DescribeAsync("g", Cancellation);
-        var watching = groups.WaitAsync("g", seen.Generation, TimeSpan.FromSeconds(60), Cancellation);
-        await groups.DescribeAsync("g", Cancellation);
-        await groups.HeartbeatAsync("g", For("b"), Cancellation);
-        Assert.NotEqual(seen.Generation, (await watching.WaitAsync(ObserveGroup.WaitMax / 2, Cancellation)).Generation);
+        await groups.HeartbeatAsync("g", For("a"), Cancel);
+        var seen = await groups.DescribeAsync("g", Cancel);
+        var watching = groups.WaitAsync("g", seen.Generation, TimeSpan.FromSeconds(60), Cancel);
+        await groups.DescribeAsync("g", Cancel);
+        await groups.HeartbeatAsync("g", For("b"), Cancel);
+        Assert.NotEqual(seen.Generation, (await watching.WaitAsync(ObserveGroup.WaitMax / 2, Cancel)).Generation);
     }
 
     [Fact]
@@ -35,16 +33,16 @@ public sealed class PartitionGrainTests
             silo.Configuration["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00.5";
         });
         var groups = node.Client.Leaders.Partitions;
-        await groups.HeartbeatAsync("g", For("kept"), Cancellation);
+        await groups.HeartbeatAsync("g", For("kept"), Cancel);
 
         // It has to be seen with its partitions, so it is silent only from then on.
         await Eventually.StepAsync(
             async () => await CountAsync("silent") == 2,
-            () => groups.HeartbeatAsync("g", For("silent") with { Ttl = TimeSpan.FromSeconds(1) }, Cancellation));
+            () => groups.HeartbeatAsync("g", For("silent") with { Ttl = TimeSpan.FromSeconds(1) }, Cancel));
         await Eventually.HoldsAsync(async () => await CountAsync("kept") == 4);
 
         async Task<int> CountAsync(string member)
-            => (await groups.DescribeAsync("g", Cancellation)).Partitions.Count(one => one.Owner == member);
+            => (await groups.DescribeAsync("g", Cancel)).Partitions.Count(one => one.Owner == member);
     }
 
     [Fact]
@@ -53,18 +51,18 @@ public sealed class PartitionGrainTests
         await using var database = new MemoryDatabase(TimeProvider.System);
         await using var node = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database));
         var groups = node.Client.Leaders.Partitions;
-        Assert.Equal(1, Assert.IsType<PartitionReply.Joined>(await groups.HeartbeatAsync("g", For("a"), Cancellation)).Membership);
+        Assert.Equal(1, Assert.IsType<PartitionReply.Joined>(await groups.HeartbeatAsync("g", For("a"), Cancel)).Membership);
 
         var key = RecordKey.Create("partition-group", "g");
         await Eventually.HoldsAsync(OvertakeAsync);
 
-        var reply = await groups.HeartbeatAsync("g", For("a") with { Membership = 2 }, Cancellation);
+        var reply = await groups.HeartbeatAsync("g", For("a") with { Membership = 2 }, Cancel);
         Assert.Equal(2, Assert.IsType<PartitionReply.Joined>(reply).Membership);
 
         // False if the activation itself has just written.
         async Task<bool> OvertakeAsync()
         {
-            var row = (await database.ReadAsync([key], Cancellation))[0].Record!;
+            var row = (await database.ReadAsync([key], Cancel))[0].Record!;
             var state = JsonNode.Parse(row.State)!;
             state["lastTerm"] = 2;
             state["members"]![0]!["lease"]!["token"] = 2;

@@ -29,8 +29,6 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
         _groups = new PartitionClient(new GrainCalls(FakeGrainFactory.For(_group), options, _time), _time);
     }
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     public ValueTask InitializeAsync() => default;
 
     public async ValueTask DisposeAsync()
@@ -220,14 +218,14 @@ public sealed class PartitionMembershipTests : IAsyncLifetime
         Assert.False(_works.ContainsKey(One));
         Assert.Empty(_group.Leaves);
         End(Zero);
-        await leaving.WaitAsync(Eventually.DefaultTimeout, Cancellation);
+        await leaving.WaitAsync(Eventually.DefaultTimeout, Cancel);
         Assert.Equal(1, Assert.Single(_group.Leaves).Membership);
     }
 
     private async Task JoinAsync(params PartitionTerm[] works)
     {
         var options = new JoinOptions { Partitions = 2, Ttl = TimeSpan.FromSeconds(15) };
-        _membership = await _groups.JoinAsync("g", "a", options, WorkAsync, Cancellation);
+        _membership = await _groups.JoinAsync("g", "a", options, WorkAsync, Cancel);
         await Eventually.HoldsAsync(() => works.All(_works.ContainsKey));
     }
 

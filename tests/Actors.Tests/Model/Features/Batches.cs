@@ -62,10 +62,8 @@ internal sealed class Batches : Feature
 
     private async Task PostAsync(string key, List<Item> items, Build caller, bool withOwnKeys)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, "/v1/batch/execute");
-        request.Content = JsonContent.Create(new { items = items.Select(item => BodyOf(item, caller, withOwnKeys)) });
-        request.Headers.Add("Idempotency-Key", key);
-        using var response = await World.Host.Http.SendAsync(request);
+        var batch = new { items = items.Select(item => BodyOf(item, caller, withOwnKeys)) };
+        using var response = await World.Host.Http.RequestAsync(HttpMethod.Post, "/v1/batch/execute", batch, ("Idempotency-Key", key));
         var outcomes = (await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>())!["items"]!.AsArray();
         foreach (var (item, outcome) in items.Zip(outcomes).Where(pair => pair.First.Token != Bugs.Poison))
         {

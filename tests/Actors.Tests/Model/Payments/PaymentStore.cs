@@ -1,4 +1,5 @@
 using Actors.Storage;
+using Actors.Tests.Support;
 using Microsoft.Data.Sqlite;
 
 namespace Actors.Tests.Model.Payments;
@@ -6,17 +7,17 @@ namespace Actors.Tests.Model.Payments;
 /// <summary>The SQLite files of one history.</summary>
 internal sealed class PaymentStore : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-payments-");
+    private readonly TempFolder _folder = new();
     private int _backups;
     private int _restores;
 
     /// <summary>The file that the next node opens.</summary>
-    internal string Live => Path.Combine(_folder.FullName, $"live-{_restores}", "actors.db");
+    internal string Live => _folder.Combine($"live-{_restores}", "actors.db");
 
     /// <summary>Returns the file of a new backup.</summary>
     internal string BackUp()
     {
-        var backup = Path.Combine(_folder.FullName, $"backup-{++_backups}.db");
+        var backup = _folder.Combine($"backup-{++_backups}.db");
         Execute($"vacuum into '{backup}'");
         return backup;
     }
@@ -30,7 +31,7 @@ internal sealed class PaymentStore : IDisposable
         Execute($"insert into meta values ('{MetaKeys.Restored}', 'yes')");
     }
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     private void Execute(string sql)
     {

@@ -19,8 +19,6 @@ public sealed class ChildSagaTests(FamilyHost host) : IClassFixture<FamilyHost>
 
     private readonly string _id = NewId();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private SagaClient Sagas => host.Node.Client.Sagas;
 
     [Fact]

@@ -14,8 +14,6 @@ public sealed class FamilyHost : IAsyncLifetime
 
     internal Journal Log { get; } = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => Node = SchemaHandler.Watch(await ActorsTestHost.StartAsync(
         actors => actors.AddSaga<Meal>().AddSaga<Dish>().AddSaga<Feast>().AddSaga<Refund>().AddSaga<Cook>().AddSaga<Banquet>(),
         silo => silo.Services.AddSingleton(Log)));

@@ -11,8 +11,6 @@ public sealed class HoldTests(FamilyHost host) : IClassFixture<FamilyHost>
 
     private readonly string _stove = NewId();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private LockClient Locks => host.Node.Client.Locks;
 
     [Fact]

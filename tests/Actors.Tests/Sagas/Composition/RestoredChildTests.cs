@@ -9,8 +9,6 @@ public sealed class RestoredChildTests(FamilyHost host) : IClassFixture<FamilyHo
 {
     private static readonly (SagaStatus, string?) Restored = (SagaStatus.Stuck, SagaErrorCodes.Restored);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_child_that_was_lost_needs_a_review_of_its_own()
     {

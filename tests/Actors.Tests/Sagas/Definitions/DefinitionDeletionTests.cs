@@ -13,8 +13,6 @@ public sealed class DefinitionDeletionTests(GuardedSagaNode node) : IClassFixtur
 {
     private const string Wait = "{'name':'go','signal':{},'timeoutSeconds':3600}";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_version_is_deleted_when_its_sagas_have_ended_and_they_stay_readable()
     {

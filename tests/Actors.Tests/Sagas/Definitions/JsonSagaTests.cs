@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.Http;
 namespace Actors.Tests.Sagas;
 
 /// <summary>Sagas that are defined over HTTP, with a real service. The JSON of these tests has ' for ", and SERVICE for its address.</summary>
+[Collection(LongestFirst.Mark + nameof(JsonSagaTests))]
 public sealed class JsonSagaTests(JsonSagaTests.Node node) : IClassFixture<JsonSagaTests.Node>, IAsyncLifetime
 {
     private const string Quick = "'retry':{'attempts':3,'delaySeconds':0.01}";
@@ -18,8 +19,6 @@ public sealed class JsonSagaTests(JsonSagaTests.Node node) : IClassFixture<JsonS
     private readonly ActorsTestHost _host = node.Host;
     private readonly string _name = $"test-{Guid.NewGuid():N}";
     private Receiver _service = null!;
-
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     private IEnumerable<string> Paths => _service.Requests.Select(request => request.Path);
 

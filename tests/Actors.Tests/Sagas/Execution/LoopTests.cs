@@ -14,8 +14,6 @@ public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>
 
     private readonly Hall _hall = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task A_thousand_items_need_one_write_for_each_batch_and_one_entry_of_history()

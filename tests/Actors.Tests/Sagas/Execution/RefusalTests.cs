@@ -15,8 +15,6 @@ public sealed class RefusalTests(ServiceSagaHost host) : IClassFixture<ServiceSa
     private const string Days =
         ",'retry':{'attempts':3,'delaySeconds':86400,'delayFactor':10,'delayMaxSeconds':2592000,'retriedCodes':['declined']}";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Refusals_are_tried_again_after_exact_days_as_new_requests_and_faults_at_once_as_the_same()
     {

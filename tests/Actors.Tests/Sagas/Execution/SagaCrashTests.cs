@@ -6,6 +6,7 @@ namespace Actors.Tests.Sagas;
 /// Every way of the trip saga, with a crash, a lost answer, a second driver or a cancel at every boundary of every commit and call:
 /// it always ends completed or compensated, no effect is there twice, and what is undone is undone in reverse order.
 /// </summary>
+[Collection(LongestFirst.Mark + nameof(SagaCrashTests))]
 public sealed class SagaCrashTests
 {
     private static readonly string[] Forward = ["hotel", "flight", "pay", "ticket", "mail"];

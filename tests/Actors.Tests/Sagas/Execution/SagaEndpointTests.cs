@@ -7,8 +7,6 @@ namespace Actors.Tests.Sagas;
 /// <summary>The place-order saga over HTTP, as a customer's program sees it.</summary>
 public sealed class SagaEndpointTests(SagaHost host) : IClassFixture<SagaHost>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_order_is_placed_and_its_books_add_up()
     {
@@ -213,11 +211,6 @@ public sealed class SagaEndpointTests(SagaHost host) : IClassFixture<SagaHost>
         return JsonSerializer.Deserialize<JsonElement>(text);
     }
 
-    private async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, string? body = null, params (string Name, string Value)[] headers)
-    {
-        using var request = new HttpRequestMessage(method, path);
-        if (body is not null) request.Content = new StringContent(body, Encoding.UTF8, "application/json");
-        foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
-        return await host.Node.Http.SendAsync(request, Cancel);
-    }
+    private Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, string? body = null, params (string Name, string Value)[] headers)
+        => host.Node.Http.RequestAsync(method, path, body, [.. headers]);
 }

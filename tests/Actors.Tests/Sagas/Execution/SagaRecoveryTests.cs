@@ -32,9 +32,7 @@ public sealed class SagaRecoveryTests
 
         var lost = 0;
         faulty.OnCommit = writes => writes.Any(write => write.Key.Kind == "saga/booking") && Interlocked.Increment(ref lost) <= 6 ? CommitFault.ThrowAfter : CommitFault.None;
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        limit.CancelAfter(Eventually.DefaultTimeout);
-        while (Volatile.Read(ref lost) < 6) await Task.Delay(20, limit.Token);
+        await Eventually.HoldsAsync(() => Volatile.Read(ref lost) >= 6);
         await host.Client.Entities.Get<Stock>("bed").ExecuteAsync(new Restock(1), cancellationToken: Cancel);
         Assert.Equal(SagaStatus.Completed, (await saga.WaitAsync(Eventually.DefaultTimeout, Cancel)).Status);
     }

@@ -9,8 +9,6 @@ namespace Actors.Tests.Sagas;
 
 public sealed class SagaRetentionTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     [SagaScenario(75)]

@@ -14,8 +14,6 @@ public sealed class SagaWaitTests : IAsyncLifetime
     private readonly Ledger _ledger = new();
     private ActorsTestHost? _host;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ActorsTestHost Host => _host!;
 
     public async ValueTask InitializeAsync()

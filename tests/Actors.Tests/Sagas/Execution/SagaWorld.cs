@@ -17,9 +17,11 @@ internal sealed class SagaWorld(CrashMode mode, int at, TimeProvider? clock = nu
     internal static readonly RecordKey Key = RecordKey.Create("saga/trip", "t-1");
     internal static readonly Order Input = new("acc-1", 7);
 
-    private readonly RecordStore _store = new([new MemoryDatabase(clock ?? TimeProvider.System)], new RecordStoreOptions(), TimeProvider.System);
-    private readonly SagaRegistry _registry = new(
+    // Checking the classes takes longer than a saga, and there are thousands of worlds.
+    private static readonly SagaRegistry Classes = new(
         new[] { typeof(TripSaga), typeof(HolidaySaga), typeof(SeatsSaga) }.Select(type => new SagaDefinitionType(type)));
+
+    private readonly RecordStore _store = new([new MemoryDatabase(clock ?? TimeProvider.System)], new RecordStoreOptions(), TimeProvider.System);
     private readonly ConcurrentQueue<CommandCall> _late = [];
     private readonly ConcurrentBag<Task> _asides = [];
     private readonly List<SagaNode> _nodes = [];
@@ -37,7 +39,7 @@ internal sealed class SagaWorld(CrashMode mode, int at, TimeProvider? clock = nu
 
     internal RecordStore Store => _store;
 
-    internal SagaRegistry Registry => _registry;
+    internal SagaRegistry Registry { get; } = Classes;
 
     internal async Task<SagaState> RunAsync()
     {

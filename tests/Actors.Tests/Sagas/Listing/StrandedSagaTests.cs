@@ -19,8 +19,6 @@ public sealed class StrandedSagaTests : IAsyncLifetime
     private readonly WarningLog _log = new();
     private SagaDescription _asleep = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         await using var host = await DeployAsync(actors => actors.AddSaga<Original>());

@@ -12,8 +12,6 @@ public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClas
     private const string KeyedCharge =
         "{'name':'pay','do':{'url':'SERVICE/pay','headers':{'Idempotency-Key':'pay-{{id}}'}},'undo':{'url':'SERVICE/refund'}}";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("{'error':{'code':'card_declined'}}", ",'refusalCodePath':'error.code'", "card_declined")]
     [InlineData("{'errors':[{'code':2001}]}", ",'refusalCodePath':'errors.0.code'", "2001")]

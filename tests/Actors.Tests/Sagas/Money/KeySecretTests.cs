@@ -6,8 +6,6 @@ namespace Actors.Tests.Sagas;
 /// <summary>A saga that a restore has lost is started again on a store that does not have it.</summary>
 public sealed class KeySecretTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_lost_saga_gets_its_keys_again_if_its_id_cannot_be_reused_while_they_are_remembered()
     {

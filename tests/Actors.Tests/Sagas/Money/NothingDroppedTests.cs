@@ -7,8 +7,6 @@ namespace Actors.Tests.Sagas;
 /// <summary>Waits, signals and results that a saga must not lose.</summary>
 public sealed class NothingDroppedTests(MoneyHost host) : IClassFixture<MoneyHost>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("{'name':'trial','delaySeconds':7200}")]
     [InlineData("{'name':'approval','signal':{},'timeoutSeconds':7200}")]

@@ -14,8 +14,6 @@ public sealed class RestoredSagaTests(MoneyHost host) : IClassFixture<MoneyHost>
 
     private static readonly (SagaStatus, string?) Restored = (SagaStatus.Stuck, SagaErrorCodes.Restored);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData($"{Approval},{Charge},{Ship}", "")]
     [InlineData($"{Charge},{Approval},{Ship}", "/charge")]

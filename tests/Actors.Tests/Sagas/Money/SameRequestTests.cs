@@ -10,8 +10,6 @@ public sealed class SameRequestTests(MoneyHost host) : IClassFixture<MoneyHost>
     private const string Refund = "'undo':{'url':'SERVICE/refund','doneStatuses':[404]}";
     private const string OneAtATime = "'do':{'url':'SERVICE/pay/{{id}}','concurrencyMax':1},'timeoutSeconds':60";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("address", false)]
     [InlineData("key", false)]

@@ -23,8 +23,6 @@ internal sealed class Till(MoneyHost host, Receiver service) : IAsyncDisposable
 
     internal string[] Paths => [.. service.Requests.Select(request => request.Path)];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private string Address => $"http://{service.Address.Authority}";
 
     /// <summary>Later tests move the clock, and would wake these sagas.</summary>

@@ -18,8 +18,6 @@ public sealed class GrainStepTests(GrainStepHost node) : IClassFixture<GrainStep
 
     private readonly Desk _desk = node.Desk = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Each_request_has_a_key_of_its_own_and_each_undo_names_that_of_its_step()
     {

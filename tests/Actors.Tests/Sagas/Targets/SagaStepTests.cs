@@ -12,8 +12,6 @@ public abstract class SagaStepTests : IAsyncLifetime
     private static readonly IServiceProvider Services = new ServiceCollection()
         .ConfigureHttpJsonOptions(_ => { }).AddLogging().AddAuthentication().AddBearerToken().Services.BuildServiceProvider();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         await PrepareAsync();

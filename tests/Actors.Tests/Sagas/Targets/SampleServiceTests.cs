@@ -12,8 +12,6 @@ public sealed class SampleServiceTests : IAsyncLifetime
     private readonly HttpClient _http = new();
     private Services _services = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private string Booking => $"http://127.0.0.1:{_services.Port}/bookings/1";
 
     public async ValueTask InitializeAsync()

@@ -19,8 +19,6 @@ internal sealed class ServiceSaga(ServiceSagaHost host, Receiver service) : IAsy
 
     internal string[] Paths => [.. service.Requests.Select(request => request.Path)];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public ValueTask DisposeAsync() => service.DisposeAsync();
 
     internal static async Task<ServiceSaga> CreateAsync(ServiceSagaHost host, string steps)

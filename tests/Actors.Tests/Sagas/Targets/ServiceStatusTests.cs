@@ -6,6 +6,7 @@ using static Actors.Tests.Sagas.ServiceSaga;
 namespace Actors.Tests.Sagas;
 
 /// <summary>What the status of a service's response does to a saga.</summary>
+[Collection(LongestFirst.Mark + nameof(ServiceStatusTests))]
 public sealed class ServiceStatusTests(ServiceSagaHost host) : IClassFixture<ServiceSagaHost>
 {
     [Fact]

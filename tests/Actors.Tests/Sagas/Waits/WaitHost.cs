@@ -19,8 +19,6 @@ public sealed class WaitHost : SharedHost
 
     internal DateTimeOffset Now => Host.Services.GetRequiredService<TimeProvider>().GetUtcNow();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     internal Task<(int Status, JsonNode? Body)> SendAsync(string request, string? body = null)
         => HttpNode.SendAsync(Host, HttpMethod.Parse(request.Split(' ')[0]), $"/v1/{request.Split(' ')[1]}", body?.Replace('\'', '"'));
 

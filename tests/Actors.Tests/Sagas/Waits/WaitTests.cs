@@ -19,8 +19,6 @@ public sealed class WaitTests(WaitHost node) : IClassFixture<WaitHost>
          'deadlineAt':'{{input.at}}'}
         """;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private ActorsTestHost Host => node.Host;
 
     [Fact]

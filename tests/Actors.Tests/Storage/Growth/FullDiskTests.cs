@@ -47,8 +47,6 @@ public sealed class FullDiskTests
         end $$
         """;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_plan_is_cancelled_at_any_step_while_the_target_is_full_and_a_full_source_is_drained()
     {

@@ -23,8 +23,6 @@ internal sealed class GrowingStore : IAsyncDisposable
 
     internal StoreGrowth Growth => Silo.Store.Growth;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     internal static async Task<GrowingStore> CreateAsync(SharedPostgres postgres, int founders = 1, int spares = 1)
     {
         var addresses = await Task.WhenAll(Enumerable.Range(0, founders + spares).Select(_ => postgres.CreateDatabaseAsync(Cancel)));

@@ -11,11 +11,9 @@ namespace Actors.Tests.Storage;
 [SecondTier]
 public sealed class GrowthBackupTests(SharedPostgres postgres) : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("actors-growth-").FullName;
+    private readonly TempFolder _folder = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_backup_needs_every_member_and_no_spare()
@@ -46,7 +44,7 @@ public sealed class GrowthBackupTests(SharedPostgres postgres) : IDisposable
         var backup = BackUp($"{store.Addresses[2]};Username=dropped", store.Addresses[0], store.Addresses[1]);
 
         Assert.Equal(store.Ids[..2], backup.Manifest.Databases.Select(part => part.Contents.Id));
-        Assert.Equal(store.Ids[..2], Backup.Open(_folder).Manifest.Founders);
+        Assert.Equal(store.Ids[..2], Backup.Open(_folder.Path).Manifest.Founders);
     }
 
     [Theory]
@@ -63,7 +61,7 @@ public sealed class GrowthBackupTests(SharedPostgres postgres) : IDisposable
         var backup = BackUp(store.Addresses);
         string[] targets = [await postgres.CreateDatabaseAsync(Cancel), await postgres.CreateDatabaseAsync(Cancel)];
         var location = StoreLocation.Find(null, [.. targets]);
-        await RestoreCommand.RunAsync(Backup.Open(_folder), location, new Recovery(TimeSpan.Zero), TestLocation.Silent);
+        await RestoreCommand.RunAsync(Backup.Open(_folder.Path), location, new Recovery(TimeSpan.Zero), TestLocation.Silent);
         await using var restored = await GrowingStore.OpenAsync(targets);
         await restored.FinishAsync();
 
@@ -80,5 +78,5 @@ public sealed class GrowthBackupTests(SharedPostgres postgres) : IDisposable
     }
 
     private Backup BackUp(params string[] addresses)
-        => BackupCommand.Run(StoreLocation.Find(null, [.. addresses]), _folder, TestLocation.Silent);
+        => BackupCommand.Run(StoreLocation.Find(null, [.. addresses]), _folder.Path, TestLocation.Silent);
 }

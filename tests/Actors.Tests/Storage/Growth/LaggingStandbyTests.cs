@@ -7,8 +7,6 @@ namespace Actors.Tests.Storage;
 [SecondTier]
 public sealed class LaggingStandbyTests(SharedPostgres postgres)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_target_that_fails_over_to_a_standby_without_the_copy_gets_it_again()
     {

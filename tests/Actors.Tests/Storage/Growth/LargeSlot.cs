@@ -25,8 +25,6 @@ internal static class LargeSlot
 
     private static readonly string Braces = Enumerable.Range(0, int.MaxValue).Select(n => $"{{t{n}}}").First(key => Slots.Of(key) == 512);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     internal static string Key(int number) => $"{Braces}{number}";
 
     /// <summary>Starts a plan, and returns when the copy of the slot is its next step.</summary>

@@ -12,8 +12,6 @@ namespace Actors.Tests.Storage;
 [SecondTier]
 public sealed class LargeSlotTests(SharedPostgres postgres)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(LargeSlot.Rows, 20)]
     [InlineData(20, LargeSlot.Rows)]
@@ -163,18 +161,11 @@ public sealed class LargeSlotTests(SharedPostgres postgres)
         await LargeSlot.CopyAsync(store);
         await EndCopyAsync(store);
         await ChangeRowsAsync(store);
-        var folder = Directory.CreateTempSubdirectory("actors-growth-");
+        using var folder = new TempFolder();
         string[] targets = [await postgres.CreateDatabaseAsync(Cancel), await postgres.CreateDatabaseAsync(Cancel)];
-        try
-        {
-            BackupCommand.Run(StoreLocation.Find(null, [.. store.Addresses]), folder.FullName, TestLocation.Silent);
-            var location = StoreLocation.Find(null, [.. targets]);
-            await RestoreCommand.RunAsync(Backup.Open(folder.FullName), location, new Recovery(TimeSpan.Zero), TestLocation.Silent);
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
+        BackupCommand.Run(StoreLocation.Find(null, [.. store.Addresses]), folder.Path, TestLocation.Silent);
+        var location = StoreLocation.Find(null, [.. targets]);
+        await RestoreCommand.RunAsync(Backup.Open(folder.Path), location, new Recovery(TimeSpan.Zero), TestLocation.Silent);
 
         using var backup = new PostgresBackup([.. store.Addresses.Select(one => new PostgresStorageOptions { ConnectionString = one })]);
         Assert.Empty(backup.FindOthers(0));

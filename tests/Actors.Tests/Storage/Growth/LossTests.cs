@@ -14,11 +14,9 @@ namespace Actors.Tests.Storage;
 [SecondTier]
 public sealed class LossTests(SharedPostgres postgres) : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("actors-loss-").FullName;
+    private readonly TempFolder _folder = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task After_its_drained_first_database_is_given_up_the_store_has_backups_events_and_an_end_of_its_hold()
@@ -183,7 +181,7 @@ public sealed class LossTests(SharedPostgres postgres) : IDisposable
         await store.MoveAsync(from: 0, to: 1, UnitSet.Between(512, 575));
         var restored = await postgres.CreateDatabaseAsync(Cancel);
         var location = StoreLocation.Find(null, [restored]);
-        await RestoreCommand.RunAsync(Backup.Open(_folder), location, new Recovery(TimeSpan.Zero), TestLocation.Silent);
+        await RestoreCommand.RunAsync(Backup.Open(_folder.Path), location, new Recovery(TimeSpan.Zero), TestLocation.Silent);
 
         var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => OnPostgresAsync(restored, store.Addresses[1]));
 
@@ -194,5 +192,5 @@ public sealed class LossTests(SharedPostgres postgres) : IDisposable
     }
 
     private Backup BackUp(params string[] addresses)
-        => BackupCommand.Run(StoreLocation.Find(null, [.. addresses]), _folder, TestLocation.Silent);
+        => BackupCommand.Run(StoreLocation.Find(null, [.. addresses]), _folder.Path, TestLocation.Silent);
 }

@@ -11,8 +11,6 @@ namespace Actors.Tests.Storage;
 [SecondTier]
 public sealed class MembershipTests(SharedPostgres postgres)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_spare_and_a_dry_run_change_nothing()
     {

@@ -12,8 +12,6 @@ public sealed class MoveTests(SharedPostgres postgres)
 {
     private static readonly RecordQuery Things = new() { Kind = "entity/thing", Limit = 1000 };
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Rows_arrive_as_they_were_and_leave_the_source()
     {

@@ -10,8 +10,6 @@ public sealed class MovedFenceTests(SharedPostgres postgres)
 {
     private static readonly string[] Names = [.. Enumerable.Range(0, 20).Select(n => $"report{n}")];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Locks_stay_beside_the_users_tables_when_a_database_is_added()
     {

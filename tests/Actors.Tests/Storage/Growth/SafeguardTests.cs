@@ -9,8 +9,6 @@ namespace Actors.Tests.Storage;
 [SecondTier]
 public sealed class SafeguardTests(SharedPostgres postgres)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_commit_that_has_passed_its_guard_is_not_left_behind()
     {

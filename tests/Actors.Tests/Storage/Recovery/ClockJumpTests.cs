@@ -8,8 +8,6 @@ public sealed class ClockJumpTests(SharedPostgres postgres)
 {
     private const string Receipts = "select count(*) from actors.receipt";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Nothing_is_deleted_by_a_clock_that_has_jumped_forward_until_it_is_set_back()
     {

@@ -13,8 +13,6 @@ namespace Actors.Tests.Storage;
 /// <summary>The epoch, the gate and the hold, on one server.</summary>
 public sealed class EpochTests(SharedPostgres postgres)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task One_dump_restored_twice_beneath_a_running_silo_repeats_no_version_and_no_position()

@@ -14,8 +14,6 @@ public sealed class MemberTests(SharedPostgres postgres)
 {
     private const string HasSchema = "select to_regnamespace('actors') is not null";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [SecondTier]
     [InlineData(0, true)]

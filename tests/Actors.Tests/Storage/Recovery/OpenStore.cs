@@ -12,8 +12,6 @@ internal sealed class OpenStore(RecordStore store) : IAsyncDisposable
 
     internal RecordStore Port => store;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     internal static Task<OpenStore> OnPostgresAsync(params string[] addresses) => OnPostgresAsync(TimeProvider.System, addresses);
 
     internal static Task<OpenStore> OnPostgresAsync(TimeProvider time, params string[] addresses)

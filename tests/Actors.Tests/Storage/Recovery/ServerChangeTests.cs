@@ -14,8 +14,6 @@ public sealed class ServerChangeTests : IAsyncLifetime
     private PostgresServer _first = null!;
     private TcpProxy _name = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private string Address => Through(_first.ConnectionString, _name.Port);
 
     public async ValueTask InitializeAsync()

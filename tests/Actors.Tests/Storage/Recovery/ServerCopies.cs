@@ -7,8 +7,6 @@ namespace Actors.Tests.Storage;
 /// <summary>Copies servers and databases with PostgreSQL's own programs.</summary>
 internal static class ServerCopies
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     internal static async Task<PostgresServer> StartAsync()
     {
         var server = await PostgresServer.TryStartAsync(Cancel);

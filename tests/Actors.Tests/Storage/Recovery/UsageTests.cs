@@ -17,8 +17,6 @@ namespace Actors.Tests.Storage;
 /// <summary>Trouble of a database shows before, or as soon as, it fails writes.</summary>
 public sealed class UsageTests(SharedPostgres server)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_full_SQLite_file_is_named_by_the_route_the_gauge_and_doctor_and_the_node_stays_ready()
     {
