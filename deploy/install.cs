@@ -6,6 +6,8 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.IO.Compression;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Xml.Linq;
 
 const string Usage = """
@@ -23,8 +25,13 @@ var clone = Path.GetFullPath(Path.Combine((string)AppContext.GetData("EntryPoint
 var packages = Path.Combine(clone, "packages");
 
 // Outside the clone, so that it survives the clone. As a folder, because "dotnet new update" replaces a package with any that has its id.
-var userData = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create);
-var template = Path.Combine(userData, "actors", "template");
+var userData = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
+var usersTemplate = Path.Combine(userData, "actors", "template");
+
+// Each home of the SDK has its own list of templates, so an installation must not replace the files of another.
+var home = Environment.GetEnvironmentVariable("DOTNET_CLI_HOME");
+home = string.IsNullOrEmpty(home) ? null : Path.GetFullPath(home);
+var template = home is null ? usersTemplate : Path.Combine(home, ".actors", "template");
 
 // NuGet takes a version that it has cached without looking at any source. So each build has a version of its own.
 var release = XDocument.Load(Path.Combine(clone, "Directory.Build.props")).Descendants("Version").Single().Value;
@@ -40,15 +47,18 @@ try
     Report("Installing the template");
     RemoveEarlierBuilds();
     WriteTemplate();
+    if (HomeListsUsersTemplate()) await DotnetAsync("new", "uninstall", usersTemplate);
     await DotnetAsync("new", "install", template, "--force");
 }
-catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or InvalidOperationException or Win32Exception)
+catch (Exception fault)
+    when (fault is IOException or UnauthorizedAccessException or InvalidOperationException or Win32Exception or JsonException)
 {
     Console.Error.WriteLine($"Actors was not installed. {fault.Message}");
     return 1;
 }
 
-Console.WriteLine($"The packages are in {packages}. Create an application outside the clone: dotnet new actors-app -n Bank");
+Console.WriteLine($"The packages are in {packages}, and the template is in {template}.");
+Console.WriteLine("Create an application outside the clone: dotnet new actors-app -n Bank");
 return 0;
 
 // Actors.sln would also build the sample, the tests and the benchmarks.
@@ -69,13 +79,11 @@ async Task PackAsync()
     // MSBuild's own display would overwrite the lines of progress.
     string[] options = [$"-p:PackageVersion={version}", "-p:TreatWarningsAsErrors=false", "-v", "quiet", "-tl:off"];
 
-    Report("Downloading dependencies");
-    await WithProgressAsync(DotnetAsync(["restore", solution, .. options]), projects.Count);
-    Report($"Building {projects.Count} packages");
+    // The packages have no symbols, and one build gains nothing from reference assemblies.
+    string[] unneeded = ["-p:IncludeSymbols=false", "-p:DebugType=none", "-p:EnableSourceLink=false", "-p:ProduceReferenceAssembly=false"];
 
-    // The compiler server that has built this script lacks the environment of DotnetAsync, so the packages get their own.
-    string[] pack = ["pack", solution, "--no-restore", "-p:IncludeSymbols=false", "-p:SharedCompilationId=actors-install", output];
-    await WithProgressAsync(DotnetAsync([.. pack, .. options]), projects.Count);
+    Report($"Downloading dependencies, and building {projects.Count} packages");
+    await WithProgressAsync(DotnetAsync(["pack", solution, output, .. options, .. unneeded]), projects.Count);
 }
 
 // Watches the folder, because MSBuild's messages depend on the user's language.
@@ -112,6 +120,18 @@ void RemoveEarlierBuilds()
     foreach (var path in earlier) File.Delete(path);
 }
 
+// Releases up to 0.4.0 used the user's folder in every home. Two templates with one name would conflict.
+bool HomeListsUsersTemplate()
+{
+    if (home is null) return false;
+
+    var list = Path.Combine(home, ".templateengine", "packages.json");
+    if (!File.Exists(list)) return false;
+
+    var installed = JsonNode.Parse(File.ReadAllText(list))?["Packages"]?.AsArray() ?? [];
+    return installed.Any(package => (string?)package?["MountPointUri"] == usersTemplate);
+}
+
 // A new application gets a copy of the libraries, so it builds on any machine that has its repository.
 void WriteTemplate()
 {
@@ -136,9 +156,12 @@ async Task DotnetAsync(params string[] arguments)
 {
     // In the clone, its global.json selects the SDK.
     var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = clone };
+    if (home is not null) start.Environment["DOTNET_CLI_HOME"] = home;
 
-    // The compiler would spend much of a short build on profiling itself. This does not change what it produces.
+    // MSBuild would spend much of a short build on profiling and optimizing itself. This does not change what it produces.
     start.Environment["DOTNET_TieredPGO"] = "0";
+    start.Environment["DOTNET_TC_CallCountThreshold"] = "2000";
+    start.Environment["DOTNET_EnableWriteXorExecute"] = "0";
     using var dotnet = Process.Start(start)!;
     await dotnet.WaitForExitAsync();
     if (dotnet.ExitCode == 0) return;

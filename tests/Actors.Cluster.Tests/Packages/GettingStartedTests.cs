@@ -4,10 +4,9 @@ using Actors.Tests.Support;
 namespace Actors.Cluster.Tests.Packages;
 
 /// <summary>What a new user has: a git URL and the manual.</summary>
+[Collection(LongestFirst.Mark + nameof(GettingStartedTests))]
 public sealed partial class GettingStartedTests(InstalledClone clone) : IClassFixture<InstalledClone>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [SecondTier]
     public async Task The_page_leads_to_a_cluster_of_your_own()
@@ -67,6 +66,18 @@ public sealed partial class GettingStartedTests(InstalledClone clone) : IClassFi
         Assert.Contains("Actors.Server", built);
         Assert.All(built, name => Assert.Contains($"/{built.Count} {name}\n", clone.Output, StringComparison.Ordinal));
         Assert.Equal(built.Count, Directory.GetFiles(Path.Combine(root, "packages")).Length);
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task The_template_is_installed_in_the_home_of_the_SDK()
+    {
+        var machine = await clone.InstallAsync();
+
+        var installed = await machine.RunAsync("dotnet new uninstall", Cancel);
+
+        Assert.Contains(Path.Combine(machine.Folder, "home", ".actors", "template"), installed, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(Path.Combine(machine.Folder, "home", "data", "actors")));
     }
 
     [Fact]
