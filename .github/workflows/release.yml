@@ -1,0 +1,63 @@
+# "Publish a release" in CONTRIBUTING.md lists the variables and secrets.
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+concurrency: release-${{ github.ref }}
+
+env:
+  DOTNET_CLI_TELEMETRY_OPTOUT: 1
+  DOTNET_NOLOGO: 1
+
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: bash .ci/release check "$GITHUB_REF_NAME"
+
+  test:
+    needs: check
+    uses: ./.github/workflows/ci.yml
+
+  release:
+    needs: test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    environment: release
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - uses: azure/setup-helm@v4
+        with:
+          version: v4.2.0
+      - run: bash .ci/release packages
+      - run: bash .ci/release chart
+      - run: bash .ci/release images
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release-${{ github.run_attempt }}
+          path: artifacts/release
+          if-no-files-found: error
+      - run: bash .ci/release publish "$GITHUB_REF_NAME"
+        env:
+          NUGET_FEED: ${{ vars.NUGET_FEED }}
+          NUGET_API_KEY: ${{ secrets.NUGET_API_KEY }}
+          REGISTRY: ${{ vars.REGISTRY }}
+          REGISTRY_USER: ${{ vars.REGISTRY_USER }}
+          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
+          RESUME_COMMIT: ${{ vars.RESUME_COMMIT }}
