@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Actors.Tests.Support;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using Actors.Tests.Support;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults;
 

@@ -1,5 +1,4 @@
 using Actors.Tests.Support;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults;
 

@@ -1,6 +1,5 @@
 using Actors.Integration.Tests.Shared;
 using Actors.Tests.Support;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults;
 

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Net.ServerSentEvents;
 using System.Text.Json;
 using Actors.Tests.Support;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults;
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text.Json;
 using Actors.Tests.Support;
 using Npgsql;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults;
 

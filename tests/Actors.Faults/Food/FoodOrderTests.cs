@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using Actors.Tests.Support;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.Food;
 

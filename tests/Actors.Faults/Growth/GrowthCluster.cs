@@ -1,6 +1,5 @@
 using Actors.Faults.Histories;
 using Actors.Tests.Support;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.Growth;
 

@@ -2,7 +2,6 @@ using Actors.Faults.Histories;
 using Actors.Faults.Robustness;
 using Actors.Tests.Support;
 using Actors.Tests.Support.Histories;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.Growth;
 

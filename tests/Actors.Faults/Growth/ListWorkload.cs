@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Actors.Tests.Support.Histories;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.Growth;
 

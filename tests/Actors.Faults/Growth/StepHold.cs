@@ -1,5 +1,4 @@
 using Npgsql;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.Growth;
 

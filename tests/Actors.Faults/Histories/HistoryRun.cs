@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Actors.Tests.Support;
 using Actors.Tests.Support.Histories;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.Histories;
 

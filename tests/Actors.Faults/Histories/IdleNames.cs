@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Actors.Tests.Support.Histories;
 using Npgsql;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.Histories;
 

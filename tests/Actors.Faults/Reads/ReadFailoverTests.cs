@@ -2,7 +2,6 @@ using System.Text.Json;
 using Actors.Faults.WebApis;
 using Actors.Tests.Support;
 using Actors.Tests.Support.Histories;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.Reads;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net.Http.Json;
 using Actors.Tests.Support.Histories;
 
 namespace Actors.Faults.Robustness;

@@ -1,5 +1,4 @@
 using System.Text;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.Robustness;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Actors.Tests.Support;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.Services;
 

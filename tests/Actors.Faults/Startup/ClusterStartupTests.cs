@@ -3,7 +3,6 @@ using Actors.Storage;
 using Actors.Testing;
 using Actors.Tests.Support;
 using StackExchange.Redis;
-using static Actors.Faults.Api;
 using static Actors.Faults.Startup.StartupServers;
 
 namespace Actors.Faults.Startup;

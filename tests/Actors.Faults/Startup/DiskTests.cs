@@ -1,7 +1,6 @@
 using System.Net;
 using Actors.Faults.Robustness;
 using Actors.Tests.Support;
-using static Actors.Faults.Api;
 using static Actors.Faults.Startup.StartupServers;
 
 namespace Actors.Faults.Startup;

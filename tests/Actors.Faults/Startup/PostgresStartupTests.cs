@@ -1,5 +1,4 @@
 using Actors.Tests.Support;
-using static Actors.Faults.Api;
 using static Actors.Faults.Startup.StartupServers;
 
 namespace Actors.Faults.Startup;

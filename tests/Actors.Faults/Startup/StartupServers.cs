@@ -1,6 +1,5 @@
 using Actors.Tests.Support;
 using StackExchange.Redis;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.Startup;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Actors.Tests.Support;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.Telemetry;
 

@@ -7,7 +7,6 @@ using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.WebApis;
 

@@ -2,7 +2,6 @@ using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using static Actors.Faults.Api;
 
 namespace Actors.Faults.WebApis;
 

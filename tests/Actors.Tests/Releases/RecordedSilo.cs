@@ -1,4 +1,3 @@
-using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using Actors.Tests.Stories;
 using Actors.Tests.Support;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
-using System.Net.Http.Json;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Storage;
