@@ -79,8 +79,8 @@ async Task PackAsync()
     // MSBuild's own display would overwrite the lines of progress.
     string[] options = [$"-p:PackageVersion={version}", "-p:TreatWarningsAsErrors=false", "-v", "quiet", "-tl:off"];
 
-    // The packages have no symbols, and one build gains nothing from reference assemblies.
-    string[] unneeded = ["-p:IncludeSymbols=false", "-p:DebugType=none", "-p:EnableSourceLink=false", "-p:ProduceReferenceAssembly=false"];
+    // No packages of symbols are installed, and one build gains nothing from reference assemblies.
+    string[] unneeded = ["-p:IncludeSymbols=false", "-p:EnableSourceLink=false", "-p:ProduceReferenceAssembly=false"];
 
     Report($"Downloading dependencies, and building {projects.Count} packages");
     await WithProgressAsync(DotnetAsync(["pack", solution, output, .. options, .. unneeded]), projects.Count);

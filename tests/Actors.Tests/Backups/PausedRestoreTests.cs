@@ -106,7 +106,9 @@ public sealed class PausedRestoreTests(SharedPostgres server)
     public async Task A_resumption_is_repeated_if_a_recovery_has_overtaken_it()
     {
         using var place = await TestLocation.FilledAsync(1, server);
-        await RestoredCommand.RunAsync(place.Location, Paused, TestLocation.Silent);
+
+        // The silo would remove a hold of no time, perhaps before the test has read it.
+        await RestoredCommand.RunAsync(place.Location, new Recovery(TimeSpan.FromMinutes(10), Pauses: true), TestLocation.Silent);
         await using var silo = await place.OpenAsync();
 
         // The first change finds no row, as in another epoch.
@@ -119,8 +121,7 @@ public sealed class PausedRestoreTests(SharedPostgres server)
 
         Assert.True(await new StorePause(silo).ResumeAsync(Cancel));
 
-        // The hold lasts no time, so the silo may already have removed it.
-        Assert.DoesNotContain(await place.MetaAsync(MetaKeys.Hold), hold => hold.Contains("paused", StringComparison.Ordinal));
+        Assert.DoesNotContain("paused", Assert.Single(await place.MetaAsync(MetaKeys.Hold)));
     }
 
     [Fact]
