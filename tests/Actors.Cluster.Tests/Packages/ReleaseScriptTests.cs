@@ -71,7 +71,7 @@ public sealed class ReleaseScriptTests
     {
         var (output, uploads) = await PublishAsync("export FAILING=nuget");
 
-        Assert.Contains("Exit code 1", output, StringComparison.Ordinal);
+        Assert.Contains("repeat with RESUME_COMMIT=", output, StringComparison.Ordinal);
         Assert.StartsWith("dotnet nuget push", Assert.Single(uploads), StringComparison.Ordinal);
     }
 
