@@ -1,6 +1,7 @@
 using Actors.Entities;
 using Actors.Hosting;
 using Actors.Storage;
+using Actors.Sweeping;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Testing;
@@ -57,12 +58,17 @@ internal sealed class TestTime : IDisposable
         if (time >= SendMachine.Patience) await UntilNoneAsync(() => FindSendAsync(store)).ConfigureAwait(false);
 
         if (advanceDatabase is not null) await advanceDatabase(time).ConfigureAwait(false);
-        Clock.Advance(time);
+        MoveClock(node, time);
         var now = Clock.GetUtcNow();
         await UntilNoneAsync(() => pending.DrainAroundAsync(() => FindDueAsync(store, now))).ConfigureAwait(false);
     }
 
     public void Dispose() => _reminders.Dispose();
+
+    private void MoveClock(IServiceProvider node, TimeSpan time)
+    {
+        lock (node.GetRequiredService<PurgeService>().ClockGate) Clock.Advance(time);
+    }
 
     private static Task UntilNoneAsync(Func<Task<string?>> find) => Settling.UntilNoneAsync(find, timeout: null, CancellationToken.None);
 

@@ -98,6 +98,7 @@ internal static class KernelServices
         services.AddActorsOptions<SweepOptions, SweepOptionsValidator>("Actors:Sweeping");
         services.TryAddSingleton<AlarmLimits>();
         services.AddHostedService<SweeperService>();
-        services.AddHostedService<PurgeService>();
+        services.AddSingleton<PurgeService>();
+        services.AddHostedService(provider => provider.GetRequiredService<PurgeService>());
     }
 }

@@ -15,6 +15,12 @@ internal sealed class PurgeService(
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
+    /// <summary>
+    /// A test host holds this while it moves its clock. Its store in memory would otherwise subtract an age from before the move from a
+    /// time after it, and remove events that are needed.
+    /// </summary>
+    internal Lock ClockGate { get; } = new();
+
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RepeatAsync(PurgeAsync, Period, stoppingToken);
 
     private async Task PurgeAsync(CancellationToken stopping)
@@ -29,7 +35,9 @@ internal sealed class PurgeService(
         }
 
         // The needed events have aged meanwhile, by much if the process was suspended.
-        await store.PurgeAsync(retention + Time.GetElapsedTime(started), stopping).ConfigureAwait(false);
+        Task purging;
+        lock (ClockGate) purging = store.PurgeAsync(retention + Time.GetElapsedTime(started), stopping);
+        await purging.ConfigureAwait(false);
     }
 }
 
