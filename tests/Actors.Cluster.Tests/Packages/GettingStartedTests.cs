@@ -4,7 +4,6 @@ using Actors.Tests.Support;
 namespace Actors.Cluster.Tests.Packages;
 
 /// <summary>What a new user has: a git URL and the manual.</summary>
-[Collection(LongestFirst.Mark + nameof(GettingStartedTests))]
 public sealed partial class GettingStartedTests(InstalledClone clone) : IClassFixture<InstalledClone>
 {
     [Fact]
