@@ -27,7 +27,7 @@ public sealed partial class CodeBlockTests
     [Fact]
     public void Every_block_of_the_manual_has_a_known_language()
     {
-        string[] known = ["csharp", "sh", "bash", "json", "text", "sql", "xml", "yaml", "python", "js", "nginx", "ini"];
+        string[] known = ["csharp", "sh", "bash", "json", "text", "sql", "xml", "yaml", "python", "js", "nginx", "ini", "mermaid"];
         var blocks = MarkdownPage.Manual.SelectMany(page => page.Blocks);
         Findings.AssertNone(blocks.Where(block => !known.Contains(block.Language)).Select(block => $"{block.Place}: '{block.Language}'"));
     }
