@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Http.Json;
 using System.Text.Json;
 using Actors.Entities.Counters;
 using Actors.Manual.Tests.Entities;
@@ -17,15 +18,25 @@ public sealed class SubscriptionTests
     [Fact]
     public async Task A_registered_subscriber_counts_each_payment()
     {
-        await using var server = await ExampleServer.StartAsync(builder =>
-        {
-            builder.AddActorsServer(actors => actors.AddEntity<Wallet>());
-            builder.Services.AddSubscriber<RevenueCounter>("count-revenue", options => options.On<Wallet, Paid>().FromOldest());
-        });
+        string[] args = ["--urls=http://127.0.0.1:0", "--Actors:Storage:Provider=Memory", "--Logging:LogLevel:Default=None"];
+        var builder = WebApplication.CreateBuilder(args);
+        builder.AddActorsServer(actors => actors.AddEntity<Wallet>());
+        builder.Services.AddSubscriber<RevenueCounter>("count-revenue", options => options.On<Wallet, Paid>().FromOldest());
 
-        await PayAsync(server.Client, "ada");
+        var app = builder.Build();
+        app.MapPost("/wallets/{id}/deposits", (string id, Deposit deposit, ActorsClient actors)
+            => actors.Entities.Get<Wallet>(id).ExecuteAsync(deposit));
+        app.MapPost("/wallets/{id}/payments", (string id, Pay pay, ActorsClient actors)
+            => actors.Entities.Get<Wallet>(id).ExecuteAsync(pay));
+
+        await using var server = new ExampleServer(app);
+        await app.StartAsync();
+        using var http = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };
+        using var deposited = await http.PostAsJsonAsync("/wallets/ada/deposits", new { cents = 500 });
+        using var paid = await http.PostAsJsonAsync("/wallets/ada/payments", new { shop = "bakery", cents = 300 });
         await PayAsync(server.Client, "bob");
 
+        Assert.Equal("200", await paid.Content.ReadAsStringAsync());
         var revenue = server.Client.Entities.Get<Counter>("bakery");
         await Eventually.ReadAsync(() => revenue.ExecuteAsync(new Counter.Get()), total => total.Value == 600);
     }
