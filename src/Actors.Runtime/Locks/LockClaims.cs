@@ -11,7 +11,7 @@ namespace Actors.Locks;
 internal delegate Task<LockReply> ApplyLockDecision(Func<LockDraft, Decision<LockState, LockOutcome>> decide);
 
 /// <summary>
-/// Connects a lock to the records that claim it: answers their calls, keeps their queue, and notifies them of grants. README.md explains
+/// Connects a lock to the records that claim it: answers their calls, keeps their queue, and notifies them of grants. Claims.md explains
 /// the order of the writes. Use it only on the lock's scheduler.
 /// </summary>
 internal sealed partial class LockClaims(

@@ -78,7 +78,7 @@ internal sealed record LockState
     }
 }
 
-/// <summary>Says that claims may wait for a lock. README.md explains why it is removed in two steps.</summary>
+/// <summary>Says that claims may wait for a lock. Claims.md explains why it is removed in two steps.</summary>
 internal enum ClaimQueueMark
 {
     Unknown = 0,
