@@ -19,7 +19,7 @@ public sealed record SagaRetry
     /// <summary>10 attempts within about a minute. For steps that can be undone: then the saga compensates.</summary>
     public static SagaRetry Brief { get; } = new();
 
-    /// <summary>60 attempts within about an hour. For undos, and for steps that cannot be undone: then the saga is stuck.</summary>
+    /// <summary>60 attempts over 26 to 52 minutes. For undos, and for steps that cannot be undone: then the saga is stuck.</summary>
     public static SagaRetry Patient { get; } = new() { Attempts = 60, DelayMax = TimeSpan.FromMinutes(1) };
 
     /// <summary>The number of attempts, including the first. 1 to 10,000. Default: 10.</summary>

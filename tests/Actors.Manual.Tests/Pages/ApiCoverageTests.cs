@@ -71,9 +71,9 @@ public sealed class ApiCoverageTests
         var methods = TypesForApplications().SelectMany(MethodsOf).ToList();
         Assert.True(methods.Count >= 150, $"Only {methods.Count} methods were found.");
 
-        var examples = MarkdownPage.Manual.ToDictionary(
-            page => Path.GetFileNameWithoutExtension(page.Name),
-            page => string.Concat(page.BlocksIn("csharp").Select(block => block.Code)));
+        var examples = MarkdownPage.Manual.GroupBy(TopicOf).ToDictionary(
+            topic => topic.Key,
+            topic => string.Concat(topic.SelectMany(page => page.BlocksIn("csharp")).Select(block => block.Code)));
         var missing = from method in methods
                       let type = NameOf(method.DeclaringType!)
                       let page = PagesOfMethods.GetValueOrDefault($"{type}.{method.Name}", PagesOfMethods.GetValueOrDefault(method.Name)!)
@@ -117,6 +117,10 @@ public sealed class ApiCoverageTests
         .Where(method => !method.IsDefined(typeof(ObsoleteAttribute)))
         .Where(method => method.GetBaseDefinition() == method)
         .Where(method => !CalledByTheLanguage.Contains(method.Name));
+
+    // Sagas have a page for each task, and these pages count as one.
+    private static string TopicOf(MarkdownPage page)
+        => page.Name.StartsWith("docs/saga-", StringComparison.Ordinal) ? "sagas" : Path.GetFileNameWithoutExtension(page.Name);
 
     private static string? PageOf(string type) => TypesByPage.FirstOrDefault(page => page.Value.Contains(type)).Key;
 

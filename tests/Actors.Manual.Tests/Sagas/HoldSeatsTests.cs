@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Sagas;
 
-/// <summary>The sagas of docs/sagas.md that book seats.</summary>
+/// <summary>The sagas of docs/saga-steps.md and docs/saga-methods.md that book seats.</summary>
 [SecondTier]
 public sealed class HoldSeatsTests
 {

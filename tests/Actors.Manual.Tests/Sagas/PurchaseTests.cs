@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Sagas;
 
-/// <summary>The first saga of docs/sagas.md, and what the page says about its retries.</summary>
+/// <summary>The saga of docs/saga-failures.md, and what the page says about its retries.</summary>
 [SecondTier]
 public sealed class PurchaseTests
 {

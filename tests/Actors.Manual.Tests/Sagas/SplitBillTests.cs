@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Sagas;
 
-/// <summary>The saga of docs/sagas.md that has a loop and settings.</summary>
+/// <summary>The saga of docs/saga-steps.md that has a loop and settings.</summary>
 [SecondTier]
 public sealed class SplitBillTests
 {

@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Sagas;
 
-/// <summary>The saga of docs/sagas.md that has every kind of step, and the actions of operators.</summary>
+/// <summary>The saga of docs/saga-steps.md that has every kind of step, and the actions of operators.</summary>
 [SecondTier]
 public sealed class TripTests
 {
