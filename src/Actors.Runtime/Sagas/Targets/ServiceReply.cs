@@ -7,7 +7,7 @@ using Actors.Upgrades;
 
 namespace Actors.Sagas.Targets;
 
-/// <summary>Decides what a service's response says about a step. docs/sagas-over-http.md has the rules.</summary>
+/// <summary>Decides what a service's response says about a step. docs/saga-responses.md has the rules.</summary>
 internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOptions options)
 {
     /// <summary>The fact of a refusal in doubt that another attempt cannot resolve.</summary>

@@ -10,7 +10,7 @@ public sealed partial class SagaTableTests
 {
     private const int LastAttempt = 2;
 
-    private static readonly Dictionary<int, SagaMove> Drawn = ReadRows("README.md", RowOfReadme());
+    private static readonly Dictionary<int, SagaMove> Drawn = ReadRows("Machine/README.md", RowOfReadme());
     private static readonly SagaRetry ForDays = new() { Attempts = 2, DelayMax = TimeSpan.FromDays(1), RetriedCodes = ["declined"] };
 
     [Fact]
