@@ -12,6 +12,9 @@ namespace Actors.Storage.Postgres;
 /// </summary>
 public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDatabase, IVersionReader
 {
+    /// <summary>Half of the minute that subscriptions add to the age of the events that they need.</summary>
+    private static readonly TimeSpan PurgeDelayMax = TimeSpan.FromSeconds(30);
+
     private readonly PostgresSources _sources;
     private readonly PostgresMember _member;
     private readonly GuardedSource _lists;
@@ -23,6 +26,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
     private readonly PostgresSiloMarks _marks;
     private readonly ClockWatch _clock;
     private readonly DiskReserve _reserve;
+    private readonly TimeProvider _time;
     private readonly ILogger _logger;
 
     /// <param name="options">The options.</param>
@@ -33,21 +37,22 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
     {
         ArgumentNullException.ThrowIfNull(options);
         _sources = new PostgresSources(options);
+        _time = time ?? TimeProvider.System;
         _logger = logger ?? NullLogger<PostgresDatabase>.Instance;
         _start = new PostgresStart(
             _sources.Start,
             new PostgresStartRules("Actors:Storage", "actors", options.StartTimeout, options.AllowUnsafe),
-            time ?? TimeProvider.System,
+            _time,
             _logger);
         _options = options;
-        _member = new PostgresMember(_sources, _start, options, time ?? TimeProvider.System, _logger);
+        _member = new PostgresMember(_sources, _start, options, _time, _logger);
         _lists = new GuardedSource(_sources.Lists, _member.Guard);
         _commits = new CommitThreads(new PostgresCommitter(_sources.Commits, _member, options), options.Lanes);
         _feed = new PostgresFeed(_member.Reads, _member.Guard, options.HalfSentAge);
         _indexes = new ListIndexBuilder(_sources.Start, options, _logger);
         _marks = new PostgresSiloMarks(options, _member.Place);
-        _clock = new ClockWatch(_member.Place, time ?? TimeProvider.System, _logger);
-        _reserve = new DiskReserve(_member.Reads, time ?? TimeProvider.System, _logger);
+        _clock = new ClockWatch(_member.Place, _time, _logger);
+        _reserve = new DiskReserve(_member.Reads, _time, _logger);
         Lanes = options.Lanes;
     }
 
@@ -126,10 +131,16 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
 
     public async Task PurgeAsync(TimeSpan eventRetention, CancellationToken cancellationToken)
     {
+        var called = _time.GetTimestamp();
         await _reserve.KeepAsync(cancellationToken).ConfigureAwait(false);
-        if (!_clock.Trusts((await _member.RefreshAsync(cancellationToken).ConfigureAwait(false)).Now)) return;
+        var now = (await _member.RefreshAsync(cancellationToken).ConfigureAwait(false)).Now;
+        var isLate = _time.GetElapsedTime(called) > PurgeDelayMax;
+        if (!_clock.Trusts(now)) return;
         while (await _member.Reads.UseAsync(PurgeReceiptsAsync, cancellationToken).ConfigureAwait(false)) { }
-        while (await _feed.PurgeAsync(eventRetention, cancellationToken).ConfigureAwait(false)) { }
+
+        // The age counts from the call. Counted from a later time, it would reach events that a subscription needs.
+        if (isLate) return;
+        while (await _feed.PurgeAsync(now, eventRetention, cancellationToken).ConfigureAwait(false)) { }
 
         async Task<bool> PurgeReceiptsAsync(NpgsqlConnection connection, VerifiedServer server)
         {

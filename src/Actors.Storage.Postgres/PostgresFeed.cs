@@ -79,10 +79,11 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Time
         Sql.Command(Floor));
 
     /// <summary>Removes one chunk of old events. Returns whether there may be more.</summary>
-    internal Task<bool> PurgeAsync(TimeSpan retention, CancellationToken cancellationToken)
-        => source.UseAsync((connection, _) => PurgeAsync(connection, retention, cancellationToken), cancellationToken);
+    internal Task<bool> PurgeAsync(DateTimeOffset now, TimeSpan retention, CancellationToken cancellationToken)
+        => source.UseAsync((connection, _) => PurgeAsync(connection, now, retention, cancellationToken), cancellationToken);
 
-    private static async Task<bool> PurgeAsync(NpgsqlConnection connection, TimeSpan retention, CancellationToken cancellationToken)
+    private static async Task<bool> PurgeAsync(
+        NpgsqlConnection connection, DateTimeOffset now, TimeSpan retention, CancellationToken cancellationToken)
     {
         var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
         await using var ending = transaction.ConfigureAwait(false);
@@ -94,9 +95,9 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Time
             $"""
             with oldest as materialized (select txid, position, at from actors.event where {FeedOrder.Settled} order by txid, position limit {PurgeChunk})
             delete from actors.event e using oldest o
-            where e.txid = o.txid and e.position = o.position and o.at < now() - $1 * interval '1 microsecond' returning e.txid, e.position, e.id
+            where e.txid = o.txid and e.position = o.position and o.at < to_timestamp($1 / 1000000.0) returning e.txid, e.position, e.id
             """,
-            Sql.Long(retention.Ticks / TimeSpan.TicksPerMicrosecond))).ConfigureAwait(false);
+            Sql.Long((now - DateTimeOffset.UnixEpoch - retention).Ticks / TimeSpan.TicksPerMicrosecond))).ConfigureAwait(false);
         if (purged.Count > 0 && purged.Max() > floors[0])
         {
             await RunAsync(static _ => true, Sql.Command("update actors.meta set value = $1 where key = 'feed_floor'", Sql.Text(purged.Max().ToString()))).ConfigureAwait(false);
