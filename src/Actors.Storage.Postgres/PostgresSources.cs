@@ -110,7 +110,6 @@ internal sealed class PostgresSources : IAsyncDisposable
     {
         var builder = CreateBuilder(options, name);
         builder.ConnectionStringBuilder.Pooling = false;
-        builder.ConfigureTypeLoading(types => types.EnableTypeLoading(false));
         return builder.Build();
     }
 
@@ -118,6 +117,8 @@ internal sealed class PostgresSources : IAsyncDisposable
     {
         // A migration is silent for long and has no timeout.
         var builder = PostgresConnections.CreateSlim(ReadAddress(options.ConnectionString), isLongSilent: name == StartName);
+        // The schema has only built-in types. Each pool would otherwise begin with a costly query of the catalog.
+        builder.ConfigureTypeLoading(types => types.EnableTypeLoading(false));
         var text = builder.ConnectionStringBuilder;
         text.ApplicationName = name ?? text.ApplicationName ?? "actors";
         if (options.PasswordProvider is not { } provider) return builder;
