@@ -54,7 +54,7 @@ public sealed partial class DeliveriesFromKafka(ActorsClient actors, ConsumerCon
                 await actors.Entities.Get<Stock>(message.Message.Key ?? "").ExecuteAsync(command, options, stopping);
                 return;
             }
-            catch (ActorsException exception) when (exception.IsTransient)
+            catch (ActorsException exception) when (exception.IsTransient || NeedsDeployment(exception.Code))
             {
                 LogInterrupted(exception);
                 await Task.Delay(RetryPause, stopping);
@@ -67,6 +67,10 @@ public sealed partial class DeliveriesFromKafka(ActorsClient actors, ConsumerCon
             }
         }
     }
+
+    // The message is not at fault. Skipping it would lose every delivery until the code is repaired.
+    private static bool NeedsDeployment(ActorsErrorCode code)
+        => code is ActorsErrorCode.HandlerFailed or ActorsErrorCode.StateUnreadable or ActorsErrorCode.UnknownEntityType;
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Deliveries are interrupted. Retrying.")]
     private partial void LogInterrupted(Exception exception);

@@ -4,6 +4,7 @@ using Actors.Tests.Subscriptions;
 using Actors.Tests.Support;
 using Confluent.Kafka;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Testing;
 using Shop;
 
 namespace Actors.Tests.Samples.Kafka;
@@ -66,6 +67,23 @@ public sealed class KafkaTests : IDisposable
         config.BootstrapServers = ServersOf(recreated);
         await host.RestartAsync(crash: true);
         await UntilAsync(host, 11);
+    }
+
+    [Fact]
+    public async Task A_message_waits_for_a_build_that_has_its_entity()
+    {
+        await _cluster.ProduceAsync("deliveries", new() { Key = "apple", Value = """{"quantity": 5}""" }, Cancel);
+        var logger = new FakeLogger<DeliveriesFromKafka>();
+        await using var host = await ActorsTestHost.StartAsync(_ => { });
+        using var deliveries = new DeliveriesFromKafka(host.Client, Consumer("first"), logger);
+
+        await deliveries.StartAsync(Cancel);
+        var refusals = await Eventually.ReadAsync(
+            () => Task.FromResult(logger.Collector.GetSnapshot().Where(line => line.Exception is ActorsException).ToList()),
+            lines => lines.Count > 0);
+        await deliveries.StopAsync(Cancel);
+
+        Assert.Equal("Deliveries are interrupted. Retrying.", refusals[0].Message);
     }
 
     public void Dispose() => _cluster.Dispose();
