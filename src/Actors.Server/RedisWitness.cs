@@ -5,7 +5,7 @@ using StackExchange.Redis;
 
 namespace Actors.Hosting;
 
-/// <summary>Keeps the store's high-water mark beside the table of members. It must start after Redis was checked.</summary>
+/// <summary>Keeps the store's high-water mark beside the membership table. It must start after Redis was checked.</summary>
 internal sealed class RedisWitness(RecordStore store, IOptions<ClusteringOptions> options) : LifecycleService, IStoreWitness, IDisposable
 {
     private ConnectionMultiplexer? _redis;

@@ -93,7 +93,7 @@ public sealed class ClockTests
 
         await using var second = await NodeProcess.StartSiloAsync(settings, Cancel);
 
-        // The first looks at the table of members every 2 s, and would declare the second dead then.
+        // The first looks at the membership table every 2 s, and would declare the second dead then.
         await Task.Delay(TimeSpan.FromSeconds(8), Cancel);
         var cluster = await second.Http.OkAsync(HttpMethod.Get, "/v1/cluster");
         Assert.Equal(2, cluster.GetProperty("silos").GetArrayLength());

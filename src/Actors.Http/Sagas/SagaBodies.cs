@@ -157,7 +157,7 @@ internal static class SagaBodies
     /// <summary>A saga that an action on several sagas has left alone.</summary>
     /// <param name="Definition">Its definition.</param>
     /// <param name="Id">Its id.</param>
-    /// <param name="Reason">'doubt-expired', 'restored', 'in-doubt' or 'after-refusal'.</param>
+    /// <param name="Reason">'doubt-expired', 'key-taken', 'restored', 'in-doubt' or 'after-refusal'.</param>
     /// <param name="Detail">What to do.</param>
     internal sealed record SkippedSagaBody(string Definition, string Id, string Reason, string Detail);
 

@@ -9,7 +9,7 @@ using Orleans.Configuration;
 
 namespace Actors.Cluster;
 
-/// <summary>Keeps a silo away from a store that silos with another table of members use. See README.md in this folder.</summary>
+/// <summary>Keeps a silo away from a store that silos with another membership table use. See README.md in this folder.</summary>
 internal sealed partial class OneClusterCheck(
     IServiceProvider services, RecordStore store, ILocalSiloDetails local, ILogger<OneClusterCheck> logger)
     : PeriodicService("renew the mark of this silo", TimeProvider.System, logger), ILifecycleParticipant<ISiloLifecycle>
@@ -124,7 +124,7 @@ internal sealed partial class OneClusterCheck(
         if (strangers.Count == 0) return null;
 
         var addresses = string.Join(", ", strangers.Select(mark => mark.Split(' ')[^1]));
-        var fault = $"{database.Place} is used by another cluster: its silos at {addresses} are not in this silo's table of members.";
+        var fault = $"{database.Place} is used by another cluster: its silos at {addresses} are not in this silo's membership table.";
         var areSingleNodes = IsSingleNode && strangers.TrueForAll(mark => mark.StartsWith(NodePrefix, StringComparison.Ordinal));
         if (!areSingleNodes && !database.AllowsOtherCluster) return fault;
         LogAllowed(Logger, fault);
@@ -150,7 +150,7 @@ internal sealed partial class OneClusterCheck(
 
     private static ActorsSetupException Refuse(string fault) => new(
         $"{fault} No record was written. Give all silos the same Actors:Clustering:Provider, the same Actors:ClusterId and the same "
-        + "address of the table. To move the table of members, stop all silos first.");
+        + "address of the table. To move the membership table, stop all silos first.");
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Fault} Waiting up to {Timeout} for them to end.")]
     private static partial void LogWaiting(ILogger logger, string fault, TimeSpan timeout);

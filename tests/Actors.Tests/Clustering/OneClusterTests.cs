@@ -15,7 +15,7 @@ using static Actors.Tests.Storage.OpenStore;
 
 namespace Actors.Tests.Clustering;
 
-/// <summary>Silos in this process share one store. Each database of the test can also be a table of members.</summary>
+/// <summary>Silos in this process share one store. Each database of the test can also be a membership table.</summary>
 [SecondTier]
 public sealed class OneClusterTests(SharedPostgres postgres) : IAsyncLifetime
 {
