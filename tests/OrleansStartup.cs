@@ -6,6 +6,10 @@ using HarmonyLib;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
 using Orleans.Serialization.Internal;
+using Xunit.Sdk;
+using Xunit.v3;
+
+[assembly: TestPipelineStartup(typeof(Actors.OrleansStartup))]
 
 namespace Actors;
 
@@ -13,13 +17,22 @@ namespace Actors;
 /// Orleans expects one silo in a process, and a suite starts hundreds. This removes the costs of each start for which Orleans has no
 /// setting. The programs that tests start, and the fault tests, run Orleans as it is.
 /// </summary>
-internal static class OrleansStartup
+internal sealed class OrleansStartup : ITestPipelineStartup
 {
     // By the number of loaded assemblies, because a further one can have grains.
     private static readonly ConcurrentDictionary<int, Assembly[]> Parts = [];
     private static readonly ConcurrentDictionary<Type, ObjectFactory> GrainFactories = [];
 
-    internal static void Shorten()
+    // Unlike the entry point, this does not run in the process that only watches for hangs.
+    public ValueTask StartAsync(IMessageSink diagnosticMessageSink)
+    {
+        Shorten();
+        return ValueTask.CompletedTask;
+    }
+
+    public ValueTask StopAsync() => ValueTask.CompletedTask;
+
+    private static void Shorten()
     {
         // Harmony rewrites machine code, so it is used only where the suites are known to pass with it.
         if (!OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture != Architecture.X64)

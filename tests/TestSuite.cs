@@ -17,7 +17,6 @@ internal static class TestSuite
     internal static async Task<int> RunAsync(string[] arguments, string firstTierThreads = "1x")
     {
         ShortLivedProcesses.OptimizeOnlyHotCode();
-        OrleansStartup.Shorten();
         SuiteHosts.Configure();
         if (arguments.Any(argument => argument is "-automated" or "@@")) return await ConsoleRunner.Run(arguments);
 

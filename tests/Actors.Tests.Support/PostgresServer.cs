@@ -17,6 +17,9 @@ public sealed class PostgresServer : ServerProcess
     /// <summary>Further arguments for the next start, such as <c>--ssl=on</c>. They replace the usual ones.</summary>
     public IReadOnlyList<string> Arguments { get; set; } = [];
 
+    /// <summary>Set this if its files are in memory. It then creates databases in a quicker way.</summary>
+    public bool HasCheapCheckpoints { get; set; }
+
     private string Data => Path.Combine(Folder, "data");
 
     /// <summary>Starts one; null when the programs are missing (say <see cref="ServerBinaries.PostgresMissing"/> and skip).</summary>
@@ -67,7 +70,13 @@ public sealed class PostgresServer : ServerProcess
     /// <summary>Creates an empty database and returns how to connect to it.</summary>
     public async Task<string> CreateDatabaseAsync(string name, CancellationToken cancellationToken)
     {
-        await ExecuteAsync($"create database \"{name}\"", cancellationToken);
+        await using var connection = new NpgsqlConnection(ConnectionString + Patient);
+        await connection.OpenAsync(cancellationToken);
+
+        // Since version 15, the default copies each page through the log, to avoid two checkpoints.
+        var strategy = HasCheapCheckpoints && connection.PostgreSqlVersion.Major >= 15 ? "strategy file_copy" : "";
+        await using var command = new NpgsqlCommand($"create database \"{name}\" {strategy}", connection);
+        await command.ExecuteNonQueryAsync(cancellationToken);
         return For(name);
     }
 

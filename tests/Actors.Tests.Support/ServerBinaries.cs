@@ -15,9 +15,12 @@ public static class ServerBinaries
 
     public const string PgBouncerMissing = "PgBouncer is missing. Install it (Debian: apt-get install pgbouncer) to run this test.";
 
-    public const string ChromiumMissing = "Chromium is missing. Install it (Debian: apt-get install chromium) to run this test.";
+    public const string ChromiumMissing =
+        "Chromium is missing. Install it (Debian: apt-get install chromium-headless-shell) to run this test.";
 
     public const string FaketimeMissing = "faketime is missing. Install it (Debian: apt-get install faketime) to run this test.";
+
+    private const string HeadlessShell = "chromium-headless-shell";
 
     /// <summary>The folder with <c>initdb</c> and <c>postgres</c>, the newest version first; null when missing.</summary>
     public static string? FindPostgres()
@@ -43,8 +46,8 @@ public static class ServerBinaries
     /// <summary>The path of <c>pgbouncer</c>; null when missing.</summary>
     public static string? FindPgBouncer() => Find("pgbouncer");
 
-    /// <summary>The path of <c>chromium</c>; null when missing.</summary>
-    public static string? FindChromium() => Find("chromium");
+    /// <summary>The path of Chromium; null when missing. Its headless shell opens a tab with much less work.</summary>
+    public static string? FindChromium() => Find(IsOnPath(HeadlessShell) ? HeadlessShell : "chromium");
 
     /// <summary>The path of the library that gives a process another clock, for <c>LD_PRELOAD</c>; null when missing.</summary>
     public static string? FindFaketime()

@@ -4,6 +4,7 @@ using Actors.Tests.Support;
 namespace Actors.Cluster.Tests.Packages;
 
 /// <summary>What a new user has: a git URL and the manual.</summary>
+[Collection(LongestFirst.Mark + nameof(GettingStartedTests))]
 public sealed partial class GettingStartedTests(InstalledClone clone) : IClassFixture<InstalledClone>
 {
     [Fact]
@@ -110,18 +111,18 @@ public sealed partial class GettingStartedTests(InstalledClone clone) : IClassFi
 
     [Fact]
     [SecondTier]
-    public async Task A_colleague_builds_the_solution_from_its_repository_alone()
+    public async Task A_colleague_builds_the_solution_from_its_repository_alone_even_if_it_is_named_like_its_entity()
     {
         var machine = await clone.InstallAsync();
 
         var output = await machine.RunAsync("""
             mkdir team && cd team
             export NUGET_PACKAGES=$PWD/cache
-            dotnet new actors-app -n Team -o mine
+            dotnet new actors-app -n Account -o mine
             dotnet new gitignore -o mine --force
             git -C mine init -q && git -C mine add -A && git -C mine -c user.name=me -c user.email=me@example.com commit -qm first
             git clone -q mine theirs && rm -rf mine
-            dotnet build theirs -nologo -v quiet
+            dotnet build theirs -m:1 -nologo -v quiet
             cat cache/actors.server/*/.nupkg.metadata
             """, Cancel);
 

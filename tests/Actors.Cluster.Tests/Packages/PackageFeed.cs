@@ -19,7 +19,7 @@ public sealed class PackageFeed : IAsyncLifetime
         var version = $"0.1.{DateTimeOffset.UtcNow.ToUnixTimeSeconds()}";
         await Machine.RunAsync(
             $"""
-            dotnet pack '{Repository.Root}/Actors.sln' --no-build -c {configuration} -o packages -p:Version={version} -nologo -v quiet
+            dotnet pack '{Repository.Root}/Actors.sln' --no-build -c {configuration} -o packages -p:Version={version} -m:1 -nologo -v quiet
             dotnet nuget add source "$PWD/packages" --name actors --configfile nuget.config
             """,
             TestContext.Current.CancellationToken);

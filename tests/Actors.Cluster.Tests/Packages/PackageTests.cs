@@ -47,10 +47,9 @@ public sealed class PackageTests(PackageFeed feed) : IClassFixture<PackageFeed>
     [Fact]
     public async Task A_new_application_builds_whatever_its_name_is() => await feed.Machine.RunAsync("""
         dotnet new install Actors.Templates
-        for name in '1st my-bank.class & co' Account; do
-            dotnet new actors-app -n "$name"
-            (cd "$name" && dotnet build -nologo -v quiet)
-        done
+        name='1st my-bank.class & co'
+        dotnet new actors-app -n "$name"
+        (cd "$name" && dotnet build -m:1 -nologo -v quiet)
         dotnet new uninstall Actors.Templates
         """, Cancel);
 }

@@ -3,7 +3,8 @@ using System.Diagnostics.Metrics;
 namespace Actors.Tests.Compatibility;
 
 [SecondTier]
-public sealed class ReleasedMetricTests(ScrapedSilo silo) : IClassFixture<ScrapedSilo>
+[Collection(nameof(ScrapedSilo))]
+public sealed class ReleasedMetricTests(ScrapedSilo silo)
 {
     private const string InstrumentsFile = "metrics.txt";
     private const string SeriesFile = "prometheus.txt";

@@ -5,11 +5,14 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Compatibility;
 
 /// <summary>A silo that has used each feature once. It has its own process, because the hosts of one process share their meters.</summary>
-public sealed partial class ScrapedSilo : IAsyncLifetime
+[CollectionDefinition(nameof(ScrapedSilo))]
+public sealed partial class ScrapedSilo : ICollectionFixture<ScrapedSilo>, IAsyncLifetime
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
     private readonly NodeProcess _silo = NodeProcess.Silo(null);
+
+    internal HttpClient Http => _silo.Http;
 
     public async ValueTask InitializeAsync()
     {

@@ -1,11 +1,13 @@
 using System.Net;
+using Actors.Tests.Compatibility;
 using Actors.Tests.Support;
 
 namespace Actors.Tests.Hosting;
 
 /// <summary>The dashboard of Orleans in the shipped silo.</summary>
 [SecondTier]
-public sealed class OrleansDashboardTests
+[Collection(nameof(ScrapedSilo))]
+public sealed class OrleansDashboardTests(ScrapedSilo usualSilo)
 {
     [Fact]
     public async Task A_setting_adds_the_dashboard_of_Orleans()
@@ -22,8 +24,7 @@ public sealed class OrleansDashboardTests
     [Fact]
     public async Task It_is_off_by_default()
     {
-        await using var silo = await NodeProcess.StartSiloAsync(null, Cancel);
-        using var answer = await silo.Http.GetAsync("/orleans/", Cancel);
+        using var answer = await usualSilo.Http.GetAsync("/orleans/", Cancel);
         Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);
     }
 }

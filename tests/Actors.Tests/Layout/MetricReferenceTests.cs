@@ -5,7 +5,8 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Layout;
 
 [SecondTier]
-public sealed class MetricReferenceTests(ScrapedSilo silo) : IClassFixture<ScrapedSilo>
+[Collection(nameof(ScrapedSilo))]
+public sealed class MetricReferenceTests(ScrapedSilo silo)
 {
     private static List<ReferencePage.Row> Rows => ReferencePage.ReadRows("monitoring.md", "metric");
 

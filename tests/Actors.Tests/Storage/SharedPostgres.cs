@@ -34,6 +34,7 @@ public sealed class SharedPostgres : IAsyncDisposable
 
         // Hundreds of databases are used for seconds each. Vacuuming and flushing them would only hold up the tests.
         // In memory, flushing is cheap, and the log must stay small.
+        server.HasCheapCheckpoints = place.Disk is not null;
         var log = place.Disk is null ? "10GB" : "512MB";
         foreach (var setting in (string[])["autovacuum = off", "checkpoint_timeout = '1d'", $"max_wal_size = '{log}'"])
         {

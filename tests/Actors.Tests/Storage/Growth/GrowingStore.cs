@@ -82,7 +82,7 @@ internal sealed class GrowingStore : IAsyncDisposable
 
     internal async Task FinishAsync()
     {
-        await StepUntilAsync((_, step) => step is null);
+        for (var steps = 0; await StepAsync(); steps++) Assert.True(steps < StepsMax, "The plan does not end.");
         Assert.True((await ViewAsync()).IsAtRest);
     }
 
