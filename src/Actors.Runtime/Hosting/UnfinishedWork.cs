@@ -1,3 +1,4 @@
+using Actors.Locks;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Schedules;
@@ -15,6 +16,7 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
     private static readonly TimeSpan RetryHorizon = TimeSpan.FromSeconds(4);
 
     private readonly StoreListings _store = silos[0].GetRequiredService<StoreListings>();
+    private readonly StoreRecords _records = silos[0].GetRequiredService<StoreRecords>();
     private readonly StoreEvents _feed = silos[0].GetRequiredService<StoreEvents>();
     private readonly TimeProvider _time = silos[0].GetRequiredService<TimeProvider>();
     private readonly SubscriptionLagReader _lag = new(silos[0].GetRequiredService<IGrainFactory>());
@@ -37,6 +39,7 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
     private async Task<string?> LookAsync(CancellationToken cancellationToken) => FindUnstoredSchedule()
         ?? await FindDueAsync(cancellationToken).ConfigureAwait(false)
         ?? await FindRunAsync(cancellationToken).ConfigureAwait(false)
+        ?? await FindGrantAsync(cancellationToken).ConfigureAwait(false)
         ?? await FindSagaAsync(cancellationToken).ConfigureAwait(false)
         ?? await FindSubscriptionAsync(cancellationToken).ConfigureAwait(false);
 
@@ -53,6 +56,22 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         {
             var state = ScheduleState.Type.Read(record);
             if (state.Pending is { } pending && !IsLate(pending.AttemptAt)) return $"The run '{state.Runs[0].Id}' is being retried.";
+        }
+
+        return null;
+    }
+
+    // A sweep gives such a lock the due time of a retry, while its first notification is still under way.
+    private async Task<string?> FindGrantAsync(CancellationToken cancellationToken)
+    {
+        var query = new RecordQuery { Kind = GrainTypes.Lock };
+        var locks = RecordScans.ByKey(_store, query, [LockState.ClaimedStatus, LockState.QueuedStatus], after: null, cancellationToken);
+        await foreach (var record in locks.ConfigureAwait(false))
+        {
+            if (_records.HoldLeft(_records.EpochOf(record.Key)) > TimeSpan.Zero) continue;
+
+            var grant = LockState.Type.Read(record).Holders.FirstOrDefault(lease => lease is { IsClaim: true, IsGrantNotified: false });
+            if (grant is not null) return $"The lock '{record.Key.Key}' has not told '{grant.Owner}' of its grant.";
         }
 
         return null;

@@ -26,14 +26,16 @@ internal static class SagaDutyMachine
             Holds = holds is [] ? null : holds,
             Children = children is { IsEmpty: true } ? null : children,
         };
-        return Decide.Write(next, new MachineReply(image.After(next), SagaAction.None.Instance), due: DueOf(next, plan, now));
+        return Decide.Write(next, new MachineReply(image.After(next), SagaAction.None.Instance), due: DueOf(next, done, plan, now));
     }
 
-    private static DueChange DueOf(SagaState saga, SagaPlan? plan, Moment now)
+    private static DueChange DueOf(SagaState saga, SagaDuties done, SagaPlan? plan, Moment now)
     {
         var phase = saga.Phase();
         if (phase.IsReady() || phase == SagaPhase.AwaitingBuild) return DueChange.Keep;
-        if (SagaDuties.Any(saga)) return DueChange.In(RetryAfter);
+
+        // Only a try without progress is delayed. Otherwise a duty that has arisen meanwhile would look as if it had failed.
+        if (SagaDuties.Any(saga)) return DueChange.In(done.Count == 0 ? RetryAfter : TimeSpan.Zero);
         if (saga.AwaitsNotice() && saga.HasNews) return DueChange.In(TimeSpan.Zero);
         if (phase.IsAsleep()) return SagaDecisions.DueAfterDelay(saga, now);
         return phase == SagaPhase.Ended ? SagaDecisions.DueAfterEnd(plan) : DueChange.Never;

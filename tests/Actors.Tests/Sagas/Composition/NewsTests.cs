@@ -40,8 +40,11 @@ public sealed class NewsTests
         var noticeOfStuck = SagaDuties.Of(_image.State);
         Apply("terminate");
 
-        Commit(SagaDutyMachine.Discharge(_image, noticeOfStuck, Plan, Now));
+        var afterFailure = Commit(SagaDutyMachine.Discharge(_image, new SagaDuties(Notice: null, [], []), Plan, Now));
+        var afterOldNotice = Commit(SagaDutyMachine.Discharge(_image, noticeOfStuck, Plan, Now));
 
+        Assert.Equal(DueChange.In(TimeSpan.FromSeconds(5)), afterFailure.Due);
+        Assert.Equal(DueChange.In(TimeSpan.Zero), afterOldNotice.Due);
         Assert.Equal(DueChange.In(TimeSpan.Zero), stuck.Due);
         Assert.False(SagaMachine.Expire(_image, Plan, Now with { Utc = Now.Utc.AddYears(1) }).Writes);
         var noticeOfEnd = SagaDuties.Of(_image.State);
