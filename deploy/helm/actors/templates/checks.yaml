@@ -29,7 +29,7 @@
 {{- $authentication := print $start "actors__(http__allowunauthenticated|security__ownertokenfile)" }}
 {{- $cluster := "clusterid|(clustering|storage)__provider|silo__|security__tls__|http__(urls|allowplain)" }}
 {{- $owned := print $start "(connectionstrings__actors(-|_(postgres|redis)(_file)?$)|actors__(" $cluster "))" }}
-{{- $secret := print $start "(connectionstrings__|actors__(storage__(databases|secretkeys)|outbound__signingkeys))" }}
+{{- $secret := print $start "(connectionstrings__|actors__(storage__(databases|secretkeys)|outbound__signingkeys|sagas__keysecret$))" }}
 {{- $settings := .Values.settings | default dict }}
 {{- $secretSettings := .Values.silo.secretSettings | default dict }}
 {{- range keys $settings $secretSettings | uniq | sortAlpha }}
