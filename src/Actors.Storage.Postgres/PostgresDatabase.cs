@@ -12,9 +12,6 @@ namespace Actors.Storage.Postgres;
 /// </summary>
 public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDatabase, IVersionReader
 {
-    /// <summary>Half of the minute that subscriptions add to the age of the events that they need.</summary>
-    private static readonly TimeSpan PurgeDelayMax = TimeSpan.FromSeconds(30);
-
     private readonly PostgresSources _sources;
     private readonly PostgresMember _member;
     private readonly GuardedSource _lists;
@@ -134,7 +131,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
         var called = _time.GetTimestamp();
         await _reserve.KeepAsync(cancellationToken).ConfigureAwait(false);
         var now = (await _member.RefreshAsync(cancellationToken).ConfigureAwait(false)).Now;
-        var isLate = _time.GetElapsedTime(called) > PurgeDelayMax;
+        var isLate = _clock.IsLate(called);
         if (!_clock.Trusts(now)) return;
         while (await _member.Reads.UseAsync(PurgeReceiptsAsync, cancellationToken).ConfigureAwait(false)) { }
 

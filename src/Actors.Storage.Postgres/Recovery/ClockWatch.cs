@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.Storage.Postgres;
 
-/// <summary>Notices that the server's clock has jumped forward. Receipts and events then look older than they are.</summary>
+/// <summary>Notices that the server's clock has jumped, or was read late. Receipts and events then look older than they are.</summary>
 internal sealed partial class ClockWatch(string place, TimeProvider time, ILogger logger)
 {
     // More than NTP corrects, and than an answer can take.
@@ -10,6 +10,9 @@ internal sealed partial class ClockWatch(string place, TimeProvider time, ILogge
 
     // The new time may be the right one, and the disk must not fill.
     private static readonly TimeSpan DoubtMax = TimeSpan.FromDays(1);
+
+    // Half of the minute that subscriptions add to the age of the events that they need.
+    private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(30);
 
     private (DateTimeOffset Clock, long Timestamp)? _trusted;
     private bool _isAhead;
@@ -26,6 +29,19 @@ internal sealed partial class ClockWatch(string place, TimeProvider time, ILogge
         _isAhead = isAhead;
         return !isAhead;
     }
+
+    /// <summary>Whether a reading that arrives now is too late for a purge that was called at this timestamp.</summary>
+    internal bool IsLate(long called)
+    {
+        var delay = time.GetElapsedTime(called);
+        if (delay <= DelayMax) return false;
+
+        LogLate(place, Math.Round(delay.TotalSeconds));
+        return true;
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Place} took {Seconds} s to answer. Old events are kept until it answers sooner.")]
+    private partial void LogLate(string place, double seconds);
 
     [LoggerMessage(
         Level = LogLevel.Error,
