@@ -31,7 +31,7 @@ public sealed class SettleGrantTests
         async Task DelayGrantAsync(IIncomingGrainCallContext call)
         {
             var isGrant = call.InterfaceMethod.DeclaringType == typeof(IClaimantGrain);
-            if (isGrant && $"{call.TargetId.Key}" == "second") await arrival.Task.WaitAsync(Eventually.DefaultTimeout);
+            if (isGrant && $"{call.TargetId.Key}" == "shower/second") await arrival.Task.WaitAsync(Eventually.DefaultTimeout);
             await call.Invoke();
         }
     }
