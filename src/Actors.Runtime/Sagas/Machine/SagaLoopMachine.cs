@@ -8,7 +8,7 @@ namespace Actors.Sagas;
 
 /// <summary>
 /// Keeps the books of a loop: its list, and the status and result of each item. What follows a failure is decided as for any step, by
-/// <see cref="SagaStepMachine.Failed"/>. The README has the safety argument.
+/// <see cref="SagaStepMachine.Failed"/>. steps.md has the safety argument.
 /// </summary>
 internal static class SagaLoopMachine
 {

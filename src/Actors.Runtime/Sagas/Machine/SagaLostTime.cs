@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Actors.Sagas;
 
-/// <summary>What a restored saga may have done in the lost time, and so what it may do by itself. The README has the rules.</summary>
+/// <summary>What a restored saga may have done in the lost time, and so what it may do by itself. restore.md has the rules.</summary>
 internal static class SagaLostTime
 {
     private const string Remedies = "Compare it with the records of its services. "

@@ -4,8 +4,8 @@ using Actors.Storage;
 namespace Actors.Sagas;
 
 /// <summary>
-/// Lets a saga sleep until a child or a lock has news for it. A notice has no content: it only makes the saga ask again. The README says
-/// why none is missed.
+/// Lets a saga sleep until a child or a lock has news for it. A notice has no content: it only makes the saga ask again.
+/// children-and-locks.md says why none is missed.
 /// </summary>
 internal static class SagaNews
 {

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Actors.Sagas;
 
-/// <summary>The random number in the request ids of a saga, and when it may change. The README has the safety argument.</summary>
+/// <summary>The random number in the request ids of a saga, and when it may change. Targets/README.md has the safety argument.</summary>
 internal static class SagaNonces
 {
     // Above every version of a record, which earlier releases used instead.

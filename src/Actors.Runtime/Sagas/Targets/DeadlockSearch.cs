@@ -6,7 +6,7 @@ namespace Actors.Sagas.Targets;
 
 /// <summary>
 /// Follows the waits of a saga that has just joined a lock's queue. A saga is blocked if all holders of its lock are, or one of its
-/// children is. The README says why a deadlock is found, and has one victim.
+/// children is. Machine/children-and-locks.md says why a deadlock is found, and has one victim.
 /// </summary>
 internal sealed class DeadlockSearch(IGrainFactory grains, SagaAddress origin, CancellationToken cancellationToken)
 {

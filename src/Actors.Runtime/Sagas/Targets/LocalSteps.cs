@@ -3,7 +3,7 @@ using Actors.Records;
 
 namespace Actors.Sagas.Targets;
 
-/// <summary>Runs the code of the local steps, inside of the decision that reaches them. The README has the safety argument.</summary>
+/// <summary>Runs the code of the local steps, inside of the decision that reaches them. See Machine/steps.md.</summary>
 internal static class LocalSteps
 {
     /// <summary>Adds the local steps that follow a decision to its write.</summary>
