@@ -19,6 +19,10 @@ public sealed class SettleGrantTests
         var second = await host.Client.Sagas.StartAsync<Shower>("second", new Room("a"), cancellationToken: Cancel);
         await host.SettleAsync(cancellationToken: Cancel);
 
+        // Keeps the queue open. The writes that close it could make the lock due again.
+        await host.Client.Sagas.StartAsync<Shower>("third", new Room("a"), cancellationToken: Cancel);
+        await host.SettleAsync(cancellationToken: Cancel);
+
         // The next sweep moves the lock's due time to that of a retry.
         await first.TerminateAsync(cancellationToken: Cancel);
         var unsettled = await Record.ExceptionAsync(() => host.SettleAsync(TimeSpan.FromSeconds(2), Cancel));
