@@ -3,7 +3,6 @@ using System.Net;
 using Actors.Manual.Tests.Entities;
 using Actors.Subscriptions;
 using Actors.Testing;
-using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Events;
