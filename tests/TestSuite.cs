@@ -17,6 +17,7 @@ internal static class TestSuite
     internal static async Task<int> RunAsync(string[] arguments, string firstTierThreads = "1x")
     {
         ShortLivedProcesses.OptimizeOnlyHotCode();
+        OptimizeWithoutDelay();
         SuiteHosts.Configure();
         if (arguments.Any(argument => argument is "-automated" or "@@")) return await ConsoleRunner.Run(arguments);
 
@@ -25,5 +26,14 @@ internal static class TestSuite
         if (Tier.IsFirst && !namesThreads) arguments = [.. arguments, Threads, firstTierThreads];
         await OneSuiteAtATime.WaitForTurnAsync(arguments);
         return await TestPlatformTestFramework.RunAsync(arguments, SelfRegisteredExtensions.AddSelfRegisteredExtensions);
+    }
+
+    // .NET looks for hot code only after 100 ms in which no method was called for the first time, and a suite rarely has such a pause.
+    // The hang monitor passes the variable on to the process of the tests. That one removes it for the programs that it starts.
+    private static void OptimizeWithoutDelay()
+    {
+        const string Delay = "DOTNET_TC_CallCountingDelayMs";
+        var isInEffect = Environment.GetEnvironmentVariable(Delay) is not null;
+        Environment.SetEnvironmentVariable(Delay, isInEffect ? null : "1");
     }
 }

@@ -1,4 +1,4 @@
-using Actors.Integration.Tests.Shared;
+using Actors.Manual.Tests.Samples.Shared;
 using Actors.Tests.Support;
 
 namespace Actors.Faults;

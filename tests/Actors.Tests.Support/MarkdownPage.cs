@@ -5,6 +5,9 @@ namespace Actors.Tests.Support;
 /// <summary>A Markdown file of the repository, split into prose and fenced code.</summary>
 public sealed partial class MarkdownPage
 {
+    private static readonly Lazy<MarkdownPage[]> Pages = new(
+        () => [.. Repository.Files("*.md").Select(path => new MarkdownPage(Repository.Relative(path)))]);
+
     /// <param name="name">The path from the root of the repository.</param>
     public MarkdownPage(string name)
         : this(name, File.ReadAllText(Path.Combine(Repository.Root, name)))
@@ -30,7 +33,7 @@ public sealed partial class MarkdownPage
         Blocks = blocks;
     }
 
-    public static IEnumerable<MarkdownPage> All => Repository.Files("*.md").Select(path => new MarkdownPage(Repository.Relative(path)));
+    public static IEnumerable<MarkdownPage> All => Pages.Value;
 
     public static IEnumerable<MarkdownPage> Manual => All.Where(page => page.Name.StartsWith("docs/", StringComparison.Ordinal));
 

@@ -1,5 +1,5 @@
-using Actors.Cluster.Tests.Silos;
 using Actors.Outbound;
+using Actors.Tests.Silos;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

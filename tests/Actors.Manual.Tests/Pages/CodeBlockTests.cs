@@ -9,6 +9,7 @@ namespace Actors.Manual.Tests.Pages;
 /// <summary>The checks that need no server. "Write the manual" in CONTRIBUTING.md has the rules.</summary>
 public sealed partial class CodeBlockTests
 {
+    private static readonly CodeBlock FirstExample = new MarkdownPage("README.md").BlocksIn("csharp").First();
     private static readonly string[] Sources = [.. Repository.Files("*.cs").Select(path => WithoutSpace(File.ReadAllText(path)))];
 
     [Fact]
@@ -93,7 +94,7 @@ public sealed partial class CodeBlockTests
     }
 
     // GettingStartedTests builds and runs it.
-    private static bool IsFirstExample(CodeBlock block) => block == new MarkdownPage("README.md").BlocksIn("csharp").First();
+    private static bool IsFirstExample(CodeBlock block) => block == FirstExample;
 
     private static bool Fits(string[] address, string[] route)
     {
@@ -116,7 +117,7 @@ public sealed partial class CodeBlockTests
         return true;
     }
 
-    private static string WithoutSpace(string code) => Space().Replace(code, "");
+    private static string WithoutSpace(string code) => string.Concat(code.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 
     [GeneratedRegex(@"(?<!/openapi)/v1/[^\s?'""|;)]+")]
     private static partial Regex ApiAddress();
@@ -126,7 +127,4 @@ public sealed partial class CodeBlockTests
 
     [GeneratedRegex(@"^\s*// \.\.\.$", RegexOptions.Multiline)]
     private static partial Regex Omission();
-
-    [GeneratedRegex(@"\s+")]
-    private static partial Regex Space();
 }

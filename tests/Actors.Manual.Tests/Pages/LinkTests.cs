@@ -5,6 +5,8 @@ namespace Actors.Manual.Tests.Pages;
 
 public sealed partial class LinkTests
 {
+    private readonly Dictionary<string, HashSet<string>> _anchors = [];
+
     [Fact]
     public void Every_link_leads_to_a_file_and_a_heading_of_it()
     {
@@ -28,20 +30,28 @@ public sealed partial class LinkTests
     {
         string[] patterns = ["*.cs", "*.js", "*.yaml", "*.yml", "*.conf", "*.csproj"];
         var missing = from path in patterns.SelectMany(Repository.Files)
-                      from Match name in PageName().Matches(File.ReadAllText(path))
+                      let text = File.ReadAllText(path)
+                      where text.Contains(".md", StringComparison.Ordinal)
+                      from Match name in PageName().Matches(text)
                       where !File.Exists(Path.Combine(Repository.Root, name.Value))
                       select $"{Repository.Relative(path)}: {name.Value}";
         Findings.AssertNone(missing);
     }
 
-    private static bool Resolves(MarkdownPage page, string file, string heading)
+    private bool Resolves(MarkdownPage page, string file, string heading)
     {
-        if (file.Length == 0) return Anchors(page).Contains(heading);
+        if (file.Length == 0) return HasHeading(page.Name, heading);
 
         var target = Path.Combine(Repository.Root, Path.GetDirectoryName(page.Name)!, file);
         if (heading.Length == 0) return Path.Exists(target);
 
-        return File.Exists(target) && Anchors(new MarkdownPage(Repository.Relative(target))).Contains(heading);
+        return File.Exists(target) && HasHeading(Repository.Relative(target), heading);
+    }
+
+    private bool HasHeading(string page, string heading)
+    {
+        if (!_anchors.ContainsKey(page)) _anchors[page] = [.. Anchors(new MarkdownPage(page))];
+        return _anchors[page].Contains(heading);
     }
 
     private static IEnumerable<string> Anchors(MarkdownPage page) => page.Prose.Split('\n')

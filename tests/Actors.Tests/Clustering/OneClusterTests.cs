@@ -17,6 +17,7 @@ namespace Actors.Tests.Clustering;
 
 /// <summary>Silos in this process share one store. Each database of the test can also be a membership table.</summary>
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(OneClusterTests))]
 public sealed class OneClusterTests(SharedPostgres postgres) : IAsyncLifetime
 {
     private const string Marks = "from pg_stat_activity where datname = current_database() and application_name like 'actors-silo %'";

@@ -53,7 +53,7 @@ public sealed partial class FileShapeTests
     }
 
     // The brackets keep the expression from finding itself.
-    [GeneratedRegex(@"//.*\b(T[O]DO|F[I]XME)\b|^\s*#(end)?region")]
+    [GeneratedRegex(@"\b(T[O]DO|F[I]XME)\b(?<=//.*)|#(?<=^\s*#)(end)?region")]
     private static partial Regex Marker();
 
     [GeneratedRegex(@"(?<docs>(?:^[ ]*///.*\n)*)(?:^[ ]*\[.*\]\n)*^[ ]*public static [^\n(]*?\b(?<name>(Add|Use|Map)\w+)(<\w+(, \w+)*>)?\(", RegexOptions.Multiline)]

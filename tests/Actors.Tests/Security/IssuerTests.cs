@@ -16,9 +16,9 @@ public sealed class IssuerNode : IAsyncLifetime
     private readonly string _file = Path.GetTempFileName();
     private ActorsTestHost? _host;
 
-    internal RsaSecurityKey Key { get; private set; } = TestTokens.NewKey("one");
+    internal RsaSecurityKey Key { get; private set; } = TestTokens.Key(TestKey.First, "one");
 
-    internal RsaSecurityKey ShortKey { get; } = TestTokens.NewKey("short", bits: 1024);
+    internal RsaSecurityKey ShortKey { get; } = TestTokens.Key(TestKey.TooShort, "short");
 
     internal string LastRefusal
         => _host!.Services.GetFakeLogCollector().GetSnapshot().Last(line => line.Category == typeof(CallerRefusals).FullName).Message;
@@ -49,7 +49,7 @@ public sealed class IssuerNode : IAsyncLifetime
 
     internal void Rotate()
     {
-        Key = TestTokens.NewKey("two");
+        Key = TestTokens.Key(TestKey.Second, "two");
         Publish(Key, ShortKey);
     }
 
@@ -196,7 +196,7 @@ public sealed class IssuerTests(IssuerNode node) : IClassFixture<IssuerNode>
 
     private static string WithOwnKey(IssuerNode node)
     {
-        var key = TestTokens.NewKey("own");
+        var key = TestTokens.Key(TestKey.Stranger, "own");
         var shown = JsonWebKeyConverter.ConvertFromRSASecurityKey(key);
         return Token(node, with: TestTokens.Rs256(key), header: ("jwk", new Dictionary<string, object> { ["kty"] = shown.Kty, ["n"] = shown.N, ["e"] = shown.E }));
     }

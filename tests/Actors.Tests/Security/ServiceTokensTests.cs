@@ -25,9 +25,9 @@ public sealed class TwoServices : IAsyncLifetime
 
     internal string BillingToken { get; private set; } = "";
 
-    internal RsaSecurityKey Key { get; } = TestTokens.NewKey(null);
+    internal RsaSecurityKey Key { get; } = TestTokens.Key(TestKey.First);
 
-    internal RsaSecurityKey BillingKey { get; } = TestTokens.NewKey(null);
+    internal RsaSecurityKey BillingKey { get; } = TestTokens.Key(TestKey.Second);
 
     public async ValueTask InitializeAsync()
     {
@@ -143,7 +143,7 @@ public sealed class ServiceTokensTests(TwoServices services) : IClassFixture<Two
     [Fact]
     public async Task A_service_cannot_publish_keys_or_use_up_tokens_of_another()
     {
-        var key = JsonSerializer.Serialize(new { publicKey = TestTokens.NewKey(null).Rsa.ExportSubjectPublicKeyInfoPem() });
+        var key = JsonSerializer.Serialize(new { publicKey = TestTokens.Key(TestKey.Stranger).Rsa.ExportSubjectPublicKeyInfoPem() });
         Assert.Equal(403, (await services.Node.SendAsync(services.BillingToken, HttpMethod.Post, "/v1/services/orders/keys", key)).Status);
         Assert.Equal(403, (await services.Node.SendAsync(services.BillingToken, HttpMethod.Delete, $"/v1/services/orders/keys/{services.Key.KeyId}")).Status);
         Assert.Equal(403, (await services.Node.SendAsync(services.OrdersToken, HttpMethod.Post, "/v1/services/billing/tokens", """{"token":"x"}""")).Status);
@@ -153,8 +153,8 @@ public sealed class ServiceTokensTests(TwoServices services) : IClassFixture<Two
     [Fact]
     public async Task Only_public_keys_of_a_safe_size_are_published()
     {
-        var safe = TestTokens.NewKey(null).Rsa;
-        foreach (var key in new[] { safe.ExportPkcs8PrivateKeyPem(), safe.ExportRSAPublicKeyPem(), TestTokens.NewKey(null, bits: 1024).Rsa.ExportSubjectPublicKeyInfoPem(), "-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----", "" })
+        var safe = TestTokens.Key(TestKey.Stranger).Rsa;
+        foreach (var key in new[] { safe.ExportPkcs8PrivateKeyPem(), safe.ExportRSAPublicKeyPem(), TestTokens.Key(TestKey.TooShort).Rsa.ExportSubjectPublicKeyInfoPem(), "-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----", "" })
         {
             var (status, body) = await services.Node.SendAsync(services.OrdersToken, HttpMethod.Post, "/v1/services/orders/keys", JsonSerializer.Serialize(new { publicKey = key }));
             Assert.True(status == 400, key);
@@ -166,7 +166,7 @@ public sealed class ServiceTokensTests(TwoServices services) : IClassFixture<Two
     public async Task A_used_token_is_refused_after_a_crash_and_when_it_is_no_longer_remembered()
     {
         await using var host = await ActorsTestHost.StartAsync();
-        var key = TestTokens.NewKey(null);
+        var key = TestTokens.Key(TestKey.First);
         var publish = JsonSerializer.Serialize(new { publicKey = key.Rsa.ExportSubjectPublicKeyInfoPem() });
         key.KeyId = (string)(await HttpNode.SendAsync(host, HttpMethod.Post, "/v1/services/orders/keys", publish)).Body!["id"]!;
         var body = JsonSerializer.Serialize(new { token = TestTokens.Create(TestTokens.Rs256(key), "orders", "billing", claims: ("jti", "1")) });

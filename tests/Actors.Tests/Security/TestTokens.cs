@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
@@ -7,7 +8,7 @@ namespace Actors.Tests.Security;
 /// <summary>Signs tokens as honest and other callers would.</summary>
 internal static class TestTokens
 {
-    private static readonly Lazy<RSAParameters> Stranger = new(() => NewKey(null).Rsa.ExportParameters(true));
+    private static readonly ConcurrentDictionary<TestKey, Lazy<RSAParameters>> Keys = [];
 
     private static readonly JsonWebTokenHandler Handler = new() { SetDefaultTimesOnTokenCreation = false };
 
@@ -37,11 +38,12 @@ internal static class TestTokens
         });
     }
 
-    /// <summary>A new RSA key with an id of choice.</summary>
-    internal static RsaSecurityKey NewKey(string? id, int bits = 2048) => new(RSA.Create(bits)) { KeyId = id };
+    /// <summary>An RSA key with an id of choice. All tests share the keys, because finding one takes a third of a second.</summary>
+    internal static RsaSecurityKey Key(TestKey key, string? id = null)
+        => new(RSA.Create(Keys.GetOrAdd(key, _ => new(() => Generate(key))).Value)) { KeyId = id };
 
-    /// <summary>Signs with a key that no node knows. All tests share it, because finding an RSA key takes a third of a second.</summary>
-    internal static SigningCredentials Forged(string? id) => Rs256(new RsaSecurityKey(Stranger.Value) { KeyId = id });
+    /// <summary>Signs with a key that no node knows.</summary>
+    internal static SigningCredentials Forged(string? id) => Rs256(Key(TestKey.Stranger, id));
 
     internal static SigningCredentials Rs256(SecurityKey key) => new(key, SecurityAlgorithms.RsaSha256);
 
@@ -60,4 +62,18 @@ internal static class TestTokens
         var body = Base64UrlEncoder.Decode(parts[1]).Replace(old, replacement, StringComparison.Ordinal);
         return $"{parts[0]}.{Base64UrlEncoder.Encode(body)}.{parts[2]}";
     }
+
+    private static RSAParameters Generate(TestKey key)
+    {
+        using var pair = RSA.Create(key == TestKey.TooShort ? 1024 : 2048);
+        return pair.ExportParameters(includePrivateParameters: true);
+    }
+}
+
+internal enum TestKey
+{
+    First,
+    Second,
+    Stranger,
+    TooShort,
 }

@@ -3,6 +3,7 @@ using Actors.Sagas;
 using Actors.Testing;
 using Actors.Tests.Outbound;
 using Actors.Tests.Requests;
+using Actors.Tests.Silos;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Http;
 
@@ -227,7 +228,10 @@ public sealed class JsonSagaTests(JsonSagaTests.Node node) : IClassFixture<JsonS
     public async Task A_thousand_starts_at_once_are_one_saga()
     {
         await DefineAsync(Wait);
-        var starts = await Task.WhenAll(Enumerable.Range(0, 1000).Select(_ => _host.Client.Sagas.StartAsync(_name, "1", """{"card":"1"}""", null, Cancel)));
+
+        // On a busy machine, the client turns away the calls that have waited too long for their turn.
+        var starts = await Task.WhenAll(Enumerable.Range(0, 1000).Select(
+            _ => Retry.UntilKnownAsync(() => _host.Client.Sagas.StartAsync(_name, "1", """{"card":"1"}""", null, Cancel))));
 
         Assert.Single(starts, start => start.Created);
         Assert.Single(starts.Select(start => (start.Saga.StartedAt, start.Saga.Version)).Distinct());

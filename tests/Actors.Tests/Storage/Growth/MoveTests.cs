@@ -8,6 +8,7 @@ namespace Actors.Tests.Storage;
 
 /// <summary>Everything moves with its slot, and readers notice nothing.</summary>
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(MoveTests))]
 public sealed class MoveTests(SharedPostgres postgres)
 {
     private static readonly RecordQuery Things = new() { Kind = "entity/thing", Limit = 1000 };

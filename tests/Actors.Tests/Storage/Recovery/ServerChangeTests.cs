@@ -7,6 +7,7 @@ namespace Actors.Tests.Storage;
 
 /// <summary>The address of a silo leads to another server than before. The servers are this test's own.</summary>
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(ServerChangeTests))]
 public sealed class ServerChangeTests : IAsyncLifetime
 {
     private const string RowWriters = "select string_agg(xmin::text, ',' order by position) from actors.event where type like 'old%'";

@@ -1,4 +1,0 @@
-namespace Actors.Cluster.Tests.Doors.Locks;
-
-/// <summary>A grant.</summary>
-public sealed record LockGranted(string LeaseId, long Token);

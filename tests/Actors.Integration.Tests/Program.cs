@@ -1,1 +1,0 @@
-return await Actors.TestSuite.RunAsync(args);
