@@ -57,8 +57,7 @@ internal sealed partial class ReceiptTransaction(IDbContextTransaction transacti
         try
         {
             await SweepAsync(context, new ReceiptTable(connection, transaction: null, cancellationToken, table), id).ConfigureAwait(false);
-            await using var transaction = await ExplainAsync(
-                () => context.Database.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken)).ConfigureAwait(false);
+            await using var transaction = await ExplainAsync(() => BeginAsync(context, cancellationToken)).ConfigureAwait(false);
             var receipts = new ReceiptTable(connection, transaction.GetDbTransaction(), cancellationToken, table);
 
             // If the same request is in progress elsewhere, this waits until that transaction has ended.
@@ -81,6 +80,22 @@ internal sealed partial class ReceiptTransaction(IDbContextTransaction transacti
     {
         await context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
         return true;
+    }
+
+    private static async Task<IDbContextTransaction> BeginAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        var connection = context.Database.GetDbConnection();
+        var wasOpen = connection.State == ConnectionState.Open;
+        try
+        {
+            return await context.Database.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken).ConfigureAwait(false);
+        }
+        catch when (wasOpen || connection.State == ConnectionState.Open)
+        {
+            // Unless opening has failed, EF Core still counts one more user of the connection. A pooled context would never close it again.
+            await context.Database.CloseConnectionAsync().ConfigureAwait(false);
+            throw;
+        }
     }
 
     private static async Task<T> ExplainAsync<T>(Func<Task<T>> statement)

@@ -1,6 +1,10 @@
+using System.Data;
+using System.Data.Common;
 using Actors.Sagas;
 using Actors.Tests.Support;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.EntityFramework;
 
@@ -141,6 +145,23 @@ public abstract class ReceiptSpec(BooksHost app)
         Assert.Contains("AddActorsReceipts()", failure.Message);
     }
 
+    // A pooled context would keep it for the application's next request.
+    [Theory]
+    [InlineData(ConnectionState.Closed)]
+    [InlineData(ConnectionState.Open)]
+    public async Task A_transaction_that_does_not_begin_leaves_the_connection_as_it_was(ConnectionState before)
+    {
+        using var instance = app.NewInstance(useDatabase: null, new CancelledBegin());
+        await using var scope = instance.Services.CreateAsyncScope();
+        var books = scope.ServiceProvider.GetRequiredService<Books>();
+        if (before == ConnectionState.Open) await books.Database.OpenConnectionAsync(Cancel);
+
+        await Assert.ThrowsAsync<OperationCanceledException>(
+            () => books.ExecuteOnceAsync(Step("not-begun"), () => Task.CompletedTask, Cancel));
+
+        Assert.Equal(before, books.Database.GetDbConnection().State);
+    }
+
     private static StepInvocation Step(string key) => new() { IdempotencyKey = key };
 
     private static StepInvocation Undo(string step, bool isInDoubt)
@@ -156,5 +177,15 @@ public abstract class ReceiptSpec(BooksHost app)
             await books.WriteAsync(invocation.IdempotencyKey);
             return Guid.NewGuid();
         }
+    }
+
+    private sealed class CancelledBegin : DbTransactionInterceptor
+    {
+        public override ValueTask<InterceptionResult<DbTransaction>> TransactionStartingAsync(
+            DbConnection connection,
+            TransactionStartingEventData eventData,
+            InterceptionResult<DbTransaction> result,
+            CancellationToken cancellationToken = default)
+            => throw new OperationCanceledException();
     }
 }
