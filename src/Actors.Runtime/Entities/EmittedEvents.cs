@@ -16,6 +16,9 @@ internal sealed class EmittedEvents
 
     private static readonly Type[] HandlerInterfaces = [typeof(IHandle<>), typeof(IHandle<,>)];
 
+    // A test suite starts many hosts with the same classes.
+    private static readonly ConditionalWeakTable<Type, EmittedEvents> Known = [];
+
     private readonly HashSet<Type> _types = [];
     private readonly HashSet<Type> _constructed = [];
     private readonly HashSet<Type> _emitted = [];
@@ -42,6 +45,8 @@ internal sealed class EmittedEvents
 
     /// <summary>The records that may be emitted. Only commands and events have former names of their own.</summary>
     internal IEnumerable<Type> Records => (_isComplete ? _constructed : _types).Where(type => !IsCommand(type)).Union(_emitted);
+
+    internal static EmittedEvents Of(Type entity) => Known.GetValue(entity, type => new EmittedEvents(type));
 
     internal bool MayInclude(string type)
         => !_isComplete || OfEveryEntity.Contains(type) || _types.Any(record => Declarations.NamesOf(record).Contains(type));

@@ -20,7 +20,7 @@ internal sealed class EntityType(string name, Type entity, Type state, EntityLif
     internal ComparerCheck Comparers { get; } = new(name, state);
 
     /// <summary>The events that its handlers can emit.</summary>
-    internal EmittedEvents Events => field ??= new EmittedEvents(entity);
+    internal EmittedEvents Events => EmittedEvents.Of(entity);
 
     /// <summary>The names of the commands, in order.</summary>
     internal IEnumerable<string> Commands => _commands.Keys.Order(StringComparer.Ordinal);
