@@ -44,7 +44,10 @@ internal sealed class OrleansStartup : ITestPipelineStartup
         var harmony = new Harmony(nameof(OrleansStartup));
         var catalog = typeof(Silo).Assembly.GetType("Orleans.Runtime.Catalog", throwOnError: true)!;
         harmony.Patch(catalog.GetConstructors().Single(), transpiler: new HarmonyMethod(SkipCollection));
-        harmony.Patch(MethodOf(ServiceCollectionExtensions.AddSerializer), transpiler: new HarmonyMethod(RememberParts));
+        harmony.Patch(
+            MethodOf(ServiceCollectionExtensions.AddSerializer),
+            postfix: new HarmonyMethod(SharedTypeConverters.AddTo),
+            transpiler: new HarmonyMethod(RememberParts));
         harmony.Patch(typeof(DefaultGrainActivator).GetConstructors().Single(), transpiler: new HarmonyMethod(RememberFactories));
     }
 

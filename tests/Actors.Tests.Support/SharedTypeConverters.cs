@@ -8,11 +8,14 @@ using Orleans.Serialization.TypeSystem;
 namespace Actors.Tests.Support;
 
 /// <summary>Orleans' table of type names is a third of the work of building a host. Hosts with the same types share one.</summary>
-internal static class SharedTypeConverters
+public static class SharedTypeConverters
 {
     private static readonly ConcurrentDictionary<string, TypeConverter> Converters = [];
 
-    internal static void AddTo(IServiceCollection services) => services.AddSingleton(Get);
+    // A new one would search all loaded assemblies for each of thousands of names.
+    private static readonly TypeResolver Resolver = new CachedTypeResolver();
+
+    public static void AddTo(IServiceCollection services) => services.AddSingleton(Resolver).AddSingleton(Get);
 
     private static TypeConverter Get(IServiceProvider host)
     {

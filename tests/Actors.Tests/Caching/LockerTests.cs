@@ -59,7 +59,7 @@ public sealed class LockerTests : IAsyncLifetime
     {
         await ComputeAsync(NewCache());
         var impatient = new FusionCacheEntryOptions().SetDistributedLockTimeout(TimeSpan.FromMilliseconds(50));
-        Assert.Equal("second", await NewCache().GetOrSetAsync("key", _ => Task.FromResult("second"), impatient));
+        Assert.Equal("second", await NewCache().GetOrSetAsync("key", _ => Task.FromResult("second"), impatient, token: Cancel));
     }
 
     [Fact]
@@ -113,8 +113,8 @@ public sealed class LockerTests : IAsyncLifetime
     public async Task A_factory_that_hangs_blocks_the_others_only_for_the_longest_hold()
     {
         await ComputeAsync(NewCache(maxHold: TimeSpan.FromSeconds(3)));
-        var second = NewCache().GetOrSetAsync("key", _ => Task.FromResult("second")).AsTask();
-        Assert.Equal("second", await second.WaitAsync(Eventually.DefaultTimeout));
+        var second = NewCache().GetOrSetAsync("key", _ => Task.FromResult("second"), token: Cancel).AsTask();
+        Assert.Equal("second", await second.WaitAsync(Eventually.DefaultTimeout, Cancel));
         Assert.Contains("Raise maxHold", Assert.Single(Warnings(_processes[0])), StringComparison.Ordinal);
     }
 
@@ -122,7 +122,7 @@ public sealed class LockerTests : IAsyncLifetime
     public async Task A_cache_without_a_distributed_cache_gets_one_warning()
     {
         var cache = NewCache().RemoveDistributedCache();
-        foreach (var key in new[] { "a", "b" }) await cache.GetOrSetAsync(key, _ => Task.FromResult(key));
+        foreach (var key in new[] { "a", "b" }) await cache.GetOrSetAsync(key, _ => Task.FromResult(key), token: Cancel);
         Assert.Contains("no distributed cache", Assert.Single(Warnings(_processes[0])), StringComparison.Ordinal);
     }
 

@@ -72,14 +72,15 @@ public sealed class LiveSettingsTests(SettingsNode node) : IClassFixture<Setting
         var document = node.Client.Entities.Get<Document>(_document);
         foreach (var (index, (json, reason)) in faults.Index())
         {
-            await (json is null ? document.ExecuteAsync(new Document.Delete()) : node.PutAsync(_document, json));
+            if (json is null) await document.ExecuteAsync(new Document.Delete(), cancellationToken: Cancel);
+            else await node.PutAsync(_document, json);
             await Eventually.HoldsAsync(() => app.Logged(LogLevel.Error).Count > index && Stale(_document) == 1);
             Assert.Contains(reason, app.Logged(LogLevel.Error)[index], StringComparison.Ordinal);
             Assert.Equal("Hello", app.Configuration["Shop:Greeting"]);
         }
 
         // Time for several polls, which must not repeat the error.
-        await Task.Delay(TimeSpan.FromSeconds(1));
+        await Task.Delay(TimeSpan.FromSeconds(1), Cancel);
         await node.PutAsync(_document, """{"Shop":{"Greeting":"Welcome"}}""");
         await Eventually.HoldsAsync(() => app.Configuration["Shop:Greeting"] == "Welcome" && Stale(_document) == 0);
         Assert.Equal(faults.Length, app.Logged(LogLevel.Error).Count);
@@ -145,7 +146,7 @@ public sealed class LiveSettingsTests(SettingsNode node) : IClassFixture<Setting
         var builder = NewClient(node.Port).AddActorsConfiguration(_document, optional: true);
         builder.Services.Configure<HostOptions>(host => host.ServicesStartConcurrently = true);
         _app = builder.Build();
-        await _app.StartAsync();
+        await _app.StartAsync(Cancel);
         await Eventually.HoldsAsync(() => _app.Configuration["Shop:Greeting"] == "Hello");
     }
 

@@ -1,5 +1,4 @@
 using Actors.Tests.Support;
-using CsCheck;
 
 namespace Actors.Tests.Leaders;
 
@@ -10,32 +9,17 @@ namespace Actors.Tests.Leaders;
 /// </summary>
 public sealed class LeaderMachineProperties
 {
-    private static readonly Gen<(int Kind, int Who, int Where, int Delay)[]> Histories = Gen.Select(
-        Gen.Int[0, LeaderWorld.Kinds - 1], Gen.Int[0, LeaderWorld.Candidates - 1], Gen.Int[0, 3], Gen.Int[0, 3000]).Array[50, 400];
-
     /// <summary>How many seats there are throughout; 0 has policies change them.</summary>
     public static TheoryData<int> Seats => [1, 3, 0];
 
     [Theory]
     [MemberData(nameof(Seats))]
     public void One_leader_a_term_terms_rise_and_never_more_unexpired_leaders_than_seats(int seats)
-        => Histories.Sample(
-            history =>
-            {
-                var world = new LeaderWorld(seats == 0 ? null : seats);
-                foreach (var (kind, who, where, delay) in history) world.Step(kind, who, where, delay);
-            },
-            iter: Effort.Times(500));
-
-    [Theory]
-    [SecondTier]
-    [MemberData(nameof(Seats))]
-    public void The_histories_reach_hand_overs_expiries_conflicts_clean_ups_yields_and_proclamations(int seats)
     {
         var (terms, conflicts, removals, held, together) = (0L, 0, 0, 0, 0);
         var (yields, overstays, handOffs, proclamations) = (0, 0, 0, 0);
         var random = new Random(7);
-        for (var run = 0; run < 200; run++)
+        for (var run = 0; run < Effort.Times(200); run++)
         {
             var world = new LeaderWorld(seats == 0 ? null : seats);
             for (var step = 0; step < 400; step++)
@@ -54,6 +38,7 @@ public sealed class LeaderMachineProperties
             together = Math.Max(together, world.Together);
         }
 
+        // The world checks its promises at each step. That counts only if the histories reach these states.
         var seen = $"{terms} terms, {conflicts} conflicts, {removals} removals, {held} held, {yields} yields, {overstays} overstays, "
             + $"{handOffs} hand-offs, {proclamations} proclamations, {together} together";
         Assert.True(terms > 300 && conflicts > 300 && held > 150, seen);

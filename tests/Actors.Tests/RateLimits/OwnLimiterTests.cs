@@ -100,8 +100,8 @@ public sealed class OwnLimiterTests(SettingsNode node) : IClassFixture<SettingsN
         await using var app = builder.Build();
         app.UseRateLimiter();
 
-        await app.StartAsync();
-        await app.StopAsync();
+        await app.StartAsync(Cancel);
+        await app.StopAsync(Cancel);
 
         Assert.Equal("3", seen);
     }

@@ -17,7 +17,8 @@ public sealed class SiloLossTests
             3, (_, actors) => actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly).AddSaga<Admission>());
         await CheckThatRefusalsCrossSilosAsync(cluster.Client);
 
-        await LoseAsync(cluster, cluster.KillAsync);
+        // The cluster needs seconds to recover, in which the workers would take all processors.
+        await LoseAsync(cluster, cluster.KillAsync, TimeSpan.FromMilliseconds(250));
 
         var lost = $"{await cluster.RecordLossAsync()}";
         await Eventually.HoldsAsync(async () => (await LostAsync(cluster)).Contains(lost), "the silo is shown as lost");
@@ -45,10 +46,10 @@ public sealed class SiloLossTests
         Assert.Equal(SagaStatus.Compensated, saga.Status);
     }));
 
-    private static async Task<Workload> LoseAsync(SiloCluster cluster, Func<Task> lose)
+    private static async Task<Workload> LoseAsync(SiloCluster cluster, Func<Task> lose, TimeSpan pause = default)
     {
         var actors = cluster.Client;
-        var workload = new Workload(actors);
+        var workload = new Workload(actors) { LaterPause = pause };
         var orders = new Orders("apple", 20);
         await orders.RestockAsync(actors);
         await workload.RunAsync(async () =>

@@ -18,10 +18,14 @@ internal sealed class Workload(ActorsClient actors)
     private readonly int[] _rounds = new int[Workers];
     private readonly WatchedLock[] _locks = [.. Enumerable.Range(0, Things).Select(i => new WatchedLock($"lock-{i}"))];
     private int _repeated;
+    private volatile int _quickRounds = int.MaxValue;
     private volatile bool _stop;
 
     /// <summary>How many calls the workers themselves had to repeat, beyond what the client repeats inside its deadline.</summary>
     internal int Repeated => _repeated;
+
+    /// <summary>The pause between rounds, from some rounds after the start of the event.</summary>
+    internal TimeSpan LaterPause { get; init; }
 
     /// <summary>Every worker makes some rounds before the event, some after it, and none is left halfway.</summary>
     internal async Task RunAsync(Func<Task> happen)
@@ -30,6 +34,7 @@ internal sealed class Workload(ActorsClient actors)
         var observers = Task.WhenAll(Enumerable.Range(0, Things).Select(thing => ObserveAsync(thing, ended.Token)));
         var workers = Task.WhenAll(Enumerable.Range(0, Workers).Select(WorkAsync));
         await RoundsAsync(workers);
+        _quickRounds = _rounds.Max() + RoundsEach;
         await happen();
         await RoundsAsync(workers);
         _stop = true;
@@ -68,6 +73,7 @@ internal sealed class Workload(ActorsClient actors)
             await AddAsync((worker + round) % Things, amount: 1 + (round % 3), $"{worker}-{round}");
             await HoldAsync(_locks[(worker + (3 * round)) % Things], $"{worker}-{round}");
             Interlocked.Increment(ref _rounds[worker]);
+            if (round > _quickRounds) await Task.Delay(LaterPause, Cancel);
         }
     }
 

@@ -1,5 +1,6 @@
 using Actors.Storage.Postgres;
 using Actors.Tests.Support;
+using Microsoft.Extensions.Logging.Testing;
 using Microsoft.Extensions.Time.Testing;
 using Npgsql;
 using static Actors.Tests.Storage.OpenStore;
@@ -32,7 +33,8 @@ public sealed class SlowPurgeTests(SharedPostgres postgres)
         var address = await postgres.CreateDatabaseAsync(Cancel);
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         var options = new PostgresStorageOptions { ConnectionString = address };
-        await using var silo = await OfAsync(TimeProvider.System, new PostgresDatabase(options, time));
+        var log = new FakeLogger<PostgresDatabase>();
+        await using var silo = await OfAsync(TimeProvider.System, new PostgresDatabase(options, time, log));
         await silo.WriteAsync("a", "old");
 
         await HoldUpPurgeAsync(silo, address, "lock table actors.meta", () =>
@@ -41,6 +43,7 @@ public sealed class SlowPurgeTests(SharedPostgres postgres)
             return Task.CompletedTask;
         });
         Assert.Equal("old", await SqlAsync(address, Events));
+        Assert.Single(log.Collector.GetSnapshot(), line => line.Message.Contains("took 60 s to answer", StringComparison.Ordinal));
 
         await silo.Store.PurgeAsync(TimeSpan.Zero, Cancel);
         Assert.Equal("", await SqlAsync(address, Events));

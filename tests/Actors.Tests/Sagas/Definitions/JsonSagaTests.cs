@@ -3,7 +3,6 @@ using Actors.Sagas;
 using Actors.Testing;
 using Actors.Tests.Outbound;
 using Actors.Tests.Requests;
-using Actors.Tests.Silos;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Http;
 
@@ -228,13 +227,24 @@ public sealed class JsonSagaTests(JsonSagaTests.Node node) : IClassFixture<JsonS
     public async Task A_thousand_starts_at_once_are_one_saga()
     {
         await DefineAsync(Wait);
-
-        // On a busy machine, the client turns away the calls that have waited too long for their turn.
-        var starts = await Task.WhenAll(Enumerable.Range(0, 1000).Select(
-            _ => Retry.UntilKnownAsync(() => _host.Client.Sagas.StartAsync(_name, "1", """{"card":"1"}""", null, Cancel))));
+        var starts = await Task.WhenAll(Enumerable.Range(0, 1000).Select(_ => SendStartAsync(triesLeft: 5)));
 
         Assert.Single(starts, start => start.Created);
         Assert.Single(starts.Select(start => (start.Saga.StartedAt, start.Saga.Version)).Distinct());
+
+        async Task<(bool Created, SagaDescription Saga)> SendStartAsync(int triesLeft)
+        {
+            try
+            {
+                var start = await _host.Client.Sagas.StartAsync(_name, "1", """{"card":"1"}""", null, Cancel);
+                return (start.Created, start.Saga);
+            }
+            catch (ActorsException unsent) when (unsent.Code == ActorsErrorCode.Overloaded && triesLeft > 0)
+            {
+                // On a busy machine, the client turns away the calls that have waited too long for their turn.
+                return await SendStartAsync(triesLeft - 1);
+            }
+        }
     }
 
     private static Task<SagaDescription> EndAsync(SagaHandle saga) => saga.WaitAsync(TimeSpan.FromMinutes(1), Cancel);
