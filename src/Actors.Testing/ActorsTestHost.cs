@@ -40,6 +40,9 @@ public sealed class ActorsTestHost : IAsyncDisposable
     private readonly TestTime _time = new();
     private readonly TestStore _store = new();
     private readonly LostCommits _lost = new();
+
+    // The node whose background services are running the current code. Null in the test itself.
+    private readonly AsyncLocal<IGrainFactory?> _callingNode = new();
     private WebApplication? _node;
     private GrainCalls? _calls;
     private IGrainFactory? _grains;
@@ -187,6 +190,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
         _node.MapServer();
         try
         {
+            _callingNode.Value = Grains;
             await _node.StartOrDisposeAsync(CancellationToken.None).ConfigureAwait(false);
         }
         catch
@@ -200,11 +204,15 @@ public sealed class ActorsTestHost : IAsyncDisposable
     }
 
     // Handles of entities and sagas call the node that was started last. What a process holds ends with its own node.
+    // So do its background services, or a subscriber of a crashed node could report the crash as a dead letter.
     private ActorsClient CreateClient(IServiceProvider node)
     {
         var (time, held) = (node.GetRequiredService<TimeProvider>(), node.GetRequiredService<GrainCalls>());
         var own = node.GetRequiredService<IGrainFactory>();
-        _calls ??= new GrainCalls(own, node.GetRequiredService<IOptions<ActorsClientOptions>>(), time) { Grains = () => _grains ?? own };
+        _calls ??= new GrainCalls(own, node.GetRequiredService<IOptions<ActorsClientOptions>>(), time)
+        {
+            Grains = () => _callingNode.Value ?? _grains ?? own,
+        };
         return new ActorsClient(_calls, held, time);
     }
 

@@ -72,18 +72,7 @@ public sealed class BatchSubscriberTests
             if (i % 20 == 0) await host.RestartAsync(crash: i == 40);
         }
 
-        try
-        {
-            for (var key = 0; key < 3; key++)
-            {
-                await Copies.AssertFinalAsync(host, $"a{key}", Enumerable.Range(1, 50).Where(i => i % 3 == key));
-            }
-        }
-        catch (TimeoutException timeout)
-        {
-            // Tells a lost event from a dead letter, and from a lane without an owner.
-            Assert.Fail($"{timeout.Message}\n{await host.Http.GetStringAsync($"/v1/subscriptions/{Name}", Cancel)}");
-        }
+        for (var key = 0; key < 3; key++) await Copies.AssertFinalAsync(host, $"a{key}", Enumerable.Range(1, 50).Where(i => i % 3 == key));
     }
 
     private static Task<ActorsTestHost> StartAsync(Bundles bundles, int size, TimeSpan wait) => ActorsTestHost.StartAsync(
