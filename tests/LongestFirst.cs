@@ -14,10 +14,19 @@ internal sealed class LongestFirst : ITestCollectionOrderer
     /// <summary>Begins the name of such a class's collection.</summary>
     internal const string Mark = "Long: ";
 
+    /// <summary>The collection of a class that would slow down others. It starts last, and overlaps only with their ends.</summary>
+    internal const string Last = "Last";
+
     public IReadOnlyCollection<TCollection> OrderTestCollections<TCollection>(IReadOnlyCollection<TCollection> testCollections)
         where TCollection : ITestCollection
     {
         var shuffled = DefaultTestCollectionOrderer.Instance.OrderTestCollections(testCollections);
-        return [.. shuffled.OrderByDescending(one => one.TestCollectionDisplayName.StartsWith(Mark, StringComparison.Ordinal))];
+        return [.. shuffled.OrderBy(collection => RankOf(collection.TestCollectionDisplayName))];
+    }
+
+    private static int RankOf(string collection)
+    {
+        if (collection == Last) return 1;
+        return collection.StartsWith(Mark, StringComparison.Ordinal) ? -1 : 0;
     }
 }

@@ -6,11 +6,17 @@ namespace Actors.Tests.Support;
 public sealed class PostgresServer : ServerProcess
 {
     /// <summary>Ends the address of a connection of a test's own. Npgsql's limits of 15 s and 30 s are too short for a busy machine.</summary>
-    public const string Patient = ";Pooling=false;Timeout=120;Command Timeout=120";
+    public const string Patient = ";Pooling=false;Timeout=120;Command Timeout=120" + BuiltInTypes;
+
+    // Otherwise the first connection to each database begins with a costly query of the catalog.
+    private const string BuiltInTypes = ";Server Compatibility Mode=NoTypeLoading";
 
     private readonly string _programs;
 
     private PostgresServer(string programs, ServerPlace place) : base("postgres", place) => _programs = programs;
+
+    /// <summary>Where a server runs unless its test names a place.</summary>
+    public static ServerPlace DefaultPlace { get; set; } = ServerPlace.Loopback;
 
     public string ConnectionString => For("postgres");
 
@@ -23,16 +29,25 @@ public sealed class PostgresServer : ServerProcess
     private string Data => Path.Combine(Folder, "data");
 
     /// <summary>Starts one; null when the programs are missing (say <see cref="ServerBinaries.PostgresMissing"/> and skip).</summary>
-    public static Task<PostgresServer?> TryStartAsync(CancellationToken cancellationToken) => TryStartAsync(ServerPlace.Loopback, cancellationToken);
+    public static Task<PostgresServer?> TryStartAsync(CancellationToken cancellationToken) => TryStartAsync(DefaultPlace, cancellationToken);
 
     /// <summary>Starts one on another host.</summary>
-    public static async Task<PostgresServer?> TryStartAsync(ServerPlace place, CancellationToken cancellationToken)
+    public static Task<PostgresServer?> TryStartAsync(ServerPlace place, CancellationToken cancellationToken)
+        => TryStartAsync(place, server => server.CreateAsync(cancellationToken), cancellationToken);
+
+    /// <summary>Starts a server from a base backup of this one: on its own, or as a standby that follows it.</summary>
+    public async Task<PostgresServer> CloneAsync(bool follows, CancellationToken cancellationToken)
+        => (await TryStartAsync(Place, clone => clone.CopyAsync(this, follows, cancellationToken), cancellationToken))!;
+
+    private static async Task<PostgresServer?> TryStartAsync(
+        ServerPlace place, Func<PostgresServer, Task> createFiles, CancellationToken cancellationToken)
     {
         if (ServerBinaries.FindPostgres() is not { } programs) return null;
         var server = new PostgresServer(programs, place);
         try
         {
-            await server.CreateAsync(cancellationToken);
+            if (Environment.IsPrivilegedProcess) await server.RunToEndAsync(["chown", $"{ServerUser()}", server.Folder], cancellationToken);
+            await createFiles(server);
             await server.StartAsync(cancellationToken);
             return server;
         }
@@ -130,14 +145,18 @@ public sealed class PostgresServer : ServerProcess
     protected override IReadOnlyList<string> Command() => AsServerUser(
     [
         Path.Combine(_programs, "postgres"), "-D", Data, "-p", $"{Port}", "-c", $"listen_addresses={Place.Address}", "-c", "unix_socket_directories=",
-        "-c", "max_connections=200", .. Arguments,
+        "-c", "max_connections=200",
+
+        // With the default, each killed server would leave a megabyte in /dev/shm.
+        "-c", "dynamic_shared_memory_type=mmap",
+        .. Arguments,
     ]);
 
     protected override async Task<bool> AnswersAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await using var connection = new NpgsqlConnection(ConnectionString + ";Pooling=false");
+            await using var connection = new NpgsqlConnection(ConnectionString + ";Pooling=false" + BuiltInTypes);
             await connection.OpenAsync(cancellationToken);
             return true;
         }
@@ -149,13 +168,21 @@ public sealed class PostgresServer : ServerProcess
 
     private async Task CreateAsync(CancellationToken cancellationToken)
     {
-        if (Environment.IsPrivilegedProcess) await RunToEndAsync(["chown", $"{ServerUser()}", Folder], cancellationToken);
         // "-N" skips the flush of the new files only; the server itself flushes.
         await RunToEndAsync(
             AsServerUser([Path.Combine(_programs, "initdb"), "-N", "-D", Data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C"]), cancellationToken);
 
         // initdb lets in callers of this host only.
         if (Place.Address != ServerPlace.Loopback.Address) await File.AppendAllTextAsync(Path.Combine(Data, "pg_hba.conf"), "host all all samenet trust\n", cancellationToken);
+    }
+
+    private Task CopyAsync(PostgresServer source, bool follows, CancellationToken cancellationToken)
+    {
+        var url = $"postgresql://postgres@{source.Place.Address}:{source.Port}/postgres";
+        string[] standby = follows ? ["--write-recovery-conf"] : [];
+        string[] options = [$"--dbname={url}", $"--pgdata={Data}", "--checkpoint=fast", "--no-sync", .. standby];
+        return RunToEndAsync(AsServerUser([Path.Combine(_programs, "pg_basebackup"), .. options]), cancellationToken)
+            .WaitAsync(Eventually.DefaultTimeout, cancellationToken);
     }
 
     private string Children() => File.ReadAllText($"/proc/{ProcessId}/task/{ProcessId}/children");

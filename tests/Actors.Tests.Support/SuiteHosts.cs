@@ -9,6 +9,9 @@ public static class SuiteHosts
     /// <summary>Some tests wait for a call to give up. The default would make each of them 15 s longer.</summary>
     public const string CallTimeout = "00:00:10";
 
+    // Twice what the second tier writes.
+    private const long MemoryBytes = 12_000_000_000;
+
     public static void Configure()
     {
         ActorsTestHost.SuiteServices = SharedTypeConverters.AddTo;
@@ -22,5 +25,8 @@ public static class SuiteHosts
 
         // Orleans allocates a million entries twice in each silo, and the collection at every later start would read them all.
         MemoryServices.DirectoryEntriesMax = 10_000;
+
+        // Tests kill processes and not the machine, so a disk would show nothing more. There, all their databases would take minutes.
+        PostgresServer.DefaultPlace = ServerPlace.InMemory(MemoryBytes);
     }
 }

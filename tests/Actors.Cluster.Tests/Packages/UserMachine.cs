@@ -47,6 +47,10 @@ internal sealed class UserMachine : IAsyncDisposable
             ["NUGET_PACKAGES"] = Path.Combine(Folder, "home", "packages"),
             ["MSBUILDDISABLENODEREUSE"] = "1",
             ["TreatWarningsAsErrors"] = "true",
+
+            // As in QuickBuild.targets: most of what runs here is MSBuild and the compiler.
+            ["DOTNET_gcConcurrent"] = "0",
+            ["DOTNET_GCgen0size"] = "4000000",
             // PostgreSQL runs as another user, who cannot enter the folder.
             ["ACTORS_LOCAL"] = $"{Folder}-cluster",
             ["ACTORS_LOCAL_PORT"] = $"{Port}",

@@ -76,7 +76,7 @@ public sealed class HostingExamples : IDisposable
             ["Actors:Http:DrainSeconds"] = "0",
             ["ConnectionStrings:actors-postgres"] = database.ConnectionString,
         };
-        await using var silo = await NodeProcess.StartSiloAsync(settings, Cancel);
+        await using var silo = await ShopNode.StartAsync(settings);
         string[] args = [.. Applications.Arguments, .. settings.Select(setting => $"--{setting.Key}={setting.Value}")];
 
         await using var app = BuildFrontEnd(args);

@@ -5,8 +5,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Tests.Backups;
 
-/// <summary>Runs alone, because its silos would slow down the other tests.</summary>
-[CollectionDefinition(nameof(DrillTests), DisableParallelization = true), Collection(nameof(DrillTests))]
+[Collection(LongestFirst.Last)]
 [SecondTier]
 public sealed partial class DrillTests
 {

@@ -34,26 +34,30 @@ public sealed class SmallHeapTests
         Assert.DoesNotContain(nameof(OutOfMemoryException), node.Output, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(900_000)]
-    [InlineData(500_000)]
-    public async Task A_loop_with_large_replies_gets_stuck_and_harms_nothing_else(int replyBytes)
+    [Fact]
+    public async Task A_loop_with_large_replies_gets_stuck_and_harms_nothing_else()
     {
-        var cancel = TestContext.Current.CancellationToken;
-        await using var service = await Receiver.StartAsync();
-        var reply = $$"""{"text":"{{new string('x', replyBytes)}}"}""";
-        service.Answer = (_, http) => http.Response.WriteAsync(reply, cancel);
         var settings = new Dictionary<string, string>
         {
             ["DOTNET_GCHeapHardLimit"] = $"0x{DocumentedHeapBytes:x}",
             ["Actors:Outbound:Allow:0"] = "127.0.0.1",
         };
-        await using var node = await NodeProcess.StartSiloAsync(settings, cancel);
+        await using var node = await NodeProcess.StartSiloAsync(settings, Cancel);
+        await AssertLoopGetsStuckAsync(node, "larger", replyBytes: 900_000);
+        await AssertLoopGetsStuckAsync(node, "large", replyBytes: 500_000);
+    }
+
+    private static async Task AssertLoopGetsStuckAsync(NodeProcess node, string name, int replyBytes)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var service = await Receiver.StartAsync();
+        var reply = $$"""{"text":"{{new string('x', replyBytes)}}"}""";
+        service.Answer = (_, http) => http.Response.WriteAsync(reply, cancel);
         var call = new { url = service.Address };
         var step = new { name = "get", forEach = "{{input.all}}", parallelism = 100, timeoutSeconds = 120, @do = call, undo = call };
-        await PutAsync("saga-definitions/large/versions/1", new { input = new { all = "array" }, steps = new[] { step } });
+        await PutAsync($"saga-definitions/{name}/versions/1", new { input = new { all = "array" }, steps = new[] { step } });
 
-        await PutAsync("sagas/large/1", new { input = new { all = Enumerable.Range(0, 100) } });
+        await PutAsync($"sagas/{name}/1", new { input = new { all = Enumerable.Range(0, 100) } });
 
         List<HttpStatusCode> others = [];
         JsonNode? saga = null;
@@ -62,7 +66,7 @@ public sealed class SmallHeapTests
             var add = $"/v1/entities/counter/{others.Count}/commands/add";
             using var added = await node.Http.PostAsJsonAsync(add, new { amount = 1 }, cancel);
             others.Add(added.StatusCode);
-            using var read = await node.Http.GetAsync("/v1/sagas/large/1", cancel);
+            using var read = await node.Http.GetAsync($"/v1/sagas/{name}/1", cancel);
             saga = await read.Content.ReadFromJsonAsync<JsonNode>(cancel);
             return $"{saga!["status"]}" == "stuck";
         });

@@ -106,7 +106,7 @@ public sealed class UnmarkedRestoreTests : IDisposable
         if (redis is null) Assert.Skip(ServerBinaries.RedisMissing);
         await using var server = await ServerCopies.StartAsync();
         Assert.Equal(0, await CountAsync(server));
-        await using var snapshot = await ServerCopies.CloneAsync(server, follows: false);
+        await using var snapshot = await server.CloneAsync(follows: false, Cancel);
         Assert.Equal(0, await CountAsync(server));
 
         Assert.True(await CountAsync(snapshot) > 0);

@@ -5,7 +5,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Tests.Silos;
 
-/// <summary>Runs the commands of docs/sagas-over-http.md against real processes.</summary>
+/// <summary>Runs the commands of docs/sagas-over-http.md while a process is killed.</summary>
 [SecondTier]
 [Collection(LongestFirst.Mark + nameof(SagaGuideTests))]
 public sealed partial class SagaGuideTests
@@ -18,7 +18,7 @@ public sealed partial class SagaGuideTests
     public async Task It_works_on_one_node_that_is_killed_and_restarted()
     {
         await using var node = await NodeProcess.StartSiloAsync(new Dictionary<string, string> { ["Actors:Outbound:Allow:0"] = "127.0.0.1" }, Cancel);
-        await FollowAsync([node, node, node, node, node, node, node], async () =>
+        await FollowAsync([.. Enumerable.Repeat(node.Http, 7)], async () =>
         {
             node.Kill();
             await node.StartAsync(Cancel);
@@ -34,17 +34,19 @@ public sealed partial class SagaGuideTests
         {
             ["Actors:Outbound:Allow:0"] = "127.0.0.1",
             ["Actors:Clustering:Provider"] = "Postgres",
+            ["Actors:Http:DrainSeconds"] = "0",
             ["ConnectionStrings:actors-postgres"] = await postgres.CreateDatabaseAsync("actors", Cancel),
         };
         await using var first = await NodeProcess.StartSiloAsync(settings, Cancel);
-        await using var second = await NodeProcess.StartSiloAsync(settings, Cancel);
-        await using var third = await NodeProcess.StartSiloAsync(settings, Cancel);
-        await FollowAsync([first, second, first, third, second, second, third], () => Task.Run(first.Kill));
+        await using var second = await ShopNode.StartAsync(settings);
+        await using var third = await ShopNode.StartAsync(settings);
+        HttpClient[] nodes = [first.Http, second.Http, first.Http, third.Http, second.Http, second.Http, third.Http];
+        await FollowAsync(nodes, () => Task.Run(first.Kill));
     }
 
     /// <param name="nodes">The node that each block of commands calls.</param>
     /// <param name="disturb">What happens before the approval.</param>
-    private static async Task FollowAsync(NodeProcess[] nodes, Func<Task> disturb)
+    private static async Task FollowAsync(HttpClient[] nodes, Func<Task> disturb)
     {
         await using var services = new Services();
         await services.StartAsync(Cancel);
@@ -65,7 +67,8 @@ public sealed partial class SagaGuideTests
         async Task<string> RunAsync(int block)
         {
             // A caller repeats a request after a 503, which a dead silo can cause.
-            var script = blocks[block].Replace("curl ", "curl --retry 5 ", StringComparison.Ordinal).Replace("localhost:7400", nodes[block].Url, StringComparison.Ordinal)
+            var script = blocks[block].Replace("curl ", "curl --retry 5 ", StringComparison.Ordinal)
+                .Replace("localhost:7400", nodes[block].BaseAddress!.Authority, StringComparison.Ordinal)
                 .Replace(":7501", $":{services.Port}", StringComparison.Ordinal).Replace(":7502", $":{services.HotelPort}", StringComparison.Ordinal);
             using var shell = Process.Start(new ProcessStartInfo("bash", ["-ec", script]) { RedirectStandardOutput = true })!;
             return await shell.StandardOutput.ReadToEndAsync(Cancel);

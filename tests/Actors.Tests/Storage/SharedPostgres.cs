@@ -7,9 +7,6 @@ namespace Actors.Tests.Storage;
 /// <summary>One PostgreSQL for the whole run, started when a test first asks for it; every test has a database of its own.</summary>
 public sealed class SharedPostgres : IAsyncDisposable
 {
-    // Twice what the second tier writes.
-    private const long MemoryBytes = 12_000_000_000;
-
     private readonly Lazy<Task<PostgresServer?>> _server = new(StartAsync);
     private int _databases;
 
@@ -28,14 +25,12 @@ public sealed class SharedPostgres : IAsyncDisposable
 
     private static async Task<PostgresServer?> StartAsync()
     {
-        // No test crashes this server. On a disk, it takes minutes to write and delete the files of all its databases.
-        var place = ServerPlace.InMemory(MemoryBytes);
-        if (await PostgresServer.TryStartAsync(place, CancellationToken.None) is not { } server) return null;
+        if (await PostgresServer.TryStartAsync(CancellationToken.None) is not { } server) return null;
 
         // Hundreds of databases are used for seconds each. Vacuuming and flushing them would only hold up the tests.
         // In memory, flushing is cheap, and the log must stay small.
-        server.HasCheapCheckpoints = place.Disk is not null;
-        var log = place.Disk is null ? "10GB" : "512MB";
+        server.HasCheapCheckpoints = server.Place.Disk is not null;
+        var log = server.Place.Disk is null ? "10GB" : "512MB";
         foreach (var setting in (string[])["autovacuum = off", "checkpoint_timeout = '1d'", $"max_wal_size = '{log}'"])
         {
             await server.ExecuteAsync($"alter system set {setting}", CancellationToken.None);

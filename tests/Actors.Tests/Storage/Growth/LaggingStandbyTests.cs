@@ -21,7 +21,7 @@ public sealed class LaggingStandbyTests(SharedPostgres postgres)
         await store.StepUntilAsync((_, step) => step is MoveStep.Begin);
 
         // A standby that has lost its connection.
-        await using var standby = await ServerCopies.CloneAsync(target, follows: false);
+        await using var standby = await target.CloneAsync(follows: false, Cancel);
         await standby.BecomeReplicaAsync(Cancel);
         await target.ExecuteAsync("select pg_create_physical_replication_slot('zone_b', true)", Cancel);
 
@@ -46,7 +46,7 @@ public sealed class LaggingStandbyTests(SharedPostgres postgres)
         var source = await postgres.CreateDatabaseAsync(Cancel);
         await (await OnPostgresAsync(source)).DisposeAsync();
         await using var target = await ServerCopies.StartAsync();
-        await using var standby = await ServerCopies.CloneAsync(target, follows: true);
+        await using var standby = await target.CloneAsync(follows: true, Cancel);
         await using var store = await GrowingStore.OpenAsync(source, target.ConnectionString);
         const string streaming = "select count(*) from pg_stat_replication where state = 'streaming'";
         await Eventually.HoldsAsync(async () => await store.SqlAsync(1, streaming) == "1");

@@ -104,7 +104,7 @@ public sealed class ServerChangeTests : IAsyncLifetime
     {
         await using var silo = await OnPostgresAsync(Address);
         await silo.WriteAsync("a");
-        await using var copy = await ServerCopies.CloneAsync(_first, follows: false);
+        await using var copy = await _first.CloneAsync(follows: false, Cancel);
         await silo.WriteAsync("a");
 
         SwitchTo(copy);
@@ -118,7 +118,7 @@ public sealed class ServerChangeTests : IAsyncLifetime
     public async Task A_failover_recovers_unless_a_running_silo_knew_it_to_be_synchronous(bool isSynchronous, bool runs, bool recovers)
     {
         await using var running = await OnPostgresAsync(Address);
-        await using var standby = await ServerCopies.CloneAsync(_first, follows: true);
+        await using var standby = await _first.CloneAsync(follows: true, Cancel);
         await _first.ExecuteAsync($"alter system set synchronous_standby_names = '{(isSynchronous ? "*" : "")}'", Cancel);
         await _first.ExecuteAsync("select pg_reload_conf()", Cancel);
         var state = isSynchronous ? "sync" : "async";
@@ -138,9 +138,9 @@ public sealed class ServerChangeTests : IAsyncLifetime
     public async Task A_silo_that_wrote_nothing_does_not_take_the_promotion_of_an_old_copy_for_a_synchronous_failover()
     {
         await (await OnPostgresAsync(Address)).DisposeAsync();
-        await using var old = await ServerCopies.CloneAsync(_first, follows: false);
+        await using var old = await _first.CloneAsync(follows: false, Cancel);
         await old.BecomeReplicaAsync(Cancel);
-        await using var standby = await ServerCopies.CloneAsync(_first, follows: true);
+        await using var standby = await _first.CloneAsync(follows: true, Cancel);
         await _first.ExecuteAsync("alter system set synchronous_standby_names = '*'", Cancel);
         await _first.ExecuteAsync("select pg_reload_conf()", Cancel);
         await Eventually.HoldsAsync(async () => await SqlAsync(Address, "select sync_state from pg_stat_replication") == "sync");
@@ -157,7 +157,7 @@ public sealed class ServerChangeTests : IAsyncLifetime
     {
         await using var silo = await OnPostgresAsync(Address);
         await silo.WriteAsync("a");
-        await using var standby = await ServerCopies.CloneAsync(_first, follows: true);
+        await using var standby = await _first.CloneAsync(follows: true, Cancel);
         var decided = await silo.DecideAsync("a");
 
         _name.LeadTo(standby.Port);

@@ -14,21 +14,6 @@ internal static class ServerCopies
         return server;
     }
 
-    /// <summary>Starts a server from a base backup: on its own, or as a standby that follows the source.</summary>
-    internal static async Task<PostgresServer> CloneAsync(PostgresServer source, bool follows)
-    {
-        var clone = await StartAsync();
-        var data = await clone.ScalarAsync("postgres", "show data_directory", Cancel);
-        await clone.StopAsync(Cancel);
-        Directory.Delete(data, recursive: true);
-        string[] standby = follows ? ["--write-recovery-conf"] : [];
-        string[] options = [$"--dbname={Url(source, "postgres")}", $"--pgdata={data}", "--checkpoint=fast", "--no-sync", .. standby];
-        await RunAsync(Program("pg_basebackup"), options);
-        await RunAsync("chown", ["-R", $"--reference={Path.GetDirectoryName(data)}", data]);
-        await clone.StartAsync(Cancel);
-        return clone;
-    }
-
     internal static async Task<byte[]> DumpAsync(string address)
     {
         using var dump = new MemoryStream();
