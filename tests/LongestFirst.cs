@@ -14,7 +14,7 @@ internal sealed class LongestFirst : ITestCollectionOrderer
     /// <summary>Begins the name of such a class's collection.</summary>
     internal const string Mark = "Long: ";
 
-    /// <summary>The collection of a class that would slow down others. It starts last, and overlaps only with their ends.</summary>
+    /// <summary>The collection of a class that would slow down others. It starts last, so that few overlap with it.</summary>
     internal const string Last = "Last";
 
     public IReadOnlyCollection<TCollection> OrderTestCollections<TCollection>(IReadOnlyCollection<TCollection> testCollections)

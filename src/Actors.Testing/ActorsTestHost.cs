@@ -113,6 +113,9 @@ public sealed class ActorsTestHost : IAsyncDisposable
     /// Whether the node ends as if its process was killed: it writes nothing more, so its locks stay held until they expire. Default: it stops
     /// gracefully.
     /// </param>
+    /// <remarks>
+    /// A crash cannot end a method that is running in a grain or a request. If that calls <see cref="Client"/>, it can reach the new node.
+    /// </remarks>
     public async Task RestartAsync(bool crash = false)
     {
         if (crash) await CrashAsync().ConfigureAwait(false);
@@ -188,9 +191,9 @@ public sealed class ActorsTestHost : IAsyncDisposable
         builder.AddActorsHttp();
         _node = builder.Build();
         _node.MapServer();
+        _callingNode.Value = Grains;
         try
         {
-            _callingNode.Value = Grains;
             await _node.StartOrDisposeAsync(CancellationToken.None).ConfigureAwait(false);
         }
         catch
@@ -244,6 +247,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
     private async Task CrashAsync()
     {
         // From now on it writes nothing.
+        _callingNode.Value = Grains;
         foreach (var database in Services.GetServices<IRecordDatabase>()) await database.DisposeAsync().ConfigureAwait(false);
 
         // Do not wait for it: its client tries for seconds to end its session.

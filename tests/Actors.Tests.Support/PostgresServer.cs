@@ -29,7 +29,8 @@ public sealed class PostgresServer : ServerProcess
     private string Data => Path.Combine(Folder, "data");
 
     /// <summary>Starts one; null when the programs are missing (say <see cref="ServerBinaries.PostgresMissing"/> and skip).</summary>
-    public static Task<PostgresServer?> TryStartAsync(CancellationToken cancellationToken) => TryStartAsync(DefaultPlace, cancellationToken);
+    public static Task<PostgresServer?> TryStartAsync(CancellationToken cancellationToken)
+        => TryStartAsync(DefaultPlace, cancellationToken);
 
     /// <summary>Starts one on another host.</summary>
     public static Task<PostgresServer?> TryStartAsync(ServerPlace place, CancellationToken cancellationToken)

@@ -1,8 +1,10 @@
+using Actors.Entities;
 using Actors.Subscriptions;
 using Actors.Testing;
 using Actors.Tests.Subscriptions;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Actors.Tests.Testing;
 
@@ -26,6 +28,38 @@ public sealed class CrashedNodeTests
         first.Ended.SetException(new ObjectDisposedException("a service of the crashed node"));
 
         await Copies.AssertFinalAsync(host, "a", [1]);
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task A_hosted_service_cannot_write_while_it_stops()
+    {
+        var restarted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var host = await ActorsTestHost.StartAsync(
+            actors => actors.AddEntity<Note>(),
+            silo => silo.Services.AddHostedService(node => new LastWriter(node.GetRequiredService<ActorsClient>(), restarted.Task)));
+        var crashed = host.Services.GetServices<IHostedService>().OfType<LastWriter>().Single();
+
+        await host.RestartAsync(crash: true);
+        restarted.SetResult();
+
+        await Eventually.HoldsAsync(() => crashed.Writing is { IsCompleted: true });
+        Assert.Null(await host.Client.Entities.Get<Note>("a").DescribeAsync(Cancel));
+    }
+
+    private sealed class LastWriter(ActorsClient actors, Task restarted) : IHostedService
+    {
+        internal Task? Writing { get; private set; }
+
+        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Writing = WriteAsync();
+
+        private async Task WriteAsync()
+        {
+            await restarted.WaitAsync(Eventually.DefaultTimeout);
+            await actors.Entities.Get<Note>("a").ExecuteAsync(new Write(1), new ExecuteOptions { AtMostOnce = true });
+        }
     }
 
     private sealed class FirstDelivery
