@@ -161,14 +161,13 @@ internal sealed class ClientSession : IAsyncDisposable
     /// <summary>Notifies the holders of all leases. Their tokens are cancelled when this returns.</summary>
     internal void LoseAll()
     {
-        List<LeaseSignals> leases;
+        // Under the lock, so that a second caller does not return before the first has notified them. No holder's code runs here.
         lock (_lock)
         {
-            leases = [.. _leases.Values];
+            foreach (var lease in _leases.Values) lease.Lose();
             _leases.Clear();
         }
 
-        foreach (var lease in leases) lease.Lose();
         _ = _ended.CancelAsync();
     }
 }

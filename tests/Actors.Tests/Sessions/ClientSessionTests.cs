@@ -264,6 +264,23 @@ public sealed class ClientSessionTests
         Assert.Equal(1, _grain.Opens);
     }
 
+    [Fact]
+    public async Task All_holders_know_of_their_loss_before_the_next_session_is_handed_out()
+    {
+        await using var sessions = new ClientSessions(_sessions, GiveBackAsync, Ttl, _time);
+        var ended = await sessions.GetAsync(Cancel);
+
+        // So many, that the next session is requested while another thread still notifies them.
+        var leases = Enumerable.Range(0, 200_000).Select(number => ended.Add("lock/a", $"{number}")).ToList();
+        ended.End();
+        var deadline = Environment.TickCount64 + Eventually.DefaultTimeout.TotalMilliseconds;
+        while (!leases[0].Lost.IsCancellationRequested) Assert.True(Environment.TickCount64 < deadline, "No holder was notified.");
+
+        await sessions.GetAsync(Cancel);
+
+        Assert.True(leases[^1].Lost.IsCancellationRequested);
+    }
+
     private Task GiveBackAsync(ClientSession session, SessionNote note)
     {
         lock (_givenBack) _givenBack.Add(note);
