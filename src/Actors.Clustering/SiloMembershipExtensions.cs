@@ -52,6 +52,7 @@ internal static class SiloMembershipExtensions
                 // No other process connects to this silo, so any free ports will do. Several nodes can then run on one machine.
                 var (port, gateway) = FreePorts();
                 silo.UseLocalhostClustering(endpoints.Port ?? port, endpoints.GatewayPort ?? gateway);
+                EmbeddedTableFilter.AddTo(silo.Services);
                 break;
         }
 

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Actors.Calls;
+using Actors.Clustering;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Actors.Telemetry;
@@ -229,6 +230,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
     private void Configure(ISiloBuilder silo)
     {
         silo.UseLocalhostClustering(LoopbackPorts.Next(), LoopbackPorts.Next());
+        EmbeddedTableFilter.AddTo(silo.Services);
         silo.Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
         silo.AddActors(_actors);
         silo.AddStartupTask(SwitchGrainsAsync, ServiceLifecycleStage.RuntimeServices);

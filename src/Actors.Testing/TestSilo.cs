@@ -64,6 +64,7 @@ internal sealed class TestSilo(IServiceCollection services, IConfiguration confi
         Remove(IsClusteringValidator);
         services.Configure<ClusteringOptions>(clustering => clustering.Provider = ClusteringProvider.Embedded);
         this.UseLocalhostClustering(LoopbackPorts.Next(), LoopbackPorts.Next());
+        EmbeddedTableFilter.AddTo(services);
         services.Configure<EndpointOptions>(endpoints =>
         {
             endpoints.SiloListeningEndpoint = null;

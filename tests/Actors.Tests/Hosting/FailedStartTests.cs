@@ -19,6 +19,6 @@ public sealed class FailedStartTests
         builder.Logging.ClearProviders().AddProvider(logs);
         builder.AddActorsServer(actors => actors.UseMemory());
         Assert.Equal(ActorsApplication.CannotStart, await builder.RunActorsAsync());
-        Assert.Empty(logs.Collector.GetSnapshot().Where(log => log.Level >= LogLevel.Warning).Select(log => $"{log.Category}: {log.Message}"));
+        Assert.All(logs.Collector.GetSnapshot(), log => Assert.True(log.Level < LogLevel.Warning, $"{log.Category}: {log.Message}"));
     }
 }
