@@ -8,8 +8,8 @@ public sealed class PostgresServer : ServerProcess
     /// <summary>Ends the address of a connection of a test's own. Npgsql's limits of 15 s and 30 s are too short for a busy machine.</summary>
     public const string Patient = ";Pooling=false;Timeout=120;Command Timeout=120" + BuiltInTypes;
 
-    // Otherwise the first connection to each database begins with a costly query of the catalog.
-    private const string BuiltInTypes = ";Server Compatibility Mode=NoTypeLoading";
+    /// <summary>Without this, the first connection to each database begins with a costly query of the catalog.</summary>
+    public const string BuiltInTypes = ";Server Compatibility Mode=NoTypeLoading";
 
     private readonly string _programs;
 
@@ -177,13 +177,14 @@ public sealed class PostgresServer : ServerProcess
         if (Place.Address != ServerPlace.Loopback.Address) await File.AppendAllTextAsync(Path.Combine(Data, "pg_hba.conf"), "host all all samenet trust\n", cancellationToken);
     }
 
-    private Task CopyAsync(PostgresServer source, bool follows, CancellationToken cancellationToken)
+    private async Task CopyAsync(PostgresServer source, bool follows, CancellationToken cancellationToken)
     {
         var url = $"postgresql://postgres@{source.Place.Address}:{source.Port}/postgres";
         string[] standby = follows ? ["--write-recovery-conf"] : [];
         string[] options = [$"--dbname={url}", $"--pgdata={Data}", "--checkpoint=fast", "--no-sync", .. standby];
-        return RunToEndAsync(AsServerUser([Path.Combine(_programs, "pg_basebackup"), .. options]), cancellationToken)
-            .WaitAsync(Eventually.DefaultTimeout, cancellationToken);
+        using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limited.CancelAfter(Eventually.DefaultTimeout);
+        await RunToEndAsync(AsServerUser([Path.Combine(_programs, "pg_basebackup"), .. options]), limited.Token);
     }
 
     private string Children() => File.ReadAllText($"/proc/{ProcessId}/task/{ProcessId}/children");

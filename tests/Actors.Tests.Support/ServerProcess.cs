@@ -140,7 +140,15 @@ public abstract class ServerProcess : IAsyncDisposable
     protected async Task RunToEndAsync(IReadOnlyList<string> command, CancellationToken cancellationToken)
     {
         using var process = Run(command);
-        await process.WaitForExitAsync(cancellationToken);
+        try
+        {
+            await process.WaitForExitAsync(cancellationToken);
+        }
+        finally
+        {
+            if (!process.HasExited) process.Kill(entireProcessTree: true);
+        }
+
         if (process.ExitCode != 0) throw new InvalidOperationException($"{command[0]} ended with {process.ExitCode}:\n{Output}");
     }
 

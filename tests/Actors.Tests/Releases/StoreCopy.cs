@@ -74,7 +74,7 @@ internal sealed class StoreCopy(string? postgres) : IDisposable
     {
         DbConnection connection = postgres is null
             ? new SqliteConnection($"Data Source={SqlitePath};Pooling=false")
-            : new NpgsqlConnection($"{postgres}{PostgresServer.Patient};Search Path=actors");
+            : new NpgsqlConnection($"{postgres}{PostgresServer.BuiltInTypes};Pooling=false;Search Path=actors");
         await connection.OpenAsync(Cancel);
         return connection;
     }
