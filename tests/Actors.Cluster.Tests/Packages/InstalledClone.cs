@@ -1,5 +1,7 @@
 using Actors.Tests.Support;
 
+[assembly: AssemblyFixture(typeof(Actors.Cluster.Tests.Packages.InstalledClone))]
+
 namespace Actors.Cluster.Tests.Packages;
 
 /// <summary>A machine on which the first commands of "Getting started" have cloned and installed Actors.</summary>
@@ -8,6 +10,7 @@ public sealed class InstalledClone : IAsyncLifetime
     internal const int InstallCommands = 2;
 
     private readonly UserMachine _machine = new();
+    private readonly Lock _lock = new();
     private Task<string>? _installation;
 
     internal static string[] Commands { get; } =
@@ -38,7 +41,7 @@ public sealed class InstalledClone : IAsyncLifetime
             """;
         var install = Commands.Take(InstallCommands)
             .Select(line => line.Replace("URL", "\"file://$PWD/origin\"", StringComparison.Ordinal));
-        _installation ??= _machine.RunAsync(string.Join('\n', install.Prepend(createOrigin)), TestContext.Current.CancellationToken);
+        lock (_lock) _installation ??= _machine.RunAsync(string.Join('\n', install.Prepend(createOrigin)), Cancel);
         Output = await _installation;
         return _machine;
     }

@@ -8,7 +8,7 @@ using Orders;
 namespace Actors.Manual.Tests.Samples;
 
 /// <summary>Runs the application of "Add Actors to your application".</summary>
-[SecondTier, Collection(WithProcesses.Name)]
+[SecondTier, Collection(LongestFirst.Mark + nameof(OrdersTests))]
 public sealed class OrdersTests(OrdersTests.Postgres postgres) : IClassFixture<OrdersTests.Postgres>
 {
     [Fact]

@@ -3,7 +3,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Manual.Tests.Samples;
 
-/// <summary>These tests start several processes each, so they take turns.</summary>
+/// <summary>These tests share a node and start further processes, so they take turns.</summary>
 [CollectionDefinition(Name)]
 public sealed class WithProcesses : ICollectionFixture<SingleNode>
 {

@@ -1,4 +1,5 @@
 using Actors.Cluster;
+using Actors.Clustering;
 using Actors.Hosting;
 using Actors.Storage;
 using Actors.Storage.Postgres;
@@ -11,6 +12,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using static Actors.Tests.Storage.OpenStore;
 
 namespace Actors.Tests.Clustering;
@@ -23,6 +25,7 @@ public sealed class OneClusterTests(SharedPostgres postgres) : IAsyncLifetime
     private const string Marks = "from pg_stat_activity where datname = current_database() and application_name like 'actors-silo %'";
 
     private readonly List<(WebApplication Silo, IHostApplicationLifetime Lifetime)> _silos = [];
+    private readonly List<PostgresMembership> _tables = [];
     private string _store = "";
 
     public async ValueTask InitializeAsync() => _store = await postgres.CreateDatabaseAsync(Cancel);
@@ -34,6 +37,8 @@ public sealed class OneClusterTests(SharedPostgres postgres) : IAsyncLifetime
             if (lifetime.ApplicationStarted.IsCancellationRequested) await silo.StopAsync(Cancel);
             await silo.DisposeAsync();
         }
+
+        foreach (var table in _tables) await table.DisposeAsync();
     }
 
     [Fact(Timeout = 240_000)]
@@ -108,6 +113,14 @@ public sealed class OneClusterTests(SharedPostgres postgres) : IAsyncLifetime
         return silo;
     }
 
+    // A refused silo leaves its table after its services are disposed. Without connections, it would try for a minute, with a busy core.
+    private PostgresMembership OpenTable(string address)
+    {
+        var table = new PostgresMembership(Options.Create(new ClusteringOptions { Postgres = address }));
+        _tables.Add(table);
+        return table;
+    }
+
     private WebApplication Create(string? table, TimeSpan wait, bool allowsOther = false)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -127,6 +140,7 @@ public sealed class OneClusterTests(SharedPostgres postgres) : IAsyncLifetime
         builder.WebHost.UseKestrelCore();
         builder.Services.AddRouting();
         builder.AddActorsServer();
+        if (table is not null) builder.Services.AddSingleton(OpenTable(table));
         var usual = builder.Services.Single(service => !service.IsKeyedService && service.ImplementationType == typeof(OneClusterCheck));
         builder.Services.Remove(usual);
         builder.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => new OneClusterCheck(

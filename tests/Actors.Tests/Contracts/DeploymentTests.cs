@@ -15,6 +15,7 @@ namespace Actors.Tests.Contracts;
 
 /// <summary>Work that one build has begun, and another one continues.</summary>
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(DeploymentTests))]
 public sealed class DeploymentTests : IAsyncLifetime
 {
     private static readonly ExecuteOptions Once = new() { RequestId = "once" };

@@ -11,6 +11,7 @@ namespace Actors.Tests.Growth;
 
 /// <summary>An operator gives up a drained database that had kept the locks.</summary>
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(GiveUpCommandTests))]
 public sealed class GiveUpCommandTests(SharedPostgres postgres)
 {
     [Fact]

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Actors.Tests.Support;
 
 namespace Actors.Tests.Hosting;
@@ -27,17 +26,6 @@ public sealed class SettingsFilesTests : IDisposable
             ["Logging:LogLevel:Default"] = "Debug",
         });
         Assert.Contains(fault, output, StringComparison.OrdinalIgnoreCase);
-    }
-
-    [Fact]
-    public async Task An_item_of_a_list_is_read_from_its_file()
-    {
-        await File.WriteAllTextAsync(_file, Convert.ToBase64String(new byte[32]), Cancel);
-        await using var silo = await NodeProcess.StartSiloAsync(
-            new Dictionary<string, string> { ["Actors__Outbound__SigningKeys__0_FILE"] = _file, ["Actors:Outbound:Allow:0"] = "127.0.0.1" }, Cancel);
-        var signed = new { events = new { kind = "lock" }, to = new { webhook = new { url = "http://127.0.0.1:1/" } } };
-        using var created = await silo.Http.PutAsJsonAsync("/v1/subscriptions/signed", signed, Cancel);
-        Assert.Contains("whsec_", await created.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -13,6 +13,7 @@ namespace Actors.Tests.Import;
 
 /// <summary><c>actors store import</c>. ReleasedStoreTests continues leases, sagas and subscriptions after it.</summary>
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(ImportTests))]
 public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
 {
     private static readonly RecordKey Kept = RecordKey.Create("saga/order", "käse {😀} \"'\\");

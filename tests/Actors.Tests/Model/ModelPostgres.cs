@@ -15,12 +15,17 @@ internal sealed class ModelPostgres(string connectionString)
         create schema model;
         create sequence model.milliseconds minvalue 0;
         -- The same for a whole transaction, as now() is. A commit finds its own rows by their time.
-        create function model.shift() returns interval language sql as $$ select coalesce(
-            nullif(current_setting('model.shift', true), ''),
-            set_config('model.shift', (select last_value::text from model.milliseconds), true))::bigint * interval '1 millisecond' $$;
-        create function model.now() returns timestamptz language sql stable as $$ select pg_catalog.now() + model.shift() $$;
-        create function model.clock_timestamp() returns timestamptz language sql
-            as $$ select pg_catalog.clock_timestamp() + model.shift() $$;
+        -- Unlike functions in SQL, those in PL/pgSQL are not parsed and planned again for each statement.
+        create function model.shift() returns interval language plpgsql as $$ begin
+            if coalesce(current_setting('model.shift', true), '') = '' then
+                perform set_config('model.shift', last_value::text, true) from model.milliseconds;
+            end if;
+            return current_setting('model.shift')::bigint * interval '1 millisecond';
+        end $$;
+        create function model.now() returns timestamptz language plpgsql stable
+            as $$ begin return pg_catalog.now() + model.shift(); end $$;
+        create function model.clock_timestamp() returns timestamptz language plpgsql
+            as $$ begin return pg_catalog.clock_timestamp() + model.shift(); end $$;
         alter database "{new NpgsqlConnectionStringBuilder(connectionString).Database}" set search_path = model, pg_catalog, public;
         """);
 

@@ -15,6 +15,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors.Tests.Restores;
 
 /// <summary>What applications see when a node's file is really restored.</summary>
+[Collection(LongestFirst.Mark + nameof(RestoreTests))]
 public sealed class RestoreTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(1);

@@ -8,6 +8,7 @@ using Npgsql;
 namespace Actors.Tests.Storage;
 
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(PostgresDatabaseTests))]
 public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : RecordDatabaseSpec
 {
     private string _connectionString = "";

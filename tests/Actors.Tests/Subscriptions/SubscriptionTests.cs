@@ -13,6 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Subscriptions;
 
+[Collection(LongestFirst.Mark + nameof(SubscriptionTests))]
 public sealed class SubscriptionTests
 {
     private const string Name = "copy-notes";

@@ -9,6 +9,7 @@ namespace Actors.Tests.Storage;
 
 /// <summary>Databases join and leave a store only when nothing is lost by that.</summary>
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(MembershipTests))]
 public sealed class MembershipTests(SharedPostgres postgres)
 {
     [Fact]
