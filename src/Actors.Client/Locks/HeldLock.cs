@@ -52,6 +52,8 @@ internal sealed class HeldLock : IAsyncDisposable
 
     internal CancellationToken RevokeRequested => _signals.Revoked;
 
+    internal LeaseSignals Signals => _signals;
+
     internal string? Reason => _signals.Reason;
 
     /// <summary>Adds another handle for the same lease; false if it is released or lost.</summary>

@@ -1,3 +1,5 @@
+using Actors.Sessions;
+
 namespace Actors.Locks;
 
 /// <summary>
@@ -42,6 +44,8 @@ public sealed class LockHandle : IAsyncDisposable
 
     /// <summary>Why the lease was revoked or broken; otherwise null.</summary>
     public string? Reason => _held.Reason;
+
+    internal LeaseSignals Signals => _held.Signals;
 
     /// <summary>
     /// Makes a shared or upgradeable lock exclusive without releasing it, with a new <see cref="FencingToken"/>. The upgrade waits for the other

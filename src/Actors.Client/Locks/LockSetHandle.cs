@@ -14,6 +14,10 @@ public sealed class LockSetHandle : IAsyncDisposable
         _lost = CancellationTokenSource.CreateLinkedTokenSource([.. handles.Select(handle => handle.Lost)]);
         Lost = _lost.Token;
         Tokens = handles.ToImmutableSortedDictionary(handle => handle.Name, handle => handle.FencingToken, StringComparer.Ordinal);
+
+        // The link works in the background, and by then the next session of this process could have the locks.
+        foreach (var handle in handles) handle.Signals.Losing += Lose;
+        if (handles.Any(handle => handle.Lost.IsCancellationRequested)) Lose();
     }
 
     /// <summary>The fencing token of each lock.</summary>
@@ -25,9 +29,12 @@ public sealed class LockSetHandle : IAsyncDisposable
     /// <summary>Releases all of the locks. Can be repeated.</summary>
     public async ValueTask DisposeAsync()
     {
+        foreach (var handle in _handles) handle.Signals.Losing -= Lose;
         _lost.Dispose();
         await ReleaseAsync(_handles).ConfigureAwait(false);
     }
 
     internal static Task ReleaseAsync(IEnumerable<LockHandle> handles) => Task.WhenAll(handles.Select(handle => handle.DisposeAsync().AsTask()));
+
+    private void Lose() => _ = _lost.CancelAsync();
 }

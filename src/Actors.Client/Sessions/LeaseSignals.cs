@@ -7,6 +7,9 @@ internal sealed class LeaseSignals(string subject, string leaseId) : IDisposable
     private readonly CancellationTokenSource _revoked = new();
     private volatile bool _ended;
 
+    /// <summary>Raised before <see cref="Lose"/> returns, unlike the callbacks of <see cref="Lost"/>. Handlers must not block.</summary>
+    internal event Action? Losing;
+
     internal (string Subject, string LeaseId) Key => (subject, leaseId);
 
     internal CancellationToken Lost => _lost.Token;
@@ -17,7 +20,11 @@ internal sealed class LeaseSignals(string subject, string leaseId) : IDisposable
     internal string? Reason { get; private set; }
 
     // The callbacks are the holder's code, so they run in the background. The token is cancelled before this returns.
-    internal void Lose(string? reason = null) => Tell(_lost, reason);
+    internal void Lose(string? reason = null)
+    {
+        Tell(_lost, reason);
+        if (_lost.IsCancellationRequested) Losing?.Invoke();
+    }
 
     internal void Revoke(string reason) => Tell(_revoked, reason);
 

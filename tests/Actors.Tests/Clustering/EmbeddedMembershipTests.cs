@@ -10,7 +10,7 @@ public sealed class EmbeddedMembershipTests
 {
     // A stop does this to a read that happens to be in progress.
     [Fact]
-    public async Task A_cancelled_read_ends_at_once_and_logs_nothing()
+    public async Task A_cancelled_read_ends_at_once_and_logs_no_failed_cancellation()
     {
         var held = new HeldRead();
         var builder = WebApplication.CreateBuilder(["--Actors:Http:Urls=http://127.0.0.1:0"]);

@@ -73,6 +73,24 @@ public sealed class LockHandleNodeTests(LockHandleNodeTests.Node node) : IClassF
     }
 
     [Fact]
+    public async Task A_set_knows_that_its_session_has_ended_although_callbacks_are_late()
+    {
+        var member = await Actors.Locks.AcquireAsync(_a, cancellationToken: Cancel);
+        await using var set = new LockSetHandle([member]);
+        var session = (await Actors.Locks.DescribeAsync(_a, cancellationToken: Cancel)).Holders[0].Session!;
+
+        // The latest callback runs first, so this one delays the others as a busy thread pool would.
+        using var goOn = new ManualResetEventSlim();
+        await using var delay = member.Lost.Register(() => goOn.Wait(Eventually.DefaultTimeout, Cancel));
+        await Actors.Sessions.EndAsync(session, Cancel);
+        await using var next = await Actors.Locks.AcquireAsync(_a, wait: TimeSpan.FromSeconds(30), cancellationToken: Cancel);
+        var knew = set.Lost.IsCancellationRequested;
+        goOn.Set();
+
+        Assert.True(knew);
+    }
+
+    [Fact]
     public async Task Readers_are_upgraded_and_downgraded_without_letting_go()
     {
         var shared = new LockRequest { Mode = LockMode.Shared };
