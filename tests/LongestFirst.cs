@@ -14,19 +14,19 @@ internal sealed class LongestFirst : ITestCollectionOrderer
     /// <summary>Begins the name of such a class's collection.</summary>
     internal const string Mark = "Long: ";
 
-    /// <summary>The collection of a long class that should not start with the others. Short classes fill its waits.</summary>
-    internal const string Late = "Late";
+    /// <summary>The collection of a class that needs the processor for itself, or that would only wait for a long class.</summary>
+    internal const string Last = "Last";
 
     public IReadOnlyCollection<TCollection> OrderTestCollections<TCollection>(IReadOnlyCollection<TCollection> testCollections)
         where TCollection : ITestCollection
     {
         var shuffled = DefaultTestCollectionOrderer.Instance.OrderTestCollections(testCollections);
-        var late = shuffled.Where(collection => collection.TestCollectionDisplayName == Late).ToList();
-        var ordered = shuffled.Except(late).OrderByDescending(collection => IsLong(collection)).ToList();
-        ordered.InsertRange(ordered.Count * 2 / 3, late);
-        return ordered;
+        return [.. shuffled.OrderBy(collection => RankOf(collection.TestCollectionDisplayName))];
     }
 
-    private static bool IsLong(ITestCollection collection)
-        => collection.TestCollectionDisplayName.StartsWith(Mark, StringComparison.Ordinal);
+    private static int RankOf(string collection)
+    {
+        if (collection == Last) return 1;
+        return collection.StartsWith(Mark, StringComparison.Ordinal) ? -1 : 0;
+    }
 }

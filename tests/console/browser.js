@@ -15,15 +15,9 @@ async function disableFeatures() {
   return `${flag},WebUIOmniboxPopup,WebUIOmniboxAimPopup`;
 }
 
-// A new renderer for each tab would compile the same scripts again.
-const oneRenderer = ['--renderer-process-limit=1', '--disable-site-isolation-trials'];
-
-export const browser = await chromium.launch({ executablePath, args: ['--disable-gpu', ...oneRenderer, await disableFeatures()] });
+export const browser = await chromium.launch({ executablePath, args: ['--disable-gpu', await disableFeatures()] });
 const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'Europe/Zurich', permissions: ['clipboard-read', 'clipboard-write'] });
 context.setDefaultTimeout(60_000);
-
-// This tab keeps the renderer alive between tests.
-await context.newPage();
 
 /** Calls the API. */
 export async function call(method, path, body = undefined, headers = {}) {

@@ -5,7 +5,7 @@ using Actors.Tests.Support;
 namespace Actors.Cluster.Tests.Kubernetes;
 
 /// <summary>What Kubernetes makes of the chart.</summary>
-[Collection(LongestFirst.Mark + nameof(ControlPlane))]
+[Collection(nameof(ControlPlane))]
 [SecondTier]
 public sealed class ChartTests
 {

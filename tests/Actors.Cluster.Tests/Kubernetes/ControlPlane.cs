@@ -8,7 +8,7 @@ namespace Actors.Cluster.Tests.Kubernetes;
 /// A real etcd, API server, controller manager and scheduler on loopback, with three workers and a tainted node. There is no kubelet,
 /// so pods are admitted and scheduled, but never started.
 /// </summary>
-[CollectionDefinition(LongestFirst.Mark + nameof(ControlPlane))]
+[CollectionDefinition(nameof(ControlPlane))]
 public sealed class ControlPlane : ICollectionFixture<ControlPlane>, IAsyncLifetime
 {
     internal static readonly string[] Programs = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl", "helm"];

@@ -8,7 +8,7 @@ using Actors.Tests.Support;
 namespace Actors.Cluster.Tests.Kubernetes;
 
 /// <summary>Installs the chart and the manifests, and runs real processes with the settings of the pods that Kubernetes creates.</summary>
-[Collection(LongestFirst.Mark + nameof(ControlPlane))]
+[Collection(nameof(ControlPlane))]
 [SecondTier]
 public sealed class RenderedSettingsTests
 {

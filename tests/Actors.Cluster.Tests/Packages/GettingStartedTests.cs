@@ -31,30 +31,6 @@ public sealed partial class GettingStartedTests(InstalledClone clone)
 
     [Fact]
     [SecondTier]
-    public async Task The_example_of_the_README_is_a_whole_application()
-    {
-        Requires.Linux("curl");
-        var machine = await clone.InstallAsync();
-        var readme = new MarkdownPage("README.md");
-        var calls = Port().Replace(readme.BlocksIn("bash").First().Code, $":{machine.Port}");
-
-        var output = await machine.RunAsync($"""
-            mkdir readme && cd readme
-            dotnet new actors-app -n First
-            rm First/First/*.cs
-            cat >First/First/Program.cs <<'END'
-            {readme.BlocksIn("csharp").First().Code}
-            END
-            start dotnet run --project First/First
-            {calls}
-            """, Cancel);
-
-        Assert.Contains("\"status\":\"completed\"", output, StringComparison.Ordinal);
-        Assert.Contains("\"state\":{\"cents\":30}", output, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    [SecondTier]
     public async Task Installing_reports_each_package_and_builds_nothing_else()
     {
         var root = Path.Combine((await clone.InstallAsync()).Folder, "actors");

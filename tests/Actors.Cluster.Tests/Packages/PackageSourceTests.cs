@@ -1,8 +1,8 @@
 namespace Actors.Cluster.Tests.Packages;
 
-/// <summary>Where a new solution gets its packages. It starts late, because it would only wait for the installation.</summary>
+/// <summary>Where a new solution gets its packages. It starts last, because it would only wait for the installation.</summary>
 [SecondTier]
-[Collection(LongestFirst.Late)]
+[Collection(LongestFirst.Last)]
 public sealed class PackageSourceTests(InstalledClone clone)
 {
     // The stranger has the very version that the solution wants, in the source of all other packages.

@@ -93,7 +93,7 @@ public sealed partial class CodeBlockTests
         return isOnUpgradePage && block.Code.StartsWith("global using ", StringComparison.Ordinal);
     }
 
-    // GettingStartedTests builds and runs it.
+    // ReadmeExampleTests builds and runs it.
     private static bool IsFirstExample(CodeBlock block) => block == FirstExample;
 
     private static bool Fits(string[] address, string[] route)

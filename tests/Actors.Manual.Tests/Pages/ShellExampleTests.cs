@@ -5,6 +5,7 @@ namespace Actors.Manual.Tests.Pages;
 
 /// <summary>Runs the "sh" blocks of each page in order, against a new node.</summary>
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(ShellExampleTests))]
 public sealed partial class ShellExampleTests
 {
     // These start their own servers: GettingStartedTests and SagaGuideTests run them.

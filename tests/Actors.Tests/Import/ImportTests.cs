@@ -7,6 +7,9 @@ using Actors.Tests.Cli;
 using Actors.Tests.Releases;
 using Actors.Tests.Storage;
 using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Testing;
 using Npgsql;
 
 namespace Actors.Tests.Import;
@@ -260,15 +263,20 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
     public async Task A_silo_that_creates_a_store_beside_the_file_warns_and_the_command_imports_it()
     {
         using var other = await StoreCopy.EmptyAsync("postgres", postgres);
-        await using var silo = RecordedSilo.Create([_file], new Recording(null, default, [], []));
-        silo.Set("Actors:Storage:Provider", "Postgres");
-        silo.Set("ConnectionStrings:actors-postgres", other.Postgres!);
-        await silo.StartAsync(Cancel);
-        await silo.StopAsync(Cancel);
-        Assert.Contains("run 'actors store import'", silo.Output, StringComparison.Ordinal);
+        var settings = new Dictionary<string, string>
+        {
+            ["Actors:Data"] = Path.GetDirectoryName(_file.SqlitePath)!,
+            ["Actors:Storage:Provider"] = "Postgres",
+            ["ConnectionStrings:actors-postgres"] = other.Postgres!,
+        };
+        using var logs = new FakeLoggerProvider();
+        var node = await ShopNode.StartAsync(settings, services => services.AddSingleton<ILoggerProvider>(logs));
+        await node.DisposeAsync();
+        var warnings = logs.Collector.GetSnapshot().Where(line => line.Level == LogLevel.Warning);
+        Assert.Contains(warnings, line => line.Message.Contains("run 'actors store import'", StringComparison.Ordinal));
 
         using var script = new Script();
-        var output = await script.RunAsync(new Uri(silo.Url), $"""
+        var output = await script.RunAsync(node.Http.BaseAddress!, $"""
             folder='{Path.GetDirectoryName(_file.SqlitePath)}' database='{_target.Postgres}'
             actors store import missing.db --database "$database"; echo "exit $?"
             actors store import "$folder" --database "$database" --database "$database"; echo "exit $?"

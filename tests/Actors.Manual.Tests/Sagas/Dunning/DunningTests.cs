@@ -9,6 +9,7 @@ namespace Actors.Manual.Tests.Sagas.Dunning;
 
 /// <summary>The recipe of docs/dunning.md, judged by the books of a provider.</summary>
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(DunningTests))]
 public sealed class DunningTests : IAsyncLifetime
 {
     private static readonly PaymentBooks ChargedOnce = new() { Charges = 1, Balance = 900 };
