@@ -6,16 +6,19 @@ namespace Actors.Locks;
 public sealed class LockSetHandle : IAsyncDisposable
 {
     private readonly ImmutableArray<LockHandle> _handles;
-    private readonly CancellationTokenSource _lost;
+    private readonly ImmutableArray<CancellationTokenRegistration> _links;
+
+    // Never disposed: that would drop the callbacks of a loss that have not run yet.
+    private readonly CancellationTokenSource _lost = new();
 
     internal LockSetHandle(ImmutableArray<LockHandle> handles)
     {
         _handles = handles;
-        _lost = CancellationTokenSource.CreateLinkedTokenSource([.. handles.Select(handle => handle.Lost)]);
+        _links = [.. handles.Select(handle => handle.Lost.Register(Lose))];
         Lost = _lost.Token;
         Tokens = handles.ToImmutableSortedDictionary(handle => handle.Name, handle => handle.FencingToken, StringComparer.Ordinal);
 
-        // The link works in the background, and by then the next session of this process could have the locks.
+        // The links work in the background, and by then the next session of this process could have the locks.
         foreach (var handle in handles) handle.Signals.Losing += Lose;
         if (handles.Any(handle => handle.Lost.IsCancellationRequested)) Lose();
     }
@@ -30,7 +33,7 @@ public sealed class LockSetHandle : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         foreach (var handle in _handles) handle.Signals.Losing -= Lose;
-        _lost.Dispose();
+        foreach (var link in _links) link.Unregister();
         await ReleaseAsync(_handles).ConfigureAwait(false);
     }
 
