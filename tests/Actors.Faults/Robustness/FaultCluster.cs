@@ -88,7 +88,7 @@ internal sealed class FaultCluster : IAsyncDisposable
         {
             try
             {
-                await node.StartAsync(_ending.Token);
+                await PreferredStart.RunAsync(node, _ending.Token);
                 return;
             }
             catch (InvalidOperationException failed) when (!_ending.IsCancellationRequested)
