@@ -42,6 +42,8 @@ public sealed class FeedWaitTests
         await store.CommitAsync(Insert("first", "1"));
         await Eventually.HoldsAsync(async () => (await ReadAsync()).Events.IsEmpty && database.TailReads > 0);
 
+        // If the last read ended before the tail started, the tail does not know the filter yet.
+        await ReadAsync();
         var scans = database.Scans;
         var large = new NewEvent("made", new string('1', 500_000));
         await store.CommitAsync(Insert("other", "1") with { Events = [.. Enumerable.Repeat(large, 20)] });
