@@ -14,14 +14,23 @@ internal sealed class LongestFirst : ITestCollectionOrderer
     /// <summary>Begins the name of such a class's collection.</summary>
     internal const string Mark = "Long: ";
 
-    /// <summary>The collection of a class that needs the processor for itself, or that would only wait for a long class.</summary>
+    /// <summary>The collection of a class that would only wait for a long class.</summary>
     internal const string Last = "Last";
+
+    /// <summary>
+    /// The collection of a class that would run out of time beside the long ones. A tenth of the collections start after it, and use the
+    /// processor while it waits.
+    /// </summary>
+    internal const string Late = "Late";
 
     public IReadOnlyCollection<TCollection> OrderTestCollections<TCollection>(IReadOnlyCollection<TCollection> testCollections)
         where TCollection : ITestCollection
     {
         var shuffled = DefaultTestCollectionOrderer.Instance.OrderTestCollections(testCollections);
-        return [.. shuffled.OrderBy(collection => RankOf(collection.TestCollectionDisplayName))];
+        var late = shuffled.Where(collection => collection.TestCollectionDisplayName == Late).ToList();
+        var ordered = shuffled.Except(late).OrderBy(collection => RankOf(collection.TestCollectionDisplayName)).ToList();
+        ordered.InsertRange(ordered.Count - (ordered.Count / 10), late);
+        return ordered;
     }
 
     private static int RankOf(string collection)

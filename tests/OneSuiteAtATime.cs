@@ -23,11 +23,11 @@ internal static class OneSuiteAtATime
         var hasTurn = Environment.GetEnvironmentVariable(HasTurnVariable) is not null;
         if (hasTurn || Tier.IsFirst || !arguments.Contains(Tier.SecondTrait)) return;
 
-        await Eventually.HoldsAsync(TryLock, $"the other suite has released '{LockFile}'", TimeSpan.FromHours(2));
+        await Eventually.HoldsAsync(TryLockAsync, $"the other suite has released '{LockFile}'", TimeSpan.FromHours(2));
         Environment.SetEnvironmentVariable(HasTurnVariable, "true");
     }
 
-    private static bool TryLock()
+    private static async Task<bool> TryLockAsync()
     {
         try
         {
@@ -36,6 +36,8 @@ internal static class OneSuiteAtATime
         }
         catch (IOException) when (File.Exists(LockFile))
         {
+            // Each try costs an exception, and the wait takes minutes.
+            await Task.Delay(TimeSpan.FromMilliseconds(500));
             return false;
         }
     }

@@ -10,6 +10,7 @@ using static Actors.Tests.Configuration.SettingsApplication;
 namespace Actors.Manual.Tests.Samples;
 
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(SettingsOutageTests))]
 public sealed class SettingsOutageTests(SingleNode node) : IClassFixture<SingleNode>
 {
     [Fact]

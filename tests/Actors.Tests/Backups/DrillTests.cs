@@ -5,7 +5,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Tests.Backups;
 
-[Collection(LongestFirst.Last)]
+[Collection(LongestFirst.Late)]
 [SecondTier]
 public sealed partial class DrillTests
 {

@@ -8,6 +8,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Subscriptions;
 
 /// <summary>An event that its saga cannot use holds back nothing, but leaves a trace.</summary>
+[Collection(LongestFirst.Mark + nameof(RefusedEventTests))]
 public sealed class RefusedEventTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
     private ActorsClient Client => node.Host.Client;
