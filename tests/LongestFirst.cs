@@ -18,7 +18,7 @@ internal sealed class LongestFirst : ITestCollectionOrderer
     internal const string Last = "Last";
 
     /// <summary>
-    /// The collection of a class that would run out of time beside the long ones. A tenth of the collections start after it, and use the
+    /// The collection of a class that would run out of time beside the long ones. The last 5% of the collections start after it, and use the
     /// processor while it waits.
     /// </summary>
     internal const string Late = "Late";
@@ -29,7 +29,7 @@ internal sealed class LongestFirst : ITestCollectionOrderer
         var shuffled = DefaultTestCollectionOrderer.Instance.OrderTestCollections(testCollections);
         var late = shuffled.Where(collection => collection.TestCollectionDisplayName == Late).ToList();
         var ordered = shuffled.Except(late).OrderBy(collection => RankOf(collection.TestCollectionDisplayName)).ToList();
-        ordered.InsertRange(ordered.Count - (ordered.Count / 10), late);
+        ordered.InsertRange(ordered.Count - (ordered.Count / 20), late);
         return ordered;
     }
 
