@@ -76,7 +76,7 @@ internal sealed class Tools : IDisposable
         }
         finally
         {
-            process.Kill(entireProcessTree: true);
+            if (!process.HasExited) process.Kill(entireProcessTree: true);
         }
     }
 

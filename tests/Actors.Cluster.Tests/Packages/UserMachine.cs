@@ -107,7 +107,7 @@ internal sealed class UserMachine : IAsyncDisposable
         }
         finally
         {
-            shell.Kill(entireProcessTree: true);
+            if (!shell.HasExited) shell.Kill(entireProcessTree: true);
         }
 
         var output = await File.ReadAllTextAsync(log, CancellationToken.None);

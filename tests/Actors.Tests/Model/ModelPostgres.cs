@@ -6,8 +6,11 @@ namespace Actors.Tests.Model;
 /// <summary>
 /// A PostgreSQL database whose clock can be moved: its search path finds our functions for the time before the built-in ones.
 /// </summary>
-internal sealed class ModelPostgres(string connectionString)
+internal sealed class ModelPostgres(string connectionString) : IAsyncDisposable
 {
+    // A history moves the clock hundreds of times, and each new connection is a process.
+    private readonly NpgsqlDataSource _source = NpgsqlDataSource.Create($"{connectionString}{PostgresServer.Patient};Pooling=true");
+
     internal string ConnectionString => connectionString;
 
     internal async Task CreateClockAsync() => await ExecuteAsync(
@@ -32,11 +35,11 @@ internal sealed class ModelPostgres(string connectionString)
     internal Task AdvanceAsync(TimeSpan time)
         => ExecuteAsync($"select setval('model.milliseconds', last_value + {(long)time.TotalMilliseconds}) from model.milliseconds");
 
+    public ValueTask DisposeAsync() => _source.DisposeAsync();
+
     private async Task ExecuteAsync(string sql)
     {
-        await using var connection = new NpgsqlConnection(connectionString + PostgresServer.Patient);
-        await connection.OpenAsync();
-        await using var command = new NpgsqlCommand(sql, connection);
+        await using var command = _source.CreateCommand(sql);
         await command.ExecuteNonQueryAsync();
     }
 }

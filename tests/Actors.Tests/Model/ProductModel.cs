@@ -11,7 +11,7 @@ internal sealed class ProductModel(SharedPostgres? postgres = null)
 
     internal override async Task<List<Violation>> RunAsync(IEnumerable<Step> history)
     {
-        var database = postgres is null ? null : new ModelPostgres(await postgres.CreateDatabaseAsync(CancellationToken.None));
+        await using var database = postgres is null ? null : new ModelPostgres(await postgres.CreateDatabaseAsync(CancellationToken.None));
         if (database is not null) await database.CreateClockAsync();
         return await World.RunAsync(history, database);
     }

@@ -37,6 +37,9 @@ public sealed class SharedPostgres : IAsyncDisposable
         }
 
         await server.ExecuteAsync("select pg_reload_conf()", CancellationToken.None);
+
+        // The first connection to a database writes a cache of its catalogs. Copies of the template's files then have it already.
+        await server.ScalarAsync("template1", "select 1", CancellationToken.None);
         return server;
     }
 }
