@@ -18,8 +18,8 @@ internal sealed class LongestFirst : ITestCollectionOrderer
     internal const string Last = "Last";
 
     /// <summary>
-    /// The collection of a class that would run out of time beside the long ones. The last 5% of the collections start after it, and use the
-    /// processor while it waits.
+    /// The collection of a class that would run out of time beside the long ones. The last 5% of the collections start after it, and use
+    /// the processor while it waits.
     /// </summary>
     internal const string Late = "Late";
 
