@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Npgsql;
 
 namespace Actors.Tests.Support;
@@ -26,7 +27,12 @@ public sealed class PostgresServer : ServerProcess
     /// <summary>Set this if its files are in memory. It then creates databases in a quicker way.</summary>
     public bool HasCheapCheckpoints { get; set; }
 
+    /// <summary>Set this if it is never stopped. It then keeps the connections that create databases.</summary>
+    public bool KeepsConnections { get; set; }
+
     private string Data => Path.Combine(Folder, "data");
+
+    private string ChildrenFile => $"/proc/{ProcessId}/task/{ProcessId}/children";
 
     /// <summary>Starts one; null when the programs are missing (say <see cref="ServerBinaries.PostgresMissing"/> and skip).</summary>
     public static Task<PostgresServer?> TryStartAsync(CancellationToken cancellationToken)
@@ -86,7 +92,8 @@ public sealed class PostgresServer : ServerProcess
     /// <summary>Creates an empty database and returns how to connect to it.</summary>
     public async Task<string> CreateDatabaseAsync(string name, CancellationToken cancellationToken)
     {
-        await using var connection = new NpgsqlConnection(ConnectionString + Patient);
+        var pooling = KeepsConnections ? ";Pooling=true" : "";
+        await using var connection = new NpgsqlConnection(ConnectionString + Patient + pooling);
         await connection.OpenAsync(cancellationToken);
 
         // Since version 15, the default copies each page through the log, to avoid two checkpoints.
@@ -143,6 +150,21 @@ public sealed class PostgresServer : ServerProcess
         await base.ThawAsync(cancellationToken);
     }
 
+    // .NET would read the whole list of processes once for each session. A stopped server starts no further one.
+    protected override void Kill(Process process)
+    {
+        if (process.HasExited) return;
+        if (File.Exists(ChildrenFile))
+        {
+            using var shell = Process.Start("sh", ["-c", $"kill -s STOP {ProcessId}; kill -s KILL $(cat {ChildrenFile}) {ProcessId}"]);
+            shell.WaitForExit();
+        }
+        else
+        {
+            base.Kill(process);
+        }
+    }
+
     protected override IReadOnlyList<string> Command() => AsServerUser(
     [
         Path.Combine(_programs, "postgres"), "-D", Data, "-p", $"{Port}", "-c", $"listen_addresses={Place.Address}", "-c", "unix_socket_directories=",
@@ -167,7 +189,23 @@ public sealed class PostgresServer : ServerProcess
         }
     }
 
-    private async Task CreateAsync(CancellationToken cancellationToken)
+    private Task CreateAsync(CancellationToken cancellationToken)
+        => Place.IsInMemory ? CopySeedAsync(cancellationToken) : InitializeAsync(cancellationToken);
+
+    private async Task CopySeedAsync(CancellationToken cancellationToken)
+    {
+        var seed = Path.Combine(PostgresSeeds.Reserve(Place, Folder), "data");
+        if (!Directory.Exists(seed))
+        {
+            // Moved in one step, so that a cancelled test leaves no half seed.
+            await InitializeAsync(cancellationToken);
+            Directory.Move(Data, seed);
+        }
+
+        await RunToEndAsync(["cp", "-a", seed, Data], cancellationToken);
+    }
+
+    private async Task InitializeAsync(CancellationToken cancellationToken)
     {
         // "-N" skips the flush of the new files only; the server itself flushes.
         await RunToEndAsync(
@@ -187,7 +225,7 @@ public sealed class PostgresServer : ServerProcess
         await RunToEndAsync(AsServerUser([Path.Combine(_programs, "pg_basebackup"), .. options]), limited.Token);
     }
 
-    private string Children() => File.ReadAllText($"/proc/{ProcessId}/task/{ProcessId}/children");
+    private string Children() => File.ReadAllText(ChildrenFile);
 
     private string For(string database) => $"Host={Place.Address};Port={Port};Username=postgres;Database={database}";
 

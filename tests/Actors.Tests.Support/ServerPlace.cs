@@ -18,6 +18,8 @@ public sealed record ServerPlace(string Address, string? Namespace = null, strin
         return hasRoom ? Loopback with { Disk = Memory } : Loopback;
     }
 
+    internal bool IsInMemory => Disk == Memory;
+
     internal string NewFolder(string name) => Disk switch
     {
         null => Directory.CreateTempSubdirectory($"actors-{name}-").FullName,

@@ -108,7 +108,7 @@ public abstract class ServerProcess : IAsyncDisposable
     {
         if (_process is null) return;
         _ending = true;
-        _process.Kill(entireProcessTree: true);
+        Kill(_process);
         _process.WaitForExit();
         _process.Dispose();
         _process = null;
@@ -129,6 +129,8 @@ public abstract class ServerProcess : IAsyncDisposable
         // A silo survives a broken invariant, and its callers retry. So no other check would notice.
         return _breach is null ? ValueTask.CompletedTask : throw new InvalidOperationException($"A process broke an invariant: {_breach}");
     }
+
+    protected virtual void Kill(Process process) => process.Kill(entireProcessTree: true);
 
     protected abstract IReadOnlyList<string> Command();
 

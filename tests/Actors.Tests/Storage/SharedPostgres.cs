@@ -26,6 +26,21 @@ public sealed class SharedPostgres : IAsyncDisposable
     private static async Task<PostgresServer?> StartAsync()
     {
         if (await PostgresServer.TryStartAsync(CancellationToken.None) is not { } server) return null;
+        try
+        {
+            await TuneAsync(server);
+            return server;
+        }
+        catch
+        {
+            await server.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static async Task TuneAsync(PostgresServer server)
+    {
+        server.KeepsConnections = true;
 
         // Hundreds of databases are used for seconds each. Vacuuming and flushing them would only hold up the tests.
         // In memory, flushing is cheap, and the log must stay small.
@@ -40,6 +55,5 @@ public sealed class SharedPostgres : IAsyncDisposable
 
         // The first connection to a database writes a cache of its catalogs. Copies of the template's files then have it already.
         await server.ScalarAsync("template1", "select 1", CancellationToken.None);
-        return server;
     }
 }
