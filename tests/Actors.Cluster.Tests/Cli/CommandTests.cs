@@ -82,7 +82,7 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
         var advice = Match.Empty;
         await Eventually.HoldsAsync(async () =>
         {
-            var report = await ActorsProcess.RunAsync(server.Url, "doctor");
+            var report = await InProcessCommand.RunAsync(server.Url, "doctor");
             advice = Regex.Match(report.Output, "stuck at 'notify-customer': .*Unlock it.* then: actors (saga retry ship-parcel p-1)\n");
             return report.Code == 1 && advice.Success;
         });
@@ -101,7 +101,7 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
         await OutputAsync("entity", "send", "counter", "sick", "add", """{"amount":1}""");
 
         var report = await Eventually.ReadAsync(
-            () => ActorsProcess.RunAsync(server.Url, "doctor"),
+            () => InProcessCommand.RunAsync(server.Url, "doctor"),
             found => found.Output.Contains("'sick' has dead letters: 1", StringComparison.Ordinal));
 
         Assert.Equal(1, report.Code);
@@ -224,7 +224,7 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
 
     private async Task<string> OutputAsync(params string[] arguments)
     {
-        var result = await ActorsProcess.RunAsync(server.Url, arguments);
+        var result = await InProcessCommand.RunAsync(server.Url, arguments);
         Assert.True(result.Code == 0, $"{string.Join(' ', arguments)} ended with {result.Code}: {result.Errors}");
         return result.Output;
     }

@@ -41,7 +41,7 @@ public sealed class RunInTerminalTests(CliServer server) : RunTestBase("bash", "
         using var terminal = Open();
         await terminal.Input.WriteAsync($"dotnet {ActorsProcess.Program} lock run shell -- bash --norc --noprofile -i\n");
 
-        // The job itself prints. Until it has the terminal, the key would go to the shell, which ignores it.
+        // The job itself prints. Until it has the terminal, Ctrl+Z would go to the shell, which ignores it.
         await terminal.Input.WriteAsync("sh -c 'echo token=$ACTORS_FENCING_TOKEN; exec sleep 100'\n");
         await terminal.PrintsAsync("token=1");
         await terminal.Input.WriteAsync(Suspend);
