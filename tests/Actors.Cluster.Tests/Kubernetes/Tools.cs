@@ -6,6 +6,8 @@ namespace Actors.Cluster.Tests.Kubernetes;
 /// <summary>Runs Helm, kubectl and commands of pods in a home folder of their own, so that they never see the user's clusters.</summary>
 internal sealed class Tools : IDisposable
 {
+    private static string? _helmVersion;
+
     public static string Chart { get; } = Path.Combine(Repository.Root, "deploy", "helm", "actors");
 
     public string Home { get; } = Directory.CreateTempSubdirectory("actors-kubernetes-").FullName;
@@ -38,8 +40,8 @@ internal sealed class Tools : IDisposable
     /// <summary>Skips a test of the schema's messages with an older Helm, which words them differently.</summary>
     public async Task RequireHelm4Async()
     {
-        var version = await RunAsync("helm", "version", "--short");
-        Assert.SkipWhen(version.StartsWith("v3.", StringComparison.Ordinal), "This test needs Helm 4.");
+        _helmVersion ??= await RunAsync("helm", "version", "--short");
+        Assert.SkipWhen(_helmVersion.StartsWith("v3.", StringComparison.Ordinal), "This test needs Helm 4.");
     }
 
     /// <summary>Runs a command that must succeed, and returns what it printed.</summary>
