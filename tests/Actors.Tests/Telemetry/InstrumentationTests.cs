@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Actors.Feed;
-using Actors.Locks;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Subscriptions;
@@ -42,8 +41,7 @@ public sealed class InstrumentationTests
 
         var request = requests.StartActivity("request")!;
         await actors.Entities.Get<Parcel>("p").ExecuteAsync(new Post(TimeSpan.Zero), cancellationToken: Cancel);
-        var brief = new LockRequest { Ttl = TimeSpan.FromSeconds(3) };
-        await using var held = await actors.Locks.AcquireAsync("held", brief, cancellationToken: Cancel);
+        await using var held = await actors.Locks.AcquireAsync("held", cancellationToken: Cancel);
         request.Dispose();
         calls.Clear();
         await Eventually.HoldsAsync(() => Deliveries.All(key => _parcels.Handled.GetValueOrDefault(key) is { IsStopped: true }));
@@ -176,6 +174,9 @@ public sealed class InstrumentationTests
             if (addsPropagation) client.AddActivityPropagation();
             client.Services.AddOpenTelemetry().WithTracing(tracing => tracing.AddActorsInstrumentation());
             _parcels.AddSubscribers(client.Services);
+
+            // The test waits for a renewal.
+            client.Services.Configure<ActorsClientOptions>(options => options.SessionTtl = TimeSpan.FromSeconds(3));
         });
         return builder.Build();
     }
