@@ -14,28 +14,23 @@ internal sealed class LongestFirst : ITestCollectionOrderer
     /// <summary>Begins the name of such a class's collection.</summary>
     internal const string Mark = "Long: ";
 
-    /// <summary>The collection of a class that would only wait for a long class.</summary>
+    /// <summary>The collection of a class that would only wait for a long class, or run out of time beside one.</summary>
     internal const string Last = "Last";
 
-    /// <summary>
-    /// The collection of a class that would run out of time beside the long ones. The last 5% of the collections start after it, and use
-    /// the processor while it waits.
-    /// </summary>
-    internal const string Late = "Late";
+    /// <summary>The collection of classes that keep one core busy. They use the processor while the last one waits.</summary>
+    internal const string BesideLast = "Beside the last";
 
     public IReadOnlyCollection<TCollection> OrderTestCollections<TCollection>(IReadOnlyCollection<TCollection> testCollections)
         where TCollection : ITestCollection
     {
         var shuffled = DefaultTestCollectionOrderer.Instance.OrderTestCollections(testCollections);
-        var late = shuffled.Where(collection => collection.TestCollectionDisplayName == Late).ToList();
-        var ordered = shuffled.Except(late).OrderBy(collection => RankOf(collection.TestCollectionDisplayName)).ToList();
-        ordered.InsertRange(ordered.Count - (ordered.Count / 20), late);
-        return ordered;
+        return [.. shuffled.OrderBy(collection => RankOf(collection.TestCollectionDisplayName))];
     }
 
     private static int RankOf(string collection)
     {
         if (collection == Last) return 1;
+        if (collection == BesideLast) return 2;
         return collection.StartsWith(Mark, StringComparison.Ordinal) ? -1 : 0;
     }
 }

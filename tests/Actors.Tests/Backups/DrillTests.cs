@@ -5,7 +5,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Tests.Backups;
 
-[Collection(LongestFirst.Late)]
+[Collection(LongestFirst.Last)]
 [SecondTier]
 public sealed partial class DrillTests
 {

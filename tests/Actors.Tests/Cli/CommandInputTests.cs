@@ -4,6 +4,7 @@ namespace Actors.Tests.Cli;
 
 /// <summary>What scripts give to the <c>actors</c> command arrives unchanged, or is refused.</summary>
 [SecondTier]
+[Collection(LongestFirst.BesideLast)]
 public sealed class CommandInputTests(HttpNode node) : IClassFixture<HttpNode>, IDisposable
 {
     private const string Warning =

@@ -4,6 +4,7 @@ namespace Actors.Tests.Hosting;
 
 /// <summary>Settings from files that environment variables name.</summary>
 [SecondTier]
+[Collection(LongestFirst.BesideLast)]
 public sealed class SettingsFilesTests : IDisposable
 {
     private const string Secret = "canary-in-file";
