@@ -150,7 +150,7 @@ public sealed class PostgresServer : ServerProcess
         await base.ThawAsync(cancellationToken);
     }
 
-    // .NET would read the whole list of processes once for each session. A stopped server starts no further one.
+    // .NET would read the whole list of processes once for each session. A frozen server starts no new session.
     protected override void Kill(Process process)
     {
         if (process.HasExited) return;

@@ -141,7 +141,11 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
     {
         Requires.Posix("curl");
         await OutputAsync("entity", "send", "counter", Odd, "add", """{"amount":1}""");
-        var request = await OutputAsync("entity", "send", "counter", Odd, "add", """{"amount":2}""", "--curl");
+
+        // As a process, so that the name passes through real arguments and a real pipe.
+        string[] print = ["entity", "send", "counter", Odd, "add", """{"amount":2}""", "--curl"];
+        var (code, request, _) = await ActorsProcess.RunAsync(server.Url, print);
+        Assert.Equal(0, code);
         Assert.StartsWith("curl ", request, StringComparison.Ordinal);
         Assert.Equal("""{"value":3}""", await ShellAsync(request));
         var shown = await OutputAsync("entity", "list", "counter", "--prefix", "it's");
