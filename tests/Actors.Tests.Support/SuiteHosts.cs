@@ -1,5 +1,8 @@
+using Actors.Hosting;
 using Actors.Memory;
 using Actors.Testing;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Support;
 
@@ -14,7 +17,7 @@ public static class SuiteHosts
 
     public static void Configure()
     {
-        ActorsTestHost.SuiteServices = SharedTypeConverters.AddTo;
+        ActorsTestHost.SuiteServices = AddServices;
 
         // No other node is about to join, so subscribers need not wait for it.
         ActorsTestHost.SuiteSettings["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
@@ -28,5 +31,13 @@ public static class SuiteHosts
 
         // Tests kill processes and not the machine, so a disk would show nothing more. There, all their databases would take minutes.
         PostgresServer.DefaultPlace = ServerPlace.InMemory(MemoryBytes);
+    }
+
+    private static void AddServices(IServiceCollection services)
+    {
+        SharedTypeConverters.AddTo(services);
+
+        // All test hosts have the same endpoints, and each would build them only to look for a duplicate. Other hosts still do that.
+        services.AddHostedService(host => ActivatorUtilities.CreateInstance<AddressCheck>(host, new DefaultEndpointDataSource()));
     }
 }
