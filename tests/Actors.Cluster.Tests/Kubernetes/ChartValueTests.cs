@@ -4,6 +4,7 @@ namespace Actors.Cluster.Tests.Kubernetes;
 
 /// <summary>Mistakes in the chart's values. These tests need only Helm.</summary>
 [SecondTier]
+[Collection(LongestFirst.BesideLast)]
 public sealed class ChartValueTests
 {
     [Theory]

@@ -13,6 +13,7 @@ public sealed class VisitCounter : ISubscriber
 }
 
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(VisitCounterTests))]
 public sealed class VisitCounterTests
 {
     [Fact]

@@ -11,6 +11,7 @@ namespace Actors.Tests.OpenApi;
 
 /// <summary>A C# client that NSwag generates from the OpenAPI document calls a silo.</summary>
 [SecondTier]
+[Collection(LongestFirst.BesideLast)]
 public sealed class GeneratedClientTests(DescribedNode node) : IClassFixture<DescribedNode>, IDisposable
 {
     private const string Caller = """

@@ -6,6 +6,7 @@ namespace Actors.Tests.Requests;
 
 /// <summary>A TypeScript client, made from the OpenAPI document, takes the README's tour and uses the application's own types.</summary>
 [SecondTier]
+[Collection(LongestFirst.BesideLast)]
 public sealed class TypeScriptTests
 {
     private static readonly NodeJs Node = new("typescript");

@@ -70,6 +70,7 @@ public sealed class HostWithLogin : IAsyncLifetime
     }
 }
 
+[Collection(LongestFirst.Mark + nameof(HostUserTests))]
 public sealed class HostUserTests(HostWithLogin host) : IClassFixture<HostWithLogin>
 {
     private static readonly object Permit = new { key = "k", limit = 1000, periodSeconds = 1 };
