@@ -76,7 +76,9 @@ public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixt
     [InlineData("gate/checked")]
     public async Task A_signal_that_no_child_waits_for_fails(string signal)
     {
-        var failure = await Assert.ThrowsAsync<SagaLabException>(() => shared.Lab.VerifyAsync(run => DeliverAsync(run, signal)));
+        // Without a lease of the test. The run can end before its saga claims the lock, and the lab frees only claimed locks.
+        var failure = await Assert.ThrowsAsync<SagaLabException>(
+            () => shared.Lab.VerifyAsync(run => run.ExecuteAsync<Delivery>(new Load([1, 2]), (signal, new Nod()))));
 
         Assert.Contains($"No step waits for the signal '{signal}'", failure.Message, StringComparison.Ordinal);
     }
