@@ -13,7 +13,6 @@ namespace Actors.Manual.Tests.Events;
 
 /// <summary>The examples of docs/subscriptions.md.</summary>
 [SecondTier]
-[Collection(LongestFirst.Mark + nameof(SubscriptionTests))]
 public sealed class SubscriptionTests
 {
     [Fact]

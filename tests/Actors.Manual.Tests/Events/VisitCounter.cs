@@ -13,7 +13,6 @@ public sealed class VisitCounter : ISubscriber
 }
 
 [SecondTier]
-[Collection(LongestFirst.Mark + nameof(VisitCounterTests))]
 public sealed class VisitCounterTests
 {
     [Fact]
