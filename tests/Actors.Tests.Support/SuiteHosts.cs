@@ -37,7 +37,8 @@ public static class SuiteHosts
     {
         SharedTypeConverters.AddTo(services);
 
-        // All test hosts have the same endpoints, and each would build them only to look for a duplicate. Other hosts still do that.
+        // All test hosts have the same endpoints, and each would build them only to look for a duplicate.
+        // ActorsServerTests covers that check. This one is registered first, so AddActorsHttp adds no other.
         services.AddHostedService(host => ActivatorUtilities.CreateInstance<AddressCheck>(host, new DefaultEndpointDataSource()));
     }
 }

@@ -144,8 +144,8 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
 
         // As a process, so that the name passes through real arguments and a real pipe.
         string[] print = ["entity", "send", "counter", Odd, "add", """{"amount":2}""", "--curl"];
-        var (code, request, _) = await ActorsProcess.RunAsync(server.Url, print);
-        Assert.Equal(0, code);
+        var (code, request, errors) = await ActorsProcess.RunAsync(server.Url, print);
+        Assert.True(code == 0, errors);
         Assert.StartsWith("curl ", request, StringComparison.Ordinal);
         Assert.Equal("""{"value":3}""", await ShellAsync(request));
         var shown = await OutputAsync("entity", "list", "counter", "--prefix", "it's");

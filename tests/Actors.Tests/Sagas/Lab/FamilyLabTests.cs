@@ -76,7 +76,7 @@ public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixt
     [InlineData("gate/checked")]
     public async Task A_signal_that_no_child_waits_for_fails(string signal)
     {
-        // Without a lease of the test. The run can end before its saga claims the lock, and the lab frees only claimed locks.
+        // The test takes no lease here. The run can end before its saga claims the lock, and the lab frees only claimed locks.
         var failure = await Assert.ThrowsAsync<SagaLabException>(
             () => shared.Lab.VerifyAsync(run => run.ExecuteAsync<Delivery>(new Load([1, 2]), (signal, new Nod()))));
 
