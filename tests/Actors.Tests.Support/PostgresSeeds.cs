@@ -1,7 +1,7 @@
 namespace Actors.Tests.Support;
 
 /// <summary>
-/// Keeps what <c>initdb</c> has created, because a copy takes a tenth of the time. Copies share a system identifier, by which a store
+/// Keeps what <c>initdb</c> has created, because a copy is quicker. Copies share a system identifier, by which a store
 /// tells servers apart. So a seed is used again only after the folder of its last server is deleted. A test that needs two identifiers
 /// must keep its first server until the second has started.
 /// </summary>
