@@ -119,9 +119,11 @@ public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>
     [Fact]
     public async Task Items_in_doubt_for_too_long_need_an_operator_and_the_earlier_ones_are_still_undone()
     {
-        var (handle, release) = await StartUntilSecondBatchAsync();
+        var (handle, _) = await StartUntilSecondBatchAsync();
         await handle.ActAsync(new ActOnSaga { Verb = SagaVerb.Pause, RequestId = "1" }, Cancel);
-        release.SetResult("late");
+
+        // The batch has the replies of "d" and "f" in memory. If it ended after the cancellation, they would no longer be in doubt.
+        await host.Node.RestartAsync();
         await host.Node.AdvanceAsync(StepCall.DoubtMax + TimeSpan.FromHours(1));
 
         await handle.CancelAsync(cancellationToken: Cancel);
