@@ -15,7 +15,12 @@ async function disableFeatures() {
   return `${flag},WebUIOmniboxPopup,WebUIOmniboxAimPopup`;
 }
 
-export const browser = await chromium.launch({ executablePath, args: ['--disable-gpu', await disableFeatures()] });
+// A page lives for seconds, so optimizing its scripts would not pay.
+const args = ['--disable-gpu', '--in-process-gpu', '--js-flags=--max-opt=1'];
+const hasAddressBar = !executablePath.endsWith('headless-shell');
+if (hasAddressBar) args.push(await disableFeatures());
+
+export const browser = await chromium.launch({ executablePath, args });
 const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'Europe/Zurich', permissions: ['clipboard-read', 'clipboard-write'] });
 context.setDefaultTimeout(60_000);
 
@@ -29,15 +34,40 @@ export async function call(method, path, body = undefined, headers = {}) {
 }
 
 /**
- * Opens the console in a new tab, and closes it after the test. The test fails if a script fails, or if the browser blocks something.
+ * A new tab starts a process, so tests use those of earlier tests.
+ * @type {import('playwright-core').Page[]}
+ */
+const freeTabs = [];
+
+/**
+ * Unloads the console, and removes what a test has added to the tab.
+ * @param {import('playwright-core').Page} page
+ */
+async function recycle(page) {
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
+  await page.goto(`${url}/livez`);
+  await page.mouse.move(0, 0);
+  for (const event of ['pageerror', 'dialog', 'console']) page.removeAllListeners(event);
+  freeTabs.push(page);
+}
+
+/**
+ * Loads the console for one test. The test fails if a script fails, or if the browser blocks something.
  * @param {import('node:test').TestContext} t
  * @param {string} address The part after '#'.
- * @param {{ theme?: 'light' | 'dark', width?: number, height?: number, server?: string, before?: (page: import('playwright-core').Page) => Promise<unknown> }} [options]
+ * @param {object} [options]
+ * @param {'light' | 'dark'} [options.theme]
+ * @param {number} [options.width]
+ * @param {number} [options.height]
+ * @param {string} [options.server]
+ * @param {(page: import('playwright-core').Page) => Promise<unknown>} [options.before]
+ * @param {boolean} [options.ownTab] For a test whose changes would outlast the page: an init script, or a command of DevTools.
  */
-export async function open(t, address, { theme = 'light', width = 1440, height = 900, server = url, before } = {}) {
-  const page = await context.newPage();
+export async function open(t, address, { theme = 'light', width = 1440, height = 900, server = url, before, ownTab = false } = {}) {
+  const freeTab = ownTab ? undefined : freeTabs.pop();
+  const page = freeTab ?? await context.newPage();
   await page.setViewportSize({ width, height });
-  await page.emulateMedia({ colorScheme: theme });
+  await page.emulateMedia({ colorScheme: theme, reducedMotion: 'reduce' });
   const errors = [];
   page.on('pageerror', error => errors.push(error.stack));
   page.on('dialog', dialog => errors.push(`A script opened a dialog: ${dialog.message()}`));
@@ -45,7 +75,7 @@ export async function open(t, address, { theme = 'light', width = 1440, height =
   // The browser logs every response that is not successful.
   page.on('console', message => message.type() === 'error' && !message.text().startsWith('Failed to load resource') && errors.push(message.text()));
   t.after(async () => {
-    await page.close();
+    await (ownTab ? page.close() : recycle(page));
     assert.deepEqual(errors, []);
   });
   await before?.(page);

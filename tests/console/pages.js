@@ -73,7 +73,7 @@ function openHeldLock(t, seconds, width, owner = 'reporter-1') {
       return route.fulfill({ response, json });
     });
   };
-  return open(t, '/locks/report:daily', { before, width, height: 844 });
+  return open(t, '/locks/report:daily', { before, width, height: 844, ownTab: true });
 }
 
 test('A timeline needs no scrollbar on a phone, although a time is close to its edge', async t => {
@@ -236,17 +236,17 @@ test('The pictures for the README are taken', async t => {
     // The name of a test cluster is too long for a picture.
     return route.fulfill({ response, json: { ...await response.json(), clusterId: 'shop' } });
   });
-  const overview = await open(t, '/', { before });
+  const overview = await open(t, '/', { before, ownTab: true });
   await sees(overview, 'main h1', 'need attention');
 
   // The recent events are those since the page was opened.
   for (const id of ['a', 'b']) await call('DELETE', `/v1/roles/mailer/candidates/mailer-${id}`);
   await sees(overview, '.recent li', 'mailer-c');
   await takePicture(overview, 'overview', 600);
-  const saga = await open(t, '/sagas/ship-parcel/o-5?status=stuck', { before, theme: 'dark' });
+  const saga = await open(t, '/sagas/ship-parcel/o-5?status=stuck', { before, theme: 'dark', ownTab: true });
   await sees(saga, '.steps td', 'no-address');
   await takePicture(saga, 'saga', 620);
-  const shapes = await open(t, '/sagas/trip/t-1?definition=trip', { before });
+  const shapes = await open(t, '/sagas/trip/t-1?definition=trip', { before, ownTab: true });
   await sees(shapes, '.steps td', 'waiting for its signal');
   await takePicture(shapes, 'shapes', 700);
 });

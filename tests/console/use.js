@@ -219,7 +219,7 @@ test('Data appears at once, and changes within half a second', async t => {
       }
     };
   };
-  const page = await open(t, '/locks/watched', { before: page => page.addInitScript(stopClock) });
+  const page = await open(t, '/locks/watched', { before: page => page.addInitScript(stopClock), ownTab: true });
   const seesInHalfASecond = async (selector, text) => {
     // A request from before the change would otherwise use up the half second, and the page would never ask again.
     await page.waitForFunction(() => window.unanswered === 0 && (window.now += 500));
