@@ -27,13 +27,14 @@ internal sealed class ShopNode : IAsyncDisposable
         builder.Configuration.Sources.Clear();
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
         {
-            ["Actors:Http:Urls"] = $"http://{Http.BaseAddress!.Authority}",
+            ["Actors:Http:Urls"] = $"http://127.0.0.1:{LoopbackPorts.Next()}",
             ["Actors:Data"] = _data.Path,
             ["Actors:Silo:Port"] = $"{LoopbackPorts.Next()}",
             ["Actors:Silo:GatewayPort"] = $"{LoopbackPorts.Next()}",
             ["Actors:Client:CallTimeout"] = SuiteHosts.CallTimeout,
         });
         foreach (var (key, value) in settings) builder.Configuration[key.Replace("__", ":", StringComparison.Ordinal)] = value;
+        Http.BaseAddress = new Uri(builder.Configuration["Actors:Http:Urls"]!);
 
         builder.AddActorsServer(actors => actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly));
         builder.Services.AddSubscriber<SalesCounter>("count-sales", options => options.On<Order, OrderConfirmed>().FromOldest());
@@ -47,11 +48,7 @@ internal sealed class ShopNode : IAsyncDisposable
         });
     }
 
-    internal HttpClient Http { get; } = new()
-    {
-        BaseAddress = new Uri($"http://127.0.0.1:{LoopbackPorts.Next()}"),
-        Timeout = TimeSpan.FromSeconds(90),
-    };
+    internal HttpClient Http { get; } = new() { Timeout = TimeSpan.FromSeconds(90) };
 
     /// <summary>Starts a node, and waits until it is ready. Without settings, it has a new SQLite store.</summary>
     internal static async Task<ShopNode> StartAsync(

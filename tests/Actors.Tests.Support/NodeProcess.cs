@@ -38,6 +38,9 @@ public sealed class NodeProcess : ServerProcess
     /// <summary>Calls its HTTP API.</summary>
     public HttpClient Http { get; }
 
+    /// <summary>Its settings, spelled as environment variables. They include its ports and its data folder.</summary>
+    public IReadOnlyDictionary<string, string> Settings => _variables;
+
     protected override IReadOnlyDictionary<string, string> Variables => _variables;
 
     private string[] Arguments { get; init; } = [];

@@ -32,7 +32,11 @@ public sealed class RenderedSettingsTests
         await release.InstallAsync("--set", Release.FrontImage, "--set", Release.Backups, "--set", "backup.keep=2");
         await kubelet.IssueCertificatesAsync();
 
-        var silos = await kubelet.StartAsync(await kubelet.RollOutAsync("actors-silo", "silo"));
+        var pods = await kubelet.RollOutAsync("actors-silo", "silo");
+        Assert.Equal(3, pods.Count);
+
+        // All pods have one template, so one to kill and one to survive are enough.
+        var silos = await kubelet.StartAsync([pods[0], pods[1]]);
         await kubelet.RollOutAsync("actors-client", "client");
         var front = (await kubelet.StartAsync([await FindServingPodAsync("chart", "client")])).Single();
 
@@ -42,7 +46,6 @@ public sealed class RenderedSettingsTests
         using var owner = KubernetesApi.CreateClient(front.Url, _cluster.Authority.Pem, release.OwnerToken);
         await RestockAsync(owner, "before");
 
-        Assert.Equal(3, silos.Count);
         silos[0].Kill();
         await RestockAsync(owner, "after");
         Assert.Equal("10", (await owner.GetFromJsonAsync<JsonNode>(Stock, Cancel))!.Text("state/available"));

@@ -20,7 +20,7 @@ public sealed class GatewayTests(SingleNode node, RunningGateways running) : ICl
     [Fact]
     public async Task Gateways_route_by_header_and_weight_follow_changes_and_roll_a_failing_canary_back()
     {
-        var actors = node.Process.Http;
+        var actors = node.Http;
         await PutRoutesAsync();
 
         // The standard deviation is 13.
@@ -57,7 +57,7 @@ public sealed class GatewayTests(SingleNode node, RunningGateways running) : ICl
         await PutCanaryAsync(stable: 40);
         await SendUntilLoggedAsync("error", $"Rolled back the release '{_release}'");
 
-        var stored = await node.Process.Http.GetStringAsync(GatewayFleet.Document);
+        var stored = await node.Http.GetStringAsync(GatewayFleet.Document);
         Assert.Contains("""{"Weight":40}""", stored, StringComparison.Ordinal);
         Assert.Contains("""{"Weight":80}""", stored, StringComparison.Ordinal);
     }
@@ -115,7 +115,7 @@ public sealed class GatewayTests(SingleNode node, RunningGateways running) : ICl
     {
         // A gateway takes no notice of a version that changes nothing.
         routes["Change"] = Guid.NewGuid();
-        using var response = await node.Process.Http.PutAsJsonAsync(GatewayFleet.Document, routes);
+        using var response = await node.Http.PutAsJsonAsync(GatewayFleet.Document, routes);
         var version = response.EnsureSuccessStatusCode().Headers.ETag!.Tag.Trim('"');
         await Eventually.HoldsAsync(
             () => _fleet.Gateways.All(gateway => gateway.Output.Contains($"in version {version}.", StringComparison.Ordinal)));

@@ -7,7 +7,7 @@ public sealed class RunningGateways(SingleNode node) : IAsyncLifetime
 {
     internal GatewayFleet Fleet { get; } = new(node.ClientSettings);
 
-    public async ValueTask InitializeAsync() => await Fleet.StartAsync(node.Process.Http);
+    public async ValueTask InitializeAsync() => await Fleet.StartAsync(node.Http);
 
     public ValueTask DisposeAsync() => Fleet.DisposeAsync();
 }

@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using Actors.Testing;
 using Actors.Tests.Configuration;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
@@ -9,22 +10,26 @@ using static Actors.Tests.Configuration.SettingsApplication;
 
 namespace Actors.Manual.Tests.Samples;
 
+// Two cores run four collections at once, so a fifth long one would start late.
 [SecondTier]
-[Collection(LongestFirst.Mark + nameof(SettingsOutageTests))]
-public sealed class SettingsOutageTests(SingleNode node) : IClassFixture<SingleNode>
+[Collection(LongestFirst.Mark + nameof(OrdersTests))]
+public sealed class SettingsOutageTests
 {
     [Fact]
     public async Task While_the_cluster_is_away_the_last_good_settings_stay_and_a_cache_computes_without_its_lock()
     {
-        await PutAsync("Hello");
-        var builder = NewClient(node.Port, "--Actors:Client:CallTimeout=2s").AddActorsConfiguration("outage", optional: true);
+        var port = LoopbackPorts.Next();
+        var settings = new Dictionary<string, string> { ["Actors:Silo:GatewayPort"] = $"{port}" };
+        await using var node = await NodeProcess.StartSiloAsync(settings, Cancel);
+        await PutAsync(node.Http, "Hello");
+        var builder = NewClient(port, "--Actors:Client:CallTimeout=2s").AddActorsConfiguration("outage", optional: true);
         builder.Services.AddFusionCache().WithActorsDistributedLocker();
         await using var app = builder.Build();
         await app.StartAsync();
         await Eventually.HoldsAsync(() => app.Configuration["greeting"] == "Hello");
 
         // This client's calls outlast the test's deadlines, so its cache must not wait for them.
-        var patientBuilder = NewClient(node.Port, "--Actors:Client:CallTimeout=2m");
+        var patientBuilder = NewClient(port, "--Actors:Client:CallTimeout=2m");
         patientBuilder.Services.AddFusionCache().WithActorsDistributedLocker();
         await using var patient = patientBuilder.Build();
         await patient.StartAsync();
@@ -32,7 +37,7 @@ public sealed class SettingsOutageTests(SingleNode node) : IClassFixture<SingleN
 
         var holder = cache.GetOrSetAsync("held", _ =>
         {
-            node.Process.Kill();
+            node.Kill();
             return Task.FromResult(5);
         });
         Assert.Equal(5, await holder.AsTask().WaitAsync(Eventually.DefaultTimeout));
@@ -45,12 +50,12 @@ public sealed class SettingsOutageTests(SingleNode node) : IClassFixture<SingleN
         Assert.Equal("Hello", app.Configuration["greeting"]);
         Assert.Contains("cannot be read", app.Logged(LogLevel.Warning)[^1], StringComparison.Ordinal);
 
-        await node.Process.StartAsync(TestContext.Current.CancellationToken);
-        await PutAsync("Welcome");
+        await using var restarted = await ShopNode.StartAsync(node.Settings);
+        await PutAsync(restarted.Http, "Welcome");
         await Eventually.HoldsAsync(() => app.Configuration["greeting"] == "Welcome" && Stale("outage") == 0);
         await Task.WhenAll(app.StopAsync(), patient.StopAsync());
     }
 
-    private async Task PutAsync(string greeting)
-        => (await node.Process.Http.PutAsJsonAsync("/v1/entities/document/outage", new { greeting })).EnsureSuccessStatusCode();
+    private static async Task PutAsync(HttpClient http, string greeting)
+        => (await http.PutAsJsonAsync("/v1/entities/document/outage", new { greeting })).EnsureSuccessStatusCode();
 }

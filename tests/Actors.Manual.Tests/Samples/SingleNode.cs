@@ -1,5 +1,4 @@
 using Actors.Testing;
-using Actors.Tests.Support;
 
 namespace Actors.Manual.Tests.Samples;
 
@@ -10,18 +9,18 @@ public sealed class WithProcesses : ICollectionFixture<SingleNode>
     internal const string Name = LongestFirst.Mark + nameof(WithProcesses);
 }
 
-/// <summary>A node as a process, with a port for Orleans clients.</summary>
+/// <summary>A node with a port for Orleans clients.</summary>
 public sealed class SingleNode : IAsyncLifetime
 {
-    public SingleNode() => Process = NodeProcess.Silo(new Dictionary<string, string> { ["Actors:Silo:GatewayPort"] = $"{Port}" });
+    private readonly string _port = $"{LoopbackPorts.Next()}";
+    private ShopNode? _node;
 
-    public int Port { get; } = LoopbackPorts.Next();
+    public HttpClient Http => _node!.Http;
 
-    public NodeProcess Process { get; }
+    public Dictionary<string, string> ClientSettings => new() { ["NodePort"] = _port };
 
-    public Dictionary<string, string> ClientSettings => new() { ["NodePort"] = $"{Port}" };
+    public async ValueTask InitializeAsync()
+        => _node = await ShopNode.StartAsync(new Dictionary<string, string> { ["Actors:Silo:GatewayPort"] = _port });
 
-    public async ValueTask InitializeAsync() => await Process.StartAsync(TestContext.Current.CancellationToken);
-
-    public ValueTask DisposeAsync() => Process.DisposeAsync();
+    public ValueTask DisposeAsync() => _node?.DisposeAsync() ?? ValueTask.CompletedTask;
 }

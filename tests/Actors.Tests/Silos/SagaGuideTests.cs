@@ -18,11 +18,19 @@ public sealed partial class SagaGuideTests
     public async Task It_works_on_one_node_that_is_killed_and_restarted()
     {
         await using var node = await NodeProcess.StartSiloAsync(new Dictionary<string, string> { ["Actors:Outbound:Allow:0"] = "127.0.0.1" }, Cancel);
-        await FollowAsync([.. Enumerable.Repeat(node.Http, 7)], async () =>
+        ShopNode? restarted = null;
+        try
         {
-            node.Kill();
-            await node.StartAsync(Cancel);
-        });
+            await FollowAsync([.. Enumerable.Repeat(node.Http, 7)], async () =>
+            {
+                node.Kill();
+                restarted = await ShopNode.StartAsync(node.Settings);
+            });
+        }
+        finally
+        {
+            if (restarted is not null) await restarted.DisposeAsync();
+        }
     }
 
     [Fact]
