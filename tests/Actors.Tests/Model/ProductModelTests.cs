@@ -5,7 +5,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Model;
 
 /// <summary>A few histories of the model. README.md says how to run more.</summary>
-[Collection(LongestFirst.Mark + nameof(ProductModelTests))]
+[Collection(LongestFirst.Busy)]
 public sealed class ProductModelTests(SharedPostgres postgres)
 {
     [Theory]

@@ -5,6 +5,7 @@ using Shop;
 
 namespace Actors.Tests.Sagas;
 
+[Collection(LongestFirst.Busy)]
 public sealed class LoopLabTests
 {
     [Theory]
