@@ -54,7 +54,9 @@ public sealed class SagaRepairTests : IAsyncLifetime
         await Eventually.ReadAsync(() => ReadAsync("3"), saga => (string?)saga["step"] == "send");
         Assert.Equal("""{"changed":1,"notChanged":0}""", (await ActAsync(null, "pause", "{}", "?definition=deliver&status=running")).Body!.ToJsonString());
         _courier.Gate.SetResult();
-        await _host!.AdvanceAsync(TimeSpan.FromMinutes(5));
+
+        // Less than the step's timeout. The reply can still be on its way, and a timeout would use up the only attempt.
+        await _host!.AdvanceAsync(TimeSpan.FromMinutes(4));
         Assert.Equal("paused ", await StatusAsync("3", "paused"));
         Assert.Equal("""{"changed":1,"notChanged":0}""", (await ActAsync(null, "resume", "{}")).Body!.ToJsonString());
         Assert.Equal("completed ", await StatusAsync("3", "completed"));
@@ -97,6 +99,7 @@ public sealed class SagaRepairTests : IAsyncLifetime
             .Pivot("pack", step => step.Do<Courier>((_, _, _) => Task.CompletedTask))
             .Retriable("send", step => step
                 .Do<Courier>((courier, x, _) => courier.SendAsync(x.Input.Address))
+                .Timeout(TimeSpan.FromMinutes(5))
                 .Retry(new SagaRetry { Attempts = 1 }));
     }
 }
