@@ -44,10 +44,10 @@ const freeTabs = [];
  * @param {import('playwright-core').Page} page
  */
 async function recycle(page) {
+  for (const event of ['pageerror', 'dialog', 'console']) page.removeAllListeners(event);
   await page.unrouteAll({ behavior: 'ignoreErrors' });
   await page.goto(`${url}/livez`);
   await page.mouse.move(0, 0);
-  for (const event of ['pageerror', 'dialog', 'console']) page.removeAllListeners(event);
   freeTabs.push(page);
 }
 
@@ -75,7 +75,8 @@ export async function open(t, address, { theme = 'light', width = 1440, height =
   // The browser logs every response that is not successful.
   page.on('console', message => message.type() === 'error' && !message.text().startsWith('Failed to load resource') && errors.push(message.text()));
   t.after(async () => {
-    await (ownTab ? page.close() : recycle(page));
+    const isReusable = !ownTab && errors.length === 0;
+    await (isReusable ? recycle(page) : page.close());
     assert.deepEqual(errors, []);
   });
   await before?.(page);

@@ -10,7 +10,7 @@ using static Actors.Tests.Configuration.SettingsApplication;
 
 namespace Actors.Manual.Tests.Samples;
 
-// Two cores run four collections at once, so a fifth long one would start late.
+// Shares the collection of OrdersTests: two cores run four at once, so a fifth long one would start late.
 [SecondTier]
 [Collection(LongestFirst.Mark + nameof(OrdersTests))]
 public sealed class SettingsOutageTests
