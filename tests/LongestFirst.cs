@@ -14,12 +14,6 @@ internal sealed class LongestFirst : ITestCollectionOrderer
     /// <summary>Begins the name of such a class's collection.</summary>
     internal const string Mark = "Long: ";
 
-    /// <summary>
-    /// The collection of long classes that rarely wait. Side by side they would compete for the processor. One after another, they use
-    /// the time in which the other classes wait.
-    /// </summary>
-    internal const string Busy = Mark + "busy";
-
     /// <summary>The collection of a class that would only wait for a long class, or run out of time beside one.</summary>
     internal const string Last = "Last";
 

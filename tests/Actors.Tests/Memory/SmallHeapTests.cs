@@ -9,7 +9,7 @@ namespace Actors.Tests.Memory;
 
 /// <summary>The small version of the benchmark <c>--only memory</c>: a real process gets far more than fits into its heap.</summary>
 [SecondTier]
-[Collection(LongestFirst.Busy)]
+[Collection(LongestFirst.Mark + nameof(SmallHeapTests))]
 public sealed class SmallHeapTests
 {
     private const int HeapBytes = 160 * 1024 * 1024;

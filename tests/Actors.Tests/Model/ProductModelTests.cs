@@ -5,7 +5,7 @@ using Actors.Tests.Support;
 namespace Actors.Tests.Model;
 
 /// <summary>A few histories of the model. README.md says how to run more.</summary>
-[Collection(LongestFirst.Busy)]
+[Collection(LongestFirst.Mark + nameof(ProductModelTests))]
 public sealed class ProductModelTests(SharedPostgres postgres)
 {
     [Theory]

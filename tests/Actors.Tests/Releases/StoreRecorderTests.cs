@@ -9,7 +9,7 @@ namespace Actors.Tests.Releases;
 
 /// <summary>Records the stores of this build. <c>tests/releases/record</c> keeps them.</summary>
 [SecondTier]
-[Collection(LongestFirst.Busy)]
+[Collection(LongestFirst.Mark + nameof(StoreRecorderTests))]
 public sealed class StoreRecorderTests(SharedPostgres postgres)
 {
     private readonly Recording _scenario = Recording.Read("scenario.json").Where(story => !story.IsPaused);

@@ -5,7 +5,6 @@ using Shop;
 
 namespace Actors.Tests.Sagas;
 
-[Collection(LongestFirst.Busy)]
 public sealed class LoopLabTests
 {
     [Theory]

@@ -5,7 +5,6 @@ using Shop;
 namespace Actors.Tests.Sagas;
 
 /// <summary>Correct definitions pass the lab with all faults.</summary>
-[Collection(LongestFirst.Busy)]
 public sealed class SagaLabTests
 {
     [Theory]
