@@ -51,6 +51,7 @@ public sealed class ClientSessionTests
         await using var session = await OpenAsync();
         session.Add("lock/a", "1");
         session.Add("lock/b", "2");
+        await Eventually.HoldsAsync(() => _grain.Listens.Count > 0);
         await PassAsync(seconds: 1);
         Assert.Single(_grain.Listens);
     }
