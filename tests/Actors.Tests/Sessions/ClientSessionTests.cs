@@ -90,7 +90,10 @@ public sealed class ClientSessionTests
         await Eventually.HoldsAsync(() => _grain.Listens.Count == 1);
         await Task.Delay(50, Cancel);
         Assert.Single(_grain.Listens);
-        await PassAsync(seconds: 5);
+
+        // The first pause begins in the thread pool, at an unknown time. The clock itself starts the later ones.
+        await Eventually.StepAsync(() => _grain.Listens.Count > 1, () => PassAsync(seconds: 0.5));
+        await PassAsync(seconds: 4);
         Assert.InRange(_grain.Listens.Count, 4, 6);
     }
 

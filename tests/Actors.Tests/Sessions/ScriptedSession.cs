@@ -7,7 +7,8 @@ namespace Actors.Tests.Sessions;
 /// <summary>A session whose answers a test writes. It hears of no notes until the test leaves some.</summary>
 internal sealed class ScriptedSession : ISessionGrain
 {
-    private readonly Channel<SessionReply> _told = Channel.CreateUnbounded<SessionReply>();
+    // A waiting poll gets its answer on the test's thread. In the thread pool, the fake clock could overtake it.
+    private readonly Channel<SessionReply> _told = Channel.CreateUnbounded<SessionReply>(new() { AllowSynchronousContinuations = true });
 
     internal Func<Task<SessionReply>> OnOpen { get; set; } = () => Task.FromResult(Opened());
 
