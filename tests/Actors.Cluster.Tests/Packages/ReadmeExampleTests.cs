@@ -5,7 +5,7 @@ namespace Actors.Cluster.Tests.Packages;
 
 /// <summary>Runs beside <see cref="GettingStartedTests"/> on the same installation, so it has a port of its own.</summary>
 [SecondTier]
-[Collection(LongestFirst.Last)]
+[Collection(LongestFirst.BesideLast)]
 public sealed class ReadmeExampleTests(InstalledClone clone)
 {
     [Fact]

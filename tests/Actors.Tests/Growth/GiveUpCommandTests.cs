@@ -11,7 +11,6 @@ namespace Actors.Tests.Growth;
 
 /// <summary>An operator gives up a drained database that had kept the locks.</summary>
 [SecondTier]
-[Collection(LongestFirst.Mark + nameof(GiveUpCommandTests))]
 public sealed class GiveUpCommandTests(SharedPostgres postgres)
 {
     [Fact]

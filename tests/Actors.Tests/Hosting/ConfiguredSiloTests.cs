@@ -7,6 +7,7 @@ namespace Actors.Tests.Hosting;
 
 /// <summary>Settings that need the real <c>silo</c> program. They do not affect each other, so one process has them all.</summary>
 [SecondTier]
+[Collection(LongestFirst.BesideLast)]
 public sealed class ConfiguredSiloTests(SharedPostgres postgres)
 {
     private const string Password = "canary";

@@ -7,6 +7,7 @@ namespace Actors.Tests.Pages;
 
 /// <summary>What lists read in a store with more sagas than can be sorted.</summary>
 [SecondTier]
+[Collection(LongestFirst.BesideLast)]
 public sealed class LargeStoreTests(SharedPostgres postgres)
 {
     private const int Sagas = 12_000;

@@ -7,7 +7,6 @@ namespace Actors.Tests.Silos;
 
 /// <summary>Runs the commands of docs/sagas-over-http.md while a process is killed.</summary>
 [SecondTier]
-[Collection(LongestFirst.Mark + nameof(SagaGuideTests))]
 public sealed partial class SagaGuideTests
 {
     private static readonly string Docs = Path.Combine(Repository.Root, "docs");

@@ -11,6 +11,7 @@ namespace Actors.Tests.Sagas;
 
 /// <summary>The lab finds mistakes in definitions and services that work as long as nothing fails.</summary>
 [SecondTier]
+[Collection(LongestFirst.BesideLast)]
 public sealed class SagaLabMistakeTests
 {
     private static readonly Target Apple = new("apple");

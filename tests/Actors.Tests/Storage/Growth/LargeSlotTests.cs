@@ -10,7 +10,6 @@ namespace Actors.Tests.Storage;
 
 /// <summary>The pause of a large slot depends on what has changed. Whatever disturbs its log, the rows arrive as they are.</summary>
 [SecondTier]
-[Collection(LongestFirst.Mark + nameof(LargeSlotTests))]
 public sealed class LargeSlotTests(SharedPostgres postgres)
 {
     [Theory]
