@@ -75,8 +75,11 @@ export async function open(t, address, { theme = 'light', width = 1440, height =
   // The browser logs every response that is not successful.
   page.on('console', message => message.type() === 'error' && !message.text().startsWith('Failed to load resource') && errors.push(message.text()));
   t.after(async () => {
-    const isReusable = !ownTab && errors.length === 0;
-    await (isReusable ? recycle(page) : page.close());
+    const isReusable = () => !ownTab && errors.length === 0;
+
+    // Errors of the test's last action arrive before the answer to this request.
+    if (isReusable()) await page.locator('html').waitFor({ state: 'attached' });
+    await (isReusable() ? recycle(page) : page.close());
     assert.deepEqual(errors, []);
   });
   await before?.(page);
