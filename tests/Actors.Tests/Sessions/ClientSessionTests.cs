@@ -94,7 +94,7 @@ public sealed class ClientSessionTests
         // The first pause begins in the thread pool, at an unknown time. The clock itself starts the later ones.
         await Eventually.StepAsync(() => _grain.Listens.Count > 1, () => PassAsync(seconds: 0.5));
         await PassAsync(seconds: 4);
-        Assert.InRange(_grain.Listens.Count, 4, 6);
+        Assert.InRange(_grain.Listens.Count, 5, 6);
     }
 
     [Fact]
