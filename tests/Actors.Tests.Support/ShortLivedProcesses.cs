@@ -13,6 +13,7 @@ public static class ShortLivedProcesses
 
         // Otherwise the compiler maps and unmaps a page for each method, which is an eighth of a silo's start.
         Environment.SetEnvironmentVariable("DOTNET_EnableWriteXorExecute", "0");
+
         // A thread that spins while it waits for work takes the processor from other tests.
         Environment.SetEnvironmentVariable("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0");
     }

@@ -7,7 +7,7 @@ namespace Actors.Cluster.Tests.Packages;
 
 /// <summary>An advisory about a dependency can appear on any day after a release.</summary>
 [SecondTier]
-[Collection(LongestFirst.Last)]
+[Collection(LongestFirst.BesideLast)]
 public sealed class AdvisoryTests
 {
     [Fact]

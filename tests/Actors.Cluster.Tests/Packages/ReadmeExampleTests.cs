@@ -5,7 +5,7 @@ namespace Actors.Cluster.Tests.Packages;
 
 /// <summary>Runs beside <see cref="GettingStartedTests"/> on the same installation, so it has a port of its own.</summary>
 [SecondTier]
-[Collection(LongestFirst.BesideLast)]
+[Collection(LongestFirst.Last)]
 public sealed class ReadmeExampleTests(InstalledClone clone)
 {
     [Fact]

@@ -8,6 +8,7 @@ namespace Actors.Tests.Sagas;
 
 /// <summary>Sagas with children and locks pass the lab with all faults.</summary>
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(FamilyLabTests))]
 public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixture<FamilyLabTests.SharedLab>
 {
     private const SagaFaults Faults = SagaFaults.All | SagaFaults.Cancellations;
