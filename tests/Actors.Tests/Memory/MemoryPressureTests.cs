@@ -44,6 +44,8 @@ public sealed class MemoryPressureTests : IAsyncLifetime
         await StartSagaAsync("calling");
         await _calls.Started.Task.WaitAsync(Eventually.DefaultTimeout, Cancel);
 
+        // A heap that does not grow is relieved only once, and that spares what was used in the last 60 ms of real time.
+        await Task.Delay(TimeSpan.FromMilliseconds(150), Cancel);
         _heap.Live = 70;
 
         string[] shed = ["idle", "released"];
