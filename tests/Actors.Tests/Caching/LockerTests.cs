@@ -11,6 +11,7 @@ using ZiggyCreatures.Caching.Fusion;
 namespace Actors.Tests.Caching;
 
 /// <summary>Two caches, each with its own memory, stand for two processes.</summary>
+[Collection(LongestFirst.Mark + nameof(LockerTests))]
 public sealed class LockerTests : IAsyncLifetime
 {
     private readonly SharedCache _shared = new();

@@ -12,6 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors.Tests.Restores;
 
 /// <summary>What a store notices about its past without being told.</summary>
+[Collection(LongestFirst.Mark + nameof(UnmarkedRestoreTests))]
 public sealed class UnmarkedRestoreTests : IDisposable
 {
     private readonly TempFolder _folder = new();

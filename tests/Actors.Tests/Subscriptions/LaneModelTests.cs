@@ -3,6 +3,7 @@ using Actors.Subscriptions;
 
 namespace Actors.Tests.Subscriptions;
 
+[Collection(LongestFirst.BesideLast)]
 public sealed class LaneModelTests
 {
     private const int Seeds = 100;

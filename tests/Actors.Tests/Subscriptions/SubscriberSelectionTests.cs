@@ -6,6 +6,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Tests.Subscriptions;
 
+[Collection(LongestFirst.Mark + nameof(SubscriberSelectionTests))]
 public sealed class SubscriberSelectionTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
     private readonly ConcurrentQueue<EventContext> _handled = [];

@@ -2,6 +2,7 @@ using Actors.Sagas;
 
 namespace Actors.Tests.Sagas;
 
+[Collection(LongestFirst.BesideLast)]
 public sealed class LoopMachineProperties
 {
     [Fact]
