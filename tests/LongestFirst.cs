@@ -20,6 +20,9 @@ internal sealed class LongestFirst : ITestCollectionOrderer
     /// <summary>The collection of classes that keep one core busy. They use the processor while the last one waits.</summary>
     internal const string BesideLast = "Beside the last";
 
+    /// <summary>The same for a second core.</summary>
+    internal const string AlsoBesideLast = "Also beside the last";
+
     public IReadOnlyCollection<TCollection> OrderTestCollections<TCollection>(IReadOnlyCollection<TCollection> testCollections)
         where TCollection : ITestCollection
     {
@@ -30,7 +33,7 @@ internal sealed class LongestFirst : ITestCollectionOrderer
     private static int RankOf(string collection)
     {
         if (collection == Last) return 1;
-        if (collection == BesideLast) return 2;
+        if (collection is BesideLast or AlsoBesideLast) return 2;
         return collection.StartsWith(Mark, StringComparison.Ordinal) ? -1 : 0;
     }
 }

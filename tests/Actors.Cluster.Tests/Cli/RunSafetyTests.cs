@@ -5,6 +5,7 @@ namespace Actors.Cluster.Tests.Cli;
 
 /// <summary>The promise of <c>run</c>: nothing that the command has started is working when somebody else holds the lock.</summary>
 [SecondTier]
+[Collection(LongestFirst.Mark + nameof(RunSafetyTests))]
 public sealed class RunSafetyTests(CliServer server) : RunTestBase("bash", "setsid", "nice"), IDisposable, IClassFixture<CliServer>
 {
     // Five processes that write down when they worked: a shell that ignores SIGTERM, its child, one in a session of its own, one that has lost

@@ -7,7 +7,6 @@ using Microsoft.Extensions.Time.Testing;
 namespace Actors.Tests.Backups;
 
 /// <summary>Messages and exit codes, as a script sees them.</summary>
-[Collection(LongestFirst.BesideLast)]
 public sealed class StoreCommandTests(SharedPostgres server)
 {
     [Fact]

@@ -14,6 +14,7 @@ namespace Actors.Tests.ManagedServers;
 
 /// <summary>An application can update Npgsql and StackExchange.Redis beyond the versions that our packages are compiled against.</summary>
 [SecondTier]
+[Collection(LongestFirst.AlsoBesideLast)]
 public sealed class NewestDependencyTests(SharedPostgres postgres) : IDisposable
 {
     private const string Npgsql = "Npgsql";

@@ -5,6 +5,7 @@ using Bank;
 namespace Actors.Tests.Sagas;
 
 /// <summary>All faults of the lab in a saga with parallel groups, a condition, a wait and a pivot. Accounts would show every repeated effect.</summary>
+[Collection(LongestFirst.AlsoBesideLast)]
 public sealed class SagaLabShapeTests
 {
     private const int Balance = 100;

@@ -7,6 +7,7 @@ namespace Actors.Tests.Storage;
 
 /// <summary>A database, with its catalogs, is on a small disk that has no room for one more page.</summary>
 [SecondTier]
+[Collection(LongestFirst.AlsoBesideLast)]
 public sealed class FullDiskTests
 {
     private const string Count = "select count(*) from actors.record";
