@@ -10,6 +10,8 @@ namespace Actors.Testing.Lab;
 /// <summary>The sagas of one trial, and the locks that they have claimed. README.md says how it knows that they are at rest.</summary>
 internal sealed class Family(LabNode node, TrialLog log)
 {
+    private const int WakeAttempts = 5;
+
     private readonly ConcurrentDictionary<GrainId, LabSaga> _sagas = new();
 
     // With the times at which they are due.
@@ -101,8 +103,22 @@ internal sealed class Family(LabNode node, TrialLog log)
         foreach (var name in Locks) await WakeLockAsync(name, cancellationToken).ConfigureAwait(false);
     }
 
-    internal Task WakeLockAsync(string name, CancellationToken cancellationToken)
-        => node.Host.Grains.GetRecordGrain<ILockGrain>(GrainTypes.Lock, name).AsReference<IRecordGrain>().WakeAsync(cancellationToken);
+    internal async Task WakeLockAsync(string name, CancellationToken cancellationToken)
+    {
+        var grain = node.Host.Grains.GetRecordGrain<ILockGrain>(GrainTypes.Lock, name).AsReference<IRecordGrain>();
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await grain.WakeAsync(cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (RecordFaultException fault) when (fault.Code == ActorsErrorCode.Fenced && attempt < WakeAttempts)
+            {
+                // The activation before a kill can still have been closing its queue. A sweeper would come again too.
+            }
+        }
+    }
 
     /// <summary>Throws if a child has not ended, or if a saga of the family holds a lock or waits for one.</summary>
     internal async Task CheckEndAsync(CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using Actors.Locks;
+using Actors.Records;
 using Actors.Sagas;
 using Actors.Testing;
 using Microsoft.Extensions.DependencyInjection;
@@ -83,6 +84,17 @@ public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixt
         Assert.Contains($"No step waits for the signal '{signal}'", failure.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_wake_up_of_a_lock_is_repeated_after_a_conflict()
+    {
+        shared.ConflictsAtNextWake = true;
+
+        var runs = await shared.Lab.VerifyAsync(run => DeliverAsync(run, "crates[0]/checked", "crates[1]/checked"), SagaFaults.None);
+
+        Assert.False(shared.ConflictsAtNextWake);
+        Assert.Equal(SagaStatus.Completed, runs[0].Saga.Status);
+    }
+
     private static async Task DeliverAsync(SagaLabRun run, params string[] signals)
     {
         // The saga waits until this lease has expired. It could not be granted if the last run had left the lock taken.
@@ -103,13 +115,24 @@ public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixt
 
         internal FamilyHost.Journal Log { get; } = new();
 
+        internal bool ConflictsAtNextWake { get; set; }
+
         public async ValueTask InitializeAsync() => Lab = await SagaLab.StartAsync(
             actors => actors.AddEntity<Stock>().AddSaga<Delivery>().AddSaga<Crate>().AddSaga<Return>()
                 .AddSaga<FamilyHost.Feast>().AddSaga<FamilyHost.Meal>().AddSaga<FamilyHost.Dish>().AddSaga<FamilyHost.Refund>()
                 .AddSaga<FamilyHost.Cook>().AddSaga<FamilyHost.Banquet>(),
-            silo => silo.Services.AddSingleton(Log));
+            silo => silo.AddIncomingGrainCallFilter(InjectConflictAsync).Services.AddSingleton(Log));
 
         public ValueTask DisposeAsync() => Lab.DisposeAsync();
+
+        private Task InjectConflictAsync(IIncomingGrainCallContext call)
+        {
+            var wakesLock = call is { Grain: ILockGrain, MethodName: nameof(IRecordGrain.WakeAsync) };
+            if (!wakesLock || !ConflictsAtNextWake) return call.Invoke();
+
+            ConflictsAtNextWake = false;
+            throw new RecordFaultException(ActorsErrorCode.Fenced, "Injected: another activation has written.");
+        }
     }
 
     internal sealed record Nod;
