@@ -132,8 +132,9 @@ public sealed class ActorsTestHost : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The test has registered its own <see cref="TimeProvider"/>.</exception>
     public Task AdvanceAsync(TimeSpan time) => AdvanceAsync(time, advanceDatabase: null);
 
-    /// <summary>Also moves the clock of a database. Work between the two jumps would set wrong due times, so nothing waits there.</summary>
-    internal Task AdvanceAsync(TimeSpan time, Func<TimeSpan, Task>? advanceDatabase) => _time.AdvanceAsync(Services, time, advanceDatabase);
+    /// <inheritdoc cref="TestTime.AdvanceAsync"/>
+    internal Task AdvanceAsync(TimeSpan time, Func<TimeSpan, Task<IDisposable>>? advanceDatabase)
+        => _time.AdvanceAsync(Services, time, advanceDatabase);
 
     /// <summary>
     /// Waits until sagas, timers, sends, schedules, subscribers and outboxes have nothing to do. What needs time, a signal or an operator

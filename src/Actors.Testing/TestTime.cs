@@ -39,8 +39,11 @@ internal sealed class TestTime : IDisposable
         return UntilNoneAsync(() => Task.FromResult(work.FindUnstoredSchedule()));
     }
 
-    /// <summary>Moves the clock, and that of a database. Nothing waits between the jumps: work would set wrong due times.</summary>
-    internal async Task AdvanceAsync(IServiceProvider node, TimeSpan time, Func<TimeSpan, Task>? advanceDatabase)
+    /// <summary>
+    /// Moves the clock, and that of a database. A commit between the two jumps would set a wrong due time. So the database returns a
+    /// pause, which ends when both clocks have moved.
+    /// </summary>
+    internal async Task AdvanceAsync(IServiceProvider node, TimeSpan time, Func<TimeSpan, Task<IDisposable>>? advanceDatabase)
     {
         if (node.GetRequiredService<TimeProvider>() != Clock)
         {
@@ -57,8 +60,8 @@ internal sealed class TestTime : IDisposable
         var store = node.GetRequiredService<IRecordStore>();
         if (time >= SendMachine.Patience) await UntilNoneAsync(() => FindSendAsync(store)).ConfigureAwait(false);
 
-        if (advanceDatabase is not null) await advanceDatabase(time).ConfigureAwait(false);
-        MoveClock(node, time);
+        var pause = advanceDatabase is null ? null : await advanceDatabase(time).ConfigureAwait(false);
+        using (pause) MoveClock(node, time);
         var now = Clock.GetUtcNow();
         await UntilNoneAsync(() => pending.DrainAroundAsync(() => FindDueAsync(store, now))).ConfigureAwait(false);
     }

@@ -94,7 +94,7 @@ internal sealed class World
 
     internal async Task AdvanceAsync(TimeSpan time)
     {
-        // A commit sets its due time relative to the database's clock. So a jump during a commit would only make that late.
+        // What is due already belongs to the time before a long jump.
         if (time > RetryDelay) await Host.AdvanceAsync(TimeSpan.Zero);
         await Host.AdvanceAsync(time, _postgres is null ? null : _postgres.AdvanceAsync);
     }
@@ -150,7 +150,7 @@ internal sealed class World
     {
         actors.Services.AddSingleton(this);
         actors.Services.AddSingleton<ILoggerProvider>(new BreachLog(_breaches.Enqueue));
-        if (_postgres is not null) actors.UsePostgres(_postgres.ConnectionString);
+        _postgres?.AddTo(actors);
         Build.AddTo(actors);
         foreach (var feature in _features) feature.AddTo(actors);
     }
