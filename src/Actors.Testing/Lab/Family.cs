@@ -115,7 +115,7 @@ internal sealed class Family(LabNode node, TrialLog log)
             }
             catch (RecordFaultException fault) when (fault.Code == ActorsErrorCode.Fenced && attempt < WakeAttempts)
             {
-                // The activation before a kill can still have been closing its queue. A sweeper would come again too.
+                // An earlier activation may still be closing its queue. A sweeper would come again too.
             }
         }
     }

@@ -155,6 +155,8 @@ internal sealed class LabNode : IAsyncDisposable
                 // A conflict ends the activation of a killed silo at once. An exception would fail the other writes of the batch too.
                 if (node.Trial?.Admits(write) == false) results.Add(WriteResult.Conflict);
                 else results.AddRange(await Inner.CommitAsync([write]).ConfigureAwait(false));
+
+                if (results[^1] == WriteResult.Committed) node.Trial?.Family.NoteLockWrite(write);
             }
 
             return results;

@@ -38,10 +38,9 @@ internal sealed partial class Trial
         return call.Reply.Task;
     }
 
-    /// <summary>Whether a write reaches the database. After a kill, no write, call or reply has an effect until the restart.</summary>
+    /// <summary>Whether a write reaches the database. From a kill to the restart, the trial's sagas and calls write nothing.</summary>
     internal bool Admits(RecordWrite write)
     {
-        Family.NoteLockWrite(write);
         var saga = Family.Find(write.Key);
 
         // A wake-up of a busy saga only moves its due time. Whether it is still busy depends on timing, so other runs can lack this write.
