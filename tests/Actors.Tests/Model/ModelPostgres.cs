@@ -79,7 +79,7 @@ internal sealed class ModelPostgres(string connectionString) : IAsyncDisposable
         await command.ExecuteNonQueryAsync();
     }
 
-    private sealed class GatedDatabase(IRecordDatabase inner, RateLimiter gate) : DatabaseDecorator(inner)
+    private sealed class GatedDatabase(IRecordDatabase inner, RateLimiter gate) : DatabaseDecorator(inner), IVersionReader
     {
         private protected override bool MayChangeScans => false;
 
@@ -95,6 +95,13 @@ internal sealed class ModelPostgres(string connectionString) : IAsyncDisposable
         {
             using var permit = await gate.AcquireAsync(permitCount: 1, cancellationToken);
             return await base.ReadAsync(keys, cancellationToken);
+        }
+
+        public async Task<IReadOnlyList<VersionSnapshot>> ReadVersionsAsync(
+            IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
+        {
+            using var permit = await gate.AcquireAsync(permitCount: 1, cancellationToken);
+            return await ((IVersionReader)Inner).ReadVersionsAsync(keys, cancellationToken);
         }
     }
 }
