@@ -22,6 +22,7 @@ internal sealed class RecordCell<TState>(
     private const int LargeStateLength = 32 * 1024;
 
     private static readonly TimeSpan SnapshotAgeMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ClockReadMax = TimeSpan.FromMilliseconds(1);
 
     private readonly RecordCommits<TState> _commits = new(key, store, type, time, deactivate, blocked);
     private readonly Dictionary<string, (Guid BodyHash, Task Reply)> _requests = [];
@@ -51,7 +52,7 @@ internal sealed class RecordCell<TState>(
         // alone, or a wrong wall clock alone, is no reason to read twice.
         var isOld = time.GetElapsedTime(asked) > SnapshotAgeMax && time.GetUtcNow() - snapshot.Now > SnapshotAgeMax;
         if (isOld) snapshot = await store.AskAsync(one => one.ReadAsync(key, cancellationToken));
-        Start(snapshot, duration: time.GetElapsedTime(asked));
+        Start(snapshot, asked);
         LoadedUpdatedAt = snapshot.Record?.UpdatedAt;
         _readVersion = _commits.Committed.Version;
     }
@@ -165,20 +166,34 @@ internal sealed class RecordCell<TState>(
     public Task DrainAsync() => _commits.Running;
 
     /// <summary>The database has read its clock at some moment within the duration of the read.</summary>
-    private void Start(RecordSnapshot snapshot, TimeSpan duration)
+    private void Start(RecordSnapshot snapshot, long asked)
     {
-        var age = time.GetUtcNow() - snapshot.Now;
+        var (utc, timestamp) = ReadClock();
+        var duration = time.GetElapsedTime(asked, timestamp);
+        var age = utc - snapshot.Now;
         if (age < TimeSpan.Zero) age = TimeSpan.Zero;
         if (time is ISharedClock)
         {
             // A test can still have given a database another clock.
-            _commits.Start(age <= duration ? snapshot with { Now = snapshot.Now + age } : snapshot, lag: TimeSpan.Zero);
+            _commits.Start(age <= duration ? snapshot with { Now = snapshot.Now + age } : snapshot, timestamp, lag: TimeSpan.Zero);
             return;
         }
 
         // A freeze before the read must not lengthen every delay of the activation. The wall clock shows that the answer is fresh.
         var lagMax = SnapshotAgeMax + age;
-        _commits.Start(snapshot, duration < lagMax ? duration : lagMax);
+        _commits.Start(snapshot, timestamp, duration < lagMax ? duration : lagMax);
+    }
+
+    /// <summary>Reads again if a test has moved its clock between the two values. The activation would lag by that jump.</summary>
+    private (DateTimeOffset Utc, long Timestamp) ReadClock()
+    {
+        while (true)
+        {
+            var before = time.GetTimestamp();
+            var utc = time.GetUtcNow();
+            var after = time.GetTimestamp();
+            if (time is not ISharedClock || time.GetElapsedTime(before, after) < ClockReadMax) return (utc, after);
+        }
     }
 
     private async Task<TReply> ExecuteOnceAsync<TReply>(

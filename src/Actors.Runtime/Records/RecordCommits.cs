@@ -73,11 +73,11 @@ internal sealed class RecordCommits<TState>(
         if (error.Duration() > ClockErrorMax) _readUtc += error;
     }
 
-    /// <summary>Starts with what was just read. Monotonic time starts now: after every commit that the snapshot shows.</summary>
-    internal void Start(RecordSnapshot snapshot, TimeSpan lag)
+    /// <summary>Starts with what was just read. Monotonic time starts at a timestamp after every commit in the snapshot.</summary>
+    internal void Start(RecordSnapshot snapshot, long timestamp, TimeSpan lag)
     {
         _lag = lag;
-        _readTimestamp = time.GetTimestamp();
+        _readTimestamp = timestamp;
         _readUtc = snapshot.Now;
         StoredLength = snapshot.Record?.State.Length ?? 0;
         var epoch = store.EpochOf(key);

@@ -1,3 +1,4 @@
+using Actors.Records;
 using Actors.Testing.Storage;
 using Microsoft.Extensions.Time.Testing;
 
@@ -52,5 +53,38 @@ public sealed class FrozenSiloTests : IAsyncLifetime
 
         Assert.Equal(_time.GetUtcNow(), await cell.UtcAsync());
         Assert.Equal(expectedReads, reads);
+    }
+
+    [Fact]
+    public async Task A_cell_knows_the_time_wherever_the_clock_of_a_test_host_jumps_in_its_load()
+    {
+        var steady = new JumpingClock(_time, jumpsAtReading: null);
+        await _bench.ActivateAsync(steady);
+        Assert.NotEqual(0, steady.Readings);
+
+        await Assert.AllAsync(Enumerable.Range(1, steady.Readings), async reading =>
+        {
+            var cell = await _bench.ActivateAsync(new JumpingClock(_time, reading));
+
+            Assert.Equal(_time.GetUtcNow(), await cell.UtcAsync());
+        });
+    }
+
+    private sealed class JumpingClock(FakeTimeProvider time, int? jumpsAtReading) : TimeProvider, ISharedClock
+    {
+        public override long TimestampFrequency => time.TimestampFrequency;
+
+        internal int Readings { get; private set; }
+
+        public override DateTimeOffset GetUtcNow() => Read(time.GetUtcNow);
+
+        public override long GetTimestamp() => Read(time.GetTimestamp);
+
+        private T Read<T>(Func<T> read)
+        {
+            Readings++;
+            if (Readings == jumpsAtReading) time.Advance(TimeSpan.FromDays(2));
+            return read();
+        }
     }
 }
