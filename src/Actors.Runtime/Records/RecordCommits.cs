@@ -69,7 +69,8 @@ internal sealed class RecordCommits<TState>(
     /// <param name="sent">When the database was asked.</param>
     internal void Correct(DateTimeOffset utc, Moment sent)
     {
-        var error = utc < sent.Utc ? utc - sent.Utc : utc > Now.Utc ? utc - Now.Utc : TimeSpan.Zero;
+        var received = Now;
+        var error = utc < sent.Utc ? utc - sent.Utc : utc > received.Utc ? utc - received.Utc : TimeSpan.Zero;
         if (error.Duration() > ClockErrorMax) _readUtc += error;
     }
 

@@ -70,15 +70,40 @@ public sealed class FrozenSiloTests : IAsyncLifetime
         });
     }
 
+    [Fact]
+    public async Task A_jump_while_a_read_corrects_the_time_is_not_taken_back()
+    {
+        var slightly = TimeSpan.FromMilliseconds(10);
+        var steady = new JumpingClock(_time, jumpsAtReading: null);
+        await ReadBehindAsync(steady);
+
+        await Assert.AllAsync(Enumerable.Range(1, steady.Readings), async reading =>
+        {
+            var cell = await ReadBehindAsync(new JumpingClock(_time, reading));
+
+            Assert.Equal(_time.GetUtcNow(), await cell.UtcAsync(), slightly);
+        });
+
+        async Task<TallyCell> ReadBehindAsync(JumpingClock clock)
+        {
+            var cell = await _bench.ActivateAsync(clock);
+            clock.Behind = slightly;
+            await cell.ReadConfirmedAsync();
+            return cell;
+        }
+    }
+
     private sealed class JumpingClock(FakeTimeProvider time, int? jumpsAtReading) : TimeProvider, ISharedClock
     {
         public override long TimestampFrequency => time.TimestampFrequency;
 
         internal int Readings { get; private set; }
 
+        internal TimeSpan Behind { get; set; }
+
         public override DateTimeOffset GetUtcNow() => Read(time.GetUtcNow);
 
-        public override long GetTimestamp() => Read(time.GetTimestamp);
+        public override long GetTimestamp() => Read(time.GetTimestamp) - Behind.Ticks;
 
         private T Read<T>(Func<T> read)
         {
