@@ -1,6 +1,7 @@
 using Actors.Locks;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Storage;
 using Actors.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using Shop;
@@ -95,6 +96,23 @@ public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixt
         Assert.Equal(SagaStatus.Completed, runs[0].Saga.Status);
     }
 
+    [Fact]
+    public async Task A_write_of_an_outdated_lock_activation_does_not_change_when_the_lock_is_woken()
+    {
+        var results = shared.OutdatedWrites = [];
+        try
+        {
+            var runs = await shared.Lab.VerifyAsync(run => DeliverAsync(run, "crates[0]/checked", "crates[1]/checked"), SagaFaults.None);
+
+            Assert.Equal([WriteResult.Conflict], results.Distinct());
+            Assert.Equal(SagaStatus.Completed, runs[0].Saga.Status);
+        }
+        finally
+        {
+            shared.OutdatedWrites = null;
+        }
+    }
+
     private static async Task DeliverAsync(SagaLabRun run, params string[] signals)
     {
         // The saga waits until this lease has expired. It could not be granted if the last run had left the lock taken.
@@ -117,21 +135,38 @@ public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixt
 
         internal bool ConflictsAtNextWake { get; set; }
 
+        /// <summary>If set, an outdated write follows each wake-up of a lock, and its result is added.</summary>
+        internal List<WriteResult>? OutdatedWrites { get; set; }
+
         public async ValueTask InitializeAsync() => Lab = await SagaLab.StartAsync(
             actors => actors.AddEntity<Stock>().AddSaga<Delivery>().AddSaga<Crate>().AddSaga<Return>()
                 .AddSaga<FamilyHost.Feast>().AddSaga<FamilyHost.Meal>().AddSaga<FamilyHost.Dish>().AddSaga<FamilyHost.Refund>()
                 .AddSaga<FamilyHost.Cook>().AddSaga<FamilyHost.Banquet>(),
-            silo => silo.AddIncomingGrainCallFilter(InjectConflictAsync).Services.AddSingleton(Log));
+            silo => silo.AddIncomingGrainCallFilter(InjectConflictAsync).AddIncomingGrainCallFilter(InjectOutdatedWriteAsync)
+                .Services.AddSingleton(Log));
 
         public ValueTask DisposeAsync() => Lab.DisposeAsync();
 
+        private static bool WakesLock(IIncomingGrainCallContext call)
+            => call is { Grain: ILockGrain, MethodName: nameof(IRecordGrain.WakeAsync) };
+
         private Task InjectConflictAsync(IIncomingGrainCallContext call)
         {
-            var wakesLock = call is { Grain: ILockGrain, MethodName: nameof(IRecordGrain.WakeAsync) };
-            if (!wakesLock || !ConflictsAtNextWake) return call.Invoke();
+            if (!WakesLock(call) || !ConflictsAtNextWake) return call.Invoke();
 
             ConflictsAtNextWake = false;
             throw new RecordFaultException(ActorsErrorCode.Fenced, "Injected: another activation has written.");
+        }
+
+        private async Task InjectOutdatedWriteAsync(IIncomingGrainCallContext call)
+        {
+            await call.Invoke();
+            if (!WakesLock(call) || OutdatedWrites is not { } results) return;
+
+            var (kind, name) = GrainIds.RecordOf(call.TargetId);
+            var key = RecordKey.Create(kind, name);
+            var write = new RecordWrite { Key = key, Action = WriteAction.Update, ExpectedVersion = 0, Due = DueChange.Never };
+            results.AddRange(await call.TargetContext.ActivationServices.GetRequiredService<IRecordDatabase>().CommitAsync([write]));
         }
     }
 
