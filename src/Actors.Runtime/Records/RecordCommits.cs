@@ -69,6 +69,9 @@ internal sealed class RecordCommits<TState>(
     /// <param name="sent">When the database was asked.</param>
     internal void Correct(DateTimeOffset utc, Moment sent)
     {
+        // Another read has corrected the time meanwhile. This one would repeat that correction, or take it back.
+        if (sent.Utc != _readUtc + sent.Elapsed) return;
+
         var received = Now;
         var error = utc < sent.Utc ? utc - sent.Utc : utc > received.Utc ? utc - received.Utc : TimeSpan.Zero;
         if (error.Duration() > ClockErrorMax) _readUtc += error;

@@ -1,5 +1,7 @@
 using Actors.Records;
+using Actors.Storage;
 using Actors.Testing.Storage;
+using Actors.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Actors.Tests.Records;
@@ -93,11 +95,52 @@ public sealed class FrozenSiloTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public void The_clock_of_a_local_database_counts_a_freeze_in_its_reading_once()
+    {
+        var steady = new JumpingClock(_time, jumpsAtReading: null);
+        StartAndRead(steady);
+
+        Assert.All(Enumerable.Range(1, steady.Readings), reading =>
+        {
+            var clock = StartAndRead(new JumpingClock(_time, reading) { Jump = TimeSpan.FromSeconds(5) });
+
+            Assert.Equal(_time.GetUtcNow(), clock.GetUtcNow());
+        });
+
+        SlewingTimeProvider StartAndRead(JumpingClock machine)
+        {
+            var clock = new SlewingTimeProvider(machine);
+            _time.Advance(TimeSpan.FromMilliseconds(100));
+            clock.GetUtcNow();
+            return clock;
+        }
+    }
+
+    [Fact]
+    public async Task Concurrent_reads_correct_the_time_once()
+    {
+        var silosClock = new FakeTimeProvider();
+        var cell = await _bench.ActivateAsync(silosClock);
+        silosClock.Advance(TimeSpan.FromHours(1));
+        using var allSent = new ManualResetEventSlim();
+        _bench.OnRead(_ => Assert.True(allSent.Wait(Eventually.DefaultTimeout)));
+
+        var reads = Task.WhenAll(cell.ReadConfirmedAsync(), cell.ReadConfirmedAsync(), cell.ReadConfirmedAsync());
+        Assert.Equal(silosClock.GetUtcNow(), await cell.UtcAsync());
+        allSent.Set();
+        await reads;
+
+        Assert.Equal(_time.GetUtcNow(), await cell.UtcAsync());
+    }
+
     private sealed class JumpingClock(FakeTimeProvider time, int? jumpsAtReading) : TimeProvider, ISharedClock
     {
         public override long TimestampFrequency => time.TimestampFrequency;
 
         internal int Readings { get; private set; }
+
+        internal TimeSpan Jump { get; init; } = TimeSpan.FromDays(2);
 
         internal TimeSpan Behind { get; set; }
 
@@ -108,7 +151,7 @@ public sealed class FrozenSiloTests : IAsyncLifetime
         private T Read<T>(Func<T> read)
         {
             Readings++;
-            if (Readings == jumpsAtReading) time.Advance(TimeSpan.FromDays(2));
+            if (Readings == jumpsAtReading) time.Advance(Jump);
             return read();
         }
     }
