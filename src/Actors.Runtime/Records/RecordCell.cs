@@ -109,7 +109,7 @@ internal sealed class RecordCell<TState>(
                 return (answer, (await store.ReadReceiptAsync(key, "version", CancellationToken.None)).Version);
             }
 
-            var sent = _commits.Now;
+            var sent = _commits.Now.Elapsed;
             var snapshot = await store.ReadVersionAsync(key, CancellationToken.None);
             _commits.Correct(snapshot.Now, sent);
             return (answer, snapshot.Version);

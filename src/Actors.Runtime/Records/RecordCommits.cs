@@ -24,6 +24,7 @@ internal sealed class RecordCommits<TState>(
     private DateTimeOffset _readUtc;
     private long _readTimestamp;
     private TimeSpan _lag;
+    private TimeSpan _correctionSent;
     private List<PendingCommand<TState>> _waiting = [];
 
     /// <summary>The last committed state.</summary>
@@ -66,15 +67,22 @@ internal sealed class RecordCommits<TState>(
     /// Corrects the displayed time by a later reading of the database's clock, which can be set, and does not run at the rate of monotonic time.
     /// </summary>
     /// <param name="utc">The database's clock at some moment since <paramref name="sent"/>.</param>
-    /// <param name="sent">When the database was asked.</param>
-    internal void Correct(DateTimeOffset utc, Moment sent)
+    /// <param name="sent">When the database was asked, as <see cref="Moment.Elapsed"/>.</param>
+    internal void Correct(DateTimeOffset utc, TimeSpan sent)
     {
-        // Another read has corrected the time meanwhile. This one would repeat that correction, or take it back.
-        if (sent.Utc != _readUtc + sent.Elapsed) return;
+        // An older reading could take the last correction back.
+        if (sent < _correctionSent) return;
 
-        var received = Now;
-        var error = utc < sent.Utc ? utc - sent.Utc : utc > received.Utc ? utc - received.Utc : TimeSpan.Zero;
-        if (error.Duration() > ClockErrorMax) _readUtc += error;
+        // Both from the time as it is now, which a concurrent read may have corrected already.
+        var earliest = _readUtc + sent;
+        var latest = Now.Utc;
+        var error = TimeSpan.Zero;
+        if (utc < earliest) error = utc - earliest;
+        if (utc > latest) error = utc - latest;
+        if (error.Duration() <= ClockErrorMax) return;
+
+        _readUtc += error;
+        _correctionSent = sent;
     }
 
     /// <summary>Starts with what was just read. Monotonic time starts at a timestamp after every commit in the snapshot.</summary>

@@ -117,6 +117,29 @@ public sealed class FrozenSiloTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [InlineData(-1, true, true)]
+    [InlineData(-1, false, false)]
+    [InlineData(1, true, true)]
+    [InlineData(1, false, false)]
+    public void Concurrent_reads_leave_the_time_of_the_newest(int setByHours, bool slowSawIt, bool slowEndsFirst)
+    {
+        var store = new StoreRecords(_bench.Store, _bench.Store);
+        var commits = new RecordCommits<Tally>(CellBench.Key, store, new RecordType<Tally>(), _time, _ => { }, blocked: null);
+        var start = _time.GetUtcNow();
+        commits.Start(new RecordSnapshot(null, 0, start), _time.GetTimestamp(), lag: TimeSpan.Zero);
+        var delay = TimeSpan.FromSeconds(10);
+        _time.Advance(delay);
+        var slow = slowSawIt ? start.AddHours(setByHours) : start;
+        var newest = start.AddHours(setByHours) + delay;
+
+        if (slowEndsFirst) commits.Correct(slow, sent: TimeSpan.Zero);
+        commits.Correct(newest, sent: delay);
+        if (!slowEndsFirst) commits.Correct(slow, sent: TimeSpan.Zero);
+
+        Assert.Equal(newest, commits.Now.Utc);
+    }
+
     [Fact]
     public async Task Concurrent_reads_correct_the_time_once()
     {
