@@ -2,6 +2,7 @@ using Actors.Sagas.Targets;
 using Actors.Tests.Stories;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using OpenTelemetry.Trace;
 using Orleans.Configuration;
 
 [assembly: HostingStartup(typeof(StoryStartup))]
@@ -23,5 +24,11 @@ internal sealed class StoryStartup : IHostingStartup
         services.PostConfigure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = TimeSpan.FromMinutes(1));
     }
 
-    public void Configure(IWebHostBuilder builder) => builder.ConfigureServices(AddTo);
+    public void Configure(IWebHostBuilder builder) => builder.ConfigureServices(AddTo).ConfigureServices(TraceSampledRequests);
+
+    /// <summary>Traces the requests that have a sampled <c>traceparent</c>. Only in the silo program: a listener is global.</summary>
+    private static void TraceSampledRequests(IServiceCollection services) => services.AddOpenTelemetry().WithTracing(tracing => tracing
+        .AddAspNetCoreInstrumentation()
+        .AddActorsInstrumentation()
+        .SetSampler(new ParentBasedSampler(new AlwaysOffSampler())));
 }

@@ -23,13 +23,15 @@ internal static class JsonPattern
         return Matches(expected, actual) ? [] : [$"{path} is {actual?.ToJsonString() ?? "missing"}, not {expected?.ToJsonString()}"];
     }
 
-    private static bool IsOperator(JsonObject pattern) => pattern.Any(member => member.Key is "$above" or "$exactly" or "$sha256");
+    private static bool IsOperator(JsonObject pattern)
+        => pattern.Any(member => member.Key is "$above" or "$exactly" or "$startsWith" or "$sha256");
 
     private static bool Matches(JsonNode? expected, JsonNode? actual)
     {
         if (expected is not JsonObject pattern || !IsOperator(pattern)) return JsonNode.DeepEquals(expected, actual);
         if (pattern["$above"] is { } bound) return actual?.GetValueKind() == JsonValueKind.Number && (long)actual > (long)bound;
         if (pattern["$exactly"] is { } value) return JsonNode.DeepEquals(value, actual);
+        if (pattern["$startsWith"] is { } prefix) return $"{actual}".StartsWith($"{prefix}", StringComparison.Ordinal);
 
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{actual}"));
         return Convert.ToHexStringLower(hash) == (string?)pattern["$sha256"];
