@@ -10,7 +10,7 @@ internal sealed record PreviousRelease(string Commit, string ReportedVersion)
 {
     private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
 
-    internal static PreviousRelease Last { get; } = new("e16d838ebf5c8c3a1f81892c4a5bbb79b05dfab6", "0.4.0");
+    internal static PreviousRelease Last { get; } = new("95e9e67ea7921ff2d37ee683e69a7fe599aa26f9", "0.5.0");
 
     /// <summary>It knows no timers, moved slots or ids of stores, so it must be kept from them.</summary>
     internal static PreviousRelease Release020 { get; } = new("d474ea3c344224bd43d2e6a4705cb2087e95579e", "0.1.0");
