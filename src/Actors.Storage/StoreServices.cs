@@ -17,7 +17,7 @@ internal abstract class StoreService(IRecordStore store, RecordStore wrapped)
 }
 
 /// <summary>Reads and writes single records.</summary>
-internal sealed class StoreRecords(IRecordStore store, RecordStore wrapped) : StoreService(store, wrapped)
+internal class StoreRecords(IRecordStore store, RecordStore wrapped) : StoreService(store, wrapped)
 {
     private readonly WrapperWatch? _watch = (store != wrapped || wrapped.HasLimits) && WrapperProbe.CanBeRestored(wrapped.FirstMember)
         ? new WrapperWatch(store, wrapped)
@@ -28,7 +28,7 @@ internal sealed class StoreRecords(IRecordStore store, RecordStore wrapped) : St
     internal int WaitingCommandsMax => Store.WaitingCommandsMax;
 
     /// <summary>Returns the epoch of a record's database. Take it after the record was read, and set it in the record's writes.</summary>
-    internal long EpochOf(RecordKey key) => IsOurs || Ours.IsInUse ? Ours.EpochOf(key) : 0;
+    internal virtual long EpochOf(RecordKey key) => IsOurs || Ours.IsInUse ? Ours.EpochOf(key) : 0;
 
     /// <summary>Returns zero if leases may be granted in this epoch, and otherwise an estimate of how long they may not.</summary>
     internal TimeSpan HoldLeft(long epoch) => StoreRecovery.Estimate(Ours.HoldLeft(epoch));

@@ -195,7 +195,7 @@ internal sealed partial class RoundRunner(
 
         if (failures.Count == 0) return reply!;
 
-        var jitter = Random.Shared.NextDouble();
+        var jitter = host.NextJitter();
         reply = await DecideAsync(plan, failures[0].Attempt, (image, now) => SagaStepMachine.Failed(image, plan, failures, jitter, now));
         return reply.Action is SagaAction.AwaitBuild wait ? await AwaitBuildAsync(wait.Why, wait.LeavesDoubt) : reply;
     }

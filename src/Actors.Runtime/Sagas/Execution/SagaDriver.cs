@@ -291,7 +291,7 @@ internal sealed partial class SagaDriver(
 
     private async Task<MachineReply> CallInTurnAsync(SagaBlueprint blueprint, SagaState saga, SagaAttempt attempt)
     {
-        using var turn = await limits!.Budget.EnterAsync(_stopping.Token);
+        using var turn = await limits!.EnterBackgroundAsync(_stopping.Token);
 
         // An operator may have acted while the saga waited for its turn.
         var reply = await ResumeAsync(blueprint.Plan, saga, attempt);

@@ -228,6 +228,8 @@ internal sealed class SagaGrain(
         }
     }
 
+    public double NextJitter() => transport.NextJitter();
+
     public void Deactivate() => Leave();
 
     private async Task<SagaReply> StartAsync(

@@ -14,6 +14,9 @@ internal interface ISagaHost
     /// <summary>Sends the command of a step to its target.</summary>
     Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, CancellationToken cancellationToken);
 
+    /// <summary>Returns a random number from 0 to 1, which shortens the next delay.</summary>
+    double NextJitter() => Random.Shared.NextDouble();
+
     /// <summary>Ends the activation when it is idle.</summary>
     void Deactivate();
 }

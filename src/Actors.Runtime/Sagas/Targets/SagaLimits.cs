@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Sagas.Targets;
 
 /// <summary>What the sagas of a silo share: the budget of background work, and for each destination its slots and its breaker.</summary>
-internal sealed class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> options, TimeProvider time)
+internal class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> options, TimeProvider time)
 {
     /// <summary>After this time a saga stores a delay instead, which needs no activation and shows why it waits.</summary>
     private static readonly TimeSpan QueueTimeMax = TimeSpan.FromMinutes(1);
@@ -18,8 +18,6 @@ internal sealed class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> 
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _largeBodies = [];
     private readonly ConcurrentDictionary<CallLimit, SemaphoreSlim> _slots = [];
 
-    internal BackgroundBudget Budget => budget;
-
     /// <summary>The limit of an HTTP step that sets none.</summary>
     internal int RequestsMax => options.Value.ConcurrencyMax;
 
@@ -28,8 +26,11 @@ internal sealed class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> 
     internal LargeBodySlot LargeBodySlotOf(string destination)
         => new(_largeBodies.GetOrAdd(destination, _ => new SemaphoreSlim(LargeBodiesMax)));
 
+    /// <summary>Waits until the silo has room for the round of a saga that a sweeper has woken.</summary>
+    internal virtual Task<IDisposable> EnterBackgroundAsync(CancellationToken stopping) => budget.EnterAsync(stopping);
+
     /// <summary>Waits until the destination has room for a call. Returns null if that takes too long, or is interrupted.</summary>
-    internal async Task<IDisposable?> TakeSlotAsync(CallLimit limit, CancellationToken interrupted)
+    internal virtual async Task<IDisposable?> TakeSlotAsync(CallLimit limit, CancellationToken interrupted)
     {
         var slots = _slots.GetOrAdd(limit, key => new SemaphoreSlim(key.Calls));
         try

@@ -8,10 +8,13 @@ namespace Actors.Sagas.Targets;
 /// <summary>Carries all calls of sagas to their targets. The saga lab derives from it to lose, repeat and delay them.</summary>
 internal class SagaTransport(IGrainFactory grains, SagaParticipants participants, TimeProvider time)
 {
-    internal SagaLimits? LimitsOf(RecordKey saga) => IsSimulated(saga) ? null : participants.Limits;
+    internal virtual SagaLimits? LimitsOf(RecordKey saga) => IsSimulated(saga) ? null : participants.Limits;
 
     /// <summary>The clock of a saga's timeouts, and of the delays between its attempts.</summary>
     internal virtual TimeProvider TimeOf(RecordKey saga) => time;
+
+    /// <inheritdoc cref="ISagaHost.NextJitter"/>
+    internal virtual double NextJitter() => Random.Shared.NextDouble();
 
     internal virtual async Task<CommandReply> SendAsync(RecordKey saga, SagaCommand command, CommandCall call, CancellationToken cancellationToken)
     {

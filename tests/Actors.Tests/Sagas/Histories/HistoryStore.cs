@@ -1,0 +1,100 @@
+using System.Collections.Immutable;
+using Actors.Sagas;
+using Actors.Storage;
+using Actors.Tests.Restores;
+
+namespace Actors.Tests.Sagas.Histories;
+
+/// <summary>The rows of a history. A commit stays in progress until the history ends it.</summary>
+internal sealed class HistoryStore(RecordStore unused, HistoryLoop loop, Transcript transcript) : StoreWrapper(unused)
+{
+    private readonly Queue<(RecordWrite Write, TaskCompletionSource<WriteResult> Result)> _commits = [];
+    private readonly Dictionary<RecordKey, StoredRecord> _written = [];
+
+    internal Content Now { get; private set; } = new([], []);
+
+    internal long Epoch { get; private set; }
+
+    internal int CommitCount { get; private set; }
+
+    internal IEnumerable<StoredRecord> Rows => Now.Rows.Values.OrderBy(row => row.Key.Key, StringComparer.Ordinal);
+
+    public override Task<WriteResult> CommitAsync(RecordWrite write)
+    {
+        var result = new TaskCompletionSource<WriteResult>();
+        _commits.Enqueue((write, result));
+        return result.Task;
+    }
+
+    public override Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken)
+        => Task.FromResult(new RecordSnapshot(Now.Rows.GetValueOrDefault(key), Floor: 0, loop.GetUtcNow()));
+
+    public override Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
+        => Task.FromResult(new ReceiptSnapshot(Now.Receipts.GetValueOrDefault((key, requestId)), VersionOf(key)));
+
+    internal SagaState Read(RecordKey key) => SagaState.Type.Read(Now.Rows[key]);
+
+    /// <summary>Carries out the oldest commit. Returns false if none is in progress.</summary>
+    internal bool CommitOne()
+    {
+        if (!_commits.TryDequeue(out var commit)) return false;
+        commit.Result.SetResult(Apply(commit.Write));
+        return true;
+    }
+
+    /// <summary>Refuses the oldest commit. Its activation lives on, and forgets all decisions that are not durable.</summary>
+    internal void OverloadOne()
+    {
+        if (_commits.TryDequeue(out var commit)) commit.Result.SetException(new StoreOverloadedException("The store is busy."));
+    }
+
+    internal void DropCommits() => _commits.Clear();
+
+    internal void Restore(Content backup) => (Now, Epoch) = (backup, Epochs.At(loop.GetUtcNow()));
+
+    /// <summary>Adds the rows that have changed since the last call to the transcript.</summary>
+    internal void NoteRows()
+    {
+        foreach (var row in Rows.Where(row => !ReferenceEquals(row, _written.GetValueOrDefault(row.Key))))
+        {
+            var isSame = _written.TryGetValue(row.Key, out var before) && (before.State, before.DueAt) == (row.State, row.DueAt);
+            if (!isSame) transcript.AddRow(row.Key.Key, row.State, row.DueAt);
+            _written[row.Key] = row;
+        }
+    }
+
+    private long VersionOf(RecordKey key) => Now.Rows.GetValueOrDefault(key)?.Version ?? 0;
+
+    private WriteResult Apply(RecordWrite write)
+    {
+        var key = write.Key;
+        if (write.ExpectedVersion != VersionOf(key) || write.IsOutdatedIn(Epoch)) return WriteResult.Conflict;
+        if (write.Receipts.Any(receipt => Now.Receipts.ContainsKey((key, receipt.RequestId)))) return WriteResult.ReceiptExists;
+
+        var row = new StoredRecord
+        {
+            Key = key,
+            Version = write.NewVersion,
+            State = write.State,
+            Status = write.Status,
+            Tags = write.Tags,
+            DueAt = write.Due.Changes ? loop.GetUtcNow() + write.Due.After : Now.Rows.GetValueOrDefault(key)?.DueAt,
+            UpdatedAt = loop.GetUtcNow(),
+        };
+        var receipts = write.Receipts.Aggregate(
+            Now.Receipts, (all, one) => all.Add((key, one.RequestId), new StoredReceipt(one.RequestId, one.BodyHash, one.Reply)));
+        Now = new Content(Now.Rows.SetItem(key, row), receipts);
+        CommitCount++;
+        foreach (var one in write.Events) transcript.Add(Transcript.Event, $"{key.Key} {one.Type} {one.Data.TrimEnd()}");
+        return WriteResult.Committed;
+    }
+
+    internal sealed record Content(
+        ImmutableDictionary<RecordKey, StoredRecord> Rows, ImmutableDictionary<(RecordKey, string), StoredReceipt> Receipts);
+
+    /// <summary>Gives the records the history's epoch.</summary>
+    internal sealed class Records(HistoryStore store, RecordStore unused) : StoreRecords(store, unused)
+    {
+        internal override long EpochOf(RecordKey key) => store.Epoch;
+    }
+}
