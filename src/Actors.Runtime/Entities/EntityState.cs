@@ -18,9 +18,8 @@ internal sealed record EntityState
     {
         Facets = EntityMachine.Facets,
         ReservedBytes = entity => entity.TimersAndSends.Count(timer => timer.Failure is null) * StoredTimer.FailureBytes,
-        NeedsSecondFormat = entity => entity.Timers is not null || entity.Sends is not null || entity.OwnTtl == Timeout.InfiniteTimeSpan,
-        KnowsThirdFormat = true,
-        KnowsFourthFormat = true,
+        LatestFormat = 4,
+        NeedsEnvelope = entity => entity.Timers is not null || entity.Sends is not null || entity.OwnTtl == Timeout.InfiniteTimeSpan,
         Upgrade = (entity, row, _) => entity is { State: not null, Version: 0 } ? entity with { Version = row.Version } : entity,
         FindBreach = EntityInvariants.FindBreach,
     };

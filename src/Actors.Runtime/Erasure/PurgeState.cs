@@ -8,7 +8,7 @@ namespace Actors.Erasure;
 /// <summary>The record of a purge that is under way.</summary>
 internal sealed record PurgeState
 {
-    internal static RecordType<PurgeState> Type { get; } = new() { KnowsFourthFormat = true };
+    internal static RecordType<PurgeState> Type { get; } = new() { LatestFormat = 4 };
 
     /// <summary>Release 0.4.0 would drop the children. It must be the first member of the row.</summary>
     [JsonPropertyOrder(-1)]

@@ -22,7 +22,7 @@ internal sealed record LockState
     internal static RecordType<LockState> Type { get; } = new()
     {
         Facets = state => state.HasClaims ? new Facets(state.Queue is null ? ClaimedStatus : QueuedStatus, []) : Facets.None,
-        KnowsFourthFormat = true,
+        LatestFormat = 4,
         UpgradeJson = LegacyLocks.Upgrade,
         FindBreach = FindBreach,
         LongestLease = state => LeaseMachine.LongestTtl(state.Holders),

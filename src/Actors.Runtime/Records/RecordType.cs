@@ -19,14 +19,11 @@ internal sealed record RecordType<TState>
     /// <summary>The bytes to keep free, for a state that grows without a caller who could be told that it is too large.</summary>
     internal Func<TState, int> ReservedBytes { get; init; } = _ => 0;
 
-    /// <summary>Whether a state has members that 0.2.0 does not know, and must not drop.</summary>
-    internal Func<TState, bool> NeedsSecondFormat { get; init; } = _ => false;
+    /// <summary>The highest <c>"format"</c> that a state of this type can begin with. A row with a higher one is refused.</summary>
+    internal int LatestFormat { get; init; } = RowFormats.First;
 
-    /// <summary>Whether a state can begin with <c>"format":3</c>, which release 0.3.0 refuses to read.</summary>
-    internal bool KnowsThirdFormat { get; init; }
-
-    /// <summary>Whether a state can begin with <c>"format":4</c>, which release 0.4.0 refuses to read.</summary>
-    internal bool KnowsFourthFormat { get; init; }
+    /// <summary>Whether a state is stored in the envelope that 0.2.0 fails to read. New members use a higher format instead.</summary>
+    internal Func<TState, bool> NeedsEnvelope { get; init; } = _ => false;
 
     /// <summary>Rewrites JSON of an earlier release that could not be deserialized otherwise.</summary>
     internal Func<string, string> UpgradeJson { get; init; } = json => json;
@@ -43,12 +40,12 @@ internal sealed record RecordType<TState>
     /// <summary>Reads a row that any release has written. A reader that never writes it back can leave out the database's clock.</summary>
     internal TState Read(StoredRecord row, DateTimeOffset? now = null)
     {
-        var json = UpgradeJson(RowFormats.Unwrap(row, KnowsThirdFormat, KnowsFourthFormat));
+        var json = UpgradeJson(RowFormats.Unwrap(row, LatestFormat));
         return Upgrade(StateJson.Read<TState>(json), row, now ?? row.UpdatedAt);
     }
 
     /// <summary>Returns the text of a row, in the lowest format that keeps all of the state.</summary>
-    internal string Write(TState state) => NeedsSecondFormat(state) ? RowFormats.Wrap(StateJson.Write(state)) : StateJson.Write(state);
+    internal string Write(TState state) => NeedsEnvelope(state) ? RowFormats.Wrap(StateJson.Write(state)) : StateJson.Write(state);
 }
 
 /// <summary>

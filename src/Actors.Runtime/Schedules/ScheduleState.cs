@@ -16,7 +16,7 @@ internal sealed record ScheduleState
     internal static RecordType<ScheduleState> Type { get; } = new()
     {
         Facets = Facets,
-        KnowsThirdFormat = true,
+        LatestFormat = 3,
         Upgrade = (state, _, _) => LegacySchedules.Upgrade(state),
         FindBreach = ScheduleInvariants.FindBreach,
     };

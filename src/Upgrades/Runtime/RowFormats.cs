@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Actors.Records;
 using Actors.Storage;
@@ -5,28 +6,38 @@ using Actors.Storage;
 namespace Actors.Upgrades;
 
 /// <summary>
-/// Format 2 of a row: the state inside an envelope. 0.2.0 does not look at a row's format, and drops unknown members when it writes. But it
-/// cannot read the envelope's <c>tags</c> and <c>status</c>, so it fails and changes nothing.
+/// Writes and recognizes the formats of rows. Format 1 is the state's JSON. Format 2 is an envelope around it, which 0.2.0 fails to read:
+/// that release ignores a row's format, and would drop unknown members. From format 3 on, the number is the state's first member.
 /// </summary>
 internal static partial class RowFormats
 {
+    internal const int First = 1;
+
+    private const int Envelope = 2;
     private const string Start = """{"format":2,"tags":"needs 0.3.0","status":"needs 0.3.0","state":""";
 
+    /// <summary>Puts a state's JSON into the envelope.</summary>
     internal static string Wrap(string json) => $"{Start}{json}}}";
 
-    /// <summary>Returns the JSON of a row's state, whichever format the row has.</summary>
+    /// <summary>Returns the JSON of a row's state, without an envelope.</summary>
     /// <exception cref="RecordFaultException">A later release has written the row in a format that this one does not know.</exception>
-    internal static string Unwrap(StoredRecord row, bool knowsThirdFormat = false, bool knowsFourthFormat = false)
+    internal static string Unwrap(StoredRecord row, int latestFormat = First)
     {
         var json = row.State.StartsWith(Start, StringComparison.Ordinal) ? row.State[Start.Length..^1] : row.State;
         var format = Format().Match(json).Groups[1];
-        if (!format.Success || format.Value == "1") return json;
-        if (knowsThirdFormat && format.Value == "3") return json;
-        if (knowsFourthFormat && format.Value == "4") return json;
+        if (!format.Success || IsKnown(format.ValueSpan, latestFormat)) return json;
         throw new RecordFaultException(
             ActorsErrorCode.Unavailable,
             $"'{row.Key}' has the format {format.Value}, which this silo cannot read. Nothing was changed. "
             + "Upgrade all silos to the release that wrote it.");
+    }
+
+    private static bool IsKnown(ReadOnlySpan<char> format, int latestFormat)
+    {
+        if (!int.TryParse(format, NumberStyles.None, CultureInfo.InvariantCulture, out var number)) return false;
+
+        // Only an envelope has its number, and no state does.
+        return number is >= First and not Envelope && number <= latestFormat;
     }
 
     [GeneratedRegex("""^\{"format":([^,}]{1,20})""")]

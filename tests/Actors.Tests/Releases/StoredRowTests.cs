@@ -6,6 +6,7 @@ using Actors.Erasure;
 using Actors.GrainStorage;
 using Actors.Leaders;
 using Actors.Leaders.Partitions;
+using Actors.Leases;
 using Actors.Locks;
 using Actors.Records;
 using Actors.Sagas;
@@ -28,6 +29,7 @@ public sealed class StoredRowTests(SharedPostgres postgres)
     {
         ["entity"] = typeof(EntityState),
         ["lock"] = typeof(LockState),
+        ["lock-claim"] = typeof(LockClaim),
         ["partition-group"] = typeof(PartitionState),
         ["purge"] = typeof(PurgeState),
         ["receipt"] = typeof(EntityReceipts).GetNestedType("StoredReply", System.Reflection.BindingFlags.NonPublic)!,
@@ -75,7 +77,7 @@ public sealed class StoredRowTests(SharedPostgres postgres)
         Assert.All(pages.SelectMany(rows => rows), row =>
         {
             var type = States[row.Key.Kind.Split('/')[0]];
-            var json = RowFormats.Unwrap(row, knowsThirdFormat: true, knowsFourthFormat: true);
+            var json = RowFormats.Unwrap(row, latestFormat: 4);
             var written = RecordTypes.Write(JsonSerializer.Deserialize(json, type, StateJson.Options)!);
             Assert.Empty(JsonPattern.Differences(JsonNode.Parse(row.State), JsonNode.Parse(written)));
         });

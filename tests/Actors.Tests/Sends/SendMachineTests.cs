@@ -220,9 +220,9 @@ public sealed class SendMachineTests
     public void Earlier_releases_cannot_read_a_row_while_it_has_a_send()
     {
         var row = new Row("a");
-        var third = EntityState.Type with { KnowsThirdFormat = false };
+        var third = EntityState.Type with { LatestFormat = 2 };
         row.Execute(new Dispatch("b", [new("1")]));
-        Assert.True(EntityState.Type.NeedsSecondFormat(row.Image.State!));
+        Assert.StartsWith("""{"format":2,""", EntityState.Type.Write(row.Image.State!), StringComparison.Ordinal);
         Assert.Throws<RecordFaultException>(() => third.Reload(row.Image.State!));
 
         row.Record(row.Sends[0].Name, refusal: null);

@@ -44,7 +44,7 @@ internal sealed partial class EntryWriter(StoreRecords store, ILogger logger)
         try
         {
             var state = EntityState.Type.Read(row);
-            var json = RowFormats.Unwrap(row, knowsThirdFormat: true, knowsFourthFormat: true);
+            var json = RowFormats.Unwrap(row, EntityState.Type.LatestFormat);
             var showsRowVersion = state.Version != StateJson.Read<EntityState>(json).Version;
             return showsRowVersion ? EntityState.Type.Write(state) : row.State;
         }

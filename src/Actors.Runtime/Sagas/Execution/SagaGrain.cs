@@ -23,7 +23,6 @@ internal sealed class SagaGrain(
     SagaTransport transport,
     IClusterMembershipService membership,
     ILocalSiloDetails local,
-    ClusterRelease release,
     RecordType<SagaState> recordType,
     ILogger<SagaGrain> logger)
     : RecordGrain<SagaState>(recordType), ISagaGrain, IObservedSagaGrain, IRelatedSagaGrain, IClaimantGrain, IClearedGrain, ISagaHost,
@@ -239,7 +238,7 @@ internal sealed class SagaGrain(
         if (blueprint is null) return new SagaReply.Refused(registry.RefuseUnknown(Definition));
         if (child is null && SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
 
-        var start = new StartReader(Key.Key, blueprint, registry, release, _options)
+        var start = new StartReader(Key.Key, blueprint, registry, _options)
             .Read(request, signal, Cell.Image.State, Cell.Now.Utc, child);
         var reply = await Cell.ExecuteAsync(Driver.Opening((image, now) => start.Refusal is null || image.Exists
             ? SagaMachine.Start(image, blueprint.Plan, start.Request, start.InputHash, _options, Process, now, start.Origin)

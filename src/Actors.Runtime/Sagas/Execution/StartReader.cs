@@ -7,12 +7,8 @@ using Actors.Upgrades;
 namespace Actors.Sagas;
 
 /// <summary>Reads a caller's start, and brings it into the form that <see cref="SagaMachine.Start"/> takes.</summary>
-internal readonly struct StartReader(
-    string id, SagaBlueprint blueprint, SagaRegistry registry, ClusterRelease release, SagaOptions options)
+internal readonly struct StartReader(string id, SagaBlueprint blueprint, SagaRegistry registry, SagaOptions options)
 {
-    private static readonly Refusal NeedsUpgrade = new(
-        ActorsErrorCode.Unavailable, "The saga has steps that need release 0.5.0. Start it when all silos are upgraded.");
-
     /// <param name="request">The start.</param>
     /// <param name="signal">The signal that comes with it, or null.</param>
     /// <param name="existing">The saga with this id, or null.</param>
@@ -32,7 +28,6 @@ internal readonly struct StartReader(
             Chain = SagaChain.Of(CalledBy.Current, blueprint.Plan),
         };
         if (child is not null) origin = AsChild(origin, child);
-        if (blueprint.Plan.Composes && release.IsKnownToLack(ClusterFeature.SagaComposition)) refusal ??= NeedsUpgrade;
 
         var sendsOwnKeys = origin.OwnKeys || blueprint is JsonBlueprint;
         if (existing is null && sendsOwnKeys) refusal ??= SharedKeys.CheckStart(id, blueprint, input);
@@ -61,8 +56,7 @@ internal readonly struct StartReader(
         // A definition in JSON always uses its own keys.
         if (blueprint is JsonBlueprint) return false;
 
-        // A silo of an earlier release could take the saga over, and would send another key.
-        return DerivedNonces.CallsServices(blueprint.Plan) && !release.IsKnownToLack(ClusterFeature.OwnKeys);
+        return DerivedNonces.CallsServices(blueprint.Plan);
     }
 }
 

@@ -23,11 +23,10 @@ internal sealed record SagaState
         FindBreach = change => SagaInvariants.FindViolation(change, plan: null),
         SortKey = saga => StoredStarts.Of(saga.StartedAt),
         Upgrade = LegacySagas.Upgrade,
-        KnowsThirdFormat = true,
-        KnowsFourthFormat = true,
+        LatestFormat = 4,
 
         // After these ends nothing depends on the loops. Of a terminated saga, they tell which items were left done.
-        NeedsSecondFormat = saga => saga is { Loops: not null, Status: not (SagaStatus.Completed or SagaStatus.Compensated) },
+        NeedsEnvelope = saga => saga is { Loops: not null, Status: not (SagaStatus.Completed or SagaStatus.Compensated) },
     };
 
     /// <summary>
