@@ -22,12 +22,6 @@ internal sealed class ObservedEntity(GrainCalls calls, string type, string id) :
         return Accept((await calls.ReadAsync(attempt => Grain.ObserveAsync(request, attempt), cancellationToken).ConfigureAwait(false))!);
     }
 
-    public async Task<Observation<EntityDescription>> ReadFromEarlierSiloAsync(CancellationToken cancellationToken)
-    {
-        var grain = EntityClient.Grain(calls, type, id);
-        return Accept(await calls.ReadAsync(grain.DescribeAsync, cancellationToken).ConfigureAwait(false));
-    }
-
     public Refusal? RefuseAbsence() => null;
 
     public ActorsException ExceptionOf(Refusal refusal)

@@ -23,9 +23,6 @@ internal interface IObservedRecord<T>
     /// <summary>A linearizable read, with retries.</summary>
     Task<Observation<T>> ReadAsync(CancellationToken cancellationToken);
 
-    /// <summary>Reads the record in a way that silos of every release understand.</summary>
-    Task<Observation<T>> ReadFromEarlierSiloAsync(CancellationToken cancellationToken);
-
     /// <summary>Returns why an observer that has seen a version cannot go on after the record is gone; null if it can.</summary>
     Refusal? RefuseAbsence();
 

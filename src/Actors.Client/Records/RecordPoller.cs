@@ -1,8 +1,6 @@
-using Orleans.Serialization;
-
 namespace Actors.Records;
 
-/// <summary>Asks the grain of one record for its changes, one call after the other. It hides failovers and silos of 0.4.0.</summary>
+/// <summary>Asks the grain of one record for its changes, one call after the other. It hides failovers.</summary>
 /// <param name="record">The record.</param>
 /// <param name="places">Limits the reads that no caller waits for. A lost silo interrupts the waits of all its records at once.</param>
 /// <param name="time">The clock of pauses.</param>
@@ -17,15 +15,9 @@ internal sealed class RecordPoller<T>(IObservedRecord<T> record, SemaphoreSlim p
     // Orleans times out a call earlier, unless its own host has ended.
     private static readonly TimeSpan WaitLimit = TimeSpan.FromSeconds(15);
 
-    // An earlier silo logs each call that it does not know.
-    private static readonly TimeSpan EarlierSiloMemory = TimeSpan.FromMinutes(1);
-
     private long? _seen;
-    private long? _metEarlierSilo;
     private int _failedReads;
     private bool _hasWaitFailed;
-
-    private bool IsOnEarlierSilo => _metEarlierSilo is { } met && time.GetElapsedTime(met) < EarlierSiloMemory;
 
     /// <summary>Returns the record, or null if there is nothing to tell yet.</summary>
     /// <param name="reads">Whether the record is needed now, even if it has not changed.</param>
@@ -35,7 +27,9 @@ internal sealed class RecordPoller<T>(IObservedRecord<T> record, SemaphoreSlim p
     {
         try
         {
-            var observation = await (reads ? ReadAsync(interrupted) : FollowAsync(interrupted)).ConfigureAwait(false);
+            var observation = reads
+                ? await record.ReadAsync(interrupted).ConfigureAwait(false)
+                : await FollowAsync(interrupted).ConfigureAwait(false);
             _failedReads = 0;
             _seen = observation?.Version ?? _seen;
             return observation;
@@ -53,8 +47,8 @@ internal sealed class RecordPoller<T>(IObservedRecord<T> record, SemaphoreSlim p
 
     private async Task<Observation<T>?> FollowAsync(CancellationToken interrupted)
     {
-        var pauses = IsOnEarlierSilo;
-        if (_failedReads == 0 && !pauses)
+        var pauses = false;
+        if (_failedReads == 0)
         {
             try
             {
@@ -74,28 +68,11 @@ internal sealed class RecordPoller<T>(IObservedRecord<T> record, SemaphoreSlim p
         await places.WaitAsync(interrupted).ConfigureAwait(false);
         try
         {
-            return await ReadAsync(interrupted).ConfigureAwait(false);
+            return await record.ReadAsync(interrupted).ConfigureAwait(false);
         }
         finally
         {
             places.Release();
         }
-    }
-
-    private async Task<Observation<T>?> ReadAsync(CancellationToken interrupted)
-    {
-        if (!IsOnEarlierSilo)
-        {
-            try
-            {
-                return await record.ReadAsync(interrupted).ConfigureAwait(false);
-            }
-            catch (ActorsException exception) when (exception.InnerException is TypeLoadException or SerializerException)
-            {
-                _metEarlierSilo = time.GetTimestamp();
-            }
-        }
-
-        return await record.ReadFromEarlierSiloAsync(interrupted).ConfigureAwait(false);
     }
 }

@@ -22,13 +22,6 @@ internal sealed class ObservedSaga(GrainCalls calls, string definition, string i
         return Accept((await calls.ReadAsync(attempt => Grain.ObserveAsync(request, attempt), cancellationToken).ConfigureAwait(false))!);
     }
 
-    // Unlike a description, this reply has no open calls, which observers must not get.
-    public async Task<Observation<SagaDescription>> ReadFromEarlierSiloAsync(CancellationToken cancellationToken)
-    {
-        var grain = calls.Grain<ISagaGrain>(SagaKeys.Kind(definition), id);
-        return Accept(await calls.ReadAsync(attempt => grain.AwaitAsync(TimeSpan.Zero, attempt), cancellationToken).ConfigureAwait(false));
-    }
-
     public Refusal? RefuseAbsence()
         => new(ActorsErrorCode.NotFound, $"The saga '{Name}' no longer exists. Its retention has ended, or it was lost in a restore.");
 

@@ -25,7 +25,7 @@ internal sealed partial class LoopReporter(string subscription, GrainCalls calls
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // The event must not fail for this. A silo of release 0.4.0 lacks the method.
+            // The event must not fail for this.
             LogNotRecorded(exception, subscription);
         }
     }

@@ -5,7 +5,6 @@ using Actors.Erasure;
 using Actors.Records;
 using Actors.Security;
 using Actors.Sweeping;
-using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -64,7 +63,7 @@ internal sealed class EntityGrain(
         SetAlarm();
         RetireIfSpent();
         EntityInstruments.Executed(type.Name, reply, Time.GetElapsedTime(started));
-        return LegacyRequests.ReplyFor(call, reply);
+        return reply;
     }
 
     public async Task<EntityReply> DescribeAsync(CancellationToken cancellationToken)

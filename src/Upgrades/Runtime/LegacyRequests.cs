@@ -21,17 +21,4 @@ internal static class LegacyRequests
 
     /// <summary>Whether 0.1.0 would have given the call's receipt this hash.</summary>
     internal static bool HadHash(Guid hash, CommandCall call, EntityType type) => LegacyReceipts.Matches(hash, call, type);
-
-    /// <summary>
-    /// Returns a reply as its caller understands it. A saga of 0.2.0 would take <see cref="ActorsErrorCode.StateUnreadable"/> for final
-    /// and compensate, so it gets a code for which it waits.
-    /// </summary>
-    internal static CommandReply ReplyFor(CommandCall call, CommandReply reply)
-    {
-        if (reply is not CommandReply.Refused { Refusal: { Code: ActorsErrorCode.StateUnreadable } refusal }) return reply;
-
-        var waitsForBuilds = call.RetriedCodes.Contains(WireNames.Of(ActorsErrorCode.UnknownEntityType));
-        if (!waitsForBuilds || call.Retries(refusal)) return reply;
-        return new CommandReply.Refused(refusal with { Code = ActorsErrorCode.UnknownEntityType, Reason = WireNames.Of(refusal.Code) });
-    }
 }

@@ -43,11 +43,6 @@ public sealed class RenameTests
             Assert.Equal(HttpStatusCode.Conflict, reply.StatusCode);
             var seen = await careless.Http.GetFromJsonAsync<JsonElement>("/v1/entities/guest/ada", Cancel);
             Assert.Equal("Ada", seen.GetProperty("state").GetProperty("name").GetString());
-
-            // As a saga of 0.2.0 calls.
-            var call = new CommandCall { Command = "visit", Body = "{}", RequestId = "old", RetriedCodes = ["unknown-entity-type"] };
-            var legacy = await careless.Grains.GetGrain<IEntityGrain>(GrainIds.Of("entity/guest", "ada")).ExecuteAsync(call, Cancel);
-            Assert.Equal(ActorsErrorCode.UnknownEntityType, Assert.IsType<CommandReply.Refused>(legacy).Refusal.Code);
         }
 
         await using var careful = await StartAsync(database, actors => actors.AddEntity<Careful.Guest>());

@@ -109,24 +109,6 @@ public sealed class ObserverTests
         Assert.Null((await reads[^1]).Seen);
     }
 
-    [Fact]
-    public async Task A_silo_that_does_not_know_observers_is_polled_and_later_asked_again()
-    {
-        await using var reader = await JoinAsync(version: 1);
-        _record.Stored = Version(2);
-        await FailAsync(reads: 0);
-        (await _record.NextCallAsync()).Reply.SetException(new ActorsException(Unavailable.Refusal, new TypeLoadException()));
-
-        Assert.Equal("v2", await reader.NextAsync());
-        _record.Stored = Version(3);
-        var next = reader.NextAsync();
-        await AdvanceUntilAsync(next, TimeSpan.FromSeconds(1));
-        Assert.Equal("v3", await next);
-        var call = _record.NextCallAsync();
-        await AdvanceUntilAsync(call, TimeSpan.FromMinutes(1));
-        await call;
-    }
-
     private static Observation<string> Version(long version) => new($"v{version}", version);
 
     private Follower<string?> Observe()
@@ -169,16 +151,12 @@ public sealed class ObserverTests
 
         public string Name => name;
 
-        internal Observation<string> Stored { get; set; } = Observation<string>.Absent;
-
         internal Task<Call> NextCallAsync() => _calls.Reader.ReadAsync().AsTask().WaitAsync(Eventually.DefaultTimeout);
 
         public Task<Observation<string>?> WaitAsync(long seenVersion, CancellationToken cancellationToken)
             => CallAsync(seenVersion).WaitAsync(cancellationToken);
 
         public async Task<Observation<string>> ReadAsync(CancellationToken cancellationToken) => (await CallAsync(seen: null))!;
-
-        public Task<Observation<string>> ReadFromEarlierSiloAsync(CancellationToken cancellationToken) => Task.FromResult(Stored);
 
         public Refusal? RefuseAbsence() => null;
 

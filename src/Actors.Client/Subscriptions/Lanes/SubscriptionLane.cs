@@ -158,8 +158,7 @@ internal sealed partial class SubscriptionLane(
             Lane = new FeedLane(owned.Partition, SubscriptionRules.Lanes),
             Limit = PageSize,
             Wait = read.WaitMax,
-            // A silo of release 0.3.0 ignores Until, and must not read on if the last event of a backlog is lost.
-            PassesLostEvents = read.Backlog is null,
+            PassesLostEvents = true,
             Until = read.Backlog?.Until,
         };
         while (true)

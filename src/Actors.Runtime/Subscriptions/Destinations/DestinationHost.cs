@@ -22,7 +22,7 @@ internal sealed class DestinationHost : IDeliveryTarget, IDisposable
 
     internal DestinationHost(SubscriptionDescription subscription, IServiceProvider services)
     {
-        _configuration = ConfigurationOf(subscription);
+        _configuration = subscription.Configuration!;
         var to = _configuration.To! with { KeySalt = _configuration.KeySalt };
         _concurrency = new SemaphoreSlim(to.ConcurrencyMax ?? SubscriptionRules.ConcurrencyMax);
 
@@ -81,13 +81,9 @@ internal sealed class DestinationHost : IDeliveryTarget, IDisposable
     internal void Observe(SubscriptionDescription? current)
     {
         // With the version of another destination, a late 410 of this one would pause the subscription.
-        if (current is null || !_configuration.Serves(ConfigurationOf(current))) Stop();
+        if (current is null || !_configuration.Serves(current.Configuration!)) Stop();
         else _webhook?.Observe(current.Version);
     }
-
-    /// <summary>A silo of release 0.2.0 names no configuration.</summary>
-    private static SubscriptionConfiguration ConfigurationOf(SubscriptionDescription subscription)
-        => subscription.Configuration ?? new SubscriptionConfiguration { Events = subscription.Events, To = subscription.To };
 
     private sealed class Permit(SemaphoreSlim concurrency, IDisposable? turn) : IDisposable
     {
