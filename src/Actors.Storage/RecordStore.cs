@@ -73,9 +73,6 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     /// <summary>Identifies the store, if several silos can use it; otherwise null. Known after <see cref="MigrateAsync"/>.</summary>
     internal string? SharedIds => FirstMember.Server is not null ? string.Join(',', Map.Founders) : null;
 
-    /// <inheritdoc cref="IDatabaseServer.CreatedAt"/>
-    internal DateTimeOffset? CreatedAt => Members.Where(one => Map.Founders.Contains(one.Id)).Max(one => one.Member.Server?.CreatedAt);
-
     internal IStoreMember FirstMember => _drivers[0].Member;
 
     internal StoreEntries? Entries => HasLimits

@@ -44,7 +44,6 @@ public static class ActorsStreamsSiloBuilderExtensions
         silo.Services.TryAddSingleton<StreamSubscribers>();
         silo.Services.TryAddSingleton<SubscriberRegistry>();
         silo.Services.TryAddSingleton<StreamCodec>();
-        silo.Services.TryAddSingleton<UpgradeGuard>();
         silo.Services.TryAddSingleton<StreamPublisher>();
         var settings = options.ToSettings(SubscriptionPrefix + name, inBatches: false);
         silo.Services.AddKeyedSingleton(name, (services, _) => new StreamSubscription(

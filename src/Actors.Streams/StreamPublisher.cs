@@ -9,8 +9,8 @@ internal sealed record StreamSubscription(SubscriberSettings Settings, Subscribe
 
 /// <summary>Stores what grains publish, or refuses what would not reach the grains of its stream.</summary>
 internal sealed class StreamPublisher(
-    IEnumerable<StreamSubscription> subscriptions, StreamSubscribers subscribers, StreamCodec codec, UpgradeGuard upgrade,
-    GrainCalls calls, ActorsClient actors)
+    IEnumerable<StreamSubscription> subscriptions, StreamSubscribers subscribers, StreamCodec codec, GrainCalls calls,
+    ActorsClient actors)
 {
     private volatile bool _areOpen;
 
@@ -33,8 +33,6 @@ internal sealed class StreamPublisher(
                 + $"Add options.On(\"{kind}\"), and check KeyPrefix.");
         }
 
-        await upgrade.CheckAsync(typeof(T), events).ConfigureAwait(false);
-        if (context is not null) upgrade.WarnOfContext();
         if (!_areOpen) await OpenAsync().ConfigureAwait(false);
         var grain = calls.Grain<IStreamGrain>(kind, key);
         await calls.InvokeAsync(attempt => grain.PublishAsync(command, attempt), repeatable: true, CancellationToken.None).ConfigureAwait(false);

@@ -12,7 +12,7 @@ internal sealed record PreviousRelease(string Commit, string ReportedVersion)
 
     internal static PreviousRelease Last { get; } = new("95e9e67ea7921ff2d37ee683e69a7fe599aa26f9", "0.5.0");
 
-    /// <summary>It knows no timers, moved slots or ids of stores, so it must be kept from them.</summary>
+    /// <summary>Its silos must not run beside this build, and know no timers or moved slots. Its front ends must still work.</summary>
     internal static PreviousRelease Release020 { get; } = new("d474ea3c344224bd43d2e6a4705cb2087e95579e", "0.1.0");
 
     internal string SiloFolder => Path.Combine(Repository.Root, "artifacts", "other-builds", Commit);

@@ -26,11 +26,13 @@ public sealed class RollingRestartTests
     [Fact]
     [AlwaysRun]
     [Seconds(180)]
-    public Task No_request_fails_during_a_rolling_upgrade_from_the_previous_release() => UpgradeFromAsync(PreviousRelease.Last);
+    public Task No_request_fails_during_a_rolling_upgrade_from_the_previous_release()
+        => UpgradeFromAsync(PreviousRelease.Last, hasOldSilos: true);
 
     [Fact]
-    [Seconds(180)]
-    public Task No_request_fails_during_a_rolling_upgrade_from_0_2_0() => UpgradeFromAsync(PreviousRelease.Release020);
+    [Seconds(90)]
+    public Task No_request_fails_while_front_ends_of_0_2_0_use_new_silos_and_are_upgraded()
+        => UpgradeFromAsync(PreviousRelease.Release020, hasOldSilos: false);
 
     [Fact]
     [Seconds(130)]
@@ -50,18 +52,19 @@ public sealed class RollingRestartTests
         }
     });
 
-    private static async Task UpgradeFromAsync(PreviousRelease release)
+    private static async Task UpgradeFromAsync(PreviousRelease release, bool hasOldSilos)
     {
         await release.BuildAsync();
         await RunAsync(
             (silos, fronts, _) => UpgradeAsync(release, silos, fronts),
-            (silos, fronts) => Prepare(release, silos, fronts),
+            (silos, fronts) => Prepare(release, hasOldSilos, silos, fronts),
             UpgradeLoadPause);
     }
 
-    private static void Prepare(PreviousRelease release, IReadOnlyList<NodeProcess> silos, IReadOnlyList<NodeProcess> fronts)
+    private static void Prepare(
+        PreviousRelease release, bool hasOldSilos, IReadOnlyList<NodeProcess> silos, IReadOnlyList<NodeProcess> fronts)
     {
-        foreach (var silo in silos) silo.OtherBuild = release.SiloFolder;
+        foreach (var silo in silos) silo.OtherBuild = hasOldSilos ? release.SiloFolder : null;
         foreach (var front in fronts) front.OtherBuild = release.WebFolder;
 
         // The upgrade tests compatibility, so a slow machine must not fail it. The restarts test the default timeouts.
@@ -84,7 +87,7 @@ public sealed class RollingRestartTests
         var lease = await http.OkAsync(HttpMethod.Post, Leases, new { owner = "holder", ttlSeconds = 600 });
         await AssertBuildsAsync(release, http, silos);
 
-        foreach (var node in silos.Concat(fronts))
+        foreach (var node in silos.Concat(fronts).Where(node => node.OtherBuild is not null))
         {
             node.OtherBuild = null;
             await RestartAsync(node, fronts);

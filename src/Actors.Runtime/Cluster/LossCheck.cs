@@ -1,5 +1,4 @@
 using Actors.Storage;
-using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Orleans.Runtime.Services;
 using Orleans.Services;
@@ -7,17 +6,11 @@ using Orleans.Services;
 namespace Actors.Cluster;
 
 /// <summary>What the store cannot know about lost databases: whether another silo still reaches one, and who needs their events.</summary>
-internal sealed class LossCheck(
-    IServiceProvider services, IStoredCursors cursors, ClusterRelease release, IClusterMembershipService membership)
+internal sealed class LossCheck(IServiceProvider services, IStoredCursors cursors, IClusterMembershipService membership)
     : GrainServiceClient<IDatabaseProbe>(services)
 {
     internal async Task<Refusal?> FindObstacleAsync(string[] databases, CancellationToken cancellationToken)
     {
-        if (!release.Supports(ClusterFeature.Losses))
-        {
-            return Refuse("A silo of an earlier release is running, or one is just starting.", "Repeat the request when all are upgraded.");
-        }
-
         var asking = membership.CurrentSnapshot.Members.Values
             .Where(member => member.Status is SiloStatus.Active or SiloStatus.ShuttingDown)
             .Select(member => AskAsync(member.SiloAddress, databases, cancellationToken));

@@ -1,5 +1,4 @@
 using Actors.Storage;
-using Actors.Upgrades;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 
 namespace Actors.Cluster;
@@ -10,7 +9,6 @@ namespace Actors.Cluster;
 /// </summary>
 internal sealed class PlanCheck(
     StoreAdministration store,
-    ClusterRelease release,
     SiloCalls<IStoreIdService> calls,
     IClusterMembershipService membership,
     ISiloMetadataCache metadata)
@@ -22,10 +20,6 @@ internal sealed class PlanCheck(
     {
         // The store has the better reason.
         if (!store.Growth.CanGrow) return null;
-        if (!release.Supports(ClusterFeature.Growth))
-        {
-            return Refuse("A silo of release 0.2.0 is running, or one is just starting.", "Repeat the request when all are upgraded.");
-        }
 
         var asking = membership.CurrentSnapshot.Members.Values
             .Where(member => member.Status is SiloStatus.Active or SiloStatus.ShuttingDown)

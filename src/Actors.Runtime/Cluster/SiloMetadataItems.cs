@@ -1,14 +1,14 @@
 using System.Globalization;
 using System.Reflection;
-using Actors.Upgrades;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 
 namespace Actors.Cluster;
 
-/// <summary>What each silo tells the others about itself, for operators. Orleans sends it once, when a silo joins.</summary>
+/// <summary>What each silo tells the others about itself. Orleans sends it once, when a silo joins.</summary>
 internal static class SiloMetadataItems
 {
     private const string Host = "actors.host";
+    private const string Release = "actors.release";
     private const string StartedAt = "actors.started-at";
     private const string Version = "actors.version";
 
@@ -19,14 +19,23 @@ internal static class SiloMetadataItems
         var items = new Dictionary<string, string>
         {
             [Host] = Environment.MachineName,
-            [ClusterFeature.ReleaseItem] = $"{typeof(SiloMetadataItems).Assembly.GetName().Version}",
+            [Release] = $"{typeof(SiloMetadataItems).Assembly.GetName().Version}",
             [StartedAt] = TimeProvider.System.GetUtcNow().ToString("O", CultureInfo.InvariantCulture),
         };
         if (version is not null) items[Version] = version;
         return items;
     }
 
-    internal static DateTimeOffset? StartOf(SiloMetadata metadata)
+    /// <summary>Returns a silo's release, such as 0.5. Null if its metadata has not arrived, or it does not run Actors.</summary>
+    internal static Version? ReleaseOf(IReadOnlyDictionary<string, string> metadata)
+    {
+        if (System.Version.TryParse(metadata.GetValueOrDefault(Release), out var version)) return new(version.Major, version.Minor);
+
+        // 0.2.0 names its host, but not its release.
+        return metadata.ContainsKey(Host) ? new(0, 2) : null;
+    }
+
+    private static DateTimeOffset? StartOf(SiloMetadata metadata)
         => metadata.Metadata.TryGetValue(StartedAt, out var at) ? DateTimeOffset.Parse(at, CultureInfo.InvariantCulture) : null;
 
     internal static SiloDescription Describe(ClusterMember silo, SiloMetadata metadata) => new(silo.SiloAddress.ToString(), WireNames.Of(silo.Status))

@@ -3,13 +3,11 @@ using Actors.Records;
 using Actors.Sagas;
 using Actors.Security;
 using Actors.Storage;
-using Actors.Upgrades;
 
 namespace Actors.Erasure;
 
 /// <summary>Decides whether a purge can begin. Once it has, it cannot be refused.</summary>
-internal sealed class PurgeCheck(
-    StoreListings store, StoreAdministration administration, EntityRegistry entities, ClusterRelease release, IGrainFactory grains)
+internal sealed class PurgeCheck(StoreListings store, StoreAdministration administration, EntityRegistry entities, IGrainFactory grains)
 {
     internal async Task<Refusal?> ValidateAsync(PurgeRequest request, CancellationToken cancellationToken)
     {
@@ -18,13 +16,6 @@ internal sealed class PurgeCheck(
         {
             return new Refusal(
                 ActorsErrorCode.NotSupported, "This driver cannot purge. Nothing was changed. Use SQLite or PostgreSQL without a wrapper.");
-        }
-
-        if (!release.Supports(ClusterFeature.Purges))
-        {
-            return new Refusal(
-                ActorsErrorCode.Unavailable,
-                "A silo of a release before 0.4.0 is running, or one is starting. Nothing was changed. Purge when all silos are upgraded.");
         }
 
         if (await administration.AskAsync(one => one.Growth.FindRestAsync(cancellationToken)) is null)

@@ -10,7 +10,6 @@ using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Sends;
 using Actors.Sessions;
-using Actors.Streams;
 using Actors.Subscriptions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -46,7 +45,6 @@ public static class ActorsSiloBuilderExtensions
         silo.Services.AddSchedules();
         silo.Services.AddSends();
         silo.Services.AddSessions();
-        silo.Services.AddStreams();
         silo.Services.AddSubscriptions();
         silo.AddStorageForGrains();
         var actors = new ActorsBuilder(silo.Services);

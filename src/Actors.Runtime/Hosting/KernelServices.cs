@@ -5,7 +5,6 @@ using Actors.Pausing;
 using Actors.Placement;
 using Actors.Storage;
 using Actors.Sweeping;
-using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
@@ -37,7 +36,7 @@ internal static class KernelServices
 
     private static void AddCluster(this IServiceCollection services)
     {
-        services.AddSingleton(typeof(SiloCalls<>)).AddSingleton<ClusterRelease>();
+        services.AddSingleton(typeof(SiloCalls<>));
         services.AddHostedService<ClusterGauges>().AddHostedService<StoreGauges>();
         services.AddSingleton<PlanCheck>().AddSingleton<StoreChanges>().AddHostedService<SlotMoverService>();
         services.AddGrainService<DatabaseProbe>().AddSingleton<LossCheck>();
@@ -62,6 +61,7 @@ internal static class KernelServices
         services.TryAddSingleton<IRecordStore>(provider => provider.GetRequiredService<RecordStore>());
         services.AddSingleton<StoreRecords>().AddSingleton<StoreListings>().AddSingleton<StoreEvents>().AddSingleton<StoreAdministration>();
         services.AddHostedService<StorageStartup>();
+        services.AddSingleton<OtherSilos>().AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReleaseCheck>();
         services.AddGrainService<StoreIdService>().AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SameStoreCheck>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, OneClusterCheck>();
     }

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Erasure;
 using Actors.Records;
-using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 
@@ -9,8 +8,7 @@ namespace Actors.Schedules;
 
 /// <summary>Owns one schedule: decides each run, and sends it when that decision is durable.</summary>
 [Reentrant, GrainType(GrainTypes.Schedule)]
-internal sealed partial class ScheduleGrain(
-    ScheduleTargets targets, ClusterRelease release, ZoneRulesLog zones, ILogger<ScheduleGrain> logger)
+internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLog zones, ILogger<ScheduleGrain> logger)
     : RecordGrain<ScheduleState>(ScheduleState.Type), IScheduleGrain, IRereadingGrain, IVersionedGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
@@ -27,7 +25,7 @@ internal sealed partial class ScheduleGrain(
     public async Task<ScheduleReply> PutAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
     {
         var timed = Timetable.Normalize(schedule, Cell.Image.State?.Schedule);
-        var wrong = Timetable.Validate(timed) ?? CheckRelease(timed);
+        var wrong = Timetable.Validate(timed);
         if (wrong is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = wrong });
         var (target, refusal) = await targets.ReadAsync(Name, timed.Target, Cell.Now.Utc, cancellationToken);
         if (refusal is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = refusal });
@@ -82,15 +80,6 @@ internal sealed partial class ScheduleGrain(
     {
         _ = Work();
         return Task.CompletedTask;
-    }
-
-    private Refusal? CheckRelease(Schedule schedule)
-    {
-        if (!Timetable.IsNewerThanThirdRelease(schedule) || release.Supports(ClusterFeature.ScheduleTimes)) return null;
-        return new Refusal(
-            ActorsErrorCode.Unavailable,
-            "A schedule with a start, an end, a year, or days that match either field needs release 0.4.0 on every silo. "
-            + "Try again when all silos are upgraded and have started.");
     }
 
     private Task Work() => _work = _work.IsCompleted ? WorkAsync() : _work;

@@ -28,8 +28,7 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
         var warning = await selections.FindWarningAsync(selected, cancellationToken);
 
         var marked = command with { To = destinations.MarkSecrets(command.To) };
-        if (destinations.CheckRelease(marked, Cell.Image.State) is { } early) return new SubscriptionReply.Refused(early);
-        var salt = command.To is null ? null : destinations.NewKeySalt();
+        var salt = command.To is null ? null : Guid.NewGuid().ToString("N");
         var reply = await Cell.ExecuteAsync(
             (image, now) => SubscriptionMachine.Open(image, marked, start.Cursor, now, Describe, salt, start.GapUntil));
 

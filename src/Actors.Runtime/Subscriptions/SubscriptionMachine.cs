@@ -131,7 +131,7 @@ internal static class SubscriptionMachine
         ? Decide.Keep<SubscriptionState, bool>(false)
         : Decide.Remove<SubscriptionState, bool>(true, [SubscriptionEvents.Deleted]);
 
-    internal static bool IsUnchanged(SubscriptionState state, OpenSubscription command)
+    private static bool IsUnchanged(SubscriptionState state, OpenSubscription command)
     {
         var hasSameFilters = command.Filters is null || command.Filters.SequenceEqual(state.Filters ?? []);
         return hasSameFilters && state.Events == command.Events && Normalize(state.To) == Normalize(command.To);

@@ -46,8 +46,6 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
 
     public ISlotHost Host { get; }
 
-    public DateTimeOffset? CreatedAt => Guard.Server?.CreatedAt;
-
     public DatabaseEpoch? Epoch => Guard.Server?.Epoch;
 
     internal string Id => Guard.Server?.Id ?? _expectedId;

@@ -37,9 +37,6 @@ internal sealed record SeenBefore(VerifiedServer Server, bool HadSynchronousStan
 /// <param name="EventOffset">See <see cref="MetaKeys.EventOffset"/>.</param>
 internal sealed record VerifiedServer(string Token, string Id, ServerStamp Stamp, DatabaseEpoch Epoch, long EventOffset)
 {
-    /// <inheritdoc cref="IDatabaseServer.CreatedAt"/>
-    internal DateTimeOffset? CreatedAt { get; init; }
-
     /// <inheritdoc cref="ISlotHost.Layout"/>
     internal DatabaseLayout? Layout { get; init; }
 

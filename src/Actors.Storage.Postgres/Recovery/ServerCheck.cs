@@ -42,7 +42,6 @@ internal sealed partial class ServerCheck(string place, RecoveryWrites writes, L
             if (before is null && !stamp.IsComplete) LogWithheld(place);
             return new VerifiedServer(facts.Token, id, stamp, facts.Epoch, facts.EventOffset)
             {
-                CreatedAt = facts.CreatedAt,
                 Layout = facts.Layout,
             };
         }

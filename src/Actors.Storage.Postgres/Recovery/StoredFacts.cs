@@ -40,8 +40,6 @@ internal sealed record StoredFacts(
 
     internal long EventOffset => long.Parse(Get(MetaKeys.EventOffset) ?? "0", CultureInfo.InvariantCulture);
 
-    internal DateTimeOffset? CreatedAt => DatabaseReport.ParseTime(Get(MetaKeys.CreatedAt));
-
     internal DatabaseReport Report => new(Epoch, Now, LastEventAt, DatabaseReport.ParseTime(Get(MetaKeys.BackupAt)))
     {
         Obstacle = Get(MetaKeys.Obstacle),

@@ -60,9 +60,6 @@ internal interface IStoreMember
 /// <summary>What only a database on a server has.</summary>
 internal interface IDatabaseServer
 {
-    /// <summary>When the database was created; null if an earlier release did that.</summary>
-    DateTimeOffset? CreatedAt { get; }
-
     ISlotHost Host { get; }
 
     /// <summary>Whether an exception of <see cref="IStoreMember.InspectAsync"/> only means that it cannot be reached now.</summary>

@@ -10,7 +10,7 @@ public sealed class PreviousReleaseGrowthTests
 
     [Fact]
     [Seconds(70)]
-    public async Task A_silo_of_0_2_0_prevents_the_first_plan_and_cannot_start_after_it()
+    public async Task A_store_of_0_2_0_grows_and_that_release_cannot_start_afterwards()
     {
         await PreviousRelease.Release020.BuildAsync();
         await using var redis = await RedisServer.TryStartAsync(Cancel);
@@ -28,6 +28,7 @@ public sealed class PreviousReleaseGrowthTests
         old.OtherBuild = PreviousRelease.Release020.SiloFolder;
         await old.StartAsync(Cancel);
         await AddToEachAsync(old, expected: 1);
+        await old.StopAsync(Cancel);
         await using var silo = await NodeProcess.StartSiloAsync(settings, Cancel);
         await silo.StopAsync(Cancel);
         silo.Set("Actors:Storage:Databases:1", await postgres.CreateDatabaseAsync("second", Cancel));
@@ -35,15 +36,6 @@ public sealed class PreviousReleaseGrowthTests
         var id = await postgres.ScalarAsync("second", "select value from actors.meta where key = 'id'", Cancel);
         var add = $"/v1/store/databases/{id}/actions/add";
 
-        var (status, problem) = await silo.Http.SendAsync(HttpMethod.Post, add, new { });
-
-        Assert.True(status == HttpStatusCode.Conflict, $"'add' answered {(int)status}: {problem}");
-        Assert.Equal("store-change-refused", problem.Text("code"));
-        Assert.Contains("0.2.0", problem.Text("detail"), StringComparison.Ordinal);
-        Assert.Equal("0", await postgres.ScalarAsync("first", "select count(*) from actors.meta where key = 'layout'", Cancel));
-        await AddToEachAsync(old, expected: 2);
-
-        await old.StopAsync(Cancel);
         await Eventually.ReadAsync(
             () => silo.Http.SendAsync(HttpMethod.Post, add, new { }), answer => answer.Status == HttpStatusCode.Accepted);
         await Eventually.HoldsAsync(() => GrowthOperator.IsIdleAsync(silo.Http), "the plan is complete");
@@ -53,7 +45,7 @@ public sealed class PreviousReleaseGrowthTests
         Assert.NotEqual(0, await old.EndAsync(Cancel));
         Assert.Contains("schema", old.Output[printed..], StringComparison.Ordinal);
         Assert.NotEqual("0", await postgres.ScalarAsync("second", "select count(*) from actors.record", Cancel));
-        await AddToEachAsync(silo, expected: 3);
+        await AddToEachAsync(silo, expected: 2);
     }
 
     private static async Task AddToEachAsync(NodeProcess silo, long expected)

@@ -49,14 +49,6 @@ public sealed class ClusterStartupTests(StartupServers servers) : IClassFixture<
         await JoinWithEmptyDatabaseAsync(PreviousRelease.Last.SiloFolder);
     }
 
-    [Fact]
-    [Seconds(50)]
-    public async Task A_silo_with_an_empty_database_does_not_join_silos_of_0_2_0()
-    {
-        await PreviousRelease.Release020.BuildAsync();
-        await JoinWithEmptyDatabaseAsync(PreviousRelease.Release020.SiloFolder);
-    }
-
     private async Task JoinWithEmptyDatabaseAsync(string? runningBuild)
     {
         var settings = await servers.ClusterAsync();

@@ -75,10 +75,7 @@ public sealed class GrowthCommandTests(SharedPostgres postgres)
         var store = restarted.ServiceProvider.GetRequiredService<IGrainFactory>().GetRecordGrain<IStoreGrain>(GrainTypes.Store, "0");
         var spare = (await store.DescribeAsync(Cancel)).Databases[1].Id;
 
-        // At first, a new silo looks like one of 0.2.0.
-        var reply = await Eventually.ReadAsync(
-            () => store.PlanAsync(new StoreChange(spare, IsDrain: false), Cancel),
-            answer => answer.Refusal?.Detail.Contains("0.2.0", StringComparison.Ordinal) != true);
+        var reply = await store.PlanAsync(new StoreChange(spare, IsDrain: false), Cancel);
 
         Assert.Equal(ActorsErrorCode.StoreChangeRefused, reply.Refusal?.Code);
         Assert.StartsWith($"The silo {cluster.Silos[0].SiloAddress} ", reply.Refusal!.Detail, StringComparison.Ordinal);

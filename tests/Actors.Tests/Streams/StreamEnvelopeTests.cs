@@ -12,44 +12,6 @@ namespace Actors.Tests.Streams;
 [SecondTier]
 public sealed class StreamEnvelopeTests
 {
-    private readonly OtherSilo _other = new();
-
-    [Fact]
-    public async Task A_derived_event_is_refused_until_the_last_silo_of_0_2_0_has_left()
-    {
-        await using var host = await StartAsync();
-        var key = ParityStreams.NewKey<Visit>();
-        _other.IsLegacy = () => true;
-        var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => host.PublishAsync<Visit>(key, new PaidVisit("/a", 1)));
-        Assert.Contains("0.2.0", refused.Message, StringComparison.Ordinal);
-
-        _other.IsLegacy = () => false;
-        await host.PublishAsync<Visit>(key, new PaidVisit("/a", 2));
-        Assert.Equal(new PaidVisit("/a", 2), (await host.FirstAsync(key)).Item);
-    }
-
-    [Fact]
-    public async Task A_derived_event_is_not_refused_because_a_new_silo_is_joining()
-    {
-        await using var host = await StartAsync();
-        var (key, looks) = (ParityStreams.NewKey<Visit>(), 0);
-        _other.IsLegacy = () => Interlocked.Increment(ref looks) <= 2;
-        await host.PublishAsync<Visit>(key, new PaidVisit("/a", 1));
-        Assert.Equal(new PaidVisit("/a", 1), (await host.FirstAsync(key)).Item);
-    }
-
-    [Fact]
-    public async Task What_0_2_0_accepted_is_accepted_beside_it_with_a_warning_about_the_context()
-    {
-        await using var host = await StartAsync();
-        _other.IsLegacy = () => true;
-        RequestContext.Set("tenant", 7);
-        await host.PublishAsync("a", new PlainVisit("/a"));
-        await host.PublishAsync<object>("b", new Visit("/a"));
-        await host.PublishAsync<Figure>("c", new Circle(5));
-        Assert.Single(Warnings(host), warning => warning.Contains("0.2.0", StringComparison.Ordinal));
-    }
-
     [Fact]
     public async Task An_envelope_is_kept_as_long_as_its_event()
     {
@@ -94,12 +56,11 @@ public sealed class StreamEnvelopeTests
            where record.Level == LogLevel.Warning && record.Category!.StartsWith("Actors.Streams", StringComparison.Ordinal)
            select record.Message;
 
-    private Task<ActorsTestHost> StartAsync(string eventRetention = "7.00:00:00") => ActorsTestHost.StartAsync(silo: silo =>
+    private static Task<ActorsTestHost> StartAsync(string eventRetention = "7.00:00:00") => ActorsTestHost.StartAsync(silo: silo =>
     {
         silo.Configuration["Actors:Sweeping:EventRetention"] = eventRetention;
         silo.Services.AddFakeLogging();
         silo.Services.AddSingleton<Inbox>();
-        silo.Services.AddSingleton(_other.CreateRelease);
         silo.AddActorsStreams("actors");
     });
 }

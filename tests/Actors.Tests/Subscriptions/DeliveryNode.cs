@@ -17,14 +17,11 @@ public sealed class DeliveryNode : IAsyncLifetime
 
     internal GrainCallLog Calls { get; } = new();
 
-    internal OtherSilo Other { get; } = new();
-
     public async ValueTask InitializeAsync() => Host = await ActorsTestHost.StartAsync(
         actors => actors.AddEntity<Note>().AddEntity<Copy>().AddSaga<ArchiveNote>(),
         silo =>
         {
             silo.Services.AddSingleton<IIncomingGrainCallFilter>(Calls);
-            silo.Services.AddSingleton(Other.CreateRelease);
             silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
             silo.Configuration["Actors:Outbound:SigningKeys:0"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
             silo.Configuration["Actors:Outbound:SigningKeys:1"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));

@@ -5,7 +5,6 @@ using Actors.Security;
 using Actors.Subscriptions;
 using Actors.Tests.Outbound;
 using Actors.Tests.Support;
-using Actors.Upgrades;
 using Microsoft.Extensions.Diagnostics.Metrics.Testing;
 using static Actors.Tests.Subscriptions.DeliveryNode;
 
@@ -152,29 +151,4 @@ public sealed class UndeliveredEventTests(DeliveryNode node) : IClassFixture<Del
 
         Assert.Equal(expected, lag.GetProperty("IsLowerBound").GetBoolean());
     }
-
-    [Fact]
-    public async Task A_change_waits_for_silos_that_would_lose_events_in_it()
-    {
-        var pull = new { pull = new { } };
-        await node.SubscribeAsync("old", pull);
-        node.Other.IsLegacy = () => true;
-        try
-        {
-            await node.SubscribeAsync("old", pull);
-            var changed = await node.PutAsync("old", new { events = Notes("older"), to = pull }, succeeds: false);
-            var purges = new { kind = "entity/note", types = new[] { FeedEvent.PurgedType } };
-            var asking = await node.PutAsync("purges", new { events = purges, to = pull }, succeeds: false);
-
-            Assert.All([changed, asking], refusal => Assert.Equal("unavailable", refusal.GetProperty("code").GetString()));
-        }
-        finally
-        {
-            node.Other.IsLegacy = () => false;
-        }
-    }
-
-    [Fact]
-    public void A_purge_waits_for_silos_that_would_hand_an_earlier_event_to_a_pull()
-        => Assert.False(ClusterFeature.Purges.IsSupportedBy(new Dictionary<string, string> { [ClusterFeature.ReleaseItem] = "0.3.0" }));
 }

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Actors.Cluster;
 using Actors.Sagas.Definitions;
-using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Orleans.Services;
 
@@ -13,8 +12,7 @@ internal sealed class SagaBuilds(
     SagaRegistry registry,
     SiloCalls<ISagaBuildService> calls,
     IClusterMembershipService membership,
-    ILocalSiloDetails local,
-    ClusterRelease release)
+    ILocalSiloDetails local)
 {
     // The build of a silo never changes, so each is asked once.
     private readonly ConcurrentDictionary<SiloAddress, ImmutableArray<SagaVersion>> _known = [];
@@ -22,8 +20,6 @@ internal sealed class SagaBuilds(
     /// <summary>Returns the classes of all silos together, or null if one does not tell its own.</summary>
     internal async Task<HashSet<SagaVersion>?> AllAsync(CancellationToken cancellationToken)
     {
-        if (!release.Supports(ClusterFeature.SagaBuilds)) return null;
-
         var others = membership.CurrentSnapshot.Members.Values
             .Where(silo => silo.Status == SiloStatus.Active && !silo.SiloAddress.Equals(local.SiloAddress))
             .Select(silo => silo.SiloAddress)

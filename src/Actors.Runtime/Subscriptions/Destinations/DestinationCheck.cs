@@ -1,47 +1,20 @@
 using Actors.Commands;
-using Actors.Feed;
 using Actors.Outbound;
 using Actors.Sagas.Definitions;
-using Actors.Upgrades;
 
 namespace Actors.Subscriptions;
 
 /// <summary>Finds out when a subscription is created what would otherwise fail with every event.</summary>
-internal sealed class DestinationCheck(
-    OutboundCaller caller, SigningKeys keys, ICommandTargets targets, SagaCatalog sagas, ClusterRelease release)
+internal sealed class DestinationCheck(OutboundCaller caller, SigningKeys keys, ICommandTargets targets, SagaCatalog sagas)
 {
-    /// <summary>Returns why a silo of an earlier release would lose events of a subscription with a destination, or null.</summary>
-    /// <param name="command">The new definition.</param>
-    /// <param name="current">The subscription, if it exists.</param>
-    internal Refusal? CheckRelease(OpenSubscription command, SubscriptionState? current)
-    {
-        if (command.To is null) return null;
-        if (command.Events.NamesPurges && !release.Supports(ClusterFeature.PurgeEvents))
-        {
-            return Defer($"The type '{FeedEvent.PurgedType}' needs release 0.5.0");
-        }
-
-        var isChange = current is { To: not null } && !SubscriptionMachine.IsUnchanged(current, command);
-        return isChange && !release.Supports(ClusterFeature.SubscriptionChanges) ? Defer("A change needs release 0.3.0") : null;
-
-        static Refusal Defer(string need) => new(
-            ActorsErrorCode.Unavailable, $"{need} on every silo. Nothing was changed. Try again when all are upgraded and have started.");
-    }
-
     /// <summary>Returns why nothing could be delivered, or null. The destination has passed <see cref="SubscriptionRules"/>.</summary>
     internal async Task<Refusal?> CheckAsync(Destination to, CancellationToken cancellationToken) => to switch
     {
-        { Headers.Count: > 0 } or { ConcurrencyMax: not null } when !release.Supports(ClusterFeature.WebhookOptions) => new Refusal(
-            ActorsErrorCode.Unavailable,
-            "'headers' and 'concurrencyMax' need release 0.3.0 on every silo. Try again when all silos are upgraded and have started."),
         { Command: { } command } => targets.Check(command.Type, command.Name, command.Body),
         { Saga: { } definition } => await CheckAsync(definition, to.Signal, cancellationToken).ConfigureAwait(false),
         { Webhook: { } url } => keys.Missing ?? await caller.CheckAsync(new Uri(url), cancellationToken).ConfigureAwait(false),
         _ => null,
     };
-
-    /// <summary>None beside silos of 0.2.0, which would sign without it.</summary>
-    internal string? NewKeySalt() => release.Supports(ClusterFeature.WebhookOptions) ? Guid.NewGuid().ToString("N") : null;
 
     /// <summary>The key with which the webhook of a subscription verifies requests.</summary>
     internal string KeyOf(SubscriptionDescription subscription)

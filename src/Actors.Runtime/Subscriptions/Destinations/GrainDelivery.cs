@@ -5,7 +5,6 @@ using Actors.Feed;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Telemetry;
-using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Subscriptions;
@@ -17,7 +16,6 @@ internal sealed partial class GrainDelivery(
     ActorsClient actors,
     GrainCalls calls,
     EntityRegistry entities,
-    ClusterRelease release,
     ILogger<GrainDelivery> logger)
 {
     private const string EventTagPrefix = "event:";
@@ -86,7 +84,7 @@ internal sealed partial class GrainDelivery(
                 + "Skip this event, and select one that happens once.");
         }
 
-        // 0.2.0 starts sagas without the tag.
+        // Sagas that 0.2.0 has started have no tag.
         if (saga.StartedBy == $"{GrainTypes.Subscription}/{subscription}") return new DeliveryOutcome.Handled();
 
         const string Taken = "A caller, a handler or a schedule has already started the saga, with the same input.";
@@ -134,13 +132,10 @@ internal sealed partial class GrainDelivery(
     /// </summary>
     private async Task<DeliveryOutcome> ReportRefusalAsync(FeedEvent received, string error, CancellationToken cancellationToken)
     {
-        if (!release.IsKnownToLack(ClusterFeature.RefusedEvents))
-        {
-            var grain = calls.Grain<IRefusalGrain>(GrainTypes.Subscription, subscription);
-            var refused = new RefusedEvent(received.Id, received.Kind, received.Key, received.Type, error);
-            await calls.InvokeAsync(attempt => grain.RecordRefusalAsync(refused, attempt), repeatable: true, cancellationToken)
-                .ConfigureAwait(false);
-        }
+        var grain = calls.Grain<IRefusalGrain>(GrainTypes.Subscription, subscription);
+        var refused = new RefusedEvent(received.Id, received.Kind, received.Key, received.Type, error);
+        await calls.InvokeAsync(attempt => grain.RecordRefusalAsync(refused, attempt), repeatable: true, cancellationToken)
+            .ConfigureAwait(false);
 
         SubscriptionInstruments.Refused(subscription);
         LogRefused(subscription, received.Type, received.Kind, received.Key, received.Id, error);
