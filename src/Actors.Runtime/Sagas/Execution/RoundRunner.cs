@@ -23,6 +23,7 @@ internal sealed partial class RoundRunner(
     LegacyStepReceipts legacyReceipts)
 {
     private readonly SagaCalls _calls = new(sender, legacyReceipts);
+    private readonly SagaLog _log = new(key, logger);
     private CancellationTokenSource? _queueing;
 
     /// <summary>Whether a request has left whose outcome the row does not have.</summary>
@@ -184,7 +185,6 @@ internal sealed partial class RoundRunner(
             if (span is not null) Activity.Current = span;
             if (outcome is not CallOutcome.Failed failure) continue;
             failures.Add(new FailedAttempt(attempt, failure));
-            Log(plan, attempt, failure);
         }
 
         if (batch is not null)
@@ -197,6 +197,7 @@ internal sealed partial class RoundRunner(
 
         var jitter = host.NextJitter();
         reply = await DecideAsync(plan, failures[0].Attempt, (image, now) => SagaStepMachine.Failed(image, plan, failures, jitter, now));
+        foreach (var failed in failures) _log.AttemptFailed(plan, failed, reply.Image.State);
         return reply.Action is SagaAction.AwaitBuild wait ? await AwaitBuildAsync(wait.Why, wait.LeavesDoubt) : reply;
     }
 
@@ -274,24 +275,11 @@ internal sealed partial class RoundRunner(
         }
     }
 
-    private void Log(SagaPlan plan, SagaAttempt attempt, CallOutcome.Failed failure)
-    {
-        // These get the warning that the saga waits.
-        if (failure.Kind is FailureKind.NeedsBuild or FailureKind.NeedsBuildMidway) return;
-        if (failure.Notifier is not null) return;
-        LogAttemptFailed(key, attempt.NameOf(plan.Steps[attempt.Step]), attempt.Undo, attempt.Number, failure.Code, failure.Detail);
-    }
-
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "Saga '{Key}' continues at step '{Step}', whose receipt from before the upgrade may have expired. "
             + "The step or its undo may take effect twice, or the undo not at all. Check the step's target.")]
     private partial void LogReceiptExpired(RecordKey key, string step);
-
-    [LoggerMessage(
-        Level = LogLevel.Information,
-        Message = "Saga '{Key}': step '{Step}' (undo: {Undo}), attempt {Attempt} failed ({Code}): {Detail}")]
-    private partial void LogAttemptFailed(RecordKey key, string step, bool undo, int attempt, string code, string detail);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Saga '{Key}' is waiting ({Code}): {Detail}")]
     private partial void LogWaiting(RecordKey key, string code, string detail);

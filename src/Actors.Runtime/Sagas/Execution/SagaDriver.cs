@@ -29,7 +29,8 @@ internal sealed partial class SagaDriver(
 {
     private readonly SagaWrites _writes = new(key.Key, registry);
     private readonly RoundRunner _rounds = new(
-        key, cell, new SagaWrites(key.Key, registry), host, options, SenderOf(cell, host, time, limits), time, logger, legacyReceipts);
+        key, cell, new SagaWrites(key.Key, registry), host, options, SenderOf(cell, host, time, limits, new(key, logger)),
+        time, logger, legacyReceipts);
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -147,9 +148,10 @@ internal sealed partial class SagaDriver(
     public void Dispose() => _stopping.Dispose();
 
     /// <summary>The repeat of a step in doubt is wanted as long as its undo is.</summary>
-    private static StepSender SenderOf(RecordCell<SagaState> cell, ISagaHost host, TimeProvider time, SagaLimits? limits)
+    private static StepSender SenderOf(RecordCell<SagaState> cell, ISagaHost host, TimeProvider time, SagaLimits? limits, SagaLog log)
         => new(host, time, limits)
         {
+            OnLateException = log.ThrewLate,
             IsWanted = call => SagaRounds.IsWanted(cell.Image.State, call.Blueprint.Plan, call.Attempt with { Undo = !call.IsForward })
                 && SagaHolds.FindMissing(cell.Image.State!, call.Blueprint.Plan, cell.Image.Epoch) is null,
         };

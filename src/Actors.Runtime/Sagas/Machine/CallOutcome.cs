@@ -44,6 +44,9 @@ internal abstract record CallOutcome
 
         /// <summary>The step whose result the definition has asked for in vain, or null.</summary>
         public string? MissingResult { get; init; }
+
+        /// <summary>What the application's code has thrown, or null. It goes to the log, and is never stored.</summary>
+        public Exception? Exception { get; init; }
     }
 }
 

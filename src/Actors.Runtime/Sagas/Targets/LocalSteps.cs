@@ -60,7 +60,7 @@ internal static class LocalSteps
         catch (Exception exception)
         {
             var cause = $"The event '{type}' cannot be stored as JSON. {exception.Message}";
-            return StepFailures.Create(FailureKind.Invalid, SagaErrorCodes.DefinitionFailed, cause);
+            return StepFailures.Create(FailureKind.Invalid, SagaErrorCodes.DefinitionFailed, cause) with { Exception = exception };
         }
 
         if (bytes <= LocalStepRules.EventBytesMax) return null;

@@ -7,6 +7,15 @@ internal sealed class MethodSteps : StepTarget
 {
     internal static MethodSteps Instance { get; } = new();
 
+    /// <summary>Returns what the method of a command has thrown. Null for another kind of command, and for the step's own timeout.</summary>
+    internal static Exception? FindThrown(SagaCommand command, Exception caught) => caught switch
+    {
+        _ when command.Kind != SagaCommand.MethodKind => null,
+        StepMethodException => caught.InnerException,
+        TimeoutException => null,
+        _ => caught,
+    };
+
     internal override Task<CommandReply> SendAsync(StepRequest request, StepSender sender, CancellationToken stopping)
     {
         var command = request.Command with { Invocation = InvocationOf(request.Call, request.Command) };

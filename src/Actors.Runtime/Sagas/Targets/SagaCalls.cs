@@ -135,7 +135,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
-            return StepFailures.Of(exception, request.Call.Step);
+            return StepFailures.Of(exception, request.Call.Step) with { Exception = MethodSteps.FindThrown(request.Command, exception) };
         }
     }
 }

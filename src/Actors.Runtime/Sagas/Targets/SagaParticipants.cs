@@ -72,26 +72,12 @@ internal sealed class SagaParticipants(
             }
             catch (Exception exception) when (command.Key.Length > 0 && exception is (TimeoutException or OrleansException))
             {
-                return UnansweredByGrain(exception);
+                throw StepMethodException.OfGrain(exception);
             }
             catch (Exception exception) when (exception is TimeoutException or RecordFaultException)
             {
-                // These are about one call inside the method, such as a grain's response timeout, and not about the whole step.
-                var code = exception is TimeoutException ? SagaErrorCodes.Timeout : SagaErrorCodes.CallFailed;
-                var detail = $"It is unknown whether the method was executed. {exception.GetType().Name}: {exception.Message}";
-                return new CommandReply.Refused(new Refusal(ActorsErrorCode.OutcomeUnknown, detail) { Reason = code });
+                throw StepMethodException.OfService(exception);
             }
         },
         cancellationToken);
-
-    /// <summary>The message of Orleans names the grain's key, which can be a secret.</summary>
-    private static CommandReply.Refused UnansweredByGrain(Exception exception)
-    {
-        var isTimeout = exception is TimeoutException;
-        var detail = isTimeout
-            ? "The grain did not respond within the response timeout of Orleans. If it needs longer, put [ResponseTimeout] on its method."
-            : $"The call of the grain has failed with {exception.GetType().Name}. The log of Orleans has the cause.";
-        var refusal = new Refusal(ActorsErrorCode.OutcomeUnknown, $"It is unknown whether the step was executed. {detail}");
-        return new CommandReply.Refused(refusal with { Reason = isTimeout ? SagaErrorCodes.Timeout : SagaErrorCodes.CallFailed });
-    }
 }

@@ -26,7 +26,7 @@ internal static class StepCommands
         }
         catch (Exception exception)
         {
-            return StepFailures.OfDefinition(exception, call.Blueprint, inDoubt);
+            return StepFailures.OfDefinition(exception, call.Blueprint, inDoubt) with { Exception = OfApplication(exception, call) };
         }
     }
 
@@ -41,9 +41,12 @@ internal static class StepCommands
         }
         catch (Exception exception)
         {
-            return StepFailures.OfDefinition(exception, call.Blueprint, inDoubt: false);
+            return StepFailures.OfDefinition(exception, call.Blueprint, inDoubt: false) with { Exception = OfApplication(exception, call) };
         }
     }
+
+    /// <summary>Returns the exception if a class has thrown it. A definition in JSON has no code that a stack trace could show.</summary>
+    private static Exception? OfApplication(Exception exception, StepCall call) => call.Blueprint is JsonBlueprint ? null : exception;
 
     /// <summary>Which steps of its group are done differs from one attempt to the next, and the command must not.</summary>
     private static SagaContext WithoutGroup(SagaContext context, StepCall call)

@@ -14,6 +14,7 @@ internal static class StepFailures
 
     internal static CallOutcome.Failed Of(Exception exception, SagaPlanStep step) => exception switch
     {
+        StepMethodException method => Create(FailureKind.Unanswered, method.Code, method.Message),
         RecordFaultException { Code: ActorsErrorCode.Fenced or ActorsErrorCode.RowHeld or ActorsErrorCode.Overloaded } fault
             => Create(FailureKind.Transient, WireNames.Of(fault.Code), fault.Message),
 

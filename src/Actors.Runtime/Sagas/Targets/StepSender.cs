@@ -20,6 +20,9 @@ internal sealed class StepSender(ISagaHost host, TimeProvider time, SagaLimits? 
     /// <summary>Whether the saga, as it is now, still wants the request. It is asked in the turn that sends.</summary>
     internal Func<StepCall, bool> IsWanted { get; init; } = static _ => true;
 
+    /// <summary>Gets what a method throws after the saga has stopped waiting for it.</summary>
+    internal Action<Exception> OnLateException { get; init; } = static _ => { };
+
     /// <summary>Whether a request has left whose outcome is not stored.</summary>
     internal bool HasSent { get; set; }
 
@@ -73,8 +76,22 @@ internal sealed class StepSender(ISagaHost host, TimeProvider time, SagaLimits? 
         }
         catch (TimeoutException)
         {
+            _ = ReportLateExceptionAsync(command, answer);
             await abandoned.CancelAsync();
             throw;
         }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            _ = ReportLateExceptionAsync(command, answer);
+            throw;
+        }
+    }
+
+    private async Task ReportLateExceptionAsync(SagaCommand command, Task answer)
+    {
+        // The activation may have ended by then, so this does not continue on its scheduler.
+        await answer.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (answer.Exception?.InnerException is not { } caught) return;
+        if (MethodSteps.FindThrown(command, caught) is { } thrown) OnLateException(thrown);
     }
 }
