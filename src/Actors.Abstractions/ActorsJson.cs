@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Actors.Contracts;
+using Actors.Records;
 
 namespace Actors;
 
@@ -57,7 +58,8 @@ public static class ActorsJson
     /// <exception cref="JsonException">The text is not valid JSON, or does not match the type.</exception>
     internal static object ReadSent(string json, Type type) => Read(json, type, Sent);
 
-    private static object Read(string json, Type type, JsonSerializerOptions options)
+    /// <inheritdoc cref="ReadSent"/>
+    internal static object Read(string json, Type type, JsonSerializerOptions options)
     {
         try
         {
@@ -66,8 +68,30 @@ public static class ActorsJson
         catch (NotSupportedException exception)
         {
             // The serializer throws this for an object without the "$type" that its declared type needs.
-            StoredJson.CheckDerivedTypes(json, type);
+            StoredJson.CheckDerivedTypes(json, type, options.IncludeFields);
             throw new JsonException("An object has no type discriminator, such as '$type'. Add it.", exception);
+        }
+    }
+
+    /// <summary>Returns a copy of options that also writes and reads public fields, for the results and signals of sagas.</summary>
+    internal static JsonSerializerOptions WithFields(JsonSerializerOptions plain)
+    {
+        var options = new JsonSerializerOptions(plain)
+        {
+            IncludeFields = true,
+            TypeInfoResolver = plain.TypeInfoResolver!.WithAddedModifier(AlwaysWriteFields),
+        };
+        options.MakeReadOnly();
+        return options;
+    }
+
+    /// <summary>Writes fields that ask to be omitted when they are null or default. Otherwise they would look lost.</summary>
+    private static void AlwaysWriteFields(JsonTypeInfo type)
+    {
+        foreach (var member in type.Properties)
+        {
+            if (member.AttributeProvider is not FieldInfo field || !DataFields.IsOnlyForSagas(field)) continue;
+            if (DataFields.IsOmittedWhenEmpty(field)) member.ShouldSerialize = null;
         }
     }
 

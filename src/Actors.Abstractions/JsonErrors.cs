@@ -21,14 +21,15 @@ public static class JsonErrors
     internal static string ExplainSent(Type type, string what, string json, JsonException exception)
         => Explain(type, what, json, exception, ActorsJson.Sent);
 
-    private static string Explain(Type type, string what, string json, JsonException exception, JsonSerializerOptions options)
+    /// <summary>Explains why a text could not be read with these options.</summary>
+    internal static string Explain(Type type, string what, string json, JsonException exception, JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(exception);
         if (exception is HiddenSecretException) return $"The value at {exception.Path} is invalid. {exception.Message}";
         try
         {
-            json = StoredJson.Modernize(json, type);
-            StoredJson.CheckDerivedTypes(json, type);
+            json = StoredJson.Modernize(json, type, options.IncludeFields);
+            StoredJson.CheckDerivedTypes(json, type, options.IncludeFields);
         }
         catch (JsonException contradiction)
         {

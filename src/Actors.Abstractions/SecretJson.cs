@@ -42,7 +42,7 @@ public static class SecretJson
     public static object? Read(string json, Type type, JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(json);
-        return ReadCurrent(StoredJson.Modernize(json, type), type, options);
+        return ReadCurrent(StoredJson.Modernize(json, type, options is { IncludeFields: true }), type, options);
     }
 
     /// <summary>As <see cref="Read"/>, for a text that has no former names and needs no upgrade.</summary>

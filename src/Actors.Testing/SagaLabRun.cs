@@ -1,3 +1,4 @@
+using Actors.Contracts;
 using Actors.Sagas;
 using Actors.Testing.Lab;
 
@@ -53,6 +54,6 @@ public sealed class SagaLabRun
         return _execution = _trial.ExecuteAsync(
             Client.Sagas.Get(definition, Id),
             new StartSaga { Input = ActorsJson.WriteRequest(input) },
-            [.. signals.Select(signal => new SignalSaga(signal.Name, ActorsJson.WriteRequest(signal.Payload)))]);
+            [.. signals.Select(signal => new SignalSaga(signal.Name, SagaJson.WriteSignal(signal.Payload)))]);
     }
 }

@@ -15,11 +15,12 @@ internal static class DeclaredPart
     private static readonly JsonSerializerOptions Writing = new() { Encoder = ActorsJson.Options.Encoder, MaxDepth = Parsing.MaxDepth };
 
     /// <summary>Removes the members that a type does not have, at any depth. Former names and upgrades apply first.</summary>
-    internal static string Of(string json, Type type)
+    internal static string Of(string json, Type type, bool withFields = false)
     {
         try
         {
-            return Change(StoredJson.Modernize(json, type), tree => Trim(tree, JsonShape.Of(type), isSecretMember: false));
+            var shape = JsonShape.Of(type, withFields);
+            return Change(StoredJson.Modernize(json, type, withFields), tree => Trim(tree, shape, isSecretMember: false));
         }
         catch (JsonException)
         {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
@@ -12,21 +13,26 @@ namespace Actors.Contracts;
 /// <summary>The form that a type has in JSON, with what the type declares about its earlier forms.</summary>
 internal sealed class JsonShape
 {
-    private static readonly ConcurrentDictionary<Type, JsonShape> Known = new();
+    private static readonly ConcurrentDictionary<(Type Type, bool WithFields), JsonShape> Known = new();
+    private static readonly JsonSerializerOptions FieldOptions = ActorsJson.WithFields(ActorsJson.Options);
     private static readonly Type[] SetInterfaces = [typeof(ISet<>), typeof(IReadOnlySet<>), typeof(IImmutableSet<>)];
 
     private readonly JsonTypeInfo? _info;
+    private readonly bool _withFields;
+    private readonly ImmutableArray<string> _fields;
     private readonly Lazy<bool> _hasDeclarations;
     private readonly Lazy<bool> _needsWalk;
     private readonly Lazy<bool> _mayChangeByWriting;
 
-    private JsonShape(Type type)
+    private JsonShape(Type type, bool withFields)
     {
         Type = type;
-        _info = Describe(type);
+        _withFields = withFields;
+        _info = Describe(type, withFields ? FieldOptions : ActorsJson.Options);
         Kind = _info?.Kind ?? JsonTypeInfoKind.None;
         var isObject = Kind == JsonTypeInfoKind.Object;
         Members = isObject ? [.. _info!.Properties.Where(member => !member.IsExtensionData).Select(MemberShape.Of)] : [];
+        _fields = [.. Members.Where(member => member.IsRead && member.IsOnlyForSagas).Select(member => member.Name)];
         Removed = [.. type.GetCustomAttributes<RemovedMemberAttribute>().SelectMany(removed => SpellingsOf(removed.Name))];
         HasExtensionData = isObject && _info!.Properties.Any(member => member.IsExtensionData);
         Upgrade = isObject && type.IsAssignableTo(typeof(IUpgradable)) ? UpgradeOf(type) : null;
@@ -58,18 +64,24 @@ internal sealed class JsonShape
     internal EnumShape? Values { get; }
 
     /// <summary>The items of a list, or the values of a dictionary.</summary>
-    internal JsonShape Item => Of(ItemType);
+    internal JsonShape Item => Of(ItemType, _withFields);
 
     internal Type ItemType => _info!.ElementType!;
 
     /// <summary>Whether it is a collection that drops repeated items.</summary>
     internal bool IsSet { get; }
 
+    /// <summary>Whether it restores public fields, which earlier releases did not write.</summary>
+    internal bool HasFields => !_fields.IsEmpty;
+
+    /// <summary>Whether it is a value tuple, whose items are named item1, item2 and so on.</summary>
+    internal bool IsTuple => Type.IsValueType && Type.IsAssignableTo(typeof(ITuple));
+
     /// <summary>Whether it is a number that the serializer rounds instead of refusing it.</summary>
     internal bool IsFractional => Type == typeof(double) || Type == typeof(decimal) || Type == typeof(float) || Type == typeof(Half);
 
     /// <summary>The keys of a dictionary.</summary>
-    internal JsonShape Key => Of(_info!.KeyType!);
+    internal JsonShape Key => Of(_info!.KeyType!, _withFields);
 
     /// <summary>The member that names the derived type; null if the type is not polymorphic.</summary>
     internal string? Discriminator => _info?.PolymorphismOptions?.TypeDiscriminatorPropertyName;
@@ -78,7 +90,7 @@ internal sealed class JsonShape
     internal IEnumerable<(string Name, JsonShape Shape)> Derived
         => from derived in _info?.PolymorphismOptions?.DerivedTypes ?? []
            where derived.TypeDiscriminator is not null
-           select ($"{derived.TypeDiscriminator}", Of(derived.DerivedType));
+           select ($"{derived.TypeDiscriminator}", Of(derived.DerivedType, _withFields));
 
     /// <summary>Whether an object whose discriminator is unknown is read as this type.</summary>
     internal bool IgnoresUnknownTypes => _info?.PolymorphismOptions?.IgnoreUnrecognizedTypeDiscriminators is true;
@@ -107,10 +119,15 @@ internal sealed class JsonShape
     private bool ChangesByWriting => IsSet || IsFractional || Members.Any(member => !member.IsRead);
 
     private bool EscapesSerializer
-        => Upgrade is not null || (HasExtensionData && Declares) || _info?.UnmappedMemberHandling == JsonUnmappedMemberHandling.Skip;
+        => Upgrade is not null
+            || HasFields
+            || (HasExtensionData && Declares)
+            || _info?.UnmappedMemberHandling == JsonUnmappedMemberHandling.Skip;
 
-    internal static JsonShape Of(Type type)
-        => Known.GetOrAdd(type, static type => Nullable.GetUnderlyingType(type) is { } value ? Of(value) : new JsonShape(type));
+    /// <summary>Returns the form of a type. Only the results and signals of sagas have a form with public fields.</summary>
+    internal static JsonShape Of(Type type, bool withFields = false) => Known.GetOrAdd(
+        (type, withFields),
+        static key => Nullable.GetUnderlyingType(key.Type) is { } value ? Of(value, key.WithFields) : new(key.Type, key.WithFields));
 
     /// <summary>A declared name may be that of C# or that of JSON.</summary>
     internal static IEnumerable<string> SpellingsOf(string? name)
@@ -126,6 +143,16 @@ internal sealed class JsonShape
         return Derived.FirstOrDefault(derived => derived.Name == typeName).Shape ?? this;
     }
 
+    /// <summary>
+    /// Returns the fields that an object has lost: the missing items of a tuple, or all fields of another type if it has none of them.
+    /// A writer that ignores fields leaves out all of them. If only some are missing, a later build has added those.
+    /// </summary>
+    internal List<string> FindMissingFields(JsonObject members)
+    {
+        var missing = _fields.Where(name => !members.ContainsKey(name)).ToList();
+        return IsTuple || missing.Count == _fields.Length ? missing : [];
+    }
+
     internal MemberShape? Find(string name)
     {
         foreach (var member in Members)
@@ -136,11 +163,11 @@ internal sealed class JsonShape
         return null;
     }
 
-    private static JsonTypeInfo? Describe(Type type)
+    private static JsonTypeInfo? Describe(Type type, JsonSerializerOptions options)
     {
         try
         {
-            return ActorsJson.Options.GetTypeInfo(type);
+            return options.GetTypeInfo(type);
         }
         catch (Exception exception) when (exception is InvalidOperationException or NotSupportedException or ArgumentException)
         {

@@ -20,6 +20,9 @@ internal enum JsonOrigin
 
     /// <summary>A stored value that will be replaced, so that its unknown members must be kept.</summary>
     State = 4,
+
+    /// <summary>A result in the description of a saga. It can be a response, or a stored value that has lost its fields.</summary>
+    Description = 5,
 }
 
 /// <summary>
@@ -213,9 +216,13 @@ internal sealed class JsonWalk(JsonOrigin origin)
         var lacking = shape.Members.Where(member => member.IsRead && member.IsAlwaysWritten && !stored.ContainsKey(member.Name)).ToList();
         Differs |= unknown.Count + lacking.Count > 0;
 
+        // A response can omit any field, but no service has meant a tuple of zeros.
+        var needsFields = origin != JsonOrigin.Response || shape.IsTuple;
+        if (needsFields && shape.FindMissingFields(stored) is [_, ..] fields) throw Misfits.NoFields(place.Path, fields, shape);
+
         // An unknown member that is null loses nothing.
         var strangers = unknown.Where(member => SecretNodes.Open(member.Value) is not null).Select(member => member.Key).ToList();
-        var hasStrangers = strangers.Count > 0 && origin != JsonOrigin.Response;
+        var hasStrangers = strangers.Count > 0 && origin is not (JsonOrigin.Response or JsonOrigin.Description);
         if (hasStrangers && lacking.Count > 0) throw Misfits.Renamed(place.Path, strangers, lacking, shape);
         if (lacking.Find(member => member.IsRequired) is { } required) throw Misfits.Missing(place.Path, required, shape);
         if (hasStrangers && origin == JsonOrigin.State && place.IsInList) throw Misfits.InList(place.Path, strangers[0], shape);

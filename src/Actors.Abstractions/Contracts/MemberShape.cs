@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Actors.Records;
 
 namespace Actors.Contracts;
 
@@ -36,6 +37,15 @@ internal sealed record MemberShape
 
     internal required bool HasConverter { get; init; }
 
+    /// <inheritdoc cref="DataFields.IsOnlyForSagas"/>
+    internal required bool IsOnlyForSagas { get; init; }
+
+    /// <summary>Whether it is a property that has a value of its own, but neither a setter nor a constructor parameter.</summary>
+    internal required bool IsSetOnlyByConstructor { get; init; }
+
+    /// <summary>Whether the form of its value has public fields.</summary>
+    internal required bool WithFields { get; init; }
+
     /// <summary>Whether it is neither read nor written, as with [JsonIgnore].</summary>
     internal bool IsIgnored => !IsRead && IsNeverWritten;
 
@@ -43,7 +53,7 @@ internal sealed record MemberShape
     internal bool IsComputed => !IsRead && !IsNeverWritten;
 
     /// <summary>The form of its value; null if that is not read, or only its converter knows it.</summary>
-    internal JsonShape? Shape => IsRead && !HasConverter ? JsonShape.Of(Type) : null;
+    internal JsonShape? Shape => IsRead && !HasConverter ? JsonShape.Of(Type, WithFields) : null;
 
     internal static MemberShape Of(JsonPropertyInfo member)
     {
@@ -64,6 +74,9 @@ internal sealed record MemberShape
             IsRequired = member.IsRequired && isAlwaysWritten && !mayBeNull,
             IsSecret = SecretJson.IsSecret(member),
             HasConverter = declared.IsDefined(typeof(JsonConverterAttribute)),
+            IsOnlyForSagas = declared is FieldInfo field && DataFields.IsOnlyForSagas(field),
+            IsSetOnlyByConstructor = member is { Get: not null, AssociatedParameter: null } && DataFields.IsGetOnly(declared),
+            WithFields = member.Options.IncludeFields,
         };
     }
 

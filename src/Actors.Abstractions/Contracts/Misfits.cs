@@ -17,6 +17,11 @@ internal static class Misfits
         path,
         $"lacks '{member.Name}', which {shape.Name} requires. Give {member.CodeName} a default value, or set it in IUpgradable.Upgrade.");
 
+    internal static JsonException NoFields(string path, List<string> fields, JsonShape shape) => At(
+        path,
+        $"lacks {List(fields)} of {shape.Name}. It was stored without these fields, so their values are unknown. "
+        + "Set them in IUpgradable.Upgrade, read the value as another type, or end the saga.");
+
     internal static JsonException InList(string path, string unknown, JsonShape shape) => At(
         path,
         $"has '{unknown}', which {shape.Name} does not store. It cannot be kept in a list. "

@@ -27,14 +27,14 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
 
     /// <summary>Returns a caller's text with the declarations of its type applied. Invalid JSON stays as it is.</summary>
     /// <exception cref="JsonException">A member has two names, a discriminator is wrong, or an upgrade has failed.</exception>
-    internal static string Modernize(string json, Type type)
+    internal static string Modernize(string json, Type type, bool withFields = false)
     {
-        var shape = JsonShape.Of(type);
+        var shape = JsonShape.Of(type, withFields);
         return shape.HasDeclarations ? WalkRequest(json, shape) : json;
     }
 
     /// <exception cref="JsonException">An object in a caller's text names none of the derived types that are allowed there.</exception>
-    internal static void CheckDerivedTypes(string json, Type type) => WalkRequest(json, JsonShape.Of(type));
+    internal static void CheckDerivedTypes(string json, Type type, bool withFields) => WalkRequest(json, JsonShape.Of(type, withFields));
 
     private static string WalkRequest(string json, JsonShape shape)
     {
@@ -66,7 +66,7 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
     /// <inheritdoc cref="Read{T}"/>
     internal StoredValue Read(string json, Type type, JsonOrigin origin = JsonOrigin.Stored)
     {
-        var shape = JsonShape.Of(type);
+        var shape = JsonShape.Of(type, lenient.IncludeFields);
         var mayFit = !shape.NeedsWalk && !shape.DifferedLast;
         if (mayFit && ReadExactly(json, type) is { } fitting)
         {

@@ -17,13 +17,16 @@ internal static class DataFields
     {
         var restored = info.Properties.Where(IsRestored).Select(member => ((MemberInfo)member.AttributeProvider!).Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var fields = Of(info.Type).ToList();
+        var storesFields = info.Options.IncludeFields;
 
         // A property without a field of its own restores one that was written by hand; which one is unknown.
         var restoresOthers = restored.Except(fields.Select(NameOf), StringComparer.OrdinalIgnoreCase).Any();
         return
             from field in fields
-            where !restored.Contains(NameOf(field)) && !IsIgnored(field) && !(restoresOthers && !field.IsPublic && !IsAutomatic(field))
-            select Explain(field);
+            let mayHaveValue = !IsIgnored(field) || (storesFields && IsOmittedWhenEmpty(field))
+            where !restored.Contains(NameOf(field)) && mayHaveValue && !(restoresOthers && !field.IsPublic && !IsAutomatic(field))
+            where !(storesFields && MayBeComputedAgain(field, info))
+            select Explain(field, storesFields);
     }
 
     /// <summary>Returns one sentence for each property that a collection has besides its items, which JSON does not keep.</summary>
@@ -33,12 +36,48 @@ internal static class DataFields
            select $"{Name(field)} would be lost, because JSON stores only the items of a collection. "
                + "Put the collection into a member of a record";
 
+    /// <summary>Whether it is a field without [JsonInclude], which only the results and signals of sagas store.</summary>
+    internal static bool IsOnlyForSagas(FieldInfo field) => !field.IsDefined(typeof(JsonIncludeAttribute));
+
+    /// <summary>Whether the field, or its property, has a [JsonIgnore] that applies only to null or the default value.</summary>
+    internal static bool IsOmittedWhenEmpty(FieldInfo field)
+    {
+        var member = PropertyOf(field) ?? (MemberInfo)field;
+        var condition = member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition;
+        return condition is JsonIgnoreCondition.WhenWritingNull or JsonIgnoreCondition.WhenWritingDefault;
+    }
+
+    /// <summary>Whether a member is an automatic property without a setter.</summary>
+    internal static bool IsGetOnly(MemberInfo member)
+        => member is PropertyInfo { SetMethod: null } && Of(member.DeclaringType!).Any(field => member.Name == PropertyOf(field)?.Name);
+
+    /// <summary>Whether all data of a type is in private fields, as in the value types of other libraries.</summary>
+    internal static bool HasOnlyPrivateData(Type type) => Of(type).All(field => !field.IsPublic && PropertyOf(field) is null);
+
     internal static IEnumerable<FieldInfo> Of(Type type)
     {
         for (var part = type; part is not null && part != typeof(object); part = part.BaseType)
         {
             foreach (var field in part.GetFields(Declared)) yield return field;
         }
+    }
+
+    /// <summary>
+    /// Whether the field is that of a public property which only the constructor that JSON calls can set. It usually gets the same value
+    /// again, as a length that is computed from two dates does. Only a read can tell, by comparing it with the stored value.
+    /// </summary>
+    private static bool MayBeComputedAgain(FieldInfo field, JsonTypeInfo info)
+    {
+        if (PropertyOf(field) is not { SetMethod: null, GetMethod.IsPublic: true } property) return false;
+        if (info.Type.IsValueType && info.CreateObject is not null) return false;
+
+        var constructors = info.Type.GetConstructors(Declared).Where(constructor => !IsCopy(constructor)).ToList();
+        if (constructors is not [var only]) return false;
+
+        // Without parameters, any other type is a container that is filled later, such as a list.
+        return only.GetParameters().Length > 0 || property.PropertyType.IsValueType || property.PropertyType == typeof(string);
+
+        bool IsCopy(ConstructorInfo constructor) => constructor.GetParameters() is [var source] && source.ParameterType == info.Type;
     }
 
     private static bool IsRestored(JsonPropertyInfo member) => member.Set is not null || member.AssociatedParameter is not null || member.IsExtensionData;
@@ -56,11 +95,12 @@ internal static class DataFields
     private static bool IsIgnored(FieldInfo field)
         => field.IsDefined(typeof(JsonIgnoreAttribute)) || PropertyOf(field)?.IsDefined(typeof(JsonIgnoreAttribute)) is true;
 
-    private static string Explain(FieldInfo field)
+    private static string Explain(FieldInfo field, bool storesFields)
     {
         if (PropertyOf(field) is not { } property)
         {
-            return $"{Name(field)} is a field, and fields are not stored. Use a property with 'init', or put [JsonIgnore] on the field";
+            var kind = storesFields ? "a field that is read-only or not public" : "a field, and fields are not stored";
+            return $"{Name(field)} is {kind}. Use a property with 'init', or put [JsonIgnore] on the field";
         }
 
         if (property.GetMethod?.IsPublic is not true) return $"{Name(field)} is not public, so its value would be lost. Make it public with 'init', or put [JsonInclude] on it";

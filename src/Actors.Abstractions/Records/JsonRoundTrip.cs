@@ -25,6 +25,9 @@ internal sealed class JsonRoundTrip
 
     private JsonRoundTrip(JsonSerializerOptions options) => _options = options;
 
+    /// <summary>Whether the options are those of a saga's results and signals.</summary>
+    private bool IsForSagas => _options.IncludeFields;
+
     /// <summary>Returns all problems, in one or two sentences each, without the last full stop.</summary>
     internal static IReadOnlyList<string> Explain(Type type, JsonSerializerOptions options)
         => Explained.GetOrCreateValue(options).GetValue(type, _ => Examine(type, options));
@@ -65,10 +68,13 @@ internal sealed class JsonRoundTrip
         }
     }
 
-    private static string? ValidateByName(Type type)
+    private string? ValidateByName(Type type)
     {
-        if (type == typeof(object)) return "an object, whose type would be lost. Use JsonElement, or a specific type";
-        if (type.IsValueType && type.IsAssignableTo(typeof(ITuple))) return "a value tuple, whose items would be lost. Use a record";
+        // A step gets a JsonElement for an object. That has all values, and a cast to another type throws.
+        if (!IsForSagas && type == typeof(object)) return "an object, whose type would be lost. Use JsonElement, or a specific type";
+
+        var isTuple = type.IsValueType && type.IsAssignableTo(typeof(ITuple));
+        if (!IsForSagas && isTuple) return "a value tuple, whose items would be lost. Use a record";
         if (type.IsAssignableTo(typeof(IAddressable))) return "a reference to a grain, which JSON cannot restore. Store the grain's key";
         return type.IsGenericType && Stacks.Contains(type.GetGenericTypeDefinition())
             ? "a stack, which JSON restores in the opposite order. Use a list"
@@ -128,7 +134,9 @@ internal sealed class JsonRoundTrip
         List<string> lost = fault is null
             ? [.. DataFields.ExplainLost(info)]
             : [$"{place} is of the type {name}, which cannot be created from JSON. {fault}"];
-        if (lost.Count > 0 && info.Type.Namespace?.StartsWith("System", StringComparison.Ordinal) is true)
+        var isOfLibrary = info.Type.Namespace?.StartsWith("System", StringComparison.Ordinal) is true
+            || (IsForSagas && fault is null && DataFields.HasOnlyPrivateData(info.Type));
+        if (lost.Count > 0 && isOfLibrary)
         {
             _faults.Add($"{place} {NotRestored(info.Type)}");
             return;

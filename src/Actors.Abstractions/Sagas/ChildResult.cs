@@ -38,7 +38,7 @@ public sealed class ChildResult
 
         var isResponse = _results.TryGetProperty(ResponsesMember, out var responses)
             && responses.EnumerateArray().Any(name => name.ValueEquals(step.Name));
-        return SagaDataException.Read<TResult>($"The child's result '{step}'", result.GetRawText(), isResponse);
+        return SagaDataException.ReadResult<TResult>($"The child's result '{step}'", result.GetRawText(), isResponse);
     }
 
     private sealed class Converter : JsonConverter<ChildResult>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Actors.Contracts;
 using Actors.Input;
 
 namespace Actors.Sagas;
@@ -17,6 +18,8 @@ internal static class DateOffsets
         RespectRequiredConstructorParameters = false,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip,
     };
+
+    private static readonly JsonSerializerOptions CheckingFields = ActorsJson.WithFields(Checking);
 
     // What the lambda of a time has read. It reads results through its context, and those of children through objects that have none.
     [ThreadStatic]
@@ -57,7 +60,7 @@ internal static class DateOffsets
     {
         try
         {
-            JsonSerializer.Deserialize(json, type, Checking);
+            JsonSerializer.Deserialize(json, type, SagaJson.Of(type).UsesFields ? CheckingFields : Checking);
         }
         catch (JsonException exception) when (exception is not MissingOffsetException)
         {

@@ -9,6 +9,8 @@ internal sealed class ResultTypes
 {
     private readonly OrderedDictionary<string, ResultSource> _sources = new(StringComparer.Ordinal);
 
+    internal IReadOnlyDictionary<string, ResultSource> Sources => _sources;
+
     /// <summary>A sentence that lists the names.</summary>
     internal string Allowed => $"Use one of: {string.Join(", ", _sources.Keys)}.";
 
@@ -17,6 +19,9 @@ internal sealed class ResultTypes
 
     /// <summary>Sets a type that the definition does not declare. Only before the silo starts.</summary>
     internal void Infer(string name, Type type) => _sources[name] = _sources[name] with { Type = type };
+
+    /// <summary>Notes that a lambda reads a result. Only before the silo starts.</summary>
+    internal void NoteRead(string name) => _sources[name] = _sources[name] with { IsRead = true };
 
     internal ResultSource? Find(string name) => _sources.GetValueOrDefault(name);
 
@@ -67,6 +72,9 @@ internal sealed class ResultTypes
 /// <param name="IsLoop">Whether it is an array with a result for each item.</param>
 internal sealed record ResultSource(int Step, Type? Type, bool IsLoop = false)
 {
+    /// <summary>Whether the start has found a lambda that reads it. It does not find every one.</summary>
+    internal bool IsRead { get; init; }
+
     /// <summary>The type that a lambda gets. The loop's own undo gets the result of its item.</summary>
     internal Type? TypeFor(bool isOwnUndo) => IsLoop && !isOwnUndo ? Type?.MakeArrayType() : Type;
 }

@@ -143,7 +143,10 @@ public abstract class SagaBlueprint
 
     /// <summary>Returns the data of an event without the members that a signal does not declare.</summary>
     internal virtual string PayloadOfEvent(string signal, string data)
-        => SignalTypes.FirstOrDefault(known => known.Name == signal).Payload is { } type ? DeclaredPart.Of(data, type) : data;
+    {
+        if (SignalTypes.FirstOrDefault(known => known.Name == signal).Payload is not { } type) return data;
+        return DeclaredPart.Of(data, type, SagaJson.Of(type).UsesFields);
+    }
 
     private protected abstract string Normalize(string id, string json);
 
@@ -247,7 +250,8 @@ internal sealed class SagaBlueprint<TInput>(
 
     internal override string InputOfEvent(string data) => DeclaredPart.Of(data, typeof(TInput));
 
-    internal override string MarkResult(int step, string json) => SecretJson.MarkAs(steps[step].ResultType, json);
+    internal override string MarkResult(int step, string json)
+        => steps[step].ResultType is { } type ? SagaJson.Of(type).MarkSecrets(json) : json;
 
     private protected override string Normalize(string id, string json)
     {
@@ -259,17 +263,13 @@ internal sealed class SagaBlueprint<TInput>(
     private protected override string NormalizeSignal(string signal, string json)
     {
         var type = SignalTypes.First(known => known.Name == signal).Payload;
-        try
-        {
-            var payload = ActorsJson.ReadSent(json, type);
-            DateOffsets.Require(Plan, json, type);
-            return JsonSerializer.Serialize(payload, type, ActorsJson.Options);
-        }
-        catch (JsonException exception) when (exception is not MissingOffsetException)
-        {
-            // The serializer's own sentence names .NET types.
-            throw new JsonException(JsonErrors.ExplainSent(type, "payload", json, exception), exception);
-        }
+        var payload = NormalizePayload(type, json);
+        DateOffsets.Require(Plan, json, type);
+
+        // A client of an earlier release sends no fields. A refusal lets it send again, but only a reader needs the values.
+        var isRead = Results.Find(signal) is { IsRead: true };
+        if (isRead && SagaJson.Of(type).FindMissingFields(json) is { } missing) throw new JsonException($"{missing} Send its fields.");
+        return payload;
     }
 
     private protected override string Explain(string what, string json, JsonException exception)
@@ -282,6 +282,20 @@ internal sealed class SagaBlueprint<TInput>(
     {
         SagaContext<TInput>? typed = null;
         return (undo, item) => steps[step].Key(undo, typed ??= Typed(context, step, undo: false), item);
+    }
+
+    private static string NormalizePayload(Type type, string json)
+    {
+        var format = SagaJson.Of(type);
+        try
+        {
+            return format.Normalize(json);
+        }
+        catch (JsonException exception)
+        {
+            // The serializer's own sentence names .NET types.
+            throw new JsonException(JsonErrors.Explain(type, "payload", json, exception, format.Sent), exception);
+        }
     }
 
     private static ResultTypes ListResults(ImmutableArray<SagaStepBuilder<TInput>> steps)

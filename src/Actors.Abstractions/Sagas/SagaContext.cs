@@ -78,7 +78,7 @@ public class SagaContext<TInput>
 
         try
         {
-            return SagaDataException.Read<TResult>($"The result of '{step}'", json, _context.Responses.Contains(step));
+            return SagaDataException.ReadResult<TResult>($"The result of '{step}'", json, _context.Responses.Contains(step));
         }
         catch (SagaDataException exception) when (source?.TypeFor(source.Step == _undone) is { } written && written != typeof(TResult))
         {
@@ -177,12 +177,19 @@ public sealed class SagaDataException : Exception
     {
     }
 
-    internal static T Read<T>(string what, string json, bool isResponse = false)
+    /// <summary>Reads the input, or an item of a loop.</summary>
+    internal static T Read<T>(string what, string json) => Read(what, json, () => StoredJson.Default.Read<T>(json));
+
+    /// <summary>Reads the result of a step, or the payload of a signal.</summary>
+    internal static T ReadResult<T>(string what, string json, bool isResponse)
+        => Read(what, json, () => (T)SagaJson.Of(typeof(T)).Read(json, isResponse ? JsonOrigin.Response : JsonOrigin.Stored));
+
+    private static T Read<T>(string what, string json, Func<T> read)
     {
         DateOffsets.NoteRead(json, typeof(T));
         try
         {
-            return StoredJson.Default.Read<T>(json, isResponse ? JsonOrigin.Response : JsonOrigin.Stored);
+            return read();
         }
         catch (Exception exception) when (exception is JsonException or NotSupportedException)
         {

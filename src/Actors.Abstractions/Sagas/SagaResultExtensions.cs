@@ -19,13 +19,13 @@ public static class SagaResultExtensions
         try
         {
             // It can be a service's response, or the reply of another build.
-            return StoredJson.Default.Read<TResult>(SecretJson.Reveal(json), JsonOrigin.Response);
+            return (TResult)SagaJson.Of(typeof(TResult)).Read(SecretJson.Reveal(json), JsonOrigin.Description);
         }
         catch (JsonException exception)
         {
             throw new InvalidOperationException(
                 $"The result '{step}' of the saga '{saga.Definition}/{saga.Id}' is no {TypeNames.Of(typeof(TResult))}. "
-                + "Use the handle with which its definition adds the step.",
+                + $"Use the handle with which its definition adds the step. {exception.Message}",
                 exception);
         }
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Actors.Commands;
+using Actors.Contracts;
 
 namespace Actors.Sagas;
 
@@ -98,7 +99,8 @@ internal sealed record StepCommand<TInput>(
             async Task<string> InvokeAsync(IServiceProvider services, StepInvocation? invocation, CancellationToken cancellationToken)
             {
                 var target = (TTarget)callee.Resolve(services, key);
-                return ActorsJson.Write(await method(target, context.During(invocation), cancellationToken).ConfigureAwait(false));
+                var result = await method(target, context.During(invocation), cancellationToken).ConfigureAwait(false);
+                return SagaJson.Of(typeof(TResult)).Write(result);
             }
 
             return new SagaCommand(SagaCommand.MethodKind, key, "", "")

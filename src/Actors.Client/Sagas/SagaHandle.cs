@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Calls;
+using Actors.Contracts;
 using Actors.Records;
 
 namespace Actors.Sagas;
@@ -86,7 +87,7 @@ public sealed class SagaHandle
     public async Task<SagaDescription> SignalAsync(string name, object payload, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(payload);
-        var request = new SignalSaga(name, ActorsJson.WriteRequest(payload));
+        var request = new SignalSaga(name, SagaJson.WriteSignal(payload));
         return (await SubmitAsync((grain, attempt) => grain.SignalAsync(request, attempt), cancellationToken).ConfigureAwait(false)).Saga;
     }
 
@@ -115,7 +116,7 @@ public sealed class SagaHandle
     {
         ArgumentNullException.ThrowIfNull(payload);
         ArgumentNullException.ThrowIfNull(input);
-        var signal = new SignalSaga(name, ActorsJson.WriteRequest(payload));
+        var signal = new SignalSaga(name, SagaJson.WriteSignal(payload));
         var start = new StartSaga { Input = ActorsJson.WriteRequest(input), Tags = [.. tags ?? []] };
         var done = await SubmitAsync((grain, attempt) => grain.SignalOrStartAsync(signal, start, attempt), cancellationToken)
             .ConfigureAwait(false);

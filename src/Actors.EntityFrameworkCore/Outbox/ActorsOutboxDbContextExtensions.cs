@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Actors;
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.EntityFrameworkCore;
 using Actors.Sagas;
 
@@ -57,7 +58,7 @@ public static class ActorsOutboxDbContextExtensions
     public static void SignalSaga<TDefinition>(this DbContext context, string id, string name, object payload)
         where TDefinition : SagaDefinition
     {
-        var message = Messages.Signal(SagaDefinition.NameOf(typeof(TDefinition)), id, name, ActorsJson.WriteRequest(payload));
+        var message = Messages.Signal(SagaDefinition.NameOf(typeof(TDefinition)), id, name, SagaJson.WriteSignal(payload));
         OutboxWriter.Of(context).CheckAndAdd(context, message);
     }
 

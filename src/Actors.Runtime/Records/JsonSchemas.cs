@@ -10,20 +10,23 @@ namespace Actors.Records;
 internal static class JsonSchemas
 {
     private static readonly JsonSerializerOptions Described = Describable(ActorsJson.Options);
+    private static readonly JsonSerializerOptions DescribedWithFields = ActorsJson.WithFields(Described);
 
     /// <summary>Returns the schema of a state as JSON text.</summary>
     internal static string Of(Type type) => Export(type, isRequired: null);
 
     /// <summary>Returns the schema of a command, an input or a signal. It requires the members that a caller must send.</summary>
-    internal static string OfRequest(Type type) => Export(type, member => member.IsRequired && !ActorsJson.MayBeLeftOut(member));
+    internal static string OfRequest(Type type, bool withFields = false)
+        => Export(type, member => member.IsRequired && !ActorsJson.MayBeLeftOut(member), withFields);
 
     /// <summary>Returns the schema of a reply. It requires the members that are always written.</summary>
     internal static string OfReply(Type type) => Export(type, member => member is { Get: not null, ShouldSerialize: null });
 
-    private static string Export(Type type, Func<JsonPropertyInfo, bool>? isRequired)
+    private static string Export(Type type, Func<JsonPropertyInfo, bool>? isRequired, bool withFields = false)
     {
         var options = new JsonSchemaExporterOptions { TreatNullObliviousAsNonNullable = true, TransformSchemaNode = Correct };
-        return Described.GetJsonSchemaAsNode(type, options).ToJsonString(ActorsJson.Options);
+        var described = withFields ? DescribedWithFields : Described;
+        return described.GetJsonSchemaAsNode(type, options).ToJsonString(ActorsJson.Options);
 
         JsonNode Correct(JsonSchemaExporterContext context, JsonNode node)
         {

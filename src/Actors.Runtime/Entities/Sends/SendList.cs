@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
+using Actors.Contracts;
 using Actors.Records;
 using Actors.Storage;
 
@@ -53,7 +54,7 @@ internal static class SendList
                 Kind = kind,
                 Key = send.Id,
                 Command = command,
-                Body = JsonSerializer.Serialize(send.Message, send.Message.GetType(), ActorsJson.Options),
+                Body = BodyOf(send),
                 Chain = chain,
                 Trace = request.Trace,
                 DueAt = now.Utc,
@@ -116,6 +117,13 @@ internal static class SendList
     {
         var blocked = (sends ?? []).Where(send => send.Failure is not null).Select(send => send.Target).ToHashSet();
         return [.. (sends ?? []).Where(send => !blocked.Contains(send.Target))];
+    }
+
+    private static string BodyOf(HandlerSend send)
+    {
+        var type = send.Message.GetType();
+        if (send.Signal is not null) return SagaJson.Of(type).Write(send.Message);
+        return JsonSerializer.Serialize(send.Message, type, ActorsJson.Options);
     }
 
     private static Refusal RefuseCount(int count) => new Refusal(

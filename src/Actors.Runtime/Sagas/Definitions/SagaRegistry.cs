@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Reflection;
+using Actors.Contracts;
 using Actors.Records;
 using Actors.Sagas.Checks;
 
@@ -107,8 +108,10 @@ internal sealed class SagaRegistry
     private static SagaDefinitionDescription Describe(Type definition, SagaBlueprint blueprint)
         => new(blueprint.Plan, JsonSchemas.OfRequest(InputOf(definition)))
         {
-            Signals = [.. blueprint.SignalTypes.Select(one => new SagaSignalDescription(one.Name, JsonSchemas.OfRequest(one.Payload)))],
+            Signals = [.. blueprint.SignalTypes.Select(one => new SagaSignalDescription(one.Name, SchemaOf(one.Payload)))],
         };
+
+    private static string SchemaOf(Type payload) => JsonSchemas.OfRequest(payload, SagaJson.Of(payload).UsesFields);
 
     private static Type InputOf(Type definition)
     {

@@ -12,21 +12,27 @@ internal sealed class ResultCheck(SagaBlueprint blueprint, bool isNewest, IReadO
 {
     private SagaPlan Plan => blueprint.Plan;
 
-    /// <summary>Also tells the blueprint the replies of its commands, so that errors at run time can name them.</summary>
+    /// <summary>Returns the mistakes. Also tells the blueprint the replies of its commands, and which results are read.</summary>
     internal List<ResultFinding> Run()
     {
         var forward = blueprint.Code.Select(step => new SagaCode(step.Do)).ToList();
         foreach (var (step, code) in Plan.Steps.Zip(blueprint.Code)) InferReply(step, code.Command);
 
-        List<ResultFinding> findings = [];
+        var backward = blueprint.Code.Select(step => new SagaCode(step.Undo)).ToList();
+        var reads = forward.Concat(backward).SelectMany(code => code.Reads).Where(ReadsKnownResult).ToList();
+        foreach (var read in reads) blueprint.Results.NoteRead(read.Name);
+
+        List<ResultFinding> findings = [.. ValueCheck.WarnOfUnread(blueprint.Results, reads)];
         for (var i = 0; i < forward.Count; i++)
         {
             findings.AddRange(Check(new Place(i, IsUndo: false, forward[i])));
-            findings.AddRange(Check(new Place(i, IsUndo: true, new SagaCode(blueprint.Code[i].Undo))));
+            findings.AddRange(Check(new Place(i, IsUndo: true, backward[i])));
         }
 
         return [.. findings.OrderByDescending(finding => finding.IsFault).DistinctBy(finding => finding.Text)];
     }
+
+    private bool ReadsKnownResult(ResultRead read) => read.Type is not null && blueprint.Results.Find(read.Name) is not null;
 
     private void InferReply(SagaPlanStep step, Delegate? command)
     {
@@ -40,6 +46,7 @@ internal sealed class ResultCheck(SagaBlueprint blueprint, bool isNewest, IReadO
         var reader = place.IsUndo ? $"The undo of the step '{step.Name}'" : $"The step '{step.Name}'";
         foreach (var read in place.Code.Reads)
         {
+            if (ReadsKnownResult(read) && ValueCheck.ExplainRead(read) is { } loss) yield return new($"{reader} {loss}", IsFault: true);
             if (FindMistake(place, read) is not { } mistake) continue;
             var isSure = read.ByHandle && !(mistake.MayBeUnreached && read.IsInHelper);
             yield return new ResultFinding($"{reader} {mistake.Text}", isSure || StopsEverySaga(place, read));

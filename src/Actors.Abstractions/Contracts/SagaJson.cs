@@ -1,0 +1,141 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Actors.Records;
+
+namespace Actors.Contracts;
+
+/// <summary>
+/// Writes and reads the results and signals of one type. Unlike other stored values, they can have public fields and tuples.
+/// README.md says why no step reads a default in place of a value that was lost.
+/// </summary>
+internal sealed class SagaJson
+{
+    private static readonly ConcurrentDictionary<Type, SagaJson> Known = new();
+    private static readonly JsonSerializerOptions StoredWithFields = ActorsJson.WithFields(ActorsJson.Stored);
+    private static readonly JsonSerializerOptions SentWithFields = ActorsJson.WithFields(ActorsJson.Sent);
+    private static readonly StoredJson FieldReader = new(StoredWithFields);
+
+    private readonly Type _type;
+    private readonly bool _hasGetOnlyMembers;
+
+    private SagaJson(Type type)
+    {
+        _type = type;
+        var allowsFields = AllowsFields(type);
+        var losses = JsonRoundTrip.Explain(type, allowsFields ? StoredWithFields : ActorsJson.Options);
+        Loss = losses.Count > 0 ? $"{losses[0]}." : null;
+
+        // A type that its properties restore keeps the options, and so the text, that earlier releases had for it.
+        var needsOnlyProperties = Loss is null
+            && JsonRoundTrip.Explain(type, ActorsJson.Options).Count == 0
+            && !JsonShape.Of(type, withFields: true).Reachable().Any(shape => shape.HasFields);
+        UsesFields = allowsFields && !needsOnlyProperties;
+        _hasGetOnlyMembers = UsesFields && Shape.Reachable().Any(shape => shape.Members.Any(member => member.IsSetOnlyByConstructor));
+    }
+
+    /// <summary>Whether the type's public fields are written and read.</summary>
+    internal bool UsesFields { get; }
+
+    /// <summary>Says which member JSON cannot restore, and what to change; null if it restores all of them.</summary>
+    internal string? Loss { get; }
+
+    /// <summary>The options that read a caller's text strictly.</summary>
+    internal JsonSerializerOptions Sent => UsesFields ? SentWithFields : ActorsJson.Sent;
+
+    private JsonShape Shape => JsonShape.Of(_type, UsesFields);
+
+    private JsonSerializerOptions Stored => UsesFields ? StoredWithFields : ActorsJson.Stored;
+
+    internal static SagaJson Of(Type type) => Known.GetOrAdd(type, static type => new SagaJson(type));
+
+    /// <summary>Writes the payload of a signal for its sender, as <see cref="ActorsJson.WriteRequest"/> writes a command.</summary>
+    internal static string WriteSignal(object payload)
+    {
+        ArgumentNullException.ThrowIfNull(payload);
+        return Of(payload.GetType()).TryWriteFields(payload) ?? ActorsJson.WriteRequest(payload);
+    }
+
+    /// <summary>Writes a value of the type. If its fields cannot be written, it leaves them out, and the value cannot be read.</summary>
+    internal string Write(object? value) => TryWriteFields(value) ?? JsonSerializer.Serialize(value, _type, ActorsJson.Options);
+
+    /// <summary>Reads a stored result or signal.</summary>
+    /// <exception cref="JsonException">JSON cannot restore the type, or the text does not fit it.</exception>
+    internal object Read(string json, JsonOrigin origin)
+    {
+        if (Loss is not null) throw new JsonException($"{Loss} Make a member that you add 'required', because the stored value lacks it.");
+
+        var (value, current, _) = (UsesFields ? FieldReader : StoredJson.Default).Read(json, _type, origin);
+        if (!_hasGetOnlyMembers) return value;
+
+        var restored = JsonSerializer.SerializeToNode(value, _type, Stored);
+        if (SentValues.FindUnrestored(JsonNode.Parse(current), restored, Shape) is not { } member) return value;
+        throw new JsonException($"{member} has no setter, and its constructor gives it another value than was stored. Give it 'init'.");
+    }
+
+    /// <summary>Returns a caller's text in the form in which it is stored, with marked secrets. It invents no value for a field.</summary>
+    /// <exception cref="JsonException">The text does not fit the type.</exception>
+    internal string Normalize(string json) => Rewrite(json, ActorsJson.Read(json, _type, Sent), ActorsJson.Options);
+
+    /// <summary>Marks the secrets in the result of an operator. The text stays as it is if it has none, or does not fit the type.</summary>
+    internal string MarkSecrets(string json)
+    {
+        try
+        {
+            var marked = Rewrite(json, SecretJson.Read(json, _type, Stored), ActorsJson.Stored);
+            return marked.Contains(SecretJson.Member, StringComparison.Ordinal) ? marked : json;
+        }
+        catch (Exception exception) when (exception is JsonException or NotSupportedException)
+        {
+            // The step that reads the result reports the mismatch.
+            return json;
+        }
+    }
+
+    /// <summary>Says where a caller's valid text has an object without its fields; null if it has none.</summary>
+    internal string? FindMissingFields(string json) => UsesFields ? SentValues.FindMissingFields(Parse(json), Shape, "$") : null;
+
+    private static bool AllowsFields(Type type)
+    {
+        try
+        {
+            _ = StoredWithFields.GetTypeInfo(type);
+            return true;
+        }
+        catch (Exception exception) when (exception is InvalidOperationException or NotSupportedException)
+        {
+            // A field can have the JSON name of its property. The check without fields then says whether anything is lost.
+            return false;
+        }
+    }
+
+    /// <summary>Writes a value that was read from a caller's text, with all that the caller has sent and without invented fields.</summary>
+    private string Rewrite(string json, object? value, JsonSerializerOptions plain)
+    {
+        if (!UsesFields) return JsonSerializer.Serialize(value, _type, plain);
+
+        var text = JsonSerializer.Serialize(value, _type, StoredWithFields);
+        var isRestored = Loss is null && !_hasGetOnlyMembers;
+        if (isRestored && FindMissingFields(json) is null) return text;
+
+        var written = JsonNode.Parse(text);
+        var hasChanged = SentValues.Keep(Parse(json), written, Shape);
+        return hasChanged ? written!.ToJsonString(ActorsJson.Stored) : text;
+    }
+
+    private JsonNode? Parse(string json) => JsonNode.Parse(StoredJson.Modernize(json, _type, UsesFields));
+
+    private string? TryWriteFields(object? value)
+    {
+        if (!UsesFields) return null;
+        try
+        {
+            return JsonSerializer.Serialize(value, _type, StoredWithFields);
+        }
+        catch (Exception)
+        {
+            // A field can hold a cycle, a stream or a getter that throws. The step is done, so only a reader of its result may fail.
+            return null;
+        }
+    }
+}

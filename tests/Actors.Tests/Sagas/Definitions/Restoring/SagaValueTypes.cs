@@ -1,0 +1,145 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Actors.Contracts;
+using Actors.Sagas;
+
+#pragma warning disable CA1051, SA1401, CS0649 // Public fields are what is tested.
+
+namespace Actors.Tests.Sagas.Restoring;
+
+// Results and payloads of the kinds that existing services return, and sagas that have them.
+internal sealed record Order;
+
+internal sealed class Grant
+{
+    public long Cents;
+}
+
+internal sealed class Note
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Text;
+}
+
+internal sealed class Renamed
+{
+    [WasNamed("cents")]
+    public long Amount;
+}
+
+internal sealed class Card
+{
+    public long Cents;
+
+    [Secret]
+    public string? Number { get; init; }
+}
+
+internal sealed class Appointment
+{
+    public DateTimeOffset At;
+}
+
+internal sealed class Node
+{
+    public Node? Parent;
+}
+
+/// <summary>The field and the property would have the same name in JSON.</summary>
+internal sealed class Wrapped
+{
+#pragma warning disable SA1307, IDE1006
+    public long cents;
+#pragma warning restore SA1307, IDE1006
+
+    public long Cents { get => cents; set => cents = value; }
+}
+
+internal sealed class Settable
+{
+    public long Cents { get; set; }
+}
+
+internal sealed class Guarded
+{
+    public long Cents { get; private set; }
+
+    [Secret]
+    public string? Pin { get; private set; }
+}
+
+internal sealed record Invoice(long Net)
+{
+    public long Gross { get; } = Net * 2;
+}
+
+internal sealed record Ticket(long Cents)
+{
+    public Guid Id { get; } = Guid.NewGuid();
+}
+
+internal sealed class Basket
+{
+    public List<long> Prices { get; } = [];
+}
+
+/// <summary>Like Noda Time's type, it has only private state.</summary>
+internal readonly struct Instant(long ticks)
+{
+    private readonly long _duration = ticks;
+
+    public long ToTicks() => _duration;
+}
+
+internal sealed record Estimate(Instant At);
+
+internal sealed record Converted([property: JsonConverter(typeof(InstantConverter))] Instant At);
+
+internal sealed record Offer(string Id, Grant[] Grants);
+
+internal sealed class InstantConverter : JsonConverter<Instant>
+{
+    public override Instant Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+        => new(reader.GetInt64());
+
+    public override void Write(Utf8JsonWriter writer, Instant value, JsonSerializerOptions options)
+        => writer.WriteNumberValue(value.ToTicks());
+}
+
+/// <summary>Has a result that no step reads. Its method returns the service itself.</summary>
+[Saga("returns")]
+internal sealed class Returns<T> : SagaDefinition<Order>
+    where T : notnull
+{
+    protected override void Build(SagaBuilder<Order> saga)
+        => saga.Query(new StepResult<T>("value"), step => step.Do<Func<T>>((make, _, _) => Task.FromResult(make())));
+}
+
+[Saga("reads")]
+internal sealed class Reads<T> : SagaDefinition<Order>
+    where T : notnull
+{
+    private static readonly StepResult<T> Value = new("value");
+
+    protected override void Build(SagaBuilder<Order> saga) => saga
+        .Query(Value, step => step.Do(_ => HttpCommand.Get("https://prices.example/quote")))
+        .FailIf("empty", x => x.Result(Value) is null);
+}
+
+[Saga("waits")]
+internal sealed class Waits<T> : SagaDefinition<Order>
+    where T : class
+{
+    protected override void Build(SagaBuilder<Order> saga) => saga
+        .WaitFor<T>("value", TimeSpan.FromDays(1))
+        .Delay("rest", _ => TimeSpan.Zero);
+}
+
+[Saga("waits-and-reads")]
+internal sealed class WaitsAndReads<T> : SagaDefinition<Order>
+    where T : class
+{
+    protected override void Build(SagaBuilder<Order> saga) => saga
+        .WaitFor<T>("value", TimeSpan.FromDays(1))
+        .FailIf("empty", x => x.Result<T>("value") is null);
+}
