@@ -25,6 +25,10 @@ public sealed record Refusal([property: Id(0)] ActorsErrorCode Code, [property: 
     [Id(4)]
     internal string? Cause { get; init; }
 
+    /// <summary>The exception of the application's code that has led to the refusal, for the log. It never leaves its process.</summary>
+    [field: NonSerialized]
+    internal Exception? Thrown { get; init; }
+
     /// <summary>The detail for the application's own code, and for its operators.</summary>
     internal string Explanation => Cause is null ? Detail : $"{Cause} {Detail}";
 

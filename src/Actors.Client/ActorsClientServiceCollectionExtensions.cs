@@ -7,6 +7,7 @@ using Actors.Sessions;
 using Actors.Telemetry;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 
@@ -62,6 +63,7 @@ public static class ActorsClientServiceCollectionExtensions
 
         var calls = ActivatorUtilities.CreateInstance<GrainCalls>(provider);
         calls.Stopping = provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None;
+        calls.Logger = provider.GetService<ILogger<ActorsClient>>() ?? calls.Logger;
         return calls;
     }
 }

@@ -73,11 +73,9 @@ internal static class Misfits
         bytePositionInLine: null);
 
     // The exception's own message can quote a secret, so only logs get it.
-    internal static JsonException UpgradeFailed(string path, JsonShape shape, Exception cause) => new(
+    internal static UpgradeException UpgradeFailed(string path, JsonShape shape, Exception cause) => new(
         $"{shape.Name}.Upgrade threw {cause.GetType().Name} for the value at '{path}'. It must accept every form that was stored.",
         path,
-        lineNumber: null,
-        bytePositionInLine: null,
         cause);
 
     private static JsonException At(string path, string fault)

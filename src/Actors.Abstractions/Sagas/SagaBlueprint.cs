@@ -20,6 +20,9 @@ public abstract class SagaBlueprint
     /// <summary>Everything that is wrong with the definition; empty if it can run.</summary>
     public ImmutableArray<string> Faults { get; }
 
+    /// <summary>Gets what the definition's code throws while a start or a signal is checked. The caller only gets a refusal.</summary>
+    internal Action<Exception>? OnCheckFailed { get; set; }
+
     /// <summary>The loops whose items have a .NET type.</summary>
     internal virtual IEnumerable<(string Step, Type Type)> ItemTypes => [];
 
@@ -83,6 +86,7 @@ public abstract class SagaBlueprint
         }
         catch (JsonException exception)
         {
+            ReportUpgrade(exception);
             return ("", new Refusal(ActorsErrorCode.InvalidRequest, Explain($"input of the saga '{Plan.Definition}'", json, exception)));
         }
     }
@@ -105,6 +109,7 @@ public abstract class SagaBlueprint
         }
         catch (JsonException exception)
         {
+            ReportUpgrade(exception);
             return ("", new Refusal(ActorsErrorCode.InvalidRequest, $"The payload of the signal '{signal}' is not valid. {exception.Message}"));
         }
     }
@@ -160,6 +165,11 @@ public abstract class SagaBlueprint
     private protected virtual KeyOf ItemKeys(int step, SagaContext context) => throw new NotSupportedException();
 
     private protected delegate string KeyOf(bool undo, LoopItem? item);
+
+    private void ReportUpgrade(JsonException failure)
+    {
+        if (UpgradeException.CauseOf(failure) is { } thrown) OnCheckFailed?.Invoke(thrown);
+    }
 
     private Refusal? ValidateKeys(SagaContext context)
     {

@@ -12,7 +12,7 @@ internal static class StartTimes
     /// <param name="now">The time of the start; null to leave out the range of dates.</param>
     internal static Refusal? Validate(SagaBlueprint blueprint, string id, string input, DateTimeOffset? now = null)
     {
-        if (blueprint.Plan.HasComputedDeadline && FindFault(() => DeadlineOf(blueprint, id, input), now) is { } deadline)
+        if (blueprint.Plan.HasComputedDeadline && FindFault(blueprint, () => DeadlineOf(blueprint, id, input), now) is { } deadline)
         {
             return Refuse($"The deadline {deadline}");
         }
@@ -21,7 +21,7 @@ internal static class StartTimes
         {
             // A condition can be what protects its steps from such an input.
             if (!step.HasComputedTime || step.When is not null) continue;
-            var fault = FindFault(() => blueprint.TimeAtStart(index, Forecast(id, input)), now);
+            var fault = FindFault(blueprint, () => blueprint.TimeAtStart(index, Forecast(id, input)), now);
             if (fault is not null) return Refuse($"The time of the step '{step.Name}' {fault}");
         }
 
@@ -41,7 +41,7 @@ internal static class StartTimes
         }
     }
 
-    private static string? FindFault(Func<SagaTime?> compute, DateTimeOffset? now)
+    private static string? FindFault(SagaBlueprint blueprint, Func<SagaTime?> compute, DateTimeOffset? now)
     {
         try
         {
@@ -55,6 +55,7 @@ internal static class StartTimes
         }
         catch (Exception exception)
         {
+            blueprint.OnCheckFailed?.Invoke(exception);
             return $"cannot be computed. {exception.GetType().Name}: {exception.Message}";
         }
     }

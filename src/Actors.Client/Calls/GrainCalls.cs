@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using Actors.Records;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Orleans.Serialization;
 
@@ -41,6 +43,9 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     /// Is cancelled when the application begins to stop. A web server then waits for its requests, also for endless ones.
     /// </summary>
     internal CancellationToken Stopping { get; set; }
+
+    /// <summary>Gets the exceptions of the application's code that the client runs in the background.</summary>
+    internal ILogger Logger { get; set; } = NullLogger.Instance;
 
     /// <summary>Limits the new work of this process.</summary>
     internal Admission Admission { get; init; } = new(options.Value, TimeProvider.System);

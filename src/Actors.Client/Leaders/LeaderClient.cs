@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Actors.Calls;
 using Actors.Leaders.Partitions;
 using Actors.Records;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Leaders;
 
@@ -10,6 +11,9 @@ public sealed class LeaderClient(GrainCalls calls, TimeProvider time)
 {
     /// <summary>Partition groups: divides a fixed number of partitions among the members of a group.</summary>
     public PartitionClient Partitions { get; } = new(calls, time);
+
+    /// <inheritdoc cref="GrainCalls.Logger"/>
+    internal ILogger Logger => calls.Logger;
 
     /// <summary>Campaigns and waits until elected, in the order of the role's <see cref="LeaderPolicy"/>.</summary>
     /// <param name="role">The name of the role: 1 to 512 bytes of UTF-8 without control characters and '/'.</param>

@@ -30,7 +30,8 @@ public sealed class LeaderHandle : IAsyncDisposable
         Term = won.Term;
         YieldRequested = _yield.Token;
         OnReply(won);
-        _keeper = new LeaseKeeper(time, campaign.Ttl, HolderDeadline.After(time, sent, campaign.Ttl), HeartbeatAsync, stopAllowance);
+        var deadline = HolderDeadline.After(time, sent, campaign.Ttl);
+        _keeper = new LeaseKeeper(time, campaign.Ttl, deadline, HeartbeatAsync, stopAllowance, leaders.Logger);
     }
 
     /// <summary>The name of the role.</summary>
@@ -129,6 +130,6 @@ public sealed class LeaderHandle : IAsyncDisposable
     private void OnReply(LeaderReply.Leading leading)
     {
         // Callbacks are user code: they run on another thread.
-        if (leading.YieldRequested is not null) _ = _yield.CancelAsync();
+        if (leading.YieldRequested is not null) _yield.CancelInBackground(_leaders.Logger);
     }
 }

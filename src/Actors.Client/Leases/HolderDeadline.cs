@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace Actors.Leases;
 
 /// <summary>
@@ -11,6 +13,7 @@ internal sealed class HolderDeadline : IDisposable
     private static readonly TimeSpan TickMax = TimeSpan.FromSeconds(1);
 
     private readonly TimeProvider _time;
+    private readonly ILogger? _logger;
     private readonly CancellationTokenSource _passed = new();
     private readonly Lock _lock = new();
     private readonly ITimer _timer;
@@ -19,8 +22,10 @@ internal sealed class HolderDeadline : IDisposable
 
     /// <param name="time">The holder's clock. Only its monotonic side is used.</param>
     /// <param name="deadline">A timestamp of <paramref name="time"/>; see <see cref="After"/>.</param>
-    internal HolderDeadline(TimeProvider time, long deadline)
+    /// <param name="logger">Gets the exceptions of the callbacks of <see cref="Passed"/>.</param>
+    internal HolderDeadline(TimeProvider time, long deadline, ILogger? logger = null)
     {
+        _logger = logger;
         _time = time;
         _deadline = deadline;
         Passed = _passed.Token;
@@ -63,7 +68,7 @@ internal sealed class HolderDeadline : IDisposable
         }
 
         // Callbacks are user code: they run on another thread. The token is cancelled before this returns.
-        _ = _passed.CancelAsync();
+        _passed.CancelInBackground(_logger);
     }
 
     /// <summary>Stops the timer, because the lease was released.</summary>

@@ -1,4 +1,5 @@
 using Actors.Telemetry;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Leases;
 
@@ -27,14 +28,21 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     /// <param name="warningTime">
     /// How long before the deadline <see cref="Warned"/> is cancelled. If zero, at the same time as <see cref="Lost"/>.
     /// </param>
+    /// <param name="logger">Gets the exceptions of the holder's callbacks.</param>
     internal LeaseKeeper(
-        TimeProvider time, TimeSpan ttl, long deadline, Func<CancellationToken, Task<long?>> renew, TimeSpan warningTime = default)
+        TimeProvider time,
+        TimeSpan ttl,
+        long deadline,
+        Func<CancellationToken, Task<long?>> renew,
+        TimeSpan warningTime = default,
+        ILogger? logger = null)
     {
         _time = time;
         _renew = renew;
         _warningTime = warningTime;
-        _deadline = new HolderDeadline(time, deadline);
-        _warning = warningTime > TimeSpan.Zero ? new HolderDeadline(time, HolderDeadline.After(time, deadline, -warningTime)) : _deadline;
+        _deadline = new HolderDeadline(time, deadline, logger);
+        var warningAt = HolderDeadline.After(time, deadline, -warningTime);
+        _warning = warningTime > TimeSpan.Zero ? new HolderDeadline(time, warningAt, logger) : _deadline;
         _renewals = KeepAsync(ttl / 3);
     }
 

@@ -24,10 +24,10 @@ internal sealed class HeldLock : IAsyncDisposable
 
     /// <summary>For a lease with a TTL of its own, which this renews.</summary>
     internal HeldLock(LockClient locks, string name, LockGrant grant, TimeSpan ttl, TimeProvider time)
-        : this(locks, name, grant, new LeaseSignals(name, grant.LeaseId))
+        : this(locks, name, grant, new LeaseSignals(name, grant.LeaseId, locks.Logger))
     {
         _ttl = ttl;
-        _keeper = new LeaseKeeper(time, ttl, grant.Deadline, RenewAsync);
+        _keeper = new LeaseKeeper(time, ttl, grant.Deadline, RenewAsync, logger: locks.Logger);
     }
 
     private HeldLock(LockClient locks, string name, LockGrant grant, LeaseSignals signals)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using Actors.Calls;
 using Actors.Sessions;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Locks;
 
@@ -19,7 +20,11 @@ public sealed class LockClient
         _calls = new LockCalls(calls, time);
         _time = time;
         _sessions = sessions;
+        Logger = calls.Logger;
     }
+
+    /// <inheritdoc cref="GrainCalls.Logger"/>
+    internal ILogger Logger { get; }
 
     /// <summary>Acquires a lock and keeps it until the handle is disposed of.</summary>
     /// <param name="name">The name of the lock: 1 to 512 bytes of UTF-8 without control characters and '/'.</param>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Leases;
 
 namespace Actors.Locks;
 
@@ -39,5 +40,5 @@ public sealed class LockSetHandle : IAsyncDisposable
 
     internal static Task ReleaseAsync(IEnumerable<LockHandle> handles) => Task.WhenAll(handles.Select(handle => handle.DisposeAsync().AsTask()));
 
-    private void Lose() => _ = _lost.CancelAsync();
+    private void Lose() => _lost.CancelInBackground(_handles[0].Signals.Logger);
 }

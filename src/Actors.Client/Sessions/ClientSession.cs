@@ -49,7 +49,7 @@ internal sealed class ClientSession : IAsyncDisposable
     /// <summary>Adds a lease. Must be called before the lease is requested, so that no note about it is missed.</summary>
     internal LeaseSignals Add(string subject, string leaseId)
     {
-        var lease = new LeaseSignals(subject, leaseId);
+        var lease = new LeaseSignals(subject, leaseId, _sessions.Logger);
         lock (_lock)
         {
             _leases.Add(lease.Key, lease);

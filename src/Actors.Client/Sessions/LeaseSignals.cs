@@ -1,7 +1,10 @@
+using Actors.Leases;
+using Microsoft.Extensions.Logging;
+
 namespace Actors.Sessions;
 
 /// <summary>Notifies the holder of a lease.</summary>
-internal sealed class LeaseSignals(string subject, string leaseId) : IDisposable
+internal sealed class LeaseSignals(string subject, string leaseId, ILogger? logger = null) : IDisposable
 {
     private readonly CancellationTokenSource _lost = new();
     private readonly CancellationTokenSource _revoked = new();
@@ -11,6 +14,9 @@ internal sealed class LeaseSignals(string subject, string leaseId) : IDisposable
     internal event Action? Losing;
 
     internal (string Subject, string LeaseId) Key => (subject, leaseId);
+
+    /// <summary>Gets the exceptions of the holder's callbacks.</summary>
+    internal ILogger? Logger => logger;
 
     internal CancellationToken Lost => _lost.Token;
 
@@ -35,6 +41,6 @@ internal sealed class LeaseSignals(string subject, string leaseId) : IDisposable
     {
         if (_ended) return;
         Reason = reason ?? Reason;
-        _ = signal.CancelAsync();
+        signal.CancelInBackground(logger);
     }
 }

@@ -1,11 +1,15 @@
 using Actors.Calls;
 using Actors.Records;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Sessions;
 
 /// <summary>Opens, renews and ends sessions, for callers that manage them themselves. Calls are repeated until their deadline.</summary>
 public sealed class SessionClient(GrainCalls calls, TimeProvider time)
 {
+    /// <inheritdoc cref="GrainCalls.Logger"/>
+    internal ILogger Logger => calls.Logger;
+
     /// <summary>Opens a session, or finds it open if this is a repeat. The owner may trust it for its TTL, counted from before this call.</summary>
     /// <param name="sessionId">The id: 1 to 512 bytes of UTF-8 without control characters and '/'. Generate a new random one for each session.</param>
     /// <param name="command">The owner and the TTL of the session.</param>

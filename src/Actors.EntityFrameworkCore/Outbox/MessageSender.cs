@@ -26,11 +26,12 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
         }
         catch (ActorsException exception)
         {
-            return Failure.Of(exception.Refusal);
+            return Failure.Of(exception.Refusal) with { Thrown = exception.InnerException };
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            return Failure.Of(new Refusal(ActorsErrorCode.OutcomeUnknown, $"{exception.GetType().Name}: {exception.Message}"));
+            var unknown = new Refusal(ActorsErrorCode.OutcomeUnknown, $"{exception.GetType().Name}: {exception.Message}");
+            return Failure.Of(unknown) with { Thrown = exception };
         }
     }
 
@@ -94,6 +95,9 @@ internal sealed record Failure(string Code, string Detail)
         "message-too-old",
         "The target may have forgotten an earlier attempt, so no more are made. "
         + "Drop the message if it has taken effect, or else retry it.");
+
+    /// <summary>The exception behind the failure, for the log; null if the target has refused the message.</summary>
+    internal Exception? Thrown { get; init; }
 
     internal static Failure Of(Refusal refusal)
         => new(Storable(refusal.Reason ?? WireNames.Of(refusal.Code)), Storable(refusal.Explanation));

@@ -26,7 +26,7 @@ internal sealed partial class OutboxCourier(
         }
 
         instruments.Count("failed");
-        if (failure.Code != message.ErrorCode) LogFailed(logger, message.Id, message.Target, failure.Code);
+        if (failure.Code != message.ErrorCode) LogFailed(logger, failure.Thrown, message.Id, message.Target, failure.Code);
         var next = time.GetUtcNow() + Retries.After(message.Attempts + 1, Random.Shared.NextDouble());
         await table.FailAsync(message, failure, next.ToUnixTimeMilliseconds(), cancellationToken).ConfigureAwait(false);
         await table.SetDueAsync(target, next.ToUnixTimeMilliseconds(), cancellationToken).ConfigureAwait(false);
@@ -44,7 +44,7 @@ internal sealed partial class OutboxCourier(
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "The outbox message {MessageId} to {Target} has failed with '{Code}'. Later messages to that target wait for it.")]
-    private static partial void LogFailed(ILogger logger, Guid messageId, string target, string code);
+    private static partial void LogFailed(ILogger logger, Exception? exception, Guid messageId, string target, string code);
 }
 
 /// <summary>What became of a target's next message.</summary>

@@ -37,7 +37,7 @@ internal sealed partial class ComparerCheck(string type, Type stateType)
         catch (Exception exception)
         {
             // Users' getters and constructors can throw anything, and the command is committed.
-            LogFailed(logger, exception, type);
+            if (_reported.TryAdd(command.GetType().ToString(), true)) LogFailed(logger, exception, type);
         }
     }
 
@@ -70,6 +70,6 @@ internal sealed partial class ComparerCheck(string type, Type stateType)
             + "Normalize the keys, or set the comparer again in the member's init accessor.")]
     private static partial void LogLost(ILogger logger, string place, string type);
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "Could not check the sets and dictionaries of the entity type '{Type}'.")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not check the sets and dictionaries of the entity type '{Type}'.")]
     private static partial void LogFailed(ILogger logger, Exception exception, string type);
 }

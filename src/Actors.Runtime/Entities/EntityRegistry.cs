@@ -5,18 +5,21 @@ using Actors.Contracts;
 using Actors.Feed;
 using Actors.Records;
 using Actors.Security;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Entities;
 
 /// <summary>The entity types of this silo.</summary>
-internal sealed class EntityRegistry : ICommandTargets, IRenamedEvents
+internal sealed partial class EntityRegistry : ICommandTargets, IRenamedEvents
 {
     private readonly FrozenDictionary<string, EntityType> _types;
     private readonly Lazy<ImmutableArray<EntityTypeDescription>> _descriptions;
+    private readonly ILogger _logger;
 
-    public EntityRegistry(IEnumerable<EntityRegistration> registrations, IOptions<EntityOptions> options)
+    public EntityRegistry(IEnumerable<EntityRegistration> registrations, IOptions<EntityOptions> options, ILogger<EntityRegistry> logger)
     {
+        _logger = logger;
         var wrong = new List<string>();
         _types = Read(registrations, options.Value, wrong).ToFrozenDictionary(type => type.Name);
         _descriptions = new(() => [.. _types.Values.OrderBy(type => type.Name, StringComparer.Ordinal).Select(type => type.Describe())]);
@@ -43,10 +46,14 @@ internal sealed class EntityRegistry : ICommandTargets, IRenamedEvents
         try
         {
             found.Read(command, body ?? "{}", out var refusal);
-            return refusal;
+            if (refusal?.Thrown is not { } thrown) return refusal;
+
+            LogCheckFailed(_logger, thrown, command, type);
+            return refusal with { Thrown = null };
         }
         catch (Exception exception)
         {
+            LogCheckFailed(_logger, exception, command, type);
             return HandlerFailures.Refuse(command, exception, found.HasSecrets(command)) with
             {
                 Detail = $"The constructor or a setter of the command '{command}' has thrown {exception.GetType().Name}. "
@@ -91,6 +98,9 @@ internal sealed class EntityRegistry : ICommandTargets, IRenamedEvents
         wrong.AddRange(UnhandledCommands.Explain(classes));
         return [.. types.Values.Select(entry => entry.Type)];
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Reading the command '{Command}' for the entity type '{Type}' has thrown.")]
+    private static partial void LogCheckFailed(ILogger logger, Exception exception, string command, string type);
 }
 
 /// <summary>An entity class that the host has registered.</summary>

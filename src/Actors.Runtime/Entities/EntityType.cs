@@ -103,7 +103,7 @@ internal sealed class EntityCommandReader<TEntity, TState, TCommand, TReply> : E
             var detail = isStored
                 ? $"The stored command '{Name}' does not fit this build. {exception.Message}"
                 : JsonErrors.ExplainSent(typeof(TCommand), $"body of the command '{Name}'", body, exception);
-            refusal = new Refusal(ActorsErrorCode.InvalidCommand, detail);
+            refusal = new Refusal(ActorsErrorCode.InvalidCommand, detail) { Thrown = UpgradeException.CauseOf(exception) };
             return null;
         }
     }

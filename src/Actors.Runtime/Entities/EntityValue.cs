@@ -75,7 +75,8 @@ internal sealed class EntityValue
         catch (JsonException exception)
         {
             var detail = $"This build cannot read the entity, so nothing was changed. {exception.Message}";
-            return new Refusal(ActorsErrorCode.StateUnreadable, detail).With("path", exception.Path ?? "$");
+            return new Refusal(ActorsErrorCode.StateUnreadable, detail) { Thrown = UpgradeException.CauseOf(exception) }
+                .With("path", exception.Path ?? "$");
         }
     }
 }

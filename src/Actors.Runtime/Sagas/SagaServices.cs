@@ -6,6 +6,7 @@ using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Sagas;
 
@@ -49,7 +50,8 @@ internal static class SagaServices
             try
             {
                 var classes = provider.GetServices<SagaDefinitionType>();
-                return new SagaRegistry(classes, new SagaActivator(provider, services), new MissingTargets(provider));
+                var logger = provider.GetService<ILogger<SagaRegistry>>();
+                return new SagaRegistry(classes, new SagaActivator(provider, services), new MissingTargets(provider), logger);
             }
             finally
             {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Leases;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Leaders.Partitions;
 
@@ -7,7 +8,7 @@ namespace Actors.Leaders.Partitions;
 /// One membership in a group. Heartbeats are sent one at a time, so that their replies are applied in the order in which the group sent
 /// them.
 /// </summary>
-internal sealed class JoinedGroup : IAsyncDisposable
+internal sealed partial class JoinedGroup : IAsyncDisposable
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
@@ -192,7 +193,7 @@ internal sealed class JoinedGroup : IAsyncDisposable
 
     private void Start(PartitionTerm owned)
     {
-        var work = PartitionWork.Start(_group, _heartbeat.Member, owned, _run);
+        var work = PartitionWork.Start(_group, _heartbeat.Member, owned, _run, _groups.Logger);
         _works.Add(owned.Partition, work);
         _ = NoticeAsync(work);
     }
@@ -218,6 +219,8 @@ internal sealed class JoinedGroup : IAsyncDisposable
         catch (Exception exception)
 #pragma warning restore CA1031
         {
+            // Completion has only the first exception, and the application may never look at it.
+            LogWorkFailed(_groups.Logger, exception, work.Owned.Partition, _group);
             _failure.TrySetException(exception);
         }
 
@@ -242,4 +245,7 @@ internal sealed class JoinedGroup : IAsyncDisposable
             foreach (var work in _works.Values) work.Lose();
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The work on partition {Partition} of '{Group}' failed. Its member leaves.")]
+    private static partial void LogWorkFailed(ILogger logger, Exception exception, int partition, string group);
 }

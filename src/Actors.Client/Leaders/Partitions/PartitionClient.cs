@@ -1,12 +1,16 @@
 using System.Runtime.CompilerServices;
 using Actors.Calls;
 using Actors.Records;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Leaders.Partitions;
 
 /// <summary>Divides the partitions of a group among its members. Each partition has at most one owner at a time.</summary>
 public sealed class PartitionClient(GrainCalls calls, TimeProvider time)
 {
+    /// <inheritdoc cref="GrainCalls.Logger"/>
+    internal ILogger Logger => calls.Logger;
+
     /// <summary>
     /// Joins a group, and from then on runs <paramref name="work"/> once for each partition that this member owns. A partition moves to
     /// another member only after its work here has ended. Work that returns early is not started again in the same term.

@@ -1,3 +1,6 @@
+using Actors.Leases;
+using Microsoft.Extensions.Logging;
+
 namespace Actors.Leaders.Partitions;
 
 /// <summary>The work on one partition in one term, from its start until the group has acknowledged its end.</summary>
@@ -5,8 +8,9 @@ internal sealed class PartitionWork : IDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
     private readonly CancellationTokenSource _lost = new();
+    private readonly ILogger? _logger;
 
-    private PartitionWork(PartitionTerm owned) => Owned = owned;
+    private PartitionWork(PartitionTerm owned, ILogger? logger) => (Owned, _logger) = (owned, logger);
 
     internal PartitionTerm Owned { get; }
 
@@ -19,9 +23,10 @@ internal sealed class PartitionWork : IDisposable
     internal bool HasStopped => StopRequested && Task.IsCompleted;
 
     /// <summary>Starts the work on another thread: no user code runs before this returns.</summary>
-    internal static PartitionWork Start(string group, string member, PartitionTerm owned, Func<PartitionContext, CancellationToken, Task> run)
+    internal static PartitionWork Start(
+        string group, string member, PartitionTerm owned, Func<PartitionContext, CancellationToken, Task> run, ILogger logger)
     {
-        var work = new PartitionWork(owned);
+        var work = new PartitionWork(owned, logger);
         var context = new PartitionContext(group, member, owned, work._stopping.Token, work._lost.Token);
         work.Task = Task.Run(() => run(context, context.Stopping), CancellationToken.None);
         return work;
@@ -31,12 +36,12 @@ internal sealed class PartitionWork : IDisposable
     /// Creates the entry of a partition that this process does not work on and must release: its predecessor with the same member id
     /// owned it.
     /// </summary>
-    internal static PartitionWork Inherit(PartitionTerm owned) => new(owned) { StopRequested = true };
+    internal static PartitionWork Inherit(PartitionTerm owned) => new(owned, logger: null) { StopRequested = true };
 
     internal void Stop()
     {
         StopRequested = true;
-        _ = _stopping.CancelAsync();
+        _stopping.CancelInBackground(_logger);
     }
 
     /// <summary>
@@ -47,7 +52,7 @@ internal sealed class PartitionWork : IDisposable
     internal void Lose()
     {
         // Lost first, so that a callback of the other token can already see it.
-        _ = _lost.CancelAsync();
+        _lost.CancelInBackground(_logger);
         Stop();
     }
 }

@@ -35,6 +35,7 @@ internal sealed partial class DeliveryRunner(
         }
         catch (TimeoutException)
         {
+            _ = LogLateFailureAsync(attempt, delivery.Events[0]);
             return TimedOut("It may still run. Pass the cancellation token on, or raise the timeout.");
         }
     }
@@ -57,6 +58,13 @@ internal sealed partial class DeliveryRunner(
         if (failure is null && delivery.Events.Count > 1) LogBatchFailed(cause, settings.Name, owned.Partition, delivery.Events.Count);
         else if (failure is { RetryAt: null }) LogDeadLetter(cause, settings.Name, first.Type, first.Kind, first.Key, first.Id);
         else LogFailed(cause, settings.Name, first.Type, first.Kind, first.Key, first.Id);
+    }
+
+    /// <summary>Logs the exception of an attempt that the lane no longer waits for. It often says why the handler was slow.</summary>
+    private async Task LogLateFailureAsync(Task<DeliveryOutcome> attempt, FeedEvent first)
+    {
+        if (await attempt.ConfigureAwait(false) is not DeliveryOutcome.Failed { Cause: { } cause }) return;
+        LogFailedLate(cause, settings.Name, first.Type, first.Kind, first.Key, first.Id);
     }
 
     private bool IsSkipped(FeedEvent received) => settings.Configuration.Skips(received);
@@ -105,4 +113,9 @@ internal sealed partial class DeliveryRunner(
         Message = "Subscription '{Subscription}' gave up the event '{Type}' of {Kind} '{Key}' ({Id}). "
             + "Later events of the same key wait until it is retried or skipped.")]
     private partial void LogDeadLetter(Exception exception, string subscription, string type, string kind, string key, Guid id);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Subscription '{Subscription}': the handler of the event '{Type}' of {Kind} '{Key}' ({Id}) failed after its timeout.")]
+    private partial void LogFailedLate(Exception exception, string subscription, string type, string kind, string key, Guid id);
 }

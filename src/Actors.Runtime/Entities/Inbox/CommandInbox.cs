@@ -60,6 +60,7 @@ internal sealed partial class CommandInbox(
         try
         {
             var command = type.Read(call.Command, call.Body, out var unreadable, call.IsStored);
+            if (unreadable?.Thrown is { } ofCommand) LogUpgradeFailed(ofCommand, key, call.Command);
             if (command is null) return await RefuseAsync(call, unreadable!);
 
             var request = RequestOf(call, command);
@@ -75,6 +76,7 @@ internal sealed partial class CommandInbox(
             }
 
             var result = await _commits.CommitAsync(call, execute);
+            if (result.Reply is CommandReply.Refused { Refusal.Thrown: { } ofState }) LogUpgradeFailed(ofState, key, call.Command);
             if (result.Origin == ReplyOrigin.Written) type.Comparers.Check(command, time, logger);
             if (call.Following is null || result.Reply is not CommandReply.Done done) return result.Reply;
 
@@ -153,6 +155,9 @@ internal sealed partial class CommandInbox(
             Targets = targets,
         };
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The command '{Command}' of '{Key}' was refused, because an upgrade has thrown.")]
+    private partial void LogUpgradeFailed(Exception exception, RecordKey key, string command);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The command '{Command}' of '{Key}' failed. Nothing was changed.")]
     private partial void LogCommandFailed(Exception exception, RecordKey key, string command);

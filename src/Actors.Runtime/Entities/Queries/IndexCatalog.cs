@@ -3,11 +3,12 @@ using System.Collections.Frozen;
 using Actors.Feed;
 using Actors.Records;
 using Actors.Storage;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Entities.Queries;
 
 /// <summary>The indexes that this silo declares, and whether they were ready when it last looked.</summary>
-internal sealed class IndexCatalog
+internal sealed partial class IndexCatalog
 {
     private readonly FrozenDictionary<string, IndexedType> _kinds;
     private readonly FrozenDictionary<string, RecordType<EntityState>> _recordTypes;
@@ -16,7 +17,7 @@ internal sealed class IndexCatalog
     private readonly StoreListings _store;
 
     // The store has validated all entity classes before it was created.
-    public IndexCatalog(IEnumerable<EntityRegistration> registrations, StoreListings store, EventNames names)
+    public IndexCatalog(IEnumerable<EntityRegistration> registrations, StoreListings store, EventNames names, ILogger<IndexCatalog> logger)
     {
         _store = store;
         _kinds = registrations.Select(registration => registration.Entity).Distinct()
@@ -24,8 +25,10 @@ internal sealed class IndexCatalog
             .ToFrozenDictionary(type => type.Kind);
         Indexed = [.. _kinds.Values.Where(type => !type.Indexes.IsEmpty)];
         _plain = EntityState.Type with { DeclareEvent = names.DeclareAsync };
-        _recordTypes = Indexed.ToFrozenDictionary(
-            type => type.Kind, type => _plain with { Facets = state => type.AddEntries(_plain.Facets(state), state) });
+        _recordTypes = Indexed.ToFrozenDictionary(type => type.Kind, type => _plain with { Facets = state => FacetsOf(type, state) });
+
+        Facets FacetsOf(IndexedType type, EntityState state)
+            => type.AddEntries(_plain.Facets(state), state, fault => LogNotIndexed(logger, fault, type.Name));
     }
 
     /// <summary>The types that have indexes.</summary>
@@ -46,4 +49,8 @@ internal sealed class IndexCatalog
     private EntityIndexDescription Describe(IndexDefinition index) => new(
         [.. index.Members.Select(member => member.Name)],
         _store.Entries?.Owners.All(database => _ready.GetValueOrDefault((database, index.Id))) is true);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning, Message = "An entity of the type '{Type}' is not indexed, because its code has thrown. Queries name it.")]
+    private static partial void LogNotIndexed(ILogger logger, Exception exception, string type);
 }

@@ -50,9 +50,15 @@ internal sealed class IndexedType
         return new IndexedType(entity, state, name, [.. indexes.OrderBy(index => index.Name, StringComparer.Ordinal)]);
     }
 
-    /// <summary>Adds the entries of a state to the facets of its row.</summary>
-    internal Facets AddEntries(Facets facets, EntityState row)
-        => row.State is { } state ? facets with { Tags = facets.Tags.AddRange(EntriesOf(() => state).Tags) } : facets;
+    /// <summary>Adds the entries of a state to the facets of its row. Reports the exception if the state cannot be read.</summary>
+    internal Facets AddEntries(Facets facets, EntityState row, Action<Exception> onFault)
+    {
+        if (row.State is not { } state) return facets;
+
+        var entries = EntriesOf(() => state);
+        if (entries.Fault is { } fault) onFault(fault);
+        return facets with { Tags = facets.Tags.AddRange(entries.Tags) };
+    }
 
     /// <summary>Returns the entries of a stored entity, one for each index.</summary>
     internal StateEntries EntriesOf(StoredRecord row) => EntriesOf(() => EntityState.Type.Read(row).State!);

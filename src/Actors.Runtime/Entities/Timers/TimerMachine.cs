@@ -161,7 +161,10 @@ internal static class TimerMachine
     }
 
     private static Decision<EntityState, TimerOutcome> Fail(EntityState state, StoredTimer timer, Refusal refusal, DateTimeOffset now)
-        => Fail(state, timer, WireNames.Of(refusal.Code), refusal.Detail, now);
+    {
+        var decision = Fail(state, timer, WireNames.Of(refusal.Code), refusal.Detail, now);
+        return decision with { Reply = decision.Reply with { Exception = refusal.Thrown } };
+    }
 
     private static Decision<EntityState, TimerOutcome> Fail(
         EntityState state, StoredTimer timer, string code, string detail, DateTimeOffset now)

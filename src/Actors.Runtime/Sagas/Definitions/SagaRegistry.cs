@@ -4,21 +4,30 @@ using System.Reflection;
 using Actors.Contracts;
 using Actors.Records;
 using Actors.Sagas.Checks;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Actors.Sagas.Definitions;
 
 /// <summary>The saga definitions that this silo has in memory: the classes of its build, and those in JSON that it has read.</summary>
-internal sealed class SagaRegistry
+internal sealed partial class SagaRegistry
 {
     private readonly Dictionary<(string Name, int Version), (Type Class, SagaBlueprint Blueprint)> _definitions = [];
     private readonly Dictionary<SagaVersion, (Type Class, SagaBlueprint Blueprint)> _superseded = [];
     private readonly Lazy<ImmutableArray<SagaDefinitionDescription>> _descriptions;
+    private readonly ILogger _logger;
 
     /// <param name="definitions">The classes.</param>
     /// <param name="activator">Creates them. Null: they need no services.</param>
     /// <param name="missing">Checks the targets of their steps. Null: they are not checked.</param>
-    public SagaRegistry(IEnumerable<SagaDefinitionType> definitions, SagaActivator? activator = null, MissingTargets? missing = null)
+    /// <param name="logger">Gets the exceptions of their code. Null: only their messages are kept.</param>
+    public SagaRegistry(
+        IEnumerable<SagaDefinitionType> definitions,
+        SagaActivator? activator = null,
+        MissingTargets? missing = null,
+        ILogger? logger = null)
     {
+        _logger = logger ?? NullLogger.Instance;
         var faults = ImmutableArray.CreateBuilder<string>();
         foreach (var type in definitions.Select(definition => definition.Type).Distinct()) Add(type, activator, faults);
         faults.AddRange(_superseded.Keys.Select(ExplainSuperseded).OfType<string>());
@@ -133,6 +142,13 @@ internal sealed class SagaRegistry
             + $"Let it implement ISagaInput<{TypeNames.Of(definition)}>.";
     }
 
+    /// <summary>Whether Actors has thrown it to name a mistake in a class. A stack trace would bury that message.</summary>
+    private static bool IsOurs(Exception exception)
+    {
+        var thrower = exception.TargetSite?.Module;
+        return exception is InvalidOperationException && (thrower == typeof(SagaRegistry).Module || thrower == typeof(SagaPlan).Module);
+    }
+
     private IEnumerable<ResultFinding> Check(Type type, SagaBlueprint blueprint)
     {
         if (!blueprint.Faults.IsEmpty) return [];
@@ -147,6 +163,7 @@ internal sealed class SagaRegistry
         catch (Exception exception)
         {
             // Code that cannot be read may still run.
+            LogNotChecked(_logger, exception, TypeNames.Full(type));
             return [new ResultFinding($"{saga} was not checked for the results that it reads. {exception.Message}", IsFault: false)];
         }
     }
@@ -181,10 +198,12 @@ internal sealed class SagaRegistry
         catch (Exception exception)
         {
             var cause = exception is TargetInvocationException { InnerException: { } inner } ? inner : exception;
+            if (!IsOurs(cause)) LogNotBuilt(_logger, cause, TypeNames.Full(type));
             faults.Add($"{saga} cannot be used. {(cause is InvalidOperationException ? "" : $"Its code threw a {cause.GetType().Name}: ")}{cause.Message}");
             return;
         }
 
+        blueprint.OnCheckFailed = exception => LogCheckFailed(_logger, exception, blueprint.Plan.Definition);
         faults.AddRange(blueprint.Faults.Select(fault => $"{saga} is invalid. {fault}"));
         faults.AddRange(
             from loop in blueprint.ItemTypes
@@ -208,6 +227,15 @@ internal sealed class SagaRegistry
                 + "Rename one of them, or give it another version.");
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The constructor or Build of the saga class {SagaClass} has thrown.")]
+    private static partial void LogNotBuilt(ILogger logger, Exception exception, string sagaClass);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The check of the saga class {SagaClass} has thrown.")]
+    private static partial void LogNotChecked(ILogger logger, Exception exception, string sagaClass);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "A start or a signal of '{Definition}' was refused, because its code has thrown.")]
+    private static partial void LogCheckFailed(ILogger logger, Exception exception, string definition);
 }
 
 /// <summary>A definition class that the host has registered.</summary>
