@@ -111,7 +111,7 @@ internal sealed class RecordCell<TState>(
 
             var sent = _commits.Now.Elapsed;
             var snapshot = await store.ReadVersionAsync(key, CancellationToken.None);
-            _commits.Correct(snapshot.Now, sent);
+            _commits.Clock.Correct(snapshot.Now, sent);
             return (answer, snapshot.Version);
         });
     }

@@ -15,16 +15,9 @@ internal sealed class RecordCommits<TState>(
     RecordKey key, StoreRecords store, RecordType<TState> type, TimeProvider time, Action<Exception?> deactivate, Action? blocked)
     where TState : class
 {
-    // Smaller errors are ignored, so that the displayed end of a lease does not change with every read.
-    private static readonly TimeSpan ClockErrorMax = TimeSpan.FromMilliseconds(250);
-
     private readonly RowWait _wait = new(key, time, blocked);
     private Facets _committedFacets;
     private RecordImage<TState> _newest;
-    private DateTimeOffset _readUtc;
-    private long _readTimestamp;
-    private TimeSpan _lag;
-    private TimeSpan _correctionSent;
     private List<PendingCommand<TState>> _waiting = [];
 
     /// <summary>The last committed state.</summary>
@@ -45,6 +38,8 @@ internal sealed class RecordCommits<TState>(
     /// <summary>The characters of the committed state's text.</summary>
     internal int StoredLength { get; private set; }
 
+    internal RecordClock Clock { get; } = new(time);
+
     internal CommitSignal Signal { get; } = new();
 
     internal int WaitingCount => _waiting.Count;
@@ -53,44 +48,12 @@ internal sealed class RecordCommits<TState>(
     internal DateTimeOffset? BlockedSince => _wait.Since;
 
     /// <inheritdoc cref="RecordCell{TState}.Now"/>
-    internal Moment Now
-    {
-        get
-        {
-            var elapsed = time.GetElapsedTime(_readTimestamp);
-            var now = new Moment(elapsed, _readUtc + elapsed);
-            return now with { Lag = _lag, HoldLeft = store.HoldLeft(Committed.Epoch), IsPaused = store.IsPaused };
-        }
-    }
-
-    /// <summary>
-    /// Corrects the displayed time by a later reading of the database's clock, which can be set, and does not run at the rate of monotonic time.
-    /// </summary>
-    /// <param name="utc">The database's clock at some moment since <paramref name="sent"/>.</param>
-    /// <param name="sent">When the database was asked, as <see cref="Moment.Elapsed"/>.</param>
-    internal void Correct(DateTimeOffset utc, TimeSpan sent)
-    {
-        // An older reading could take the last correction back.
-        if (sent < _correctionSent) return;
-
-        // Both from the time as it is now, which a concurrent read may have corrected already.
-        var earliest = _readUtc + sent;
-        var latest = Now.Utc;
-        var error = TimeSpan.Zero;
-        if (utc < earliest) error = utc - earliest;
-        if (utc > latest) error = utc - latest;
-        if (error.Duration() <= ClockErrorMax) return;
-
-        _readUtc += error;
-        _correctionSent = sent;
-    }
+    internal Moment Now => Clock.Now with { HoldLeft = store.HoldLeft(Committed.Epoch), IsPaused = store.IsPaused };
 
     /// <summary>Starts with what was just read. Monotonic time starts at a timestamp after every commit in the snapshot.</summary>
     internal void Start(RecordSnapshot snapshot, long timestamp, TimeSpan lag)
     {
-        _lag = lag;
-        _readTimestamp = timestamp;
-        _readUtc = snapshot.Now;
+        Clock.Start(snapshot.Now, timestamp, lag);
         StoredLength = snapshot.Record?.State.Length ?? 0;
         var epoch = store.EpochOf(key);
         Committed = snapshot.Record is { } record
@@ -197,13 +160,7 @@ internal sealed class RecordCommits<TState>(
     {
         if (write.Due.After is null) return write;
         var decidedAt = batch.FindLast(static command => command.Due.Changes)!.Transition.Now.Elapsed;
-        return write with { Due = write.Due.Less(Delay) };
-
-        TimeSpan Delay()
-        {
-            var passed = time.GetElapsedTime(_readTimestamp) - decidedAt;
-            return passed > ClockErrorMax ? passed : TimeSpan.Zero;
-        }
+        return write with { Due = write.Due.Less(() => Clock.DelaySince(decidedAt)) };
     }
 
     /// <summary>

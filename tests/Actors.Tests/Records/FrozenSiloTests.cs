@@ -133,9 +133,9 @@ public sealed class FrozenSiloTests : IAsyncLifetime
         var slow = slowSawIt ? start.AddHours(setByHours) : start;
         var newest = start.AddHours(setByHours) + delay;
 
-        if (slowEndsFirst) commits.Correct(slow, sent: TimeSpan.Zero);
-        commits.Correct(newest, sent: delay);
-        if (!slowEndsFirst) commits.Correct(slow, sent: TimeSpan.Zero);
+        if (slowEndsFirst) commits.Clock.Correct(slow, sent: TimeSpan.Zero);
+        commits.Clock.Correct(newest, sent: delay);
+        if (!slowEndsFirst) commits.Clock.Correct(slow, sent: TimeSpan.Zero);
 
         Assert.Equal(newest, commits.Now.Utc);
     }
