@@ -19,7 +19,7 @@ internal sealed partial class StreamCodec(Serializer serializer, StoreRecords st
     internal static PublishedEvent Encode(EventData data, string? context)
     {
         var exactName = EventTypes.FindDefault(data.Name) == data.Type ? null : EventTypes.ExactNameOf(data.Type);
-        var (hops, width) = EventChain.Of(CalledBy.Current);
+        var (hops, width, _) = CalledBy.Current.Chain.OfEvents();
         var hasEnvelope = exactName is not null || context is not null || hops > 0;
         return new PublishedEvent(data.Name, data.Json)
         {
@@ -54,7 +54,7 @@ internal sealed partial class StreamCodec(Serializer serializer, StoreRecords st
     /// Only <see cref="Encode"/> creates ids of version 8 without hops. Those of 0.2.0 have version 4, and the record adds hops to any
     /// publisher's event, which is why an event with hops always has an envelope.
     /// </summary>
-    private static bool NeedsNoEnvelope(Guid id) => id.Version == 8 && EventIds.HopsOf(id) == 0;
+    private static bool NeedsNoEnvelope(Guid id) => EventIds.IsPublishedWithoutEnvelope(id);
 
     /// <summary>The caller's rights, its trace and the entries of Orleans itself belong to the call, which ends before the delivery.</summary>
     private static bool IsPassedOn(string key)

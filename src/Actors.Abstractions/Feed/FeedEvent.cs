@@ -61,7 +61,7 @@ public sealed record FeedEvent
     /// <summary>How many deliveries of events have led to this one, each causing the next; 0 if a caller or a deadline caused it.</summary>
     internal int Hops => EventIds.HopsOf(Id);
 
-    internal EventChain Chain => EventChain.Of(Id);
+    internal CausalChain Chain => CausalChain.Of(Id);
 
     /// <summary>Returns the event under the name by which a reader has selected it, because the reader may know no other.</summary>
     internal FeedEvent SelectedBy(ImmutableArray<string> types)

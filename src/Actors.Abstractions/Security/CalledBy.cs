@@ -1,3 +1,5 @@
+using Actors.Feed;
+
 namespace Actors.Security;
 
 /// <summary>
@@ -19,23 +21,13 @@ public readonly record struct CalledBy(string? Name, bool MayOperate = false)
     public static CalledBy Current => RequestContext.Get(NameKey) is string name
         ? new CalledBy(name, RequestContext.Get(MayOperateKey) is true)
         {
-            Hops = RequestContext.Get(HopsKey) as int? ?? 0,
-            Width = RequestContext.Get(WidthKey) as int? ?? 0,
-            Path = RequestContext.Get(PathKey) as string,
+            Chain = new CausalChain(
+                RequestContext.Get(HopsKey) as int? ?? 0, RequestContext.Get(WidthKey) as int? ?? 0, RequestContext.Get(PathKey) as string),
         }
         : default;
 
-    /// <summary>The <see cref="Feed.FeedEvent.Hops"/> of the events that the call commits. Requires a <see cref="Name"/>.</summary>
-    internal int Hops { get; init; }
-
-    /// <summary>The product of the numbers of sends of the handlers that have led to this call; 0 if no handler has sent it.</summary>
-    internal int Width { get; init; }
-
-    /// <summary>Marks of the kinds of sends that have led to this call; null if no handler has sent it.</summary>
-    internal string? Path { get; init; }
-
-    /// <summary>A send adds a hop and a mark, which begins with a space. A subscription adds a hop, and drops the marks.</summary>
-    internal bool HasPassedSubscription => Hops > Path.AsSpan().Count(' ');
+    /// <summary>The sends and subscriptions that have led to the call. Requires a <see cref="Name"/>.</summary>
+    internal CausalChain Chain { get; init; }
 
     /// <summary>Makes this the cause of everything that the present async method calls from now on.</summary>
     public void Enter()
@@ -44,11 +36,11 @@ public readonly record struct CalledBy(string? Name, bool MayOperate = false)
         else RequestContext.Set(NameKey, Name);
         if (MayOperate) RequestContext.Set(MayOperateKey, true);
         else RequestContext.Remove(MayOperateKey);
-        if (Hops > 0) RequestContext.Set(HopsKey, Hops);
+        if (Chain.Hops > 0) RequestContext.Set(HopsKey, Chain.Hops);
         else RequestContext.Remove(HopsKey);
-        if (Width > 0) RequestContext.Set(WidthKey, Width);
+        if (Chain.Width > 0) RequestContext.Set(WidthKey, Chain.Width);
         else RequestContext.Remove(WidthKey);
-        if (Path is not null) RequestContext.Set(PathKey, Path);
+        if (Chain.Path is not null) RequestContext.Set(PathKey, Chain.Path);
         else RequestContext.Remove(PathKey);
     }
 

@@ -84,12 +84,8 @@ public sealed class EventContext
     }
 
     /// <summary>Makes a subscription the cause of what the calling method does, one hop after the event that it handles.</summary>
-    internal static void EnterAs(string subscription, EventChain chain)
-    {
-        // A saga that is started with a width stays in its chain, so a chain that has not widened passes none on.
-        var width = chain.Width > 1 ? chain.Width : 0;
-        new CalledBy($"{GrainTypes.Subscription}/{subscription}") { Hops = chain.Hops + 1, Width = width }.Enter();
-    }
+    internal static void EnterAs(string subscription, CausalChain chain)
+        => new CalledBy($"{GrainTypes.Subscription}/{subscription}") { Chain = chain.OfDelivery() }.Enter();
 
     /// <summary>Sends a command under the event's id and the first of its names.</summary>
     internal static async Task<CommandOutcome> SendAsync(

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Commands;
+using Actors.Feed;
 using Actors.Records;
 using Actors.Storage;
 
@@ -229,7 +230,7 @@ internal sealed record EntityRequest
     public string? Sender { get; init; }
 
     /// <summary>The sends that have led to the command.</summary>
-    public SendChain Chain { get; init; }
+    public CausalChain Chain { get; init; }
 
     /// <summary>The trace that the handler's sends and timers keep, or null.</summary>
     public string? Trace { get; init; }

@@ -77,7 +77,7 @@ internal readonly record struct RecordEvent(string Type, object Data, bool Lates
     public string? Trace { get; init; }
 
     /// <summary>The chain that the event continues. Null: that of its command.</summary>
-    public EventChain? Chain { get; init; }
+    public CausalChain? Chain { get; init; }
 }
 
 /// <summary>

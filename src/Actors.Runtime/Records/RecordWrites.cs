@@ -97,11 +97,11 @@ internal static class RecordWrites
         return bytes > RecordWrite.StateBytesMax ? bytes : null;
     }
 
-    private static EventChain LeastChain<TState>(IReadOnlyList<PendingCommand<TState>> commands)
+    private static CausalChain LeastChain<TState>(IReadOnlyList<PendingCommand<TState>> commands)
         where TState : class
     {
-        var least = commands.Count == 0 ? EventChain.None : EventChain.Of(commands[0].By);
-        for (var i = 1; i < commands.Count && least.Hops > 0; i++) least = least.Least(EventChain.Of(commands[i].By));
+        var least = commands.Count == 0 ? CausalChain.None : commands[0].By.Chain.OfEvents();
+        for (var i = 1; i < commands.Count && least.Hops > 0; i++) least = least.Least(commands[i].By.Chain.OfEvents());
         return least;
     }
 
@@ -155,7 +155,7 @@ internal static class RecordWrites
 
         // Most commits have none.
         if (events is null) return [];
-        var latest = new Dictionary<string, (int Index, EventChain Chain)>();
+        var latest = new Dictionary<string, (int Index, CausalChain Chain)>();
         foreach (var (index, (@event, _, chain)) in events.Index())
         {
             if (!@event.LatestOnly) continue;
@@ -179,11 +179,11 @@ internal static class RecordWrites
     private static IEnumerable<CausedEvent> WithCauses(ImmutableArray<RecordEvent> events, CalledBy by, string? trace)
     {
         // A subscription gets all events of a type or none, so each of them can continue the chain.
-        var siblings = by.Hops > 0 ? events.Where(one => !one.LatestOnly).CountBy(one => one.Type).ToDictionary() : null;
+        var siblings = by.Chain.Hops > 0 ? events.Where(one => !one.LatestOnly).CountBy(one => one.Type).ToDictionary() : null;
         foreach (var @event in events)
         {
-            var chain = (@event.Chain ?? EventChain.Of(by)).Widen(siblings?.GetValueOrDefault(@event.Type, 1) ?? 1);
-            if (@event.IsDue) yield return new(@event, By: null, EventChain.None);
+            var chain = (@event.Chain ?? by.Chain.OfEvents()).Widen(siblings?.GetValueOrDefault(@event.Type, 1) ?? 1);
+            if (@event.IsDue) yield return new(@event, By: null, CausalChain.None);
             else yield return new(@event with { Trace = @event.Trace ?? trace }, by.Name, chain);
         }
     }
@@ -195,7 +195,7 @@ internal static class RecordWrites
         return new(@event.Type, data, by ?? "") { Id = @event.Id ?? chain.CreateId() };
     }
 
-    private readonly record struct CausedEvent(RecordEvent Event, string? By, EventChain Chain);
+    private readonly record struct CausedEvent(RecordEvent Event, string? By, CausalChain Chain);
 }
 
 /// <summary>A command would have made the state larger than the limit. It was not carried out; other commands are not affected.</summary>

@@ -48,7 +48,7 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
     public async Task<Refusal?> SendAsync(RecordKey sender, StoredSend send, CancellationToken cancellationToken)
     {
         var by = $"{sender.Kind}/{sender.Key}";
-        new CalledBy(by) { Hops = send.Chain.Hops, Width = send.Chain.Width, Path = send.Chain.Path }.Enter();
+        new CalledBy(by) { Chain = send.Chain }.Enter();
         var isToSaga = DefinitionOf(send) is not null;
         var refused = await (send switch
         {

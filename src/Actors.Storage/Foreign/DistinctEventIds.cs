@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Feed;
 
 namespace Actors.Storage;
 
@@ -7,14 +8,6 @@ namespace Actors.Storage;
 /// </summary>
 internal static class DistinctEventIds
 {
-    // The format of EventIds in Actors.Abstractions, which the store does not reference.
-    private const int VersionByte = 6;
-    private const int VersionWithHops = 8;
-    private const int EnvelopeBit = 0x08;
-    private const int WidthBit = 0x04;
-    private const int HopsBytes = 2;
-    private const int WidthBytes = 2;
-
     /// <summary>Makes events those of a record. One that comes from the write of another record is a copy, and gets its own id.</summary>
     /// <param name="events">The events.</param>
     /// <param name="record">The record; the default value while an initializer has not set it yet.</param>
@@ -52,11 +45,7 @@ internal static class DistinctEventIds
         return isCopy ? one with { Id = CreateForCopyOf(id), FirstId = one.FirstId, Record = record } : one with { Record = record };
     }
 
-    private static bool IsPublished(Guid id)
-        => id.Version == VersionWithHops && (!HasHops(id) || (id.ToByteArray(bigEndian: true)[VersionByte] & EnvelopeBit) != 0);
-
-    private static bool HasHops(Guid id)
-        => id.Version == VersionWithHops && id.ToByteArray(bigEndian: true).AsSpan(^HopsBytes).ContainsAnyExcept((byte)0);
+    private static bool IsPublished(Guid id) => EventIdLayout.Read(id) is { Hops: 0 } or { HasEnvelope: true };
 
     private static bool ShareAnId(ImmutableArray<NewEvent> events)
     {
@@ -72,14 +61,7 @@ internal static class DistinctEventIds
     /// <summary>Hops and width stay, so a loop through copies is stopped. A published event's type and envelope do not.</summary>
     private static Guid CreateForCopyOf(Guid original)
     {
-        if (!HasHops(original)) return Guid.NewGuid();
-
-        var source = original.ToByteArray(bigEndian: true);
-        var widthBit = source[VersionByte] & WidthBit;
-        var kept = widthBit == 0 ? HopsBytes : WidthBytes + HopsBytes;
-        var bytes = Guid.NewGuid().ToByteArray(bigEndian: true);
-        bytes[VersionByte] = (byte)((VersionWithHops << 4) | widthBit);
-        source.AsSpan(^kept).CopyTo(bytes.AsSpan(^kept));
-        return new Guid(bytes, bigEndian: true);
+        if (EventIdLayout.Read(original) is not { Hops: > 0 } carried) return Guid.NewGuid();
+        return (carried with { HasEnvelope = false }).CreateId();
     }
 }

@@ -18,7 +18,7 @@ public sealed class EventHopTests
         int[] counts = [3, 0, 300];
         foreach (var hops in counts)
         {
-            new CalledBy("subscription/copy") { Hops = hops }.Enter();
+            new CalledBy("subscription/copy") { Chain = new(hops, Width: 0) }.Enter();
             await host.Client.Entities.ExecuteAsync("document", "a", "put", $$"""{"value":{{hops}}}""", cancellationToken: Cancel);
         }
 
@@ -45,10 +45,10 @@ public sealed class EventHopTests
     public void A_wide_chain_is_a_loop_only_after_a_subscription(int sendsInARow, bool isLoop)
     {
         var sends = Enumerable.Range(0, sendsInARow)
-            .Aggregate(default(SendChain), (chain, stage) => chain.Next(sends: 4, "entity/stage", $"step-{stage}"));
-        var cause = new CalledBy("entity/stage/a") { Hops = 6, Width = 4096, Path = sends.Path };
+            .Aggregate(CausalChain.None, (chain, stage) => chain.OfSend(sends: 4, "entity/stage", $"step-{stage}"));
+        var cause = new CausalChain(Hops: 6, Width: 4096, sends.Path);
 
-        Assert.Equal(isLoop, EventChain.Of(cause).IsProbableLoop);
+        Assert.Equal(isLoop, cause.OfEvents().IsProbableLoop);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class EventHopTests
         var commands = new List<PendingCommand<Tally>>();
         foreach (var hops in counts)
         {
-            new CalledBy("caller") { Hops = hops }.Enter();
+            new CalledBy("caller") { Chain = new(hops, Width: 0) }.Enter();
             commands.Add(new PendingCommand<Tally, bool>((_, _) => Decide.Write(new Tally(1), true, emitted), request: null));
             commands[^1].Apply(ref image, default);
         }

@@ -1,6 +1,7 @@
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Erasure;
+using Actors.Feed;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Tests.Records;
@@ -285,7 +286,7 @@ public sealed class SendMachineTests
         public Task<Refusal?> SendAsync(RecordKey sender, StoredSend send, CancellationToken cancellationToken)
             => throw new NotSupportedException();
 
-        internal CommandReply Execute(object command, SendChain chain = default, bool fences = false, string? sender = null)
+        internal CommandReply Execute(object command, CausalChain chain = default, bool fences = false, string? sender = null)
         {
             var request = new EntityRequest
             {

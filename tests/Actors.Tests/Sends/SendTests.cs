@@ -219,10 +219,10 @@ public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Nod
     [Fact]
     public void A_chain_that_never_returns_to_a_command_can_be_wide()
     {
-        var billing = default(SendChain).Next(1000, "entity/invoice", "issue").Next(2, "saga/collect", "start");
+        var billing = CausalChain.None.OfSend(1000, "entity/invoice", "issue").OfSend(2, "saga/collect", "start");
 
-        Assert.Null(billing.Next(2, "entity/invoice", "settle").Validate());
-        Assert.Equal(ActorsErrorCode.SendLoop, billing.Next(1, "entity/invoice", "issue").Validate()?.Code);
+        Assert.Null(billing.OfSend(2, "entity/invoice", "settle").ValidateSend());
+        Assert.Equal(ActorsErrorCode.SendLoop, billing.OfSend(1, "entity/invoice", "issue").ValidateSend()?.Code);
     }
 
     [Fact]

@@ -77,7 +77,7 @@ public sealed class UndeliveredEventTests(DeliveryNode node) : IClassFixture<Del
         var events = new { kind = "entity/note", prefix = "wide", types = new[] { "noted" } };
         await node.PutAsync("wide", new { events, to = new { command = new { type = "note", name = "write" } }, attempts = 1 });
 
-        new CalledBy("entity/sender/a") { Hops = 1, Width = 1000 }.Enter();
+        new CalledBy("entity/sender/a") { Chain = new(Hops: 1, Width: 1000) }.Enter();
         await node.WriteAsync("wide");
 
         var subscription = await node.UntilAsync("wide", found => !found.Failed.IsEmpty);

@@ -150,7 +150,7 @@ internal sealed partial class CommandInbox(
             Fence = call.Fence,
             SentAt = call.SentAt,
             Sender = call.SentAt is null ? null : caller.Name,
-            Chain = new SendChain(caller.Hops, caller.Width, caller.Path),
+            Chain = caller.Chain,
             Trace = Traces.Current,
             Targets = targets,
         };

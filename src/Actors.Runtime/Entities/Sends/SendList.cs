@@ -45,8 +45,8 @@ internal static class SendList
         foreach (var (index, send) in added.Index())
         {
             var (kind, command) = targets.AddressOf(send);
-            var chain = request.Chain.Next(added.Length, kind, command);
-            if (chain.Validate() is { } loop) return (null, loop);
+            var chain = request.Chain.OfSend(added.Length, kind, command);
+            if (chain.ValidateSend() is { } loop) return (null, loop);
 
             var stored = new StoredSend
             {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Commands;
+using Actors.Feed;
 using Actors.Records;
 
 namespace Actors.Entities;
@@ -111,7 +112,7 @@ internal static class SendMachine
         {
             Failure = failure with { RetryAt = now },
             IsRetried = LastingCodes.Contains(failure.Code),
-            Chain = failure.Code == Loop ? default(SendChain).Next(sends: 1, send.Kind, send.Command) : send.Chain,
+            Chain = failure.Code == Loop ? CausalChain.None.OfSend(sends: 1, send.Kind, send.Command) : send.Chain,
             TriedSince = failure.Code == TooOld ? now : send.TriedSince,
         };
         return Write(state, SendList.Replace(state.Sends!, retried), done, [new("timer-retried", data)], now);

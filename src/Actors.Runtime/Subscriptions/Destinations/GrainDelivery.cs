@@ -27,7 +27,7 @@ internal sealed partial class GrainDelivery(
         var received = delivery.Events[0];
         if (_to.IsPulled) return await OfferAsync(received, delivery.Epoch, cancellationToken).ConfigureAwait(false);
 
-        var chain = delivery.Kind == DeliveryKind.OperatorRetry ? EventChain.None : received.Chain;
+        var chain = delivery.Kind == DeliveryKind.OperatorRetry ? CausalChain.None : received.Chain;
         if (chain.IsProbableLoop)
         {
             return new DeliveryOutcome.Failed($"{chain.Explain()} Change their events and skip this one, or retry it to count from 0.");

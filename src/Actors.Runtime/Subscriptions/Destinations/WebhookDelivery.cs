@@ -62,7 +62,7 @@ internal sealed class WebhookDelivery(string subscription, Destination to, IWebh
 
     private async Task<DeliveryOutcome> PauseAsync(CancellationToken cancellationToken)
     {
-        EventContext.EnterAs(subscription, EventChain.None);
+        EventContext.EnterAs(subscription, CausalChain.None);
         try
         {
             var pause = new ActOnSubscription

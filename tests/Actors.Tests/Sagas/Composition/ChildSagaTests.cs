@@ -256,11 +256,11 @@ public sealed class ChildSagaTests(FamilyHost host) : IClassFixture<FamilyHost>
         using var deadline = new CancellationTokenSource(Eventually.DefaultTimeout);
         var ends = host.Node.Client.Events.FollowAsync("", kind: "saga/refund", type: "saga-completed", cancellationToken: deadline.Token);
         var ended = await ends.FirstAsync(end => end.Key == $"{_id}-1", deadline.Token);
-        Assert.Equal(new EventChain(Hops: 3, Width: 2), EventChain.Of(ended.Id));
+        Assert.Equal(new CausalChain(Hops: 3, Width: 2), CausalChain.Of(ended.Id));
 
         async Task StartInChainAsync()
         {
-            new CalledBy("subscription/again") { Hops = 3 }.Enter();
+            new CalledBy("subscription/again") { Chain = new(Hops: 3, Width: 0) }.Enter();
             await host.Node.Grains.GetRecordGrain<ISagaGrain>($"saga/{name}", _id).StartAsync(new StartSaga { Input = "{}" }, Cancel);
         }
     }

@@ -129,7 +129,8 @@ public sealed class WaitRuleTests
         var blueprint = Build(saga => saga
             .Query("quote", step => step.Do(_ => HttpCommand.Get("https://a.example/")))
             .Emit(_ => new Served()));
-        var origin = new SagaOrigin(1) { Chain = SagaChain.Of(new CalledBy("subscription/again") { Hops = 7 }, blueprint.Plan) };
+        var cause = new CalledBy("subscription/again") { Chain = new(Hops: 7, Width: 0) };
+        var origin = new SagaOrigin(1) { Chain = SagaChain.Of(cause, blueprint.Plan) };
 
         var events = new Run(blueprint, origin).Reply("{}");
 
