@@ -309,9 +309,9 @@ internal sealed record SagaChain(int Hops, int Width, string? Path)
     /// <summary>A saga that emits events, or whose children can, could start itself again through a subscription alone.</summary>
     internal static SagaChain? Of(CalledBy cause, SagaPlan plan)
     {
-        var staysInChain = cause.Width > 0 || (cause.Hops > 0 && plan.Composes);
-        return staysInChain ? new SagaChain(cause.Hops, cause.Width, cause.Path) : null;
+        var staysInChain = cause.Chain.Width > 0 || (cause.Chain.Hops > 0 && plan.Composes);
+        return staysInChain ? new SagaChain(cause.Chain.Hops, cause.Chain.Width, cause.Chain.Path) : null;
     }
 
-    internal EventChain OfEvents() => EventChain.Of(new CalledBy(Name: null) { Hops = Hops, Width = Width, Path = Path });
+    internal CausalChain OfEvents() => new CausalChain(Hops, Width, Path).OfEvents();
 }

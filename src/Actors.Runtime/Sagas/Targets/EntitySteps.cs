@@ -45,7 +45,7 @@ internal sealed class EntitySteps : StepTarget
             .Where(step => Continues(step.Do) || Continues(step.Undo))
             .Sum(step => (long?)call.State.LoopOf(step.Name)?.Count ?? 1);
         var width = Math.Max(chain.Width, 1) * commands;
-        return saga with { Hops = chain.Hops, Width = (int)Math.Min(width, int.MaxValue), Path = chain.Path };
+        return saga with { Chain = new(chain.Hops, (int)Math.Min(width, int.MaxValue), chain.Path) };
 
         static bool Continues(string? kind)
             => SagaCommand.IsChild(kind) || kind?.StartsWith(GrainTypes.Entity, StringComparison.Ordinal) is true;
