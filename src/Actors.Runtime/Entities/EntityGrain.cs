@@ -153,7 +153,7 @@ internal sealed class EntityGrain(
         var result = sends.NextResult;
         sends.Deliver();
         _waiting++;
-        await HoldAsync(result, wait, cancellationToken);
+        await WaitUpToAsync(result, wait, cancellationToken);
         _waiting--;
         return result.IsCompleted;
     }

@@ -45,7 +45,7 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
         }
 
         var run = Continue();
-        await HoldAsync(run, WaitMax, cancellationToken);
+        await WaitUpToAsync(run, WaitMax, cancellationToken);
         if (!run.IsCompleted) return new PurgeReply();
         return new PurgeReply(await run ?? throw new RecordFaultException(
             ActorsErrorCode.OutcomeUnknown, "The purge was interrupted, and continues by itself. Repeat the request with the same id."));

@@ -16,8 +16,7 @@ internal static class SagaTraces
     private static readonly TimeSpan Margin = TimeSpan.FromDays(1);
 
     /// <summary>Adds the traces to a decision that deletes a saga after its retention.</summary>
-    internal static Decision<SagaState, bool> AddTo(
-        Decision<SagaState, bool> expiry, RecordImage<SagaState> image, SagaPlan? plan, string id)
+    internal static SagaDecision AddTo(SagaDecision expiry, RecordImage<SagaState> image, SagaPlan? plan, string id)
     {
         if (expiry is not { Writes: true, Next: null } || image.State is not { } saga) return expiry;
         if (ClearingMachine.IsPurged(saga) || plan?.Retention is not { } retention) return expiry;

@@ -91,7 +91,7 @@ internal sealed partial class LockGrain
         // The request was granted at once and waits only for the commit.
         if (_queue.Find(entry.Request.RequestId) != entry) return await poll.Task;
         if (entry.Request.Scope is not null) _deadlocks.Watch();
-        await HoldAsync(poll.Task, slice, cancellationToken);
+        await WaitUpToAsync(poll.Task, slice, cancellationToken);
 
         // A poll that cannot be closed has its answer, or gets it after the commit of its grant.
         if (poll.Task.IsCompleted || !_queue.Close(entry, poll, Cell.Now.Elapsed)) return await poll.Task;

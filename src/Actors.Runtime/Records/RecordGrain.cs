@@ -141,7 +141,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
 
             var commit = Cell.Signal.Next;
             _observers++;
-            await HoldAsync(commit, left, cancellationToken);
+            await WaitUpToAsync(commit, left, cancellationToken);
             _observers--;
             if (!commit.IsCompleted) return null;
         }
@@ -186,7 +186,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     }
 
     /// <summary>Waits for a task, a timeout, cancellation or the end of this silo, whichever comes first. Never throws.</summary>
-    private protected async Task HoldAsync(Task awaited, TimeSpan wait, CancellationToken cancellationToken)
+    private protected async Task WaitUpToAsync(Task awaited, TimeSpan wait, CancellationToken cancellationToken)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, SiloEnding);
         await awaited.WaitAsync(wait, Time, over.Token)

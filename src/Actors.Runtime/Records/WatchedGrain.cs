@@ -66,7 +66,7 @@ internal abstract partial class WatchedGrain<TState>(RecordType<TState> type) : 
     /// <summary>Waits for a change from <see cref="Changed"/>, or for a timeout.</summary>
     protected async Task WaitAsync(Task changed, TimeSpan wait, CancellationToken cancellationToken)
     {
-        await HoldAsync(changed, wait, cancellationToken);
+        await WaitUpToAsync(changed, wait, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
     }
 

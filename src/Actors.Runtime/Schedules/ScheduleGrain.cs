@@ -52,7 +52,7 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
         try
         {
             var outcome = await Cell.ExecuteAsync((image, now) => ScheduleMachine.Act(image, Name, action, ended, now), identity);
-            if (outcome.Sends is not null) await HoldAsync(Work(), RunWaitMax, cancellationToken);
+            if (outcome.Sends is not null) await WaitUpToAsync(Work(), RunWaitMax, cancellationToken);
             return await ReplyAsync(outcome);
         }
         catch (RequestIdReusedException exception)

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Actors.Records;
 using Actors.Sagas;
-using Actors.Storage;
 
 namespace Actors.Upgrades;
 
@@ -32,13 +31,11 @@ internal static partial class LegacyConflicts
 
     internal static bool IsVague(string code) => VagueCode().IsMatch(code);
 
-    /// <summary>Adds the guess to the saga's history and tags. This is stored before the saga acts on it.</summary>
-    internal static Decision<SagaState, bool> Note(RecordImage<SagaState> image, string step, int? item, Moment now)
+    /// <summary>Adds the guess to the saga's history and tags.</summary>
+    internal static SagaState Note(SagaState saga, string step, int? item, Moment now)
     {
-        if (image.State is not { } saga || saga.IsFinal()) return Decide.Keep<SagaState, bool>(false);
         var tags = saga.Tags.Contains(SagaRules.GuessedTag) ? saga.Tags : saga.Tags.Add(SagaRules.GuessedTag);
-        var noted = saga.AddHistory(now, "do", "guessed", step, detail: Warning, item: item) with { Tags = tags };
-        return Decide.Write(noted, true, due: DueChange.Keep);
+        return saga.AddHistory(now, "do", "guessed", step, detail: Warning, item: item) with { Tags = tags };
     }
 
     [GeneratedRegex(@"\b(abort|again|busy|concurren|conflict|duplicate|error|in-use|later|lock|outstanding|pending|process|request|retry"

@@ -22,7 +22,7 @@ internal static class LegacySagas
         {
             Start = LegacyStepIds.NoStart,
             CallSince = now,
-            InDoubt = saga.InDoubt || mayBeCalling,
+            Round = mayBeCalling ? saga.Round.WithAllInDoubt() : saga.Round,
             LastError = saga.LastError ?? StateJson.Read<RenamedMembers>(row.State).Trouble,
         };
     }

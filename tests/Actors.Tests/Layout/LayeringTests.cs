@@ -135,6 +135,36 @@ public sealed partial class LayeringTests
         Assert.Empty(left.Select(file => file.Name));
     }
 
+    [Theory]
+    [InlineData("RecordCell", "SagaCommitter.cs SagaDefinitionGrain.cs")]
+    [InlineData("ItemsInDoubt", "SagaRow.cs")]
+    [InlineData("StepsWithoutDoubt", "SagaRow.cs")]
+    [InlineData("SagaRow", "SagaRow.cs SagaState.cs")]
+    [InlineData("HasLocalDriver", "OpenRound.cs SagaCommitter.cs SagaState.cs")]
+    [InlineData("WhyStuck", "DecisionContext.cs SagaTable.cs")]
+    [InlineData("StuckErrors", "SagaTable.cs StuckErrors.cs")]
+    public void A_rule_of_sagas_has_one_owner(string word, string owners)
+    {
+        var users = SagaSources.All.Where(file => file.Words.Contains(word)).Select(file => file.Name);
+        Assert.Equal(owners, string.Join(' ', users.Order(StringComparer.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(@"\bCell\b", "SagaGrain.cs", "new SagaCommitter(")]
+    [InlineData(@"Status = SagaStatus\.Stuck", "DecisionContext.cs", "var stuck =")]
+    public void Only_one_line_of_the_saga_runtime_passes_on_the_cell_or_makes_a_saga_stuck(string pattern, string file, string code)
+    {
+        var lines = from path in Repository.Files("*.cs")
+                    where Repository.Under(path, SagaSources.Root) && !path.EndsWith("SagaDefinitionGrain.cs", StringComparison.Ordinal)
+                    from line in File.ReadLines(path)
+                    where Regex.IsMatch(line, pattern)
+                    select (File: Path.GetFileName(path), Text: line);
+
+        var only = Assert.Single(lines);
+        Assert.Equal(file, only.File);
+        Assert.Contains(code, only.Text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Storage_names_kinds_only_in_its_table()
     {

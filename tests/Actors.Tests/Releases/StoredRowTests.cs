@@ -118,6 +118,7 @@ public sealed class StoredRowTests(SharedPostgres postgres)
     private static IEnumerable<string> Describe(string path, Type declared)
     {
         var type = Nullable.GetUnderlyingType(declared) ?? declared;
+        if (type == typeof(SagaState)) return Describe(path, typeof(SagaRow));
         if (type.IsEnum) return Enum.GetValues(type).Cast<object>().Select(value => $"{path} = {StateJson.Write(value)}");
 
         var info = StateJson.Options.GetTypeInfo(type);

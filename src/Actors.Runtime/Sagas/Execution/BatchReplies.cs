@@ -3,13 +3,13 @@ using System.Text;
 namespace Actors.Sagas;
 
 /// <summary>
-/// Holds the replies of a loop's batch until all have arrived. Together they can be far larger than a saga's record, so it drops the results
-/// that the record has no room for.
+/// Keeps the replies of a loop's batch until all have arrived. Together they can be far larger than a saga's record, so it drops the
+/// results that the record has no room for.
 /// </summary>
 /// <param name="room">The bytes that the saga can still store.</param>
 internal sealed class BatchReplies(int room)
 {
-    // More than a record can have, so nothing is dropped from a batch that fits.
+    // Twice what a record can have, so no result is dropped from a batch whose results all fit.
     private const int BytesMax = 2 * SagaState.DataBytesMax;
 
     private const string NoResult = CallOutcome.Done.NoResult;
@@ -17,7 +17,7 @@ internal sealed class BatchReplies(int room)
     private readonly Lock _gate = new();
     private readonly SortedDictionary<int, (DoneAttempt Done, int Bytes)> _items = [];
 
-    /// <summary>Takes the reply of an item. Returns it without its result.</summary>
+    /// <summary>Keeps the reply of an item. Returns the reply without its result, so that the caller keeps no large text alive.</summary>
     internal CallOutcome.Done Add(SagaAttempt attempt, CallOutcome.Done reply)
     {
         // The result of an undo is never stored.
@@ -36,10 +36,10 @@ internal sealed class BatchReplies(int room)
         return reply with { Result = NoResult };
     }
 
-    /// <summary>The replies in the order of their items.</summary>
-    internal List<DoneAttempt> ToList()
+    /// <summary>Returns the reply that was added for an item, with its result unless that was dropped.</summary>
+    internal CallOutcome.Done ReplyOf(SagaAttempt attempt)
     {
-        lock (_gate) return [.. _items.Values.Select(one => one.Done)];
+        lock (_gate) return _items[attempt.Item!.Value].Done.Reply;
     }
 
     private void Drop(int item)

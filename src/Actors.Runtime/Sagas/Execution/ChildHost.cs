@@ -7,9 +7,9 @@ using Actors.Storage;
 
 namespace Actors.Sagas;
 
-/// <summary>Carries out what a parent wants of the saga in a grain, by the grain's own start and actions. Runs in its turns.</summary>
+/// <summary>Starts, cancels or terminates the saga of a grain at its parent's request, through the grain's own start and actions.</summary>
 /// <param name="key">The saga's key.</param>
-/// <param name="cell">Its cell.</param>
+/// <param name="committer">Its committer.</param>
 /// <param name="registry">Has the plan of a saga that exists.</param>
 /// <param name="catalog">Finds the definition of a new one.</param>
 /// <param name="driver">Its driver.</param>
@@ -18,7 +18,7 @@ namespace Actors.Sagas;
 /// <param name="act">Executes an action.</param>
 internal sealed class ChildHost(
     RecordKey key,
-    RecordCell<SagaState> cell,
+    SagaCommitter committer,
     SagaRegistry registry,
     SagaCatalog catalog,
     SagaDriver driver,
@@ -30,23 +30,25 @@ internal sealed class ChildHost(
 
     internal async Task<CommandReply> AskAsync(ChildRequest request, CancellationToken cancellationToken)
     {
-        if (!cell.Image.Exists && await CreateAsync(request, cancellationToken) is { } refused)
+        if (!committer.Image.Exists && await CreateAsync(request, cancellationToken) is { } refused)
         {
-            // An outdated activation does not know a child that exists.
-            await cell.ConfirmAsync();
-            if (!cell.Image.Exists) return refused;
+            // Another activation may have created the child, so the store must confirm that there is none before the refusal is sent.
+            await committer.ConfirmAsync();
+            if (!committer.Image.Exists) return refused;
         }
 
         if (request.Stop is { } verb && await StopAsync(request, verb) is { } needsBuild) return new CommandReply.Refused(needsBuild);
 
-        if (request.Stop == SagaVerb.Terminate && ChildAnswers.IsChildOf(cell.Image.State, request)) await AwaitDescendantsAsync();
+        if (request.Stop == SagaVerb.Terminate && ChildAnswers.IsChildOf(committer.Saga, request)) await AwaitDescendantsAsync();
 
-        // The parent sleeps after this answer, so it must not be older than the child's last notice.
-        var saga = await cell.ReadAsync(static (image, _) => image.State) ?? throw RecordFaults.Fenced(key, "the saga was deleted");
+        // The parent sleeps after this answer until the next notice. So the answer must not be older than the child's last notice.
+        var saga = (await committer.ReadAsync()).State ?? throw RecordFaults.Fenced(key, "the saga was deleted");
         return ChildAnswers.Of(key.Key, saga, registry.PlanOf(saga), request);
     }
 
-    /// <summary>Returns the reply if no row was created.</summary>
+    /// <summary>
+    /// Creates the child: as a running saga, or as one that has ended if the parent stops it. Returns a refusal, or null.
+    /// </summary>
     private async Task<CommandReply?> CreateAsync(ChildRequest request, CancellationToken cancellationToken)
     {
         if (request.Stop is null)
@@ -62,16 +64,18 @@ internal sealed class ChildHost(
 
         var status = request.Stop == SagaVerb.Cancel ? SagaStatus.Compensated : SagaStatus.Terminated;
         var by = CalledBy.Current.Name;
-        await cell.ExecuteAsync((image, now) => SagaMachine.Forestall(image, blueprint.Plan, request.Parent, status, now, by));
+        await committer.CommitAsync(
+            context => SagaMachine.Forestall(context with { KnownPlan = blueprint.Plan }, request.Parent, status, by));
         return null;
     }
 
     /// <summary>
-    /// A child that has reached its pivot refuses a cancellation, and goes on.
+    /// Cancels or terminates the child. Returns a refusal if this build lacks the child's steps, and otherwise null. A child that has
+    /// reached its pivot refuses a cancellation, and goes on.
     /// </summary>
     private async Task<Refusal?> StopAsync(ChildRequest request, SagaVerb verb)
     {
-        if (cell.Image.State is not { } saga || saga.IsFinal() || !ChildAnswers.IsChildOf(saga, request)) return null;
+        if (committer.Saga is not { } saga || saga.IsFinal() || !ChildAnswers.IsChildOf(saga, request)) return null;
         if (verb == SagaVerb.Cancel && saga.Direction == SagaDirection.Backward) return null;
         if (verb == SagaVerb.Cancel && registry.PlanOf(saga) is null)
         {
@@ -86,11 +90,13 @@ internal sealed class ChildHost(
         return null;
     }
 
-    /// <summary>The parent releases its locks after the answer, so nothing may run under them any more.</summary>
+    /// <summary>
+    /// Terminates the child's own children, or throws. The parent releases its locks after the answer, so none may still run.
+    /// </summary>
     private async Task AwaitDescendantsAsync()
     {
         await duties.RunAsync();
-        if (cell.Image.State is not { } saga || SagaDuties.Of(saga).Terminations.IsEmpty) return;
+        if (committer.Saga is not { } saga || SagaDuties.Of(saga).Terminations.IsEmpty) return;
         throw new RecordFaultException(ActorsErrorCode.Unavailable, $"The children of '{key}' are not terminated yet.");
     }
 }

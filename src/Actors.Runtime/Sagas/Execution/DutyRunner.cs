@@ -1,6 +1,5 @@
 using Actors.Leases;
 using Actors.Records;
-using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
 using Actors.Security;
 using Actors.Storage;
@@ -8,24 +7,25 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.Sagas;
 
-/// <summary>Carries out a saga's <see cref="SagaDuties"/>, beside its driver. Runs in the grain's turns.</summary>
-internal sealed partial class DutyRunner(
-    RecordKey key, RecordCell<SagaState> cell, SagaRegistry registry, IGrainFactory grains, ILogger logger)
+/// <summary>Carries out a saga's <see cref="SagaDuties"/>, beside its driver, on the scheduler of the saga's grain.</summary>
+internal sealed partial class DutyRunner(RecordKey key, SagaCommitter committer, IGrainFactory grains, ILogger logger)
 {
     private Task _run = Task.CompletedTask;
 
     internal Task Running => _run;
 
-    /// <summary>Returns when each duty was tried. Never throws: the row stays due while it has one.</summary>
+    /// <summary>
+    /// Tries each duty, and returns after that. It never throws, because a sweeper wakes the saga again while a duty is left.
+    /// </summary>
     internal Task RunAsync()
     {
-        if (_run.IsCompleted && SagaDuties.Any(cell.Image.State)) _run = RepeatAsync();
+        if (_run.IsCompleted && SagaDuties.Any(committer.Saga)) _run = RepeatAsync();
         return _run;
     }
 
     /// <summary>Whether the saga is a child whose parent can still ask for its end. Its row is the only receipt of that step.</summary>
     internal async Task<bool> IsNeededByParentAsync(CancellationToken cancellationToken)
-        => cell.Image.State?.Parent is { } parent && await ParentOf(parent).FindWaitsAsync(cancellationToken) is not null;
+        => committer.Saga?.Parent is { } parent && await ParentOf(parent).FindWaitsAsync(cancellationToken) is not null;
 
     private async Task RepeatAsync()
     {
@@ -34,12 +34,12 @@ internal sealed partial class DutyRunner(
         try
         {
             var hasFailed = false;
-            while (!hasFailed && SagaDuties.Any(cell.Image.State) && !cell.Now.IsPaused)
+            while (!hasFailed && SagaDuties.Any(committer.Saga) && !committer.Now.IsPaused)
             {
-                // The reply waits for the commit of this state.
-                var owed = await cell.ExecuteAsync(static (image, _) => Decide.Keep<SagaState, SagaDuties>(SagaDuties.Of(image.State!)));
+                // A duty is carried out only after the write that has caused it is durable.
+                var owed = SagaDuties.Of((await committer.ReadDurableAsync()).State!);
                 var done = await CarryOutAsync(owed);
-                await cell.ExecuteAsync((image, now) => SagaDutyMachine.Discharge(image, done, registry.PlanOf(image.State), now));
+                await committer.CommitAsync(context => SagaDutyMachine.Discharge(context, done));
                 hasFailed = done.Count < owed.Count;
             }
         }
@@ -59,7 +59,7 @@ internal sealed partial class DutyRunner(
         return new SagaDuties(isNotified ? owed.Notice : null, [.. await withdrawing], [.. terminated]);
     }
 
-    /// <summary>After any reply, the child has ended or could not be started.</summary>
+    /// <summary>Terminates a child. Any reply will do: it means that the child has ended, or that it cannot be started.</summary>
     private Task TerminateAsync(ChildLink child) => grains.GetRecordGrain<IRelatedSagaGrain>(child.Kind, child.Id)
         .AskChildAsync(new ChildRequest(child.Parent, SagaVerb.Terminate), CancellationToken.None);
 

@@ -8,11 +8,11 @@ internal static class SagaActionReceipts
 {
     /// <summary>Executes an action. Returns null if it was accepted before.</summary>
     internal static async Task<MachineReply?> ExecuteOnceAsync(
-        RecordCell<SagaState> cell, ActOnSaga action, Func<RecordImage<SagaState>, Moment, SagaDecision> decide)
+        SagaCommitter committer, ActOnSaga action, Func<DecisionContext, SagaDecision> decide)
     {
-        // The action is refused, so it needs no receipt.
-        if (cell.Image.State is not { } saga) return await cell.ExecuteAsync(decide);
-        var replayed = new MachineReply(cell.Image, SagaAction.None.Instance);
+        // An action on a saga that does not exist is refused, so it needs no receipt.
+        if (committer.Saga is not { } saga) return await committer.CommitAsync(decide);
+        var replayed = new MachineReply(committer.Image, SagaAction.None.Instance);
 
         // Receipts can outlive their saga, so the id has its start time. It is hashed, because .NET callers can send any text.
         var id = RequestIdentity.HashOf($"{saga.StartedAt.UtcTicks}/{action.RequestId}", body: null);
@@ -26,18 +26,22 @@ internal static class SagaActionReceipts
             Read: _ => replayed);
         try
         {
-            // The commit checks this too, but until then the driver would see the state after a repeated action.
-            if (await cell.FindReceiptAsync(identity.Id) is { } receipt) return identity.Fits(receipt) ? null : RefuseReuse(cell, action);
-            var outcome = await cell.ExecuteAsync(decide, identity);
+            // The commit would find the receipt too. But until then, the driver would see a state in which the action was applied again.
+            var receipt = await committer.FindReceiptAsync(identity.Id);
+            if (receipt is not null) return identity.Fits(receipt) ? null : RefuseReuse(committer, action);
+
+            var outcome = await committer.CommitAsync(decide, identity);
             return ReferenceEquals(outcome, replayed) ? null : outcome;
         }
         catch (RequestIdReusedException)
         {
-            return RefuseReuse(cell, action);
+            return RefuseReuse(committer, action);
         }
     }
 
-    /// <summary>An action that names no call has the name that earlier releases have hashed.</summary>
+    /// <summary>
+    /// Returns the verb with the step and item that the action names. Without them it is the verb alone, as in earlier receipts.
+    /// </summary>
     private static string NameOf(ActOnSaga action)
     {
         var verb = WireNames.Of(action.Verb);
@@ -45,9 +49,9 @@ internal static class SagaActionReceipts
         return call.Length == 0 ? verb : $"{verb}/{call}";
     }
 
-    private static MachineReply RefuseReuse(RecordCell<SagaState> cell, ActOnSaga action)
+    private static MachineReply RefuseReuse(SagaCommitter committer, ActOnSaga action)
     {
         var detail = $"The request id '{action.RequestId}' was already used for another action on this saga. Use a new id.";
-        return SagaDecisions.Refuse(cell.Image, new Refusal(ActorsErrorCode.RequestIdReused, detail)).Reply;
+        return SagaDecisions.Refuse(committer.Image, new Refusal(ActorsErrorCode.RequestIdReused, detail)).Reply;
     }
 }

@@ -30,11 +30,12 @@ internal sealed class SagaGrain(
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
-    // A saga that is deactivated during a call sends it again, so under lasting memory pressure a slow call would never end.
+    // The activation is kept during a call, even under memory pressure. Otherwise the saga would send a slow call again and again.
     private static readonly TimeSpan AwakeInCall = TimeSpan.FromHours(1);
     private static readonly TimeSpan AwakeAfterCall = TimeSpan.FromSeconds(1);
 
     private readonly SagaOptions _options = options.Value;
+    private SagaCommitter? _committer;
     private SagaDriver? _driver;
     private DutyRunner? _duties;
     private int _calls;
@@ -49,12 +50,14 @@ internal sealed class SagaGrain(
 
     protected override bool IsEssential => false;
 
-    protected override bool IsSpent => Cell.Image.State.Phase() is SagaPhase.Absent or SagaPhase.Ended;
+    protected override bool IsSpent => Committer.Saga.Phase() is SagaPhase.Absent or SagaPhase.Ended;
 
     protected override bool IsKeptAwake => _calls > 0;
 
     /// <summary>The saga's definition; null if there is no saga, or this build cannot execute it.</summary>
-    private SagaBlueprint? Blueprint => Cell.Image.State is { } saga ? registry.BlueprintOf(saga) : null;
+    private SagaBlueprint? Blueprint => Committer.Saga is { } saga ? registry.BlueprintOf(saga) : null;
+
+    private SagaCommitter Committer => _committer ?? throw RecordFaults.NoMemory();
 
     private SagaDriver Driver => _driver ?? throw RecordFaults.NoMemory();
 
@@ -66,11 +69,17 @@ internal sealed class SagaGrain(
     {
         await base.OnActivateAsync(cancellationToken);
         if (!IsLoaded) return;
-        if (Cell.Image.State is { } saga && Blueprint is null) await catalog.FindAsync(SagaVersion.Of(saga), cancellationToken);
-        var receipts = LegacyStepReceipts.From(ServiceProvider);
-        _duties = new DutyRunner(Key, Cell, registry, GrainFactory, logger);
-        _driver = new SagaDriver(
-            Key, Cell, registry, this, _options, transport.TimeOf(Key), logger, receipts, transport.LimitsOf(Key), _duties);
+
+        var log = new SagaLog(Key, logger);
+        _committer = new SagaCommitter(Key, Cell, registry, _options, Process, log);
+        if (Committer.Saga is { } saga && Blueprint is null) await catalog.FindAsync(SagaVersion.Of(saga), cancellationToken);
+
+        var sender = new StepSender(this, Committer.Round, transport.TimeOf(Key), transport.LimitsOf(Key))
+        {
+            OnLateException = log.ThrewLate,
+        };
+        _duties = new DutyRunner(Key, Committer, GrainFactory, logger);
+        _driver = new SagaDriver(Key, Committer, registry, this, sender, log, LegacyStepReceipts.From(ServiceProvider), _duties);
         RetireIfSpent();
         _ = RetireWhenEndedAsync();
     }
@@ -100,7 +109,7 @@ internal sealed class SagaGrain(
         {
             SagaReply.Done { Created: false } => await SignalAsync(signal, remark: null),
 
-            // The input is only for a saga that does not exist. A new version or an operator can have changed it.
+            // The start's input only matters if there is no saga. A new version or an operator can have changed the saga's own input.
             SagaReply.Refused { Refusal.Code: ActorsErrorCode.SagaInputDiffers }
                 => await SignalAsync(signal, "The signal came with a start that has other input than the saga."),
             _ => started,
@@ -112,26 +121,20 @@ internal sealed class SagaGrain(
     public async Task<SagaReply> ActAsync(ActOnSaga request, CancellationToken cancellationToken)
     {
         if (SagaRules.Validate(request) is { } refusal) return new SagaReply.Refused(refusal);
-        var blueprint = Blueprint;
-        var reader = new SagaActionReader(Key.Key, blueprint, targets);
+        var reader = new SagaActionReader(Key.Key, Blueprint, targets);
         var by = CalledBy.Current.Name;
-        var children = await RunningChildren.FindAsync(GrainFactory, request, Cell.Image.State, cancellationToken);
-        var writes = false;
-        var reply = await SagaActionReceipts.ExecuteOnceAsync(Cell, request, Driver.Opening((image, now) =>
+        var children = await RunningChildren.FindAsync(GrainFactory, request, Committer.Saga, cancellationToken);
+        var reply = await SagaActionReceipts.ExecuteOnceAsync(Committer, request, context =>
         {
-            var (action, wrong) = reader.Read(request, image.State);
-            wrong ??= children.Refuse(request, image.State, blueprint?.Plan);
-            var decision = wrong is null
-                ? SagaOperatorMachine.Act(image, blueprint?.Plan, action, _options, Process, now, by)
-                : SagaDecisions.Refuse(image, wrong);
-            writes = decision.Writes;
-            return decision;
-        }));
+            var (action, wrong) = reader.Read(request, context.Saga);
+            wrong ??= children.Refuse(request, context.Saga, context.KnownPlan);
+            return wrong is null ? SagaOperatorMachine.Act(context, action, by) : SagaDecisions.Refuse(context.Image, wrong);
+        });
         if (reply is null) return await DescribeAsync(withCalls: false, cancellationToken);
 
-        // Only an activation that has written may execute the saga.
-        if (writes && reply.Refusal is null) Driver.Drive();
-        else await Cell.ConfirmAsync();
+        // Only a write fences the previous driver, so an activation that has not written must not execute the saga.
+        if (reply.HasWritten) Driver.Drive();
+        else await Committer.ConfirmAsync();
         return ReplyOf(reply);
     }
 
@@ -141,7 +144,7 @@ internal sealed class SagaGrain(
     {
         if (!IsSpent)
         {
-            await HoldAsync(Driver.Ended, wait < WaitMax ? wait : WaitMax, cancellationToken);
+            await WaitUpToAsync(Driver.Ended, wait < WaitMax ? wait : WaitMax, cancellationToken);
         }
 
         return await DescribeAsync(withCalls: false, cancellationToken);
@@ -169,7 +172,7 @@ internal sealed class SagaGrain(
     {
         var host = new ChildHost(
             Key,
-            Cell,
+            Committer,
             registry,
             catalog,
             Driver,
@@ -195,10 +198,10 @@ internal sealed class SagaGrain(
     public async Task<Refusal?> LoseAsync(string claimId, string reason, CancellationToken cancellationToken)
     {
         var by = CalledBy.Current.Name;
-        var children = await RunningChildren.FindAsync(GrainFactory, Cell.Image.State, cancellationToken);
-        return await Driver.HaltAsync((image, now) => children.RefuseBreak(image.State, claimId) is { } refusal
-            ? SagaDecisions.Refuse(image, refusal)
-            : SagaHoldMachine.Lose(image, claimId, reason, now, by));
+        var children = await RunningChildren.FindAsync(GrainFactory, Committer.Saga, cancellationToken);
+        return await Driver.HaltAsync(context => children.RefuseBreak(context.Saga, claimId) is { } refusal
+            ? SagaDecisions.Refuse(context.Image, refusal)
+            : SagaHoldMachine.Lose(context, claimId, reason, by));
     }
 
     public async Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)
@@ -207,7 +210,7 @@ internal sealed class SagaGrain(
         if (await Duties.IsNeededByParentAsync(cancellationToken)) return new Clearing { IsUnfinished = true };
 
         await Duties.RunAsync();
-        return await request.CommitAsync(Cell, (image, now) => ClearingMachine.Clear(image, now, request.SkipsPurged, Key.Key, by));
+        return await Committer.ClearAsync(request, by);
     }
 
     public bool HasEnded(string process)
@@ -239,21 +242,17 @@ internal sealed class SagaGrain(
         if (child is null && SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
 
         var start = new StartReader(Key.Key, blueprint, registry, _options)
-            .Read(request, signal, Cell.Image.State, Cell.Now.Utc, child);
-        var reply = await Cell.ExecuteAsync(Driver.Opening((image, now) => start.Refusal is null || image.Exists
-            ? SagaMachine.Start(image, blueprint.Plan, start.Request, start.InputHash, _options, Process, now, start.Origin)
-            : SagaDecisions.Refuse(image, start.Refusal)));
+            .Read(request, signal, Committer.Saga, Committer.Now.Utc, child);
+        var reply = await Committer.CommitOrConfirmAsync(context => start.Refusal is null || context.Image.Exists
+            ? SagaMachine.Start(context with { KnownPlan = blueprint.Plan }, start.Request, start.InputHash, start.Origin)
+            : SagaDecisions.Refuse(context.Image, start.Refusal));
         if (reply.Created)
         {
             SagaInstruments.Started(Definition);
             Driver.Drive();
         }
-        else
-        {
-            await Cell.ConfirmAsync();
-        }
 
-        // An earlier attempt of the same call may have started it.
+        // The caller has also created the saga if an earlier attempt of its call did, whose reply was lost.
         var saga = reply.Image.State;
         return ReplyOf(reply with { Created = (saga?.CallerNonce ?? saga?.Start) == start.Origin.Nonce });
     }
@@ -267,16 +266,15 @@ internal sealed class SagaGrain(
             var sent = request.IsEvent ? blueprint.PayloadOfEvent(request.Name, request.Payload) : request.Payload;
             var (payload, refusal) = blueprint.ReadSignal(request.Name, sent);
             if (refusal is not null) return new SagaReply.Refused(refusal);
-            request = request with { Payload = SagaRepeats.PayloadOf(Cell.Image.State!, blueprint, request.Name, payload) };
+            request = request with { Payload = SagaRepeats.PayloadOf(Committer.Saga!, blueprint, request.Name, payload) };
         }
 
         var by = CalledBy.Current.Name;
-        var hadEnded = Cell.Image.State?.IsFinal();
-        var reply = await Cell.ExecuteAsync(Driver.Opening(
-            (image, now) => SagaSignalMachine.Signal(image, blueprint?.Plan, request, _options, Process, now, by, remark, eventHash)));
+        var hadEnded = Committer.Saga?.IsFinal();
+        var reply = await Committer.CommitAsync(context => SagaSignalMachine.Signal(context, request, by, remark, eventHash));
         Driver.OnSignal(request.Name);
         if (reply.Action is not SagaAction.None || reply.Image.State?.IsFinal() != hadEnded) Driver.Drive();
-        else await Cell.ConfirmAsync();
+        else await Committer.ConfirmAsync();
         return ReplyOf(reply);
     }
 
@@ -293,10 +291,12 @@ internal sealed class SagaGrain(
         return new SagaReply.Refused(isDefined ? SagaDecisions.NotFound() : registry.RefuseUnknown(Definition));
     }
 
-    /// <summary>A repeated start finds its saga also after the definition was deleted.</summary>
+    /// <summary>
+    /// Returns the existing saga's definition, so that a repeated start finds the saga even after that definition was deleted.
+    /// </summary>
     private async Task<SagaBlueprint?> OwnBlueprintAsync()
     {
-        await Cell.ConfirmAsync();
+        await Committer.ConfirmAsync();
         return Blueprint;
     }
 
@@ -306,10 +306,9 @@ internal sealed class SagaGrain(
         RetireIfSpent();
     }
 
-    // A saga that has ended never changes, so the state in memory is current.
-    private Task<RecordImage<SagaState>> ReadAsync() => Cell.Image.State.Phase() == SagaPhase.Ended
-        ? Cell.ExecuteAsync(static (image, _) => Decide.Keep<SagaState, RecordImage<SagaState>>(image))
-        : Cell.ReadAsync(static (image, _) => image);
+    /// <summary>Reads the saga for a caller. One that has ended never changes, so the store need not confirm its state.</summary>
+    private Task<RecordImage<SagaState>> ReadAsync()
+        => Committer.Saga.Phase() == SagaPhase.Ended ? Committer.ReadDurableAsync() : Committer.ReadAsync();
 
     private SagaReply ReplyOf(MachineReply reply) => reply.Refusal is { } refusal
         ? new SagaReply.Refused(refusal)

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.Sagas;
 
-/// <summary>Logs the failed attempts of one saga. An exception of the application's code is logged with its stack trace.</summary>
+/// <summary>Writes the log entries of one saga. An exception of the application's code is logged with its stack trace.</summary>
 internal sealed partial class SagaLog(RecordKey key, ILogger logger)
 {
     /// <summary>Logs an attempt after the saga has decided what follows from it.</summary>
@@ -29,6 +29,18 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
 
     internal void ThrewLate(Exception exception) => LogThrewLate(exception, key);
 
+    internal void ReceiptExpired(string step) => LogReceiptExpired(key, step);
+
+    internal void Waiting(CallOutcome.Failed why) => LogWaiting(key, why.Code, why.Detail);
+
+    internal void Stuck(SagaState saga) => LogStuck(key, saga.Step ?? "", saga.LastError?.Code ?? "", saga.LastError?.Detail ?? "");
+
+    internal void Interrupted(Exception exception) => LogFault(exception, key);
+
+    internal void HandOverFailed(Exception exception) => LogHandOverFailed(exception, key);
+
+    internal void Broken(Exception exception) => LogBroken(exception, key);
+
     /// <summary>Whether the saga is stuck, or has begun to compensate because of the error.</summary>
     private static bool HasGivenUp(SagaState? saga, SagaError error) => saga.Phase() == SagaPhase.Stuck || saga?.Cause == error;
 
@@ -47,4 +59,33 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Saga '{Key}': a step's method failed after the saga had stopped waiting for it.")]
     private partial void LogThrewLate(Exception exception, RecordKey key);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Saga '{Key}' continues at step '{Step}', whose receipt from before the upgrade may have expired. "
+            + "The step or its undo may take effect twice, or the undo not at all. Check the step's target.")]
+    private partial void LogReceiptExpired(RecordKey key, string step);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Saga '{Key}' is waiting ({Code}): {Detail}")]
+    private partial void LogWaiting(RecordKey key, string code, string detail);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Saga '{Key}' is stuck at step '{Step}' ({Code}): {Detail} An operator must retry, cancel or terminate it.")]
+    private partial void LogStuck(RecordKey key, string step, string code, string detail);
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "Saga '{Key}' is no longer executed by this activation. Another activation will continue it.")]
+    private partial void LogFault(Exception exception, RecordKey key);
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "Saga '{Key}' could not be handed over. Another activation will continue it when its lease has expired.")]
+    private partial void LogHandOverFailed(Exception exception, RecordKey key);
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "Saga '{Key}' failed with an unexpected error. Another activation will continue it when its lease has expired.")]
+    private partial void LogBroken(Exception exception, RecordKey key);
 }

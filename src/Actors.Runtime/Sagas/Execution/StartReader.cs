@@ -25,7 +25,7 @@ internal readonly struct StartReader(string id, SagaBlueprint blueprint, SagaReg
         {
             DerivedNonce = DerivedNonces.Of(blueprint.Plan, id, hash, options.KeySecret),
             OwnKeys = CanHaveOwnKeys(),
-            Chain = SagaChain.Of(CalledBy.Current, blueprint.Plan),
+            Chain = SagaOrigin.ChainOf(CalledBy.Current.Chain, blueprint.Plan),
         };
         if (child is not null) origin = AsChild(origin, child);
 

@@ -8,16 +8,16 @@ namespace Actors.Sagas;
 /// <summary>Finds the calls of a saga that have no result yet. They are not stored: the definition makes them again.</summary>
 internal static class OpenCalls
 {
-    /// <summary>Without the plan, this is what the record says, which does not know whether the step has an effect.</summary>
+    /// <summary>Whether a call that can have an effect is in doubt. Without the plan, a query in doubt counts too.</summary>
     internal static bool IsAnyInDoubt(SagaState state, SagaPlan? plan)
     {
         if (state.IsFinal()) return false;
 
-        if (plan is null) return SagaRequests.IsAnyInDoubt(state);
+        if (plan is null) return state.Round.IsAnyInDoubt;
         return AttemptsOf(state, plan).Any(attempt => IsInDoubt(state, plan, attempt));
     }
 
-    /// <summary>Runs the code of the definition, so it is too slow for lists.</summary>
+    /// <summary>Describes the calls without a result. It runs the code of the definition, so it is too slow for lists.</summary>
     internal static ImmutableArray<SagaCall> Describe(string id, SagaState state, SagaBlueprint blueprint, SagaOptions options)
     {
         if (state.IsFinal()) return [];
@@ -42,7 +42,7 @@ internal static class OpenCalls
         StepCall WithInput(StepCall call) => call with { State = call.State with { Input = new JsonText(input) } };
     }
 
-    /// <summary>The other steps of a group that were in doubt when the saga began to compensate.</summary>
+    /// <summary>Returns the steps in doubt that the saga undoes after the current one. They are the other members of its group.</summary>
     private static IEnumerable<SagaAttempt> LaterDoubts(SagaState state, SagaPlan plan)
         => from name in state.Undo.Skip(state.Undone + 1)
            let step = SagaPath.IndexOf(plan, name)
@@ -54,7 +54,8 @@ internal static class OpenCalls
 
     private static bool IsInDoubt(SagaState state, SagaPlan plan, SagaAttempt attempt)
     {
-        // A saga that continues by itself learns from its child what that has done. An operator must look.
+        // A running child is not shown as a doubt, because its parent will ask it. If the parent is paused or stuck, an operator must look
+        // at the child.
         var step = plan.Steps[attempt.Step];
         if (SagaCommand.IsChild(attempt.Undo ? step.Undo : step.Do) && !state.Phase().IsHalted()) return false;
         return attempt.InDoubt && (attempt.Undo || step.Class != SagaStepClass.Query);
@@ -74,13 +75,13 @@ internal static class OpenCalls
         var undos = AttemptsOfStep(undone);
         if (SagaRequests.OfStep(state, plan.Steps[undone]) is not RequestState.InDoubt) return undos;
 
-        // To undo a call by hand, an operator must know whether it was executed.
+        // The step in doubt is shown before its undo. To undo it by hand, an operator must find out whether it was executed.
         return undos.SelectMany(undo => new[] { undo with { Undo = false, InDoubt = true }, undo });
 
         IEnumerable<SagaAttempt> AttemptsOfStep(int step)
         {
-            var attempt = SagaRounds.NextAttempt(state, step);
-            return plan.Steps[step].Parallelism is null ? [attempt] : SagaRounds.AttemptsOfBatch(state, attempt);
+            if (plan.Steps[step].Parallelism is null) return [SagaRounds.NextAttempt(state, step)];
+            return SagaRounds.NextAttempts(state, plan).Where(attempt => attempt.Item is not null);
         }
     }
 
@@ -97,7 +98,7 @@ internal static class OpenCalls
         var target = StepTarget.Of(shown.Kind);
         if (target is ConditionSteps) return shown;
 
-        // The message of a failure can quote anything.
+        // Only the failure's code is shown, because its message can quote a secret.
         if (StepCommands.Make(call, out var command) is { } failure) return shown with { Fault = failure.Code };
 
         if (target is ChildSteps) return shown with { ChildId = secrets.Value.Hide(command.Key, command) };

@@ -7,7 +7,9 @@ internal abstract record CallOutcome
     {
     }
 
-    /// <summary>Whether this rests on a response that was taken for a refusal because of its wording.</summary>
+    /// <summary>
+    /// Whether a service's response was taken for a refusal because of its wording, and not because the step declares that refusal.
+    /// </summary>
     public bool IsGuess { get; init; }
 
     /// <summary>The target has executed the request.</summary>
@@ -23,7 +25,9 @@ internal abstract record CallOutcome
         /// <summary>Whether the result was dropped, because it does not fit into the saga's record.</summary>
         public bool IsTooLarge { get; init; }
 
-        /// <summary>For the attempt of an undo: whether it has only repeated its step in doubt, and this is the step's result.</summary>
+        /// <summary>
+        /// Whether this is the result of a step in doubt, which the attempt of an undo has repeated instead of sending the undo.
+        /// </summary>
         public bool IsOfStep { get; init; }
     }
 
@@ -42,7 +46,7 @@ internal abstract record CallOutcome
         /// <summary>Whether the refusal can come from something in front of the target, such as a gateway.</summary>
         public bool IsUndeclared { get; init; }
 
-        /// <summary>The step whose result the definition has asked for in vain, or null.</summary>
+        /// <summary>The step whose result the definition has tried to read, although that step has none. Otherwise null.</summary>
         public string? MissingResult { get; init; }
 
         /// <summary>What the application's code has thrown, or null. It goes to the log, and is never stored.</summary>

@@ -2,13 +2,15 @@ namespace Actors.Sagas;
 
 /// <summary>
 /// What a saga knows about one request: that of a step, of a member of a group, of an item of a loop, or of an undo. The cases are closed.
-/// <see cref="SagaRequests"/> computes it.
 /// </summary>
 internal abstract record RequestState
 {
     private RequestState()
     {
     }
+
+    /// <summary>Returns the state of a request that is neither done nor refused.</summary>
+    internal static RequestState Open(bool isInDoubt) => isInDoubt ? InDoubt.Instance : NotSent.Instance;
 
     /// <summary>No attempt has had an effect, and none is on its way: none was sent, or each was turned away.</summary>
     public sealed record NotSent : RequestState

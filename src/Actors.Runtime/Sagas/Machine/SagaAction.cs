@@ -18,11 +18,11 @@ internal abstract record SagaAction
     /// <summary>Sends a request, together with the others of its <see cref="SagaRounds">round</see>.</summary>
     public sealed record Call(SagaAttempt Attempt) : SagaAction;
 
-    /// <summary>Waits in memory before the next attempt.</summary>
-    public sealed record Delay(TimeSpan For, SagaAttempt Then) : SagaAction;
+    /// <summary>Waits in memory, and then sends the open requests again.</summary>
+    public sealed record Delay(TimeSpan For) : SagaAction;
 
-    /// <summary>Leaves the saga to a silo with another build.</summary>
-    public sealed record AwaitBuild(CallOutcome.Failed Why, bool LeavesDoubt) : SagaAction;
+    /// <summary>Ends the activation, because the saga now waits for a silo with another build.</summary>
+    public sealed record AwaitBuild(CallOutcome.Failed Why) : SagaAction;
 }
 
 /// <summary>What a machine replies: the saga after its decision, and what the driver does next.</summary>
@@ -33,4 +33,10 @@ internal sealed record MachineReply(RecordImage<SagaState> Image, SagaAction Act
 
     /// <summary>Whether the request started the saga.</summary>
     public bool Created { get; init; }
+
+    /// <summary>Whether the decision has written anything.</summary>
+    public bool HasWritten { get; init; }
+
+    /// <summary>The local step that has failed within the decision, or null.</summary>
+    public FailedAttempt? FailedLocalStep { get; init; }
 }

@@ -1,5 +1,11 @@
 namespace Actors.Sagas;
 
+/// <summary>Names one request of a saga.</summary>
+/// <param name="Step">The index of the step.</param>
+/// <param name="Undo">Whether it is the undo.</param>
+/// <param name="Item">The item of a loop, or null.</param>
+internal readonly record struct SagaRequest(int Step, bool Undo, int? Item = null);
+
 /// <summary>One attempt of a request: of a step, of an item of a loop, or of their undo.</summary>
 /// <param name="Step">The index of the step.</param>
 /// <param name="Undo">Whether it is the undo.</param>
@@ -9,6 +15,8 @@ internal readonly record struct SagaAttempt(int Step, bool Undo, int Number, boo
 {
     /// <summary>The item of a loop. Null for other steps, and for the attempt that makes the list of a loop.</summary>
     public int? Item { get; init; }
+
+    public SagaRequest Request => new(Step, Undo, Item);
 
     /// <summary>The name of the call in request ids and logs, such as "pin" or "pin[3]". No step has brackets in its name.</summary>
     public string NameOf(SagaPlanStep step) => Item is { } item ? $"{step.Name}[{item}]" : step.Name;
@@ -32,6 +40,22 @@ internal enum SagaStage
     Pivot,
     AfterPivot,
     Undo,
+}
+
+/// <summary>An attempt with its outcome.</summary>
+internal sealed record EndedAttempt(SagaAttempt Attempt, CallOutcome Outcome)
+{
+    internal static List<DoneAttempt> DoneOf(IEnumerable<EndedAttempt> round) =>
+    [
+        .. round.Where(ended => ended.Outcome is CallOutcome.Done)
+            .Select(ended => new DoneAttempt(ended.Attempt, (CallOutcome.Done)ended.Outcome)),
+    ];
+
+    internal static List<FailedAttempt> FailedOf(IEnumerable<EndedAttempt> round) =>
+    [
+        .. round.Where(ended => ended.Outcome is CallOutcome.Failed)
+            .Select(ended => new FailedAttempt(ended.Attempt, (CallOutcome.Failed)ended.Outcome)),
+    ];
 }
 
 /// <summary>An attempt that was executed.</summary>

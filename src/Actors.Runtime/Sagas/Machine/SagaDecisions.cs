@@ -4,7 +4,7 @@ using Actors.Storage;
 
 namespace Actors.Sagas;
 
-/// <summary>Makes the decisions and refusals that need no plan. <see cref="SagaTurn"/> makes those that do.</summary>
+/// <summary>Makes the decisions and refusals that all machines share, and joins decisions into one write.</summary>
 internal static class SagaDecisions
 {
     /// <summary>How often a saga that has ended is checked while no build tells its retention.</summary>
@@ -21,7 +21,7 @@ internal static class SagaDecisions
     public static SagaDecision Write(
         RecordImage<SagaState> image, SagaState next, SagaAction action, DueChange due, string? eventType = null)
     {
-        // A saga that is ready has a lease as its due time, and its driver starts the duties.
+        // A sweeper must find a saga with duties at once, unless it is ready: then its driver carries them out.
         next = SagaFamily.NoteReport(next);
         if (SagaDuties.Any(next) && !next.Phase().IsReady()) due = DueChange.In(TimeSpan.Zero);
 
@@ -29,22 +29,33 @@ internal static class SagaDecisions
         return Decide.Write(next, reply, eventType is null ? [] : [EventOf(eventType, next)], due);
     }
 
-    /// <summary>Makes one write of two. <paramref name="second"/> was decided on the saga that <paramref name="first"/> leaves.</summary>
-    public static SagaDecision Join(SagaDecision first, SagaDecision second) => first with
+    /// <summary>
+    /// Makes one decision of two. <paramref name="second"/> was decided on the saga that <paramref name="first"/> leaves.
+    /// </summary>
+    public static SagaDecision Join(SagaDecision first, SagaDecision second)
     {
-        Writes = true,
-        Next = second.Next,
-        Reply = first.Reply with { Image = second.Reply.Image, Action = second.Reply.Action },
-        Events = [.. first.Events, .. second.Events],
-        Due = second.Due.Changes ? second.Due : first.Due,
-    };
+        var reply = first.Reply with
+        {
+            Action = second.Reply.Action,
+            FailedLocalStep = second.Reply.FailedLocalStep ?? first.Reply.FailedLocalStep,
+        };
+        if (!second.Writes) return first with { Reply = reply };
+        return first with
+        {
+            Writes = true,
+            Next = second.Next,
+            Reply = reply with { Image = second.Reply.Image },
+            Events = first.Events.AddRange(second.Events),
+            Due = second.Due.Changes ? second.Due : first.Due,
+        };
+    }
 
     public static RecordEvent EventOf(string type, SagaState saga)
         => new(type, new SagaChanged(WireNames.Of(saga.Status), saga.Step, saga.LastError ?? saga.Cause))
         {
             Trace = saga.Trace,
 
-            // A subscription to the events of a child could start its parent again.
+            // The events of a child stay in its chain, so that a subscription to them cannot start its parent without end.
             Chain = saga.Parent is null ? null : saga.Chain?.OfEvents(),
         };
 
@@ -63,24 +74,6 @@ internal static class SagaDecisions
             Recovery = null,
         };
         return Write(image, ended, SagaAction.None.Instance, DueAfterEnd(plan), $"saga-{WireNames.Of(status)}");
-    }
-
-    public static SagaDecision Stuck(RecordImage<SagaState> image, SagaState saga, SagaError error, Moment now)
-    {
-        // It keeps its locks, but must not get another one that it cannot use.
-        saga = SagaHolds.Release(saga, hold => hold.Token is null);
-
-        var op = saga.Direction == SagaDirection.Forward ? "do" : "undo";
-        var stuck = saga.AddHistory(now, op, "stuck", error.Step, saga.Attempts, error.Code, error.Detail, item: error.Item) with
-        {
-            Status = SagaStatus.Stuck,
-            Step = error.Step,
-            LastError = error,
-            RetryAt = null,
-            UpdatedAt = now.Utc,
-            Version = image.VersionAfter(),
-        };
-        return Write(image, stuck, SagaAction.None.Instance, DueChange.Never, "saga-stuck");
     }
 
     /// <summary>When a saga with a stored delay is due: at the end of the delay, or at its deadline if that is earlier.</summary>

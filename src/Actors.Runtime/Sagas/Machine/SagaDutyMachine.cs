@@ -8,13 +8,10 @@ internal static class SagaDutyMachine
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
-    /// <summary>Removes duties that were carried out, and gives the row its own due time back.</summary>
-    /// <param name="image">The record.</param>
-    /// <param name="done">The duties.</param>
-    /// <param name="plan">The saga's plan; null if this build does not have it.</param>
-    /// <param name="now">The current time.</param>
-    public static SagaDecision Discharge(RecordImage<SagaState> image, SagaDuties done, SagaPlan? plan, Moment now)
+    /// <summary>Removes the duties that were carried out. When none is left, the saga gets the due time of its phase back.</summary>
+    public static SagaDecision Discharge(DecisionContext context, SagaDuties done)
     {
+        var image = context.Image;
         if (image.State is not { } saga || !SagaDuties.Any(saga)) return SagaDecisions.Keep(image);
 
         var holds = saga.Holds?.RemoveAll(hold => done.Withdrawals.Any(withdrawn => withdrawn.Claim.Id == hold.Claim.Id));
@@ -26,7 +23,8 @@ internal static class SagaDutyMachine
             Holds = holds is [] ? null : holds,
             Children = children is { IsEmpty: true } ? null : children,
         };
-        return Decide.Write(next, new MachineReply(image.After(next), SagaAction.None.Instance), due: DueOf(next, done, plan, now));
+        var due = DueOf(next, done, context.KnownPlan, context.Now);
+        return Decide.Write(next, new MachineReply(image.After(next), SagaAction.None.Instance), due: due);
     }
 
     private static DueChange DueOf(SagaState saga, SagaDuties done, SagaPlan? plan, Moment now)
@@ -34,7 +32,7 @@ internal static class SagaDutyMachine
         var phase = saga.Phase();
         if (phase.IsReady() || phase == SagaPhase.AwaitingBuild) return DueChange.Keep;
 
-        // Only a try without progress is delayed. Otherwise a duty that has arisen meanwhile would look as if it had failed.
+        // The next try is delayed only if no duty was done. A duty that is left after a success may be new, and need not wait.
         if (SagaDuties.Any(saga)) return DueChange.In(done.Count == 0 ? RetryAfter : TimeSpan.Zero);
         if (saga.AwaitsNotice() && saga.HasNews) return DueChange.In(TimeSpan.Zero);
         if (phase.IsAsleep()) return SagaDecisions.DueAfterDelay(saga, now);

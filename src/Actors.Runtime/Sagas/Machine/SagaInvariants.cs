@@ -49,14 +49,14 @@ internal static class SagaInvariants
     private static string? OfRequestIds(SagaState before, SagaState after)
     {
         var hasNewIds = after.Start != before.Start || after.Renewals != before.Renewals;
-        var mayHaveRun = SagaRequests.IsAnyInDoubt(before) || before.Phase().HasDriver();
+        var mayHaveRun = before.Round.IsAnyInDoubt || before.Phase().HasDriver();
         return hasNewIds && mayHaveRun ? "a request that may have been executed gets a new id" : null;
     }
 
     private static string? OfCompensated(SagaState saga)
     {
         var loops = saga.Loops?.Values ?? [];
-        if (SagaRequests.IsAnyInDoubt(saga)) return "a compensated saga has a request in doubt";
+        if (saga.Round.IsAnyInDoubt) return "a compensated saga has a request in doubt";
         if (saga.Undone < saga.Undo.Length) return "a compensated saga has a step left to undo";
         return loops.Any(loop => loop.HasItemsToUndo()) ? "a compensated saga has an item left to undo" : null;
     }
@@ -78,7 +78,7 @@ internal static class SagaInvariants
         var isPivotDone = done.Exists(step => step.Class == SagaStepClass.Pivot);
         if (isPivotDone || before.Cursor > plan.Pivot) return "a saga compensates after its pivot";
 
-        // A loop has something to undo only if it had items.
+        // Loops are left out, because one without items has a result and nothing to undo.
         var toUndo = done.Where(step => step is { Undo: not null, Parallelism: null });
         return toUndo.All(step => after.Undo.Contains(step.Name)) ? null : "a step that was done is left out of the undo";
     }

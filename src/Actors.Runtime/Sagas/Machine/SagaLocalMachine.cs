@@ -6,7 +6,7 @@ namespace Actors.Sagas;
 /// <summary>Decides the local steps: those that emit an event, fail the saga, or compute the time of a wait. They send nothing.</summary>
 internal static class SagaLocalMachine
 {
-    /// <summary>Whether the saga's driver is at such a step, and has the locks around it.</summary>
+    /// <summary>Whether the saga's driver is at a local step, and has the locks around it.</summary>
     public static bool IsDue(SagaState? saga, SagaPlan plan, long epoch)
     {
         if (saga.Phase() != SagaPhase.Calling || saga!.Direction != SagaDirection.Forward) return false;
@@ -15,42 +15,47 @@ internal static class SagaLocalMachine
         return isLocal && SagaHolds.FindMissing(saga, plan, epoch) is null;
     }
 
-    /// <summary>Nothing was sent, so no earlier attempt is in doubt.</summary>
+    /// <summary>Returns the attempt of the local step at the cursor. It is never in doubt, because such a step sends nothing.</summary>
     public static SagaAttempt AttemptOf(SagaState saga) => new(saga.Cursor, Undo: false, Number: 1, InDoubt: false);
 
-    public static SagaDecision Pass(SagaTurn turn)
-        => SagaStepMachine.Done(turn.Image, turn.Plan, AttemptOf(turn.Image.State!), new(CallOutcome.Done.NoResult), turn.Now);
+    public static SagaDecision Pass(DecisionContext context)
+        => SagaStepMachine.Done(context, AttemptOf(context.Saga!), new(CallOutcome.Done.NoResult));
 
-    /// <summary>The event is in the write that moves the cursor past its step, so it is committed once.</summary>
-    public static SagaDecision Emit(SagaTurn turn, string type, object data)
+    /// <summary>Adds the step's event to the write that moves the cursor past the step, so that it is committed once.</summary>
+    public static SagaDecision Emit(DecisionContext context, string type, object data)
     {
-        var passed = Pass(turn);
-        var saga = turn.Image.State!;
+        var passed = Pass(context);
+        var saga = context.Saga!;
         var emitted = new RecordEvent(type, data) { Trace = saga.Trace, Chain = saga.Chain?.OfEvents() };
         return passed with { Events = [emitted, .. passed.Events] };
     }
 
-    public static SagaDecision Fail(SagaTurn turn, CallOutcome.Failed failure)
-        => SagaStepMachine.Failed(turn.Image, turn.Plan, [new FailedAttempt(AttemptOf(turn.Image.State!), failure)], jitter: 0, turn.Now);
+    public static SagaDecision Fail(DecisionContext context, CallOutcome.Failed failure)
+    {
+        var failed = new FailedAttempt(AttemptOf(context.Saga!), failure);
+        var decision = SagaStepMachine.Failed(context, [failed], jitter: 0);
+        return decision with { Reply = decision.Reply with { FailedLocalStep = failed } };
+    }
 
     /// <summary>Stores the length of the wait, and begins it.</summary>
-    public static SagaDecision Wait(SagaTurn turn, SagaTime time)
+    public static SagaDecision Wait(DecisionContext context, SagaTime time)
     {
-        var saga = turn.Image.State!;
-        if (time.Validate(saga.StartedAt, turn.Now.Utc) is { } fault)
+        var saga = context.Saga!;
+        if (time.Validate(saga.StartedAt, context.Now.Utc) is { } fault)
         {
-            return Fail(turn, new CallOutcome.Failed(FailureKind.Invalid, SagaErrorCodes.InvalidTime, $"The time of the step {fault}"));
+            var detail = $"The time of the step {fault}";
+            return Fail(context, new CallOutcome.Failed(FailureKind.Invalid, SagaErrorCodes.InvalidTime, detail));
         }
 
         var length = time.LengthFrom(saga.CallSince);
-        if (length > TimeSpan.Zero) return SagaProgress.Arrive(turn, saga with { WaitTime = length }, DueChange.Keep);
+        if (length > TimeSpan.Zero) return SagaProgress.Arrive(context, saga with { WaitTime = length }, DueChange.Keep);
         if (time.Date is { } date)
         {
             var detail = $"The date {SagaTime.Format(date)} has passed, so the saga does not wait.";
-            saga = saga.AddHistory(turn.Now, "do", "accepted", saga.Step, code: SagaErrorCodes.TimePassed, detail: detail);
+            saga = saga.AddHistory(context.Now, "do", "accepted", saga.Step, code: SagaErrorCodes.TimePassed, detail: detail);
         }
 
-        // The driver ends the wait, without a sweep in between.
-        return turn.Continue(saga with { WaitTime = TimeSpan.Zero }, DueChange.Keep);
+        // The wait is over already, so the driver ends it at once, and no sweeper is needed.
+        return context.Continue(saga with { WaitTime = TimeSpan.Zero }, DueChange.Keep);
     }
 }

@@ -1,85 +1,83 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
-using Actors.Records;
 using Actors.Storage;
 
 namespace Actors.Sagas;
 
 /// <summary>
-/// Keeps the books of a loop: its list, and the status and result of each item. What follows a failure is decided as for any step, by
+/// Stores the list of a loop, and the status and result of each item. What follows from a failure is decided as for any step, by
 /// <see cref="SagaStepMachine.Failed"/>. steps.md has the safety argument.
 /// </summary>
 internal static class SagaLoopMachine
 {
-    // The array of all results adds a level, and so does the object that shows it to callers.
+    // An item's result may be two levels less deep than JSON allows: the loop's array and the saga's description each add one.
     private static readonly JsonDocumentOptions Nestable = new() { MaxDepth = ActorsJson.DepthMax - 2 };
 
     /// <summary>Stores the list, and opens its first batch. A list that is already stored stays as it is.</summary>
-    public static SagaDecision Start(
-        RecordImage<SagaState> image, SagaPlan plan, SagaAttempt attempt, ImmutableArray<LoopItem> items, Moment now)
+    public static SagaDecision Start(DecisionContext context, SagaAttempt attempt, ImmutableArray<LoopItem> items)
     {
-        var turn = new SagaTurn(image, plan, now);
-        if (!IsAwaited(turn, attempt)) return turn.Ignore();
+        if (!IsAwaited(context, attempt)) return context.Ignore();
 
-        var step = plan.Steps[attempt.Step];
-        var saga = image.State!.WithLoop(step.Name, SagaLoop.Of(items, step.Parallelism!.Value));
-        if (saga.CheckSize() is not { } full) return NextBatch(turn, saga, attempt);
+        var step = context.Plan.Steps[attempt.Step];
+        var saga = context.Saga!.WithLoop(step.Name, SagaLoop.Of(items, step.Parallelism!.Value));
+        if (saga.CheckSize() is not { } full) return NextBatch(context, saga, attempt);
 
         var failure = new CallOutcome.Failed(FailureKind.Invalid, SagaErrorCodes.TooLarge, $"The list does not fit. {full.Detail}");
-        return SagaStepMachine.Failed(image, plan, [new FailedAttempt(attempt, failure)], jitter: 0, now);
+        return SagaStepMachine.Failed(context, [new FailedAttempt(attempt, failure)], jitter: 0);
     }
 
     /// <summary>
-    /// Stores in one write which items of the batch were done or undone, and which of the others are in doubt. If none is left, the same
-    /// write opens the next batch, or moves on to the next step.
+    /// Stores which items of the batch were done or undone, and which of the others are in doubt. If none is left, the same write opens
+    /// the next batch, or moves on to the next step.
     /// </summary>
-    public static SagaDecision Record(
-        RecordImage<SagaState> image, SagaPlan plan, IEnumerable<DoneAttempt> replies, IEnumerable<FailedAttempt> failures, Moment now)
+    public static SagaDecision Record(DecisionContext context, List<DoneAttempt> replies, List<FailedAttempt> failures)
     {
-        var turn = new SagaTurn(image, plan, now);
-        var done = replies.Where(item => SagaTable.Decide(image.State, plan, item.Attempt, item.Reply) == SagaMove.Advance).ToList();
-        var newDoubts = NewDoubts(turn, failures);
-        if (done.Count == 0 && newDoubts.Count == 0) return turn.Ignore();
+        var done = replies.FindAll(item => SagaTable.Decide(context.Saga, context.Plan, item.Attempt, item.Reply) == SagaMove.Advance);
+        var newDoubts = NewDoubts(context, failures);
+        if (done.Count == 0 && newDoubts.Count == 0) return context.Ignore();
 
-        var before = image.State!;
+        var before = context.Saga!;
         var stored = StoreReplies(before, done);
-        var saga = before.WithLoop(before.Step!, stored.Loop) with
-        {
-            ItemsInDoubt = (before.ItemsInDoubt ?? []).Union(newDoubts).Union(stored.TooLarge).Except(stored.Finished),
-        };
-        if (stored.Finished.Count == SagaLoops.Batch(before).Length) return NextBatch(turn, saga, done[0].Attempt);
-        if (stored.TooLarge is [var tooLarge, ..]) return turn.Stuck(saga, ExplainTooLarge(saga, tooLarge));
+        var round = before.Round;
+        foreach (var item in newDoubts.Concat(stored.TooLarge)) round = round.WithItemInDoubt(item);
+        foreach (var item in stored.Finished) round = round.WithoutItem(item);
 
-        if (stored.Finished.Count > 0) saga = turn.NewVersion(saga) with { TakeOvers = 0 };
+        var saga = before.WithLoop(before.Step!, stored.Loop) with { Round = round };
+        if (stored.Finished.Count == SagaLoops.Batch(before).Length) return NextBatch(context, saga, done[0].Attempt);
+        if (stored.TooLarge is [var tooLarge, ..]) return context.GetStuck(saga, new SagaIncident.ResultTooLarge(saga.Step!, tooLarge));
+        if (stored.Finished.Count > 0) saga = context.NewVersion(saga) with { TakeOvers = 0 };
         if (saga.LastError?.Item is { } failed && stored.Finished.Contains(failed)) saga = saga with { LastError = null };
-        return Continue(turn, saga);
+        return Continue(context, saga);
     }
 
-    /// <summary>An operator has done or undone the current item.</summary>
-    public static SagaDecision MarkDone(RecordImage<SagaState> image, SagaPlan plan, DoneAttempt done, Moment now)
+    /// <summary>Stores that an operator has done or undone the current item.</summary>
+    public static SagaDecision MarkDone(DecisionContext context, DoneAttempt done)
     {
-        var saga = image.State!;
+        var saga = context.Saga!;
 
-        // Otherwise the operator would have to mark each of the remaining items too.
-        var isFull = saga.LastError is { Code: SagaErrorCodes.TooLarge, Item: { } item } && SagaRequests.IsItemInDoubt(saga, item);
+        // A saga that is full drops its later results too. Otherwise the operator would have to mark each of the remaining items.
+        var isFull = saga.LastError is { Code: SagaErrorCodes.TooLarge, Item: { } item } && saga.Round.IsItemInDoubt(item);
         if (isFull) saga = saga.WithLoop(saga.Step!, saga.LoopOf(saga.Step)! with { DropsResults = true });
-        return Record(image with { State = saga with { LastError = null } }, plan, [done], failures: [], now);
+        return Record(context.With(saga with { LastError = null }), [done], failures: []);
     }
 
-    private static bool IsAwaited(SagaTurn turn, SagaAttempt attempt)
-        => SagaRounds.IsAwaited(turn.Image.State, turn.Plan, attempt);
+    private static bool IsAwaited(DecisionContext context, SagaAttempt attempt)
+        => SagaRounds.IsAwaited(context.Saga, context.Plan, attempt.Request);
 
-    private static List<int> NewDoubts(SagaTurn turn, IEnumerable<FailedAttempt> failures) =>
+    private static List<int> NewDoubts(DecisionContext context, IEnumerable<FailedAttempt> failures) =>
     [
         .. failures
-            .Where(failed => IsAwaited(turn, failed.Attempt))
-            .Where(failed => SagaRequests.LeavesDoubt(turn.Plan, failed) || MustKeepItsId(turn.Plan, failed))
+            .Where(failed => IsAwaited(context, failed.Attempt))
+            .Where(failed => SagaRequests.LeavesDoubt(context.Plan, failed) || MustKeepItsId(context.Plan, failed))
             .Select(failed => failed.Attempt.Item!.Value)
-            .Where(item => !SagaRequests.IsItemInDoubt(turn.Image.State!, item)),
+            .Where(item => !context.Saga!.Round.IsItemInDoubt(item)),
     ];
 
-    /// <summary>An operator's retry can give all items of the batch new request ids, unless one of them is in doubt.</summary>
+    /// <summary>
+    /// Whether an item must count as in doubt because its service has redirected, and so may have executed it. Without a doubt, an
+    /// operator's retry could give all items of the batch new request ids.
+    /// </summary>
     private static bool MustKeepItsId(SagaPlan plan, FailedAttempt failed)
     {
         var canGetNewId = failed.Attempt.StageIn(plan) is SagaStage.AfterPivot or SagaStage.Undo;
@@ -121,24 +119,24 @@ internal static class SagaLoopMachine
         return new StoredReplies(loop, finished, tooLarge);
     }
 
-    private static SagaDecision NextBatch(SagaTurn turn, SagaState saga, SagaAttempt attempt)
+    private static SagaDecision NextBatch(DecisionContext context, SagaState saga, SagaAttempt attempt)
     {
         var step = saga.Step!;
         var loop = saga.LoopOf(step)!;
-        if (attempt.Undo && !loop.HasItemsToUndo()) return SagaCompensation.Advance(turn, saga, attempt);
+        if (attempt.Undo && !loop.HasItemsToUndo()) return SagaCompensation.Advance(context, saga, attempt);
 
-        var next = turn.NewRound(saga);
-        if (attempt.Undo) return Continue(turn, next);
-        if (loop.Statuses.Length < loop.Count) return Continue(turn, next.WithLoop(step, loop.OpenBatch()));
+        var next = context.NewRound(saga);
+        if (attempt.Undo) return Continue(context, next);
+        if (loop.Statuses.Length < loop.Count) return Continue(context, next.WithLoop(step, loop.OpenBatch()));
 
         var result = new SagaResult(step, new JsonText(loop.ResultsAsJson()));
         var ended = next.WithLoop(step, loop with { Results = [] });
-        return Continue(turn, SagaProgress.AddResult(turn, ended, result, attempt.Number));
+        return Continue(context, SagaProgress.AddResult(context, ended, result, attempt.Number));
     }
 
-    private static SagaDecision Continue(SagaTurn turn, SagaState saga) => saga.Direction == SagaDirection.Forward
-        ? SagaProgress.Arrive(turn, saga, DueChange.Keep)
-        : turn.Continue(saga, DueChange.Keep);
+    private static SagaDecision Continue(DecisionContext context, SagaState saga) => saga.Direction == SagaDirection.Forward
+        ? SagaProgress.Arrive(context, saga, DueChange.Keep)
+        : context.Continue(saga, DueChange.Keep);
 
     /// <summary>Whether a result can be stored in so many bytes, and inside of an array.</summary>
     public static bool Fits(CallOutcome.Done reply, int room)
@@ -158,13 +156,6 @@ internal static class SagaLoopMachine
         {
             return false;
         }
-    }
-
-    private static SagaError ExplainTooLarge(SagaState saga, int item)
-    {
-        var detail = $"Item {item} was done, but its result does not fit into the saga's record. "
-            + "Mark it as done to continue without the results that do not fit. Before the pivot, you can also cancel the saga.";
-        return new SagaError(saga.Step, SagaErrorCodes.TooLarge, detail) { Item = item };
     }
 
     /// <param name="Loop">The loop with the replies.</param>

@@ -1,19 +1,16 @@
-using System.Globalization;
-
 namespace Actors.Sagas;
 
-/// <summary>What a restored saga may have done in the lost time, and so what it may do by itself. restore.md has the rules.</summary>
+/// <summary>
+/// Says what a restored saga may have done in the lost time, which is the time between its backup and the restore. An outside request
+/// goes to a service or a method, which the restore has not taken back. restore.md has the rules.
+/// </summary>
 internal static class SagaLostTime
 {
-    private const string Remedies = "Compare it with the records of its services. "
-        + "Then use 'retry' to let it go on, 'compensate' to undo the steps that it knows, or 'terminate' if it has ended. "
-        + "Its later requests can differ from the lost ones if queries or signals now tell it something else.";
-
-    /// <summary>Puts the open requests in doubt if the lost time can have sent them. A repeat then asks for their outcomes.</summary>
+    /// <summary>Puts the open requests in doubt if the saga may have sent them in the lost time.</summary>
     public static SagaState AddDoubt(SagaState saga, SagaPlan plan)
     {
         if (FirstChanceOfRound(saga, plan) is not { } since) return saga;
-        return SagaRequests.PutInDoubt(saga) with { CallSince = since < saga.CallSince ? since : saga.CallSince };
+        return SagaRequests.DoubtAll(saga) with { CallSince = since < saga.CallSince ? since : saga.CallSince };
     }
 
     public static bool MayHaveSentRound(SagaState saga, SagaPlan plan) => FirstChanceOfRound(saga, plan) is not null;
@@ -23,8 +20,9 @@ internal static class SagaLostTime
     {
         if (saga is not { Recovery: { } recovery, Direction: SagaDirection.Forward, Step: not null }) return false;
         var current = plan.Steps[saga.Cursor];
-        var sendsAnew = SagaRecovery.CallsOutside(current) && current.ExpectsRefusals && !current.Retry.RetriedCodes.IsEmpty;
-        if (sendsAnew && recovery.FirstChanceOf(plan, saga.Cursor, saga.RefusalsOf(saga.Step).Count + 1) is not null) return true;
+        var sendsNewRequests = SagaRecovery.CallsOutside(current) && current.ExpectsRefusals && !current.Retry.RetriedCodes.IsEmpty;
+        var nextRequest = saga.RefusalsOf(saga.Step).Count + 1;
+        if (sendsNewRequests && recovery.FirstChanceOf(plan, saga.Cursor, nextRequest) is not null) return true;
 
         // The later batches of a loop come after the open requests too.
         var hasItemsLeft = current.Parallelism is not null && !HasStartedAllItems(saga.LoopOf(saga.Step));
@@ -34,57 +32,45 @@ internal static class SagaLostTime
             .Any(step => recovery.FirstChanceOf(plan, step) is not null);
     }
 
-    /// <summary>Returns why the saga may not go forward before an operator has looked at it, or null.</summary>
-    public static SagaError? WhyReview(SagaState saga, SagaPlan plan)
+    /// <summary>Whether an operator must look at the saga before it goes forward.</summary>
+    public static bool NeedsReview(SagaState saga, SagaPlan plan)
     {
-        if (saga is not { Recovery.IsReviewed: false, Direction: SagaDirection.Forward, Step: not null }) return null;
+        if (saga is not { Recovery.IsReviewed: false, Direction: SagaDirection.Forward, Step: not null }) return false;
 
-        // A repeat asks only about the open requests. Later ones can follow from other replies and signals than in the lost time.
-        var isUnsure = MayHaveUndoneAny(saga, plan) || MayHaveGoneFurther(saga, plan);
-        return isUnsure ? Explain(saga, $"The saga may have done or undone steps in the lost time. {Remedies}") : null;
+        // A repeat tells only the outcomes of the open requests. Other replies and signals can now lead to other later requests.
+        return MayHaveUndoneAny(saga, plan) || MayHaveGoneFurther(saga, plan);
     }
 
     /// <summary>Whether the saga may have compensated instead of reaching its pivot, and no operator has ruled that out.</summary>
     public static bool MayBeUndone(SagaState saga, SagaPlan plan)
         => saga.Recovery is { IsReviewed: false } && saga.Cursor < plan.Pivot && MayHaveUndoneAny(saga, plan);
 
-    /// <summary>An operator has confirmed that the open requests were not executed.</summary>
+    /// <summary>Updates the saga's recovery after an operator has confirmed that the open requests were not executed.</summary>
     public static SagaState NotExecuted(SagaState saga, SagaPlan plan)
     {
         if (saga.Recovery is not { } recovery) return saga;
         if (saga.Direction == SagaDirection.Backward) return saga with { Recovery = null };
 
-        // The lost time cannot have passed a step that must be executed. It can have passed any other, and undone earlier ones.
+        // If the step must be executed and was not, the saga did not get past it in the lost time. It may still have undone earlier steps.
         var step = plan.Steps[saga.Cursor];
         var hasStoppedHere = SagaRecovery.CallsOutside(step) && !step.ExpectsRefusals;
         if (hasStoppedHere && (recovery.IsReviewed || !MayHaveUndoneAny(saga, plan))) return saga with { Recovery = null };
         return saga with { Recovery = recovery with { NotExecuted = NameOfRound(saga) } };
     }
 
-    /// <summary>Returns why the saga may not send its next round, or null.</summary>
-    public static SagaError? WhyNotSend(SagaState saga, SagaPlan plan)
+    /// <summary>
+    /// Whether the signal that ends the current step has arrived, and the step may have run in the lost time. A repeat could then execute
+    /// the step despite its signal, and to skip the step could hide that it was executed.
+    /// </summary>
+    public static bool MayHaveRunBeforeSignal(SagaState saga, SagaPlan plan)
     {
-        if (saga is not { Recovery: not null, Direction: SagaDirection.Forward }) return null;
-        var step = plan.Steps[saga.Cursor];
-
-        // A repeat could execute the step although its signal has arrived, and to skip it could hide that it was executed.
-        if (!SagaSignals.EndsAttempts(saga, step) || !MayHaveSentRound(saga, plan)) return WhyReview(saga, plan);
-        return Explain(
-            saga,
-            $"The signal '{step.Until}' has arrived, but the step may have been executed in the lost time. "
-            + $"If it was, use 'mark-done'. If not, use 'retry' with notExecuted '{step.Name}'.");
+        if (saga.Direction != SagaDirection.Forward) return false;
+        return SagaSignals.EndsAttempts(saga, plan.Steps[saga.Cursor]) && MayHaveSentRound(saga, plan);
     }
 
-    /// <summary>Why a saga that may have gone further does not compensate.</summary>
-    public static SagaError ExplainTurnBack(SagaState saga, string cause)
-        => Explain(saga, $"The saga would compensate ({cause}), but it may have done further steps in the lost time. {Remedies}");
-
-    private static SagaError Explain(SagaState saga, string detail)
-    {
-        var time = saga.Recovery!.EndOfLostTime().UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
-        return new SagaError(saga.Step, SagaErrorCodes.Restored, $"The store was restored at {time} UTC. {detail}");
-    }
-
+    /// <summary>
+    /// Returns the earliest moment of the lost time at which the open requests can have been sent; null if there is none.
+    /// </summary>
     private static DateTimeOffset? FirstChanceOfRound(SagaState saga, SagaPlan plan)
     {
         if (saga is not { Recovery: { } recovery, Step: not null }) return null;
@@ -101,11 +87,11 @@ internal static class SagaLostTime
 
     private static string NameOfRound(SagaState saga) => $"{saga.Step}~{saga.RefusalsOf(saga.Step).Count}";
 
-    /// <summary>A repeat gets the step's first response, also if the step was undone since.</summary>
+    /// <summary>Whether the saga may have undone a step in the lost time. A repeat would still get the step's first reply.</summary>
     private static bool MayHaveUndoneAny(SagaState saga, SagaPlan plan)
         => saga.Cursor <= plan.Pivot && StepsFrom(0, saga, plan).Any(step => MayHaveUndone(saga, plan, step));
 
-    /// <summary>A cancellation can have come at any time.</summary>
+    /// <summary>Whether the step has an outside undo, and may have run. A cancellation can then have undone it at any time.</summary>
     private static bool MayHaveUndone(SagaState saga, SagaPlan plan, int step)
         => SagaRecovery.IsOutside(plan.Steps[step].Undo) && saga.Recovery!.FirstChanceOf(plan, step) is not null;
 

@@ -1,4 +1,5 @@
 using Actors.Erasure;
+using Actors.Feed;
 using Actors.Records;
 using Actors.Storage;
 
@@ -8,24 +9,13 @@ namespace Actors.Sagas;
 internal static class SagaMachine
 {
     /// <summary>Starts the saga, or finds the saga that was started before.</summary>
-    /// <param name="image">The record.</param>
-    /// <param name="plan">The plan of a new saga.</param>
+    /// <param name="context">The context, with the plan of a new saga.</param>
     /// <param name="request">The request, with the input in the form in which it is stored.</param>
     /// <param name="inputHash">The hash of the input as it was sent.</param>
-    /// <param name="options">The options.</param>
-    /// <param name="process">The current process.</param>
-    /// <param name="now">The current time.</param>
     /// <param name="origin">What a new saga keeps of this call.</param>
-    public static SagaDecision Start(
-        RecordImage<SagaState> image,
-        SagaPlan plan,
-        StartSaga request,
-        string inputHash,
-        SagaOptions options,
-        string process,
-        Moment now,
-        SagaOrigin origin)
+    public static SagaDecision Start(DecisionContext context, StartSaga request, string inputHash, SagaOrigin origin)
     {
+        var (image, plan, now) = (context.Image, context.Plan, context.Now);
         if (image.State is { } existing) return RepeatStart(image, existing, inputHash);
 
         var saga = new SagaState
@@ -41,7 +31,7 @@ internal static class SagaMachine
             Direction = SagaDirection.Forward,
             Cursor = 0,
             DeadlineAt = origin.Deadline is { } computed ? DeadlineOf(computed, now) : now.Latest + plan.Deadline,
-            Driver = process,
+            Driver = context.Process,
             CallSince = now.Utc,
             StartedAt = now.Utc,
             UpdatedAt = now.Utc,
@@ -63,14 +53,16 @@ internal static class SagaMachine
             saga = SagaSignals.Add(saga, signal, now, origin.By);
         }
 
-        var arrived = SagaProgress.Arrive(new SagaTurn(image, plan, now), saga, DueChange.In(options.Lease));
+        var arrived = SagaProgress.Arrive(context, saga, context.Lease);
         return arrived with { Reply = arrived.Reply with { Created = true }, Events = [.. events, .. arrived.Events] };
     }
 
-    /// <summary>Takes the id of a child that its parent no longer wants, so that a start which arrives late finds it ended.</summary>
-    public static SagaDecision Forestall(
-        RecordImage<SagaState> image, SagaPlan plan, ParentLink parent, SagaStatus status, Moment now, string? by)
+    /// <summary>
+    /// Creates a child as already ended, if its parent stops it before it exists. A start that arrives late then runs nothing.
+    /// </summary>
+    public static SagaDecision Forestall(DecisionContext context, ParentLink parent, SagaStatus status, string? by)
     {
+        var (image, plan, now) = (context.Image, context.Plan, context.Now);
         if (image.Exists) return SagaDecisions.Keep(image);
 
         const string Detail = "The parent no longer wanted this saga when it was about to start it.";
@@ -96,140 +88,125 @@ internal static class SagaMachine
             Tags = [SagaFamily.ChildTagOf(parent.Saga.Definition, parent.Saga.Id)],
             Parent = parent with { Report = ChildReport.Ended },
         };
-        return SagaDecisions.End(image, saga.AddHistory(now, "start", "skipped", detail: Detail, by: by), status, plan);
+        return context.End(saga.AddHistory(now, "start", "skipped", detail: Detail, by: by), status);
     }
 
-    /// <summary>The saga is due but already executed by this activation: moves its due time.</summary>
-    public static SagaDecision Renew(RecordImage<SagaState> image, SagaOptions options)
+    /// <summary>Writes nothing, and returns the driver's next action.</summary>
+    public static SagaDecision FindNext(DecisionContext context)
     {
-        if (!image.State.Phase().IsReady()) return SagaDecisions.Keep(image);
-        return SagaDecisions.Write(image, image.State!, SagaAction.None.Instance, DueChange.In(options.Lease));
+        // A request is still in flight here only if the write of its outcome was dropped. Its next attempt is then a repeat in doubt.
+        if (context.Saga is not { } saga) return context.Ignore();
+        return context.With(SagaRequests.DoubtInFlight(saga, context.Plan, context.InFlight)).Ignore();
+    }
+
+    /// <summary>Moves the due time of a saga that this activation already drives.</summary>
+    public static SagaDecision Renew(DecisionContext context)
+    {
+        if (!context.Saga.Phase().IsReady()) return SagaDecisions.Keep(context.Image);
+        return SagaDecisions.Write(context.Image, context.Saga!, SagaAction.None.Instance, context.Lease);
     }
 
     /// <summary>
-    /// This activation begins to execute the saga. The previous one may still be alive: this write fences it, and the call under way is
-    /// repeated under its request id. A stored delay ends first. If the deadline has passed, the saga compensates instead.
+    /// Makes this activation the saga's driver. The previous driver may still be alive: this write fences it, and puts its requests in
+    /// doubt. A stored delay is awaited first. If the deadline has passed, the saga compensates.
     /// </summary>
-    /// <param name="image">The record.</param>
-    /// <param name="plan">The saga's plan.</param>
-    /// <param name="options">The options.</param>
-    /// <param name="process">The current process.</param>
-    /// <param name="driverEnded">Whether the process that executed the saga has ended without handing it over.</param>
-    /// <param name="now">The current time.</param>
-    public static SagaDecision TakeOver(
-        RecordImage<SagaState> image, SagaPlan plan, SagaOptions options, string process, bool driverEnded, Moment now)
+    /// <param name="context">The context.</param>
+    /// <param name="driverEnded">Whether the process that drove the saga has ended without handing it over.</param>
+    public static SagaDecision TakeOver(DecisionContext context, bool driverEnded)
     {
-        var phase = image.State.Phase();
-        if (!phase.ContinuesByItself()) return SagaDecisions.Keep(image);
+        var phase = context.Saga.Phase();
+        if (!phase.ContinuesByItself()) return SagaDecisions.Keep(context.Image);
 
-        var saga = image.State!;
+        var (saga, plan, now) = (context.Saga!, context.Plan, context.Now);
         var isNotified = saga.AwaitsNotice() && saga.HasNews;
         var isEarly = saga.RetryAt > now.Utc && !saga.IsLate(now) && !isNotified;
-        if (isEarly) return SagaDecisions.Write(image, saga, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(saga, now));
+        if (isEarly) return SagaDecisions.Write(context.Image, saga, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(saga, now));
 
-        var turn = new SagaTurn(image, plan, now);
-        var lease = DueChange.In(options.Lease);
-        var interrupted = SagaRequests.Interrupt(saga);
+        var interrupted = context.Interrupt(saga);
 
-        // The error of a refusal says that its delay still lasts.
+        // The error of a refusal would say that the delay after that refusal still lasts.
         var isErrorOver = phase == SagaPhase.AwaitingBuild || interrupted.IsAfterRefusal();
         var taken = SagaRequests.StartClock(interrupted, plan, now.Utc) with
         {
             Status = saga.Direction.ActiveStatus(),
-            Driver = process,
+            Driver = context.Process,
             TakeOvers = driverEnded ? saga.TakeOvers + 1 : saga.TakeOvers,
             RetryAt = null,
             HasNews = saga.HasNews && !isNotified,
             LastError = isErrorOver ? null : saga.LastError,
         };
-        if (taken.IsLate(now)) return SagaCompensation.MissDeadline(turn, taken, lease);
-        if (taken.TakeOvers >= options.TakeOversMax) return turn.Stuck(taken, ExplainPoison(taken));
+        if (taken.IsLate(now)) return SagaCompensation.MissDeadline(context, taken, context.Lease);
+        if (context.FindStuck(taken, new SagaIncident.TakenOver(context.Options.TakeOversMax)) is { } stuck) return stuck;
         if (driverEnded) taken = taken.AddHistory(now, "take-over", "accepted", taken.Step);
 
-        // The signal can have arrived while the saga waited for another build.
+        // The signal that ends the step can have arrived while the saga waited for another build.
         var hasSignal = taken.Direction == SagaDirection.Forward && SagaSignals.EndsAttempts(taken, plan.Steps[taken.Cursor]);
-        return hasSignal ? SagaProgress.Arrive(turn, taken, lease) : turn.Continue(taken, lease);
+        return hasSignal ? SagaProgress.Arrive(context, taken, context.Lease) : context.Continue(taken, context.Lease);
     }
 
-    /// <summary>
-    /// This activation stops. The next one can continue at once, without waiting for the lease to expire. A stored delay continues.
-    /// </summary>
-    /// <param name="image">The record.</param>
-    /// <param name="mayHaveCalled">Whether this activation may have made a call that the record does not tell of.</param>
-    public static SagaDecision HandOver(RecordImage<SagaState> image, bool mayHaveCalled = true)
+    /// <summary>Takes the driver from the saga, and makes it due, so that the next activation need not wait for the lease to end.</summary>
+    public static SagaDecision HandOver(DecisionContext context)
     {
-        if (!image.State.Phase().IsReady()) return SagaDecisions.Keep(image);
-
-        var saga = image.State!;
-        var handedOver = Release(saga, mayHaveCalled);
-        return SagaDecisions.Write(image, handedOver, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
+        if (!context.Saga.Phase().IsReady()) return SagaDecisions.Keep(context.Image);
+        return SagaDecisions.Write(context.Image, context.Interrupt(context.Saga!), SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
     }
 
-    /// <summary>This activation stops in the middle of a round, some of whose requests had not left.</summary>
-    public static SagaDecision HandOver(RecordImage<SagaState> image, SagaPlan plan, IReadOnlyList<SagaAttempt> unsent)
+    /// <summary>Lets the saga wait for a silo with another build, because this build cannot execute it.</summary>
+    public static SagaDecision AwaitBuild(DecisionContext context, CallOutcome.Failed why)
     {
-        if (!image.State.Phase().HasDriver()) return HandOver(image);
-        var saga = SagaRounds.DoubtAllBut(image.State!, plan, unsent);
-        return HandOver(image with { State = saga }, mayHaveCalled: false);
-    }
+        var phase = context.Saga.Phase();
+        if (!phase.ContinuesByItself()) return SagaDecisions.Keep(context.Image);
 
-    /// <summary>This build cannot execute the saga, so it waits for another build.</summary>
-    public static SagaDecision AwaitBuild(
-        RecordImage<SagaState> image, string code, string detail, SagaOptions options, bool mayHaveCalled = true)
-    {
-        var phase = image.State.Phase();
-        if (!phase.ContinuesByItself()) return SagaDecisions.Keep(image);
-
-        var saga = image.State!;
-        var waiting = Release(saga, mayHaveCalled) with { Status = SagaStatus.Waiting, LastError = new SagaError(saga.Step, code, detail) };
+        var saga = context.Interrupt(context.Saga!);
+        var waiting = saga with { Status = SagaStatus.Waiting, LastError = new SagaError(saga.Step, why.Code, why.Detail) };
         var eventType = phase == SagaPhase.AwaitingBuild ? null : "saga-waiting";
-        return SagaDecisions.Write(image, waiting, SagaAction.None.Instance, DueChange.In(options.WaitPeriod), eventType);
+        var due = DueChange.In(context.Options.WaitPeriod);
+        return SagaDecisions.Write(context.Image, waiting, new SagaAction.AwaitBuild(why), due, eventType);
     }
 
-    /// <summary>The outcome of a call cannot be stored. So the call is in doubt, and the saga is stuck.</summary>
-    public static SagaDecision Stop(RecordImage<SagaState> image, SagaError error, Moment now)
+    /// <summary>Makes the saga stuck because its row has no room for the outcomes of its open requests. Those are then in doubt.</summary>
+    public static SagaDecision StopTooLarge(DecisionContext context, string step, string reason)
     {
-        if (!image.State.Phase().IsActive()) return SagaDecisions.Keep(image);
-        return SagaDecisions.Stuck(image, SagaRequests.PutInDoubt(image.State!), error, now);
+        if (context.Saga is not { } saga) return SagaDecisions.Keep(context.Image);
+        var incident = new SagaIncident.RowTooLarge(step, reason);
+        return context.FindStuck(SagaRequests.DoubtAll(saga), incident) ?? SagaDecisions.Keep(context.Image);
     }
 
-    /// <summary>A restored child has refused its parent's cancellation. Unless an operator has let it go on, one must decide.</summary>
-    public static SagaDecision StopRestored(RecordImage<SagaState> image, Moment now)
+    /// <summary>Makes a restored child stuck after it has refused its parent's cancellation, unless an operator has let it go on.</summary>
+    public static SagaDecision StopRestored(DecisionContext context)
     {
-        if (image.State is not { Recovery.IsReviewed: false, Direction: SagaDirection.Forward } saga) return SagaDecisions.Keep(image);
-        if (!saga.Phase().IsActive()) return SagaDecisions.Keep(image);
-        return SagaDecisions.Stuck(image, SagaRequests.Interrupt(saga), SagaLostTime.ExplainTurnBack(saga, SagaErrorCodes.Cancelled), now);
+        if (context.Saga is not { } saga) return SagaDecisions.Keep(context.Image);
+        return context.FindStuck(context.Interrupt(saga), SagaIncident.CancellationRefused.Instance) ?? SagaDecisions.Keep(context.Image);
     }
 
-    /// <summary>The saga has ended and is due: deletes it if its retention is over. Replies whether it was deleted.</summary>
-    /// <param name="image">The record.</param>
-    /// <param name="plan">The plan, which has the retention; null if this build does not have the definition.</param>
-    /// <param name="now">The current time.</param>
-    public static Decision<SagaState, bool> Expire(RecordImage<SagaState> image, SagaPlan? plan, Moment now)
+    /// <summary>Deletes a saga that has ended if its retention is over, and otherwise makes it due at that time.</summary>
+    /// <param name="context">The context. Its plan has the retention.</param>
+    public static SagaDecision Expire(DecisionContext context)
     {
-        if (image.State.Phase() != SagaPhase.Ended || SagaDuties.Any(image.State)) return Decide.Keep<SagaState, bool>(false);
+        var (image, plan) = (context.Image, context.KnownPlan);
+        if (image.State.Phase() != SagaPhase.Ended || SagaDuties.Any(image.State)) return SagaDecisions.Keep(image);
 
         var saga = image.State!;
-        if (plan?.Retention is not { } retention) return Decide.Write(saga, false, due: SagaDecisions.DueAfterEnd(plan));
+        if (plan?.Retention is not { } retention) return KeepUntil(SagaDecisions.DueAfterEnd(plan));
 
-        var left = saga.UpdatedAt + retention - now.Utc;
-        return left <= TimeSpan.Zero ? Decide.Remove<SagaState, bool>(true) : Decide.Write(saga, false, due: DueChange.In(left));
+        var left = saga.UpdatedAt + retention - context.Now.Utc;
+        if (left > TimeSpan.Zero) return KeepUntil(DueChange.In(left));
+        return Decide.Remove<SagaState, MachineReply>(new MachineReply(image.After(null), SagaAction.None.Instance));
+
+        SagaDecision KeepUntil(DueChange due) => SagaDecisions.Write(image, saga, SagaAction.None.Instance, due);
     }
 
-    /// <summary>The retention of a child is over, but its parent has not ended.</summary>
-    public static SagaDecision KeepForParent(RecordImage<SagaState> image) => image.State is { } saga
-        ? SagaDecisions.Write(image, saga, SagaAction.None.Instance, SagaDecisions.DueAfterEnd(plan: null))
-        : SagaDecisions.Keep(image);
+    /// <summary>Keeps a child past its retention, because its parent has not ended. The child is checked again a day later.</summary>
+    public static SagaDecision KeepForParent(DecisionContext context) => context.Saga is { } saga
+        ? SagaDecisions.Write(context.Image, saga, SagaAction.None.Instance, SagaDecisions.DueAfterEnd(plan: null))
+        : SagaDecisions.Keep(context.Image);
 
-    /// <summary>A start can be slow, so a date that has passed is no mistake. The saga compensates at once.</summary>
+    /// <summary>Returns the deadline that the input gives. A start can be slow, so a date that has passed is accepted as now.</summary>
     private static DateTimeOffset DeadlineOf(SagaTime time, Moment now)
     {
         var length = time.LengthFrom(now.Latest);
         return length > TimeSpan.Zero ? now.Latest + length : now.Utc;
     }
-
-    private static SagaState Release(SagaState saga, bool mayHaveCalled)
-        => mayHaveCalled ? SagaRequests.Interrupt(saga) : saga with { Driver = null };
 
     private static SagaDecision RepeatStart(RecordImage<SagaState> image, SagaState existing, string inputHash)
     {
@@ -238,14 +215,9 @@ internal static class SagaMachine
         if (existing.InputHash != inputHash) return SagaDecisions.Refuse(image, new Refusal(ActorsErrorCode.SagaInputDiffers, OtherInput));
         return SagaDecisions.Keep(image);
     }
-
-    private static SagaError ExplainPoison(SagaState saga) => new(
-        saga.Step,
-        SagaErrorCodes.Poison,
-        $"{saga.TakeOvers} processes ended while they executed this step. Find out why they ended, then retry the saga.");
 }
 
-/// <summary>What a start takes from its surroundings.</summary>
+/// <summary>What a new saga keeps of the call that starts it, besides its input and tags.</summary>
 /// <param name="Nonce">The random number for the saga's request ids.</param>
 /// <param name="Trace">The trace context of the request, or null.</param>
 /// <param name="By">The caller's name, or null.</param>
@@ -264,11 +236,19 @@ internal sealed record SagaOrigin(long Nonce, string? Trace = null, string? By =
     public bool OwnKeys { get; init; }
 
     /// <inheritdoc cref="SagaState.Chain"/>
-    public SagaChain? Chain { get; init; }
+    public CausalChain? Chain { get; init; }
 
     /// <inheritdoc cref="SagaState.Parent"/>
     public ParentLink? Parent { get; init; }
 
     /// <summary>For a child that may have run in the lost time of a restore: that restore. Otherwise null.</summary>
     public SagaRecovery? Recovery { get; init; }
+
+    /// <summary>Returns the chain of the starting call if the saga could be a part of an endless loop; otherwise null.</summary>
+    internal static CausalChain? ChainOf(CausalChain cause, SagaPlan plan)
+    {
+        // A saga that emits events, or whose children can, could start itself again through a subscription alone.
+        var staysInChain = cause.Width > 0 || (cause.Hops > 0 && plan.Composes);
+        return staysInChain ? cause : null;
+    }
 }

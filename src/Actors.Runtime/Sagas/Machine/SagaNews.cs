@@ -1,4 +1,3 @@
-using Actors.Records;
 using Actors.Storage;
 
 namespace Actors.Sagas;
@@ -9,31 +8,34 @@ namespace Actors.Sagas;
 /// </summary>
 internal static class SagaNews
 {
-    /// <summary>Only a restore of databases from different moments, or the loss of one, can lose a notice.</summary>
+    /// <summary>
+    /// How long a saga sleeps without a notice. A notice is lost only if a database is lost, or restored to another moment.
+    /// </summary>
     internal static readonly TimeSpan AskAgainAfter = TimeSpan.FromDays(1);
 
-    /// <summary>The targets of all open requests will notify the saga.</summary>
-    public static SagaDecision Await(SagaTurn turn, SagaState saga, List<FailedAttempt> round)
+    /// <summary>Lets the saga sleep, after the targets of all its open requests have promised to notify it.</summary>
+    public static SagaDecision Await(DecisionContext context, SagaState saga, List<FailedAttempt> round)
     {
         var stuckChild = round.Find(failed => failed.Failure.Code == SagaErrorCodes.ChildStuck);
         var shown = stuckChild ?? round[0];
-        var next = SagaRequests.NoteDoubts(saga, turn.Plan, round) with
+        var next = SagaRequests.NoteFailures(saga, context.Plan, round) with
         {
-            Step = turn.Plan.Steps[shown.Attempt.Step].Name,
+            Step = context.Plan.Steps[shown.Attempt.Step].Name,
             Attempts = 0,
             TakeOvers = 0,
-            LastError = stuckChild?.ErrorIn(turn.Plan),
+            LastError = stuckChild?.ErrorIn(context.Plan),
             HasNews = false,
         };
 
-        // The news can be later than the replies.
-        if (saga.HasNews) return turn.Continue(next with { AwaitedNews = shown.Failure.Notifier }, DueChange.Keep);
-        return turn.Sleep(next, until: turn.Now.Utc + AskAgainAfter, shown.Failure.Notifier);
+        // A notice that has arrived meanwhile can be newer than the replies, so the saga asks again instead of sleeping.
+        if (saga.HasNews) return context.Continue(next with { AwaitedNews = shown.Failure.Notifier }, DueChange.Keep);
+        return context.Sleep(next, until: context.Now.Utc + AskAgainAfter, shown.Failure.Notifier);
     }
 
     /// <summary>Stores a notice. A saga that sleeps until one arrives continues in the same write, if this build can execute it.</summary>
-    public static SagaDecision Notify(RecordImage<SagaState> image, SagaPlan? plan, SagaOptions options, string process, Moment now)
+    public static SagaDecision Notify(DecisionContext context)
     {
+        var image = context.Image;
         if (image.State is not { } saga || saga.IsFinal()) return SagaDecisions.Keep(image);
 
         var notified = saga with { HasNews = true };
@@ -43,7 +45,7 @@ internal static class SagaNews
             return SagaDecisions.Write(image, notified, SagaAction.None.Instance, DueChange.Keep);
         }
 
-        if (plan is null) return SagaDecisions.Write(image, notified, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
-        return SagaMachine.TakeOver(image with { State = notified }, plan, options, process, driverEnded: false, now);
+        if (context.KnownPlan is null) return SagaDecisions.Write(image, notified, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
+        return SagaMachine.TakeOver(context.With(notified), driverEnded: false);
     }
 }

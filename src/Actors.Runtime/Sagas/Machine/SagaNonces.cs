@@ -4,15 +4,17 @@ using System.Text;
 
 namespace Actors.Sagas;
 
-/// <summary>The random number in the request ids of a saga, and when it may change. Targets/README.md has the safety argument.</summary>
+/// <summary>Makes the random number in a saga's request ids, and says when it may change. Targets/README.md has the argument.</summary>
 internal static class SagaNonces
 {
-    // Above every version of a record, which earlier releases used instead.
+    // Earlier releases used the record's first version as this number. No version is this high, so the two cannot be confused.
     private const long Min = 1L << 62;
 
     internal static long From(long randomBits) => Min | (randomBits & long.MaxValue);
 
-    /// <summary>A child that a restore has lost gets the same number again, so its services know its keys.</summary>
+    /// <summary>
+    /// Derives a child's number from its parent's request. A child that a restore has lost then gets the same keys again.
+    /// </summary>
     internal static long OfChild(ParentLink parent)
         => From(BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(parent.Request))));
 
@@ -22,9 +24,9 @@ internal static class SagaNonces
     internal static bool NeedsRenewal(SagaState saga, SagaPlan plan)
     {
         if (saga is not { Start: >= Min, Status: SagaStatus.Stuck, LastError.Code: { } code }) return false;
-        if (SagaRequests.IsAnyInDoubt(saga)) return false;
+        if (saga.Round.IsAnyInDoubt) return false;
 
-        // The lost time of a restore can have sent the later requests under their current ids.
+        // The saga may have sent its later requests in the lost time of a restore, under their current ids.
         if (code == SagaErrorCodes.Restored) return false;
 
         // A service that was not reached has stored nothing, and one that redirects may have executed the request.

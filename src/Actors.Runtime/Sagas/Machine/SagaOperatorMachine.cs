@@ -10,49 +10,36 @@ internal static class SagaOperatorMachine
         "Unknown action. Use 'cancel', 'compensate', 'retry', 'terminate', 'pause', 'resume' or 'mark-done'.";
 
     /// <summary>Executes an operator's action.</summary>
-    /// <param name="image">The record.</param>
-    /// <param name="plan">The saga's plan; null if this build does not have it.</param>
+    /// <param name="context">The context.</param>
     /// <param name="request">The operator's action.</param>
-    /// <param name="options">The options.</param>
-    /// <param name="process">The current process.</param>
-    /// <param name="now">The current time.</param>
     /// <param name="by">The operator's name, or null.</param>
-    public static SagaDecision Act(
-        RecordImage<SagaState> image, SagaPlan? plan, ActOnSaga request, SagaOptions options, string process, Moment now, string? by = null)
+    public static SagaDecision Act(DecisionContext context, ActOnSaga request, string? by = null)
     {
+        var image = context.Image;
         if (image.State is not { } before) return SagaDecisions.Refuse(image, SagaDecisions.NotFound());
         if (before.LastAction == request.RequestId) return SagaDecisions.Keep(image);
         if (CheckVersion(before, request) is { } outdated) return SagaDecisions.Refuse(image, outdated);
         if (request.Verb == SagaVerb.Cancel && IsCancelled(before)) return SagaDecisions.Keep(image);
-        if (Check(before, plan, request.Verb) is { } refusal) return SagaDecisions.Refuse(image, refusal);
-        if (CheckPlace(before, request) is { } elsewhere) return SagaDecisions.Refuse(image, elsewhere);
+        if (Check(before, context.KnownPlan, request.Verb) is { } refusal) return SagaDecisions.Refuse(image, refusal);
+        if (CheckStep(before, request) is { } elsewhere) return SagaDecisions.Refuse(image, elsewhere);
 
         var item = request.Verb == SagaVerb.MarkDone ? SagaLoops.CurrentItem(before) : null;
         var op = WireNames.Of(request.Verb);
         var outcome = request.NotExecuted is null ? "accepted" : "not-executed";
-        var saga = before.AddHistory(now, op, outcome, before.Step, detail: request.Reason, by: by, item: item) with
-        {
-            Chain = null,
-            InProgressSince = null,
-            LastAction = request.RequestId,
-            UpdatedAt = now.Utc,
-            Version = image.VersionAfter(),
-        };
-        var driven = saga with { Driver = process };
-        var lease = DueChange.In(options.Lease);
+        var noted = before.AddHistory(context.Now, op, outcome, before.Step, detail: request.Reason, by: by, item: item);
+        var saga = context.NewVersion(noted) with { Chain = null, InProgressSince = null, LastAction = request.RequestId };
+        var driven = saga with { Driver = context.Process };
         return request.Verb switch
         {
-            SagaVerb.Pause => Audit("saga-paused", Pause(image, saga)),
-            SagaVerb.Terminate => Audit("saga-terminated", Terminate(image, driven, plan, request.Reason)),
-            SagaVerb.Cancel => Audit("saga-cancelled", TurnBack(Turn(), driven, request.Reason, lease)),
-            SagaVerb.Compensate => Audit("saga-compensation-forced", TurnBack(Turn(), driven, request.Reason, lease)),
-            SagaVerb.Retry => Audit("saga-retried", SagaRepairs.Continue(Turn(), driven, request, lease)),
-            SagaVerb.Resume => Audit("saga-resumed", SagaRepairs.Continue(Turn(), driven, request, lease)),
-            SagaVerb.MarkDone => Audit("saga-step-marked-done", SagaRepairs.MarkDone(Turn(), driven, request.Result, lease)),
+            SagaVerb.Pause => Audit("saga-paused", Pause(context, saga)),
+            SagaVerb.Terminate => Audit("saga-terminated", Terminate(context, driven, request.Reason)),
+            SagaVerb.Cancel => Audit("saga-cancelled", Cancel(context, saga, request.Reason)),
+            SagaVerb.Compensate => Audit("saga-compensation-forced", Cancel(context, saga, request.Reason)),
+            SagaVerb.Retry => Audit("saga-retried", SagaRepairs.Continue(context, driven, request)),
+            SagaVerb.Resume => Audit("saga-resumed", SagaRepairs.Continue(context, driven, request)),
+            SagaVerb.MarkDone => Audit("saga-step-marked-done", SagaRepairs.MarkDone(context, driven, request.Result)),
             _ => SagaDecisions.Refuse(image, new Refusal(ActorsErrorCode.InvalidRequest, UnknownVerb)),
         };
-
-        SagaTurn Turn() => new(image, plan!, now);
 
         SagaDecision Audit(string eventType, SagaDecision decision) => AddAuditEvent(decision, eventType, request.Reason);
     }
@@ -65,8 +52,8 @@ internal static class SagaOperatorMachine
         return new Refusal(ActorsErrorCode.PreconditionFailed, detail).With("version", $"{saga.Version}");
     }
 
-    /// <summary>What an operator has found out about one call must not apply to another.</summary>
-    private static Refusal? CheckPlace(SagaState saga, ActOnSaga request)
+    /// <summary>Refuses an action that names another step or item than the current one. The operator has checked only that one.</summary>
+    private static Refusal? CheckStep(SagaState saga, ActOnSaga request)
     {
         if (request.NotExecuted is not null && saga.Phase() != SagaPhase.Stuck)
         {
@@ -78,11 +65,11 @@ internal static class SagaOperatorMachine
         var isOtherItem = (request.Item ?? item) != item;
         if (!isOtherStep && !isOtherItem) return null;
 
-        var place = item is null ? $"the step '{saga.Step}'" : $"item {item} of the step '{saga.Step}'";
-        return SagaDecisions.Conflict(saga, $"It is at {place}, but the request names another call. Read it and decide again.");
+        var current = item is null ? $"the step '{saga.Step}'" : $"item {item} of the step '{saga.Step}'";
+        return SagaDecisions.Conflict(saga, $"It is at {current}, but the request names another call. Read it and decide again.");
     }
 
-    /// <summary>Whether a cancellation has nothing left to do.</summary>
+    /// <summary>Whether the saga already compensates or was cancelled, so that a cancellation has nothing left to do.</summary>
     private static bool IsCancelled(SagaState saga)
     {
         if (!saga.IsFinal()) return saga.Direction == SagaDirection.Backward;
@@ -131,29 +118,29 @@ internal static class SagaOperatorMachine
         return saga.Recovery is not null && saga.Cursor < plan.Pivot;
     }
 
-    private static SagaDecision TurnBack(SagaTurn turn, SagaState saga, string? reason, DueChange lease)
+    /// <summary>Begins the compensation. An open request is undone only if it is in flight or was already in doubt.</summary>
+    private static SagaDecision Cancel(DecisionContext context, SagaState saga, string? reason)
     {
-        if (turn.Image.State.Phase().HasDriver()) saga = SagaRequests.PutInDoubt(saga);
-        saga = SagaLostTime.AddDoubt(saga, turn.Plan);
+        saga = SagaLostTime.AddDoubt(context.Interrupt(saga), context.Plan) with { Driver = context.Process };
         var cause = new SagaError(saga.Step, SagaErrorCodes.Cancelled, reason ?? "The saga was cancelled.");
-        return SagaCompensation.Begin(turn, saga, cause, SagaRequests.StepsInDoubt(saga, turn.Plan), lease);
+        return SagaCompensation.Begin(context, saga, cause, context.Lease);
     }
 
-    private static SagaDecision Pause(RecordImage<SagaState> image, SagaState saga)
+    private static SagaDecision Pause(DecisionContext context, SagaState saga)
     {
-        var paused = SagaRequests.Interrupt(saga) with { Status = SagaStatus.Paused, RetryAt = null };
-        return SagaDecisions.Write(image, paused, SagaAction.None.Instance, DueChange.Never);
+        var paused = context.Interrupt(saga) with { Status = SagaStatus.Paused, RetryAt = null };
+        return SagaDecisions.Write(context.Image, paused, SagaAction.None.Instance, DueChange.Never);
     }
 
-    private static SagaDecision Terminate(RecordImage<SagaState> image, SagaState saga, SagaPlan? plan, string? reason)
+    private static SagaDecision Terminate(DecisionContext context, SagaState saga, string? reason)
     {
-        var terminated = SagaSignals.TakeAll(saga, plan) with
+        var terminated = SagaSignals.TakeAll(saga, context.KnownPlan) with
         {
             Step = null,
             RetryAt = null,
             LastError = new SagaError(saga.Step, SagaErrorCodes.Terminated, reason ?? "The saga was terminated by an operator."),
         };
-        return SagaDecisions.End(image, terminated, SagaStatus.Terminated, plan);
+        return context.End(terminated, SagaStatus.Terminated);
     }
 
     /// <summary>Adds the event of the action before those of the saga's own progress.</summary>

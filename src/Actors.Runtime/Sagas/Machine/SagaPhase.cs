@@ -34,7 +34,7 @@ internal enum SagaPhase
     Ended,
 }
 
-/// <summary>The one place that reads the phase from a row.</summary>
+/// <summary>Computes the phase of a saga, and answers questions about phases.</summary>
 internal static class SagaPhases
 {
     public static SagaPhase Phase(this SagaState? saga) => saga switch
@@ -56,7 +56,7 @@ internal static class SagaPhases
     /// <summary>Whether the saga sleeps until a child or a lock notifies it.</summary>
     public static bool AwaitsNotice(this SagaState saga) => saga is { AwaitedNews: not null, RetryAt: not null };
 
-    /// <summary>Whether a request can be in flight that the row does not tell of.</summary>
+    /// <summary>Whether an activation drives the saga. It can have requests in flight that the stored saga does not know of.</summary>
     public static bool HasDriver(this SagaPhase phase) => phase is SagaPhase.Calling or SagaPhase.Undoing;
 
     /// <summary>Whether the saga's next request can be sent at once.</summary>

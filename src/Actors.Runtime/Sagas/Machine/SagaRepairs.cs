@@ -4,24 +4,24 @@ using Actors.Upgrades;
 
 namespace Actors.Sagas;
 
-/// <summary>The actions with which an operator makes a saga go on: retry, resume and mark-done.</summary>
+/// <summary>Decides the actions with which an operator makes a saga go on: retry, resume and mark-done.</summary>
 internal static class SagaRepairs
 {
     /// <summary>Continues a saga that is stuck or paused, or ends the delay before its next attempt.</summary>
-    public static SagaDecision Continue(SagaTurn turn, SagaState saga, ActOnSaga request, DueChange lease)
+    public static SagaDecision Continue(DecisionContext context, SagaState saga, ActOnSaga request)
     {
-        if (request is { Input: not null, NotExecuted: null } && NeedsItsInput(saga, turn.Plan))
+        if (request is { Input: not null, NotExecuted: null } && NeedsItsInput(saga, context.Plan))
         {
             var rule = $"The step '{saga.Step}' may have been executed with the current input. Retry it without another one.";
-            return SagaDecisions.Refuse(turn.Image, SagaDecisions.Conflict(saga, rule));
+            return SagaDecisions.Refuse(context.Image, SagaDecisions.Conflict(saga, rule));
         }
 
-        var delayEnd = request.Verb == SagaVerb.Resume ? SagaRetries.EndOfInterruptedDelay(saga, turn.Plan) : null;
-        if (delayEnd > turn.Now.Utc) return turn.Sleep(saga with { Status = SagaStatus.Running }, until: delayEnd.Value);
+        var delayEnd = request.Verb == SagaVerb.Resume ? SagaRetries.EndOfInterruptedDelay(saga, context.Plan) : null;
+        if (delayEnd > context.Now.Utc) return context.Sleep(saga with { Status = SagaStatus.Running }, until: delayEnd.Value);
 
-        var next = SagaRequests.StartClock(saga, turn.Plan, turn.Now.Utc) with
+        var next = SagaRequests.StartClock(saga, context.Plan, context.Now.Utc) with
         {
-            Renewals = SagaNonces.NeedsRenewal(saga, turn.Plan) ? saga.Renewals + 1 : saga.Renewals,
+            Renewals = SagaNonces.NeedsRenewal(saga, context.Plan) ? saga.Renewals + 1 : saga.Renewals,
             Input = request.Input is { } input ? new JsonText(input) : saga.Input,
             Status = saga.Direction.ActiveStatus(),
             Attempts = 0,
@@ -29,25 +29,25 @@ internal static class SagaRepairs
             LastError = null,
             RetryAt = null,
         };
-        if (request.Input is not null && next.CheckSize() is { } full) return SagaDecisions.Refuse(turn.Image, full);
+        if (request.Input is not null && next.CheckSize() is { } full) return SagaDecisions.Refuse(context.Image, full);
 
-        if (WaitsAgain(saga, turn)) next = next with { CallSince = turn.Now.Utc, WaitTime = null };
+        if (WaitsAgain(saga, context)) next = next with { CallSince = context.Now.Utc, WaitTime = null };
         var isConfirmed = request.NotExecuted is not null || LegacyRetries.ConfirmsNotExecuted(saga);
-        if (isConfirmed) return ConfirmNotExecuted(turn, next, lease);
+        if (isConfirmed) return ConfirmNotExecuted(context, next);
 
-        // A deadline that has passed would turn the saga back without the steps that it does not know as its own.
+        // A deadline that has passed is dropped. It would make the saga compensate, and miss the steps that a restore has lost.
         var code = saga.LastError?.Code;
-        if (code is SagaErrorCodes.Restored or SagaErrorCodes.KeyTaken && next.IsLate(turn.Now)) next = next with { DeadlineAt = null };
+        if (code is SagaErrorCodes.Restored or SagaErrorCodes.KeyTaken && next.IsLate(context.Now)) next = next with { DeadlineAt = null };
         if (code == SagaErrorCodes.Restored && next.Recovery is { } past) next = next with { Recovery = past with { IsReviewed = true } };
-        return GoOn(turn, next, lease);
+        return GoOn(context, next);
     }
 
     /// <summary>Takes the current step, item or undo for done. If an attempt is still in progress, its outcome is ignored.</summary>
-    public static SagaDecision MarkDone(SagaTurn turn, SagaState saga, string? result, DueChange lease)
+    public static SagaDecision MarkDone(DecisionContext context, SagaState saga, string? result)
     {
-        var attempt = SagaRounds.NextAttempt(saga, SagaPath.IndexOf(turn.Plan, saga.Step!));
-        var step = turn.Plan.Steps[attempt.Step];
-        if (CheckResult(saga, step, result) is { } refusal) return SagaDecisions.Refuse(turn.Image, refusal);
+        var attempt = SagaRounds.NextAttempt(saga, SagaPath.IndexOf(context.Plan, saga.Step!));
+        var step = context.Plan.Steps[attempt.Step];
+        if (CheckResult(saga, step, result) is { } refusal) return SagaDecisions.Refuse(context.Image, refusal);
 
         if (step.AnyOf is not null && result is not null)
         {
@@ -57,63 +57,65 @@ internal static class SagaRepairs
         }
 
         var reply = new CallOutcome.Done(result ?? DefaultResult(saga, step, attempt));
-        saga = SagaRequests.StartClock(saga, turn.Plan, turn.Now.Utc);
-        var active = turn.Image with { State = saga with { Status = saga.Direction.ActiveStatus(), Attempts = 0, RetryAt = null } };
+        saga = SagaRequests.StartClock(saga, context.Plan, context.Now.Utc);
+        var active = context.With(saga with { Status = saga.Direction.ActiveStatus(), Attempts = 0, RetryAt = null });
         var done = attempt.Item is null
-            ? SagaStepMachine.Done(active, turn.Plan, attempt, reply, turn.Now)
-            : SagaLoopMachine.MarkDone(active, turn.Plan, new DoneAttempt(attempt, reply), turn.Now);
+            ? SagaStepMachine.Done(active, attempt, reply)
+            : SagaLoopMachine.MarkDone(active, new DoneAttempt(attempt, reply));
 
-        if (done.Next?.Status == SagaStatus.Completed && SagaLostTime.MayBeUndone(saga, turn.Plan))
+        if (done.Next?.Status == SagaStatus.Completed && SagaLostTime.MayBeUndone(saga, context.Plan))
         {
             const string Rule = "This would complete it, but it may have undone its steps in the time that a restore has lost. "
                 + "If it has not, let it go on first. If it has, use 'terminate'.";
-            return SagaDecisions.Refuse(turn.Image, SagaDecisions.Conflict(saga, Rule));
+            return SagaDecisions.Refuse(context.Image, SagaDecisions.Conflict(saga, Rule));
         }
 
-        // The saga had no due time, and the outcome of a call keeps the one that there is.
-        return done.Next.Phase().IsReady() ? done with { Due = lease } : done;
+        // A paused or stuck saga has no due time, and the decision about a result sets none.
+        return done.Next.Phase().IsReady() ? done with { Due = context.Lease } : done;
     }
 
     /// <summary>
-    /// Whether a request in doubt must stay as it is. A refusal of a changed one would say nothing about the earlier one.
+    /// Whether a retry must keep the saga's input, because a request in doubt was made from it. If the target refused a changed request,
+    /// that would say nothing about the earlier one.
     /// </summary>
     private static bool NeedsItsInput(SagaState saga, SagaPlan plan)
     {
-        if (!SagaRequests.IsAnyInDoubt(saga)) return false;
+        if (!saga.Round.IsAnyInDoubt) return false;
         if (saga.Direction == SagaDirection.Backward) return false;
         if (plan.Steps[saga.Cursor].Class == SagaStepClass.Condition) return false;
         return saga.Cursor <= plan.Pivot || plan.Steps[saga.Cursor].ExpectsRefusals;
     }
 
     /// <summary>Whether the saga is stuck without a signal that it needs, and its time for that is over or unknown.</summary>
-    private static bool WaitsAgain(SagaState saga, SagaTurn turn)
+    private static bool WaitsAgain(SagaState saga, DecisionContext context)
     {
         if (saga.Phase() != SagaPhase.Stuck || saga.Direction == SagaDirection.Backward) return false;
-        var step = turn.Plan.Steps[saga.Cursor];
+        var step = context.Plan.Steps[saga.Cursor];
         if (step.HasComputedTime && saga.WaitTime is null) return true;
         if (step is not { Do: SagaCommand.SignalKind, ContinueOn: null }) return false;
-        return saga.LastError?.Code == SagaErrorCodes.NoSignal || saga.CallSince + saga.WaitTimeOf(step) <= turn.Now.Utc;
+        return saga.LastError?.Code == SagaErrorCodes.NoSignal || saga.CallSince + saga.WaitTimeOf(step) <= context.Now.Utc;
     }
 
-    /// <summary>The operator confirms that the request in doubt was not executed.</summary>
-    private static SagaDecision ConfirmNotExecuted(SagaTurn turn, SagaState saga, DueChange lease)
+    /// <summary>Ends the doubt of the current step, which an operator has confirmed as not executed, and lets the saga go on.</summary>
+    private static SagaDecision ConfirmNotExecuted(DecisionContext context, SagaState saga)
     {
-        var plan = turn.Plan;
-        saga = saga with { ItemsInDoubt = null };
+        var plan = context.Plan;
         var undoesDoubt = SagaRequests.OfStep(saga, SagaPath.StepOf(plan, saga.Step!)) is RequestState.InDoubt;
         if (!undoesDoubt)
         {
-            var unsent = SagaRequests.EndDoubt(SagaLostTime.NotExecuted(saga, plan));
-            return GoOn(turn, SagaRequests.StartClock(unsent, plan, turn.Now.Utc), lease);
+            var unsent = SagaLostTime.NotExecuted(saga, plan) with { Round = Round.NotSent };
+            return GoOn(context, SagaRequests.StartClock(unsent, plan, context.Now.Utc));
         }
 
-        // The step needs no undo, so the list is made again. The other members of its group stay in doubt.
-        var others = SagaPath.OpenSteps(saga, plan).Where(step => saga.Undo.IndexOf(plan.Steps[step].Name) > saga.Undone);
-        return SagaCompensation.Begin(turn, saga, saga.Cause!, [.. others], lease);
+        // The step needs no undo, so the list of undos is made again. The other members of its group stay in doubt.
+        var steps = SagaPath.OpenSteps(saga, plan).Select(step => new SagaRequest(step, Undo: false));
+        var round = Round.Of(steps, isInDoubt: request => saga.Undo.IndexOf(plan.Steps[request.Step].Name) > saga.Undone);
+        return SagaCompensation.Begin(context, saga with { Round = round }, saga.Cause!, context.Lease);
     }
 
-    private static SagaDecision GoOn(SagaTurn turn, SagaState saga, DueChange lease)
-        => saga.Direction == SagaDirection.Forward ? SagaProgress.Arrive(turn, saga, lease) : turn.Continue(saga, lease);
+    private static SagaDecision GoOn(DecisionContext context, SagaState saga) => saga.Direction == SagaDirection.Forward
+        ? SagaProgress.Arrive(context, saga, context.Lease)
+        : context.Continue(saga, context.Lease);
 
     private static Refusal? CheckResult(SagaState saga, SagaPlanStep step, string? result)
     {

@@ -1,44 +1,31 @@
-using System.Collections.Immutable;
-
 namespace Actors.Sagas;
 
 /// <summary>
-/// The one place that says what a saga knows about its requests. The row keeps one doubt for all open requests
-/// (<see cref="SagaState.InDoubt"/>), and one for each item of a loop (<see cref="SagaState.ItemsInDoubt"/>).
+/// Says what a saga knows about each of its requests, and changes that. An open request has its state in the saga's <see cref="Round"/>.
+/// The state of any other request follows from the saga's results, its refusals and its list of steps to undo.
 /// </summary>
 internal static class SagaRequests
 {
     /// <summary>
-    /// What the row says about an open request: that of the current step, item or undo. An attempt that a driver has in flight is not in
-    /// the row; see <see cref="Interrupt"/>.
-    /// </summary>
-    public static RequestState OfOpen(SagaState saga, int? item = null)
-    {
-        var hasOwnDoubt = item is { } index && IsItemInDoubt(saga, index);
-        return saga.InDoubt || hasOwnDoubt ? RequestState.InDoubt.Instance : RequestState.NotSent.Instance;
-    }
-
-    /// <summary>
-    /// What the row says about the own request of a step that is no longer open. A loop is in doubt if one of its items is. The row keeps
-    /// the code of a refusal only if the saga went on without the step. Other refused steps count as not sent.
+    /// Returns the state of a step's own request, when that is no longer open. A loop is in doubt if one of its items is. A refused step
+    /// counts as not sent, unless the saga went on without it.
     /// </summary>
     public static RequestState OfStep(SagaState saga, SagaPlanStep step)
     {
         if (saga.FindResult(step.Name) is { } result) return new RequestState.Done(result.Value.Text, result.Unchanged);
         if (saga.RefusalsOf(step.Name).Code is { } code) return new RequestState.Refused(code);
-        return IsUndoneInDoubt(saga, step) ? RequestState.InDoubt.Instance : RequestState.NotSent.Instance;
+        return RequestState.Open(IsUndoneInDoubt(saga, step));
     }
 
-    /// <summary>What the row says about the own request of an item that is still to be undone.</summary>
+    /// <summary>Returns the state of an item's own request, while the saga compensates and has not undone the item.</summary>
     public static RequestState OfItem(SagaState saga, string step, int item)
     {
         var status = saga.LoopOf(step)!.Statuses[item];
-        if (status == ItemStatus.Open) return RequestState.InDoubt.Instance;
-        if (!SagaLoop.IsDone(status)) return RequestState.NotSent.Instance;
+        if (!SagaLoop.IsDone(status)) return RequestState.Open(isInDoubt: status == ItemStatus.Open);
         return new RequestState.Done(SagaLoops.ResultOf(saga, step, item), Unchanged: status == ItemStatus.Unchanged);
     }
 
-    /// <summary>What is known about a request after one of its attempts.</summary>
+    /// <summary>Returns the state of a request after one of its attempts.</summary>
     public static RequestState After(SagaPlan plan, SagaAttempt attempt, CallOutcome outcome) => outcome switch
     {
         CallOutcome.Done done => new RequestState.Done(done.Result, done.Unchanged),
@@ -54,73 +41,67 @@ internal static class SagaRequests
     public static bool LeavesDoubt(SagaPlan plan, FailedAttempt failed)
         => After(plan, failed.Attempt, failed.Failure) is RequestState.InDoubt;
 
-    /// <summary>Whether any open request is in doubt.</summary>
-    public static bool IsAnyInDoubt(SagaState saga) => saga.InDoubt || saga.ItemsInDoubt is { IsEmpty: false };
+    /// <summary>Whether a failure proves that its request has had no effect. A service that redirects may have executed it.</summary>
+    public static bool RulesOutEffect(SagaPlan plan, FailedAttempt failed)
+        => !LeavesDoubt(plan, failed) && !SagaNonces.IsRedirect(failed.Failure.Code);
 
-    /// <summary>Whether an item is in doubt because of its own attempts.</summary>
-    public static bool IsItemInDoubt(SagaState saga, int item) => saga.ItemsInDoubt?.Contains(item) is true;
-
-    /// <summary>
-    /// The saga loses its driver. The outcome of what that has in flight will be missing, so the open requests are in doubt.
-    /// </summary>
-    public static SagaState Interrupt(SagaState saga) => (saga.Phase().HasDriver() ? PutInDoubt(saga) : saga) with { Driver = null };
-
-    /// <summary>The open requests were sent, and the row will not have their outcomes.</summary>
-    public static SagaState PutInDoubt(SagaState saga) => saga with { InDoubt = true, StepsWithoutDoubt = null };
-
-    /// <summary>None of the open requests has had an effect, or will have one.</summary>
-    public static SagaState EndDoubt(SagaState saga) => saga with { InDoubt = false, ItemsInDoubt = null, StepsWithoutDoubt = null };
-
-    /// <summary>Stores which of the open steps a round has left in doubt.</summary>
-    public static SagaState NoteDoubts(SagaState saga, SagaPlan plan, IReadOnlyList<FailedAttempt> round)
+    /// <summary>Puts the requests that are in flight in doubt. Call it before the saga stops waiting for their outcomes.</summary>
+    /// <param name="saga">The saga.</param>
+    /// <param name="plan">Its plan; null if this build does not have it.</param>
+    /// <param name="inFlight">What this activation knows about the requests.</param>
+    public static SagaState DoubtInFlight(SagaState saga, SagaPlan? plan, InFlight inFlight)
     {
-        var inDoubt = StepsInDoubtAfter(saga, plan, round);
-        var others = round.Select(failed => failed.Attempt.Step).Except(inDoubt).ToImmutableSortedSet();
-        var isMixed = !inDoubt.IsEmpty && !others.IsEmpty;
-        return saga with { InDoubt = !inDoubt.IsEmpty, StepsWithoutDoubt = isMixed ? others : null };
+        if (!saga.Phase().HasDriver() || inFlight.Requests is []) return saga;
+        if (plan is null || inFlight.Requests is not { } left) return DoubtAll(saga);
+        return Narrow(saga, plan, request => left.Contains(request) || saga.Round.IsInDoubt(request));
     }
 
-    /// <summary>The saga is about to send its open requests. If no target has seen them, no receipt or key is older than now.</summary>
+    /// <summary>Puts all open requests in doubt.</summary>
+    public static SagaState DoubtAll(SagaState saga) => saga with { Round = saga.Round.WithAllInDoubt() };
+
+    /// <summary>Ends the doubt of open requests that are proved to have had no effect.</summary>
+    public static SagaState EndDoubts(SagaState saga, SagaPlan plan, IReadOnlyList<SagaRequest> withoutEffect)
+        => Narrow(saga, plan, request => saga.Round.IsInDoubt(request) && !withoutEffect.Contains(request));
+
+    /// <summary>
+    /// Stores which open steps are in doubt after the failures of a round. A member of the group that has no failure stays in doubt: its
+    /// reply was ignored, because the saga was paused. The doubts of items are stored by the loop's machine.
+    /// </summary>
+    public static SagaState NoteFailures(SagaState saga, SagaPlan plan, IReadOnlyList<FailedAttempt> failures)
+    {
+        if (failures[0].Attempt.Item is not null) return saga;
+        var withoutEffect = failures.Where(failed => !LeavesDoubt(plan, failed)).Select(failed => failed.Attempt.Request).ToList();
+        return Narrow(saga, plan, request => !withoutEffect.Contains(request));
+    }
+
+    /// <summary>Whether two states of a saga in the same round have the same requests in doubt.</summary>
+    public static bool HaveSameDoubts(SagaState one, SagaState other, SagaPlan plan)
+        => SagaRounds.Open(one, plan).All(request => one.Round.IsInDoubt(request) == other.Round.IsInDoubt(request));
+
+    /// <summary>
+    /// Sets <see cref="SagaState.CallSince"/> to now, before the open requests are sent. If one of them is in doubt, the time stays,
+    /// because its target has needed to keep the receipt since then.
+    /// </summary>
     public static SagaState StartClock(SagaState saga, SagaPlan plan, DateTimeOffset now)
     {
         var step = SagaPath.StepOf(plan, saga.Step!);
         if (step.Class == SagaStepClass.Wait) return saga;
-        var hasDoubt = IsAnyInDoubt(saga) || OfStep(saga, step) is RequestState.InDoubt;
+        var hasDoubt = saga.Round.IsAnyInDoubt || OfStep(saga, step) is RequestState.InDoubt;
         return hasDoubt ? saga : saga with { CallSince = now };
     }
 
-    /// <summary>
-    /// The steps whose open requests are in doubt after a round. That includes a member of the group whose reply was ignored because the
-    /// saga was paused.
-    /// </summary>
-    public static ImmutableArray<int> StepsInDoubtAfter(SagaState saga, SagaPlan plan, IReadOnlyList<FailedAttempt> round)
+    /// <summary>Whether the request is that of a step or an item which is in doubt, and which the saga has still to undo.</summary>
+    public static bool AwaitsUndoInDoubt(SagaState saga, SagaPlan plan, SagaRequest request)
     {
-        var first = round[0].Attempt;
-
-        // The doubts of single items are in the row by now.
-        if (first.Item is not null) return saga.InDoubt ? [first.Step] : [];
-
-        var called = first.Undo ? [first.Step] : SagaPath.OpenSteps(saga, plan);
-        var withoutEffect = round.Where(failed => !LeavesDoubt(plan, failed)).Select(failed => failed.Attempt.Step);
-        return [.. called.Except(withoutEffect)];
-    }
-
-    /// <summary>The open steps that are in doubt as a whole. A compensation undoes them although they have no result.</summary>
-    public static ImmutableArray<int> StepsInDoubt(SagaState saga, SagaPlan plan)
-        => [.. SagaPath.OpenSteps(saga, plan).Where(step => IsStepInDoubt(saga, step))];
-
-    public static bool IsStepInDoubt(SagaState saga, int step) => saga.InDoubt && saga.StepsWithoutDoubt?.Contains(step) is not true;
-
-    /// <summary>Whether the attempt is of a step or an item that is in doubt, and still to be undone.</summary>
-    public static bool AwaitsUndoInDoubt(SagaState saga, SagaPlan plan, SagaAttempt attempt)
-    {
-        var step = plan.Steps[attempt.Step];
-        if (attempt.Undo || saga.Undo.IndexOf(step.Name) < saga.Undone) return false;
-        if (attempt.Item is { } item) return OfItem(saga, step.Name, item) is RequestState.InDoubt;
+        var step = plan.Steps[request.Step];
+        if (request.Undo || saga.Undo.IndexOf(step.Name) < saga.Undone) return false;
+        if (request.Item is { } item) return OfItem(saga, step.Name, item) is RequestState.InDoubt;
         return step.Parallelism is null && OfStep(saga, step) is RequestState.InDoubt;
     }
 
-    /// <summary>No undo follows a refusal of these requests, so their targets are asked to refuse attempts that arrive later too.</summary>
+    /// <summary>
+    /// Whether the target is asked to refuse later attempts too, once it has refused one. No undo follows such a refusal.
+    /// </summary>
     public static bool RefusalLasts(SagaPlan plan, SagaAttempt attempt)
     {
         if (attempt.Undo) return false;
@@ -128,7 +109,15 @@ internal static class SagaRequests
         return attempt.Step == plan.Pivot || step.ExpectsRefusals || SagaCommand.IsChild(step.Do);
     }
 
-    /// <summary>A step without a result is in the list of steps to undo only if it was in doubt when that list was made.</summary>
+    /// <summary>Gives each open request its own state.</summary>
+    private static SagaState Narrow(SagaState saga, SagaPlan plan, Func<SagaRequest, bool> isInDoubt)
+    {
+        var open = SagaRounds.Open(saga, plan).ToList();
+        if (open.TrueForAll(request => isInDoubt(request))) return DoubtAll(saga);
+        return saga with { Round = Round.Of(open, isInDoubt) };
+    }
+
+    /// <summary>Whether the step was in doubt when the saga began to compensate. Only then is it undone without a result.</summary>
     private static bool IsUndoneInDoubt(SagaState saga, SagaPlanStep step)
     {
         if (!saga.Undo.Contains(step.Name)) return false;

@@ -1,4 +1,3 @@
-using Actors.Records;
 using Actors.Storage;
 
 namespace Actors.Sagas;
@@ -6,33 +5,31 @@ namespace Actors.Sagas;
 /// <summary>Decides what a signal does: it ends a wait or the attempts of a step, or it is kept for a later step.</summary>
 internal static class SagaSignalMachine
 {
+    /// <summary>Stores a signal, recognizes a repeated one, or refuses one that no step can use.</summary>
+    /// <param name="context">The context.</param>
+    /// <param name="request">The signal.</param>
+    /// <param name="by">The sender's name, or null.</param>
+    /// <param name="remark">A remark for the history, or null.</param>
+    /// <param name="eventHash">The hash of the event or the send that carries the signal, or null.</param>
     public static SagaDecision Signal(
-        RecordImage<SagaState> image,
-        SagaPlan? plan,
-        SignalSaga request,
-        SagaOptions options,
-        string process,
-        Moment now,
-        string? by = null,
-        string? remark = null,
-        string? eventHash = null)
+        DecisionContext context, SignalSaga request, string? by = null, string? remark = null, string? eventHash = null)
     {
+        var image = context.Image;
         if (image.State is not { } saga) return SagaDecisions.Refuse(image, SagaDecisions.NotFound());
-        if (plan is null) return SagaDecisions.Refuse(image, RefuseWithoutPlan(saga));
+        if (context.KnownPlan is not { } plan) return SagaDecisions.Refuse(image, RefuseWithoutPlan(saga));
 
-        var turn = new SagaTurn(image, plan, now);
         if (SagaSignals.Find(saga, request.Name) is { } earlier)
         {
-            if (WhyNoRepeat(earlier, request, eventHash) is not { } difference) return Repeat(turn, request, options, process);
+            if (WhyNoRepeat(earlier, request, eventHash) is not { } difference) return Repeat(context, request);
             return SagaDecisions.Refuse(image, SagaDecisions.Conflict(saga, difference));
         }
 
         if (WhyUnwanted(saga, plan, request.Name) is { } why) return SagaDecisions.Refuse(image, SagaDecisions.Conflict(saga, why));
         if (saga.CheckSize(request.Payload) is { } full) return SagaDecisions.Refuse(image, full);
 
-        var signalled = SagaSignals.Add(saga, request, now, by, remark, eventHash);
+        var signalled = SagaSignals.Add(saga, request, context.Now, by, remark, eventHash);
         var decision = Wakes(saga, plan, request.Name)
-            ? Wake(turn, signalled, options, process)
+            ? Wake(context, signalled)
             : SagaDecisions.Write(image, signalled, SagaAction.None.Instance, DueChange.Keep);
         return decision with { Events = [SagaSignals.EventOf(saga, request), .. decision.Events] };
     }
@@ -50,17 +47,17 @@ internal static class SagaSignalMachine
         return $"It has already received the signal '{request.Name}' from {source}.";
     }
 
-    private static SagaDecision Repeat(SagaTurn turn, SignalSaga request, SagaOptions options, string process)
+    private static SagaDecision Repeat(DecisionContext context, SignalSaga request)
     {
-        var saga = turn.Image.State!;
+        var saga = context.Saga!;
 
-        // Earlier releases stored a late signal, and left the saga stuck.
+        // Earlier releases stored a late signal and left the saga stuck. A repeat of the signal continues such a saga.
         var isStuckAtStep = saga.Phase() == SagaPhase.Stuck && saga.Direction == SagaDirection.Forward;
-        if (isStuckAtStep && Wakes(saga, turn.Plan, request.Name)) return Wake(turn, saga, options, process);
-        return SagaDecisions.Keep(turn.Image);
+        if (isStuckAtStep && Wakes(saga, context.Plan, request.Name)) return Wake(context, saga);
+        return SagaDecisions.Keep(context.Image);
     }
 
-    /// <summary>A signal that no step can use any more is refused, so that its sender knows.</summary>
+    /// <summary>Returns why no step can use the signal any more, or null. Such a signal is refused, so that its sender knows.</summary>
     private static string? WhyUnwanted(SagaState saga, SagaPlan plan, string name)
     {
         if (saga.IsFinal() || saga.Direction == SagaDirection.Backward) return "It waits for no signals.";
@@ -81,23 +78,23 @@ internal static class SagaSignalMachine
         var step = plan.Steps[saga.Cursor];
         if (!step.Signals.Contains(name)) return false;
 
-        // Only an operator can tell what has happened without the lock.
+        // After a broken lock, only an operator can tell what others have changed, so no signal continues the saga.
         var phase = saga.Phase();
         if (phase == SagaPhase.Stuck && saga.LastError?.Code == SagaErrorCodes.LockBroken) return false;
         if (step.Class == SagaStepClass.Wait) return phase.IsActive() || phase == SagaPhase.Stuck;
 
-        // A doubt must be decided first. The next attempt does that at once, but a stuck saga has none left.
-        if (phase == SagaPhase.Stuck) return SagaRequests.OfOpen(saga) is not RequestState.InDoubt;
+        // A request in doubt needs another attempt before its step is skipped. A saga that sleeps makes it at once, but a stuck one cannot.
+        if (phase == SagaPhase.Stuck) return !saga.Round.IsAnyInDoubt;
         return phase.IsAsleep();
     }
 
-    private static SagaDecision Wake(SagaTurn turn, SagaState saga, SagaOptions options, string process)
+    private static SagaDecision Wake(DecisionContext context, SagaState saga)
     {
-        var awake = saga with { Status = SagaStatus.Running, Driver = process, RetryAt = null };
-        return SagaProgress.Arrive(turn, awake, DueChange.In(options.Lease));
+        var awake = saga with { Status = SagaStatus.Running, Driver = context.Process, RetryAt = null };
+        return SagaProgress.Arrive(context, awake, context.Lease);
     }
 
-    /// <summary>A conflict tells the sender to give up, but another build may still need the signal.</summary>
+    /// <summary>Refuses a signal for a saga whose steps this build lacks. Unless the saga has ended, the sender may try again.</summary>
     private static Refusal RefuseWithoutPlan(SagaState saga)
     {
         var missing = SagaDecisions.PlanMissing(saga);

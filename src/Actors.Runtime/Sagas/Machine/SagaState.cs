@@ -3,15 +3,15 @@ using System.Text;
 using System.Text.Json.Serialization;
 using Actors.Feed;
 using Actors.Records;
-using Actors.Security;
 using Actors.Upgrades;
 
 namespace Actors.Sagas;
 
 /// <summary>
-/// The row of a saga, as it is stored. <see cref="SagaPhases"/> says what the saga is doing, and <see cref="SagaRequests"/> what it knows
-/// about its requests.
+/// A saga, as the machines see it. <see cref="SagaPhases"/> says what it is doing, <see cref="SagaRequests"/> what it knows about its
+/// requests, and <see cref="SagaRow"/> how it is stored.
 /// </summary>
+[JsonConverter(typeof(SagaRow.Converter))]
 internal sealed record SagaState
 {
     /// <summary>The limit of the input, the results, the signals and the lists together. The record has room for more.</summary>
@@ -25,21 +25,15 @@ internal sealed record SagaState
         Upgrade = LegacySagas.Upgrade,
         LatestFormat = 4,
 
-        // After these ends nothing depends on the loops. Of a terminated saga, they tell which items were left done.
+        // The envelope keeps 0.2.0 from dropping the loops. A terminated saga still needs them, because they tell which items were left
+        // done.
         NeedsEnvelope = saga => saga is { Loops: not null, Status: not (SagaStatus.Completed or SagaStatus.Compensated) },
     };
 
-    /// <summary>
-    /// Release 0.4.0 would drop parents, children and holds, and 0.3.0 the refusals, which are part of request ids. It must be the first
-    /// member of the row.
-    /// </summary>
-    [JsonPropertyOrder(-1)]
-    public int? Format => this switch
-    {
-        { Parent: not null } or { HasChildren: true } or { Holds: not null } => 4,
-        { Refusals: not null } when !IsFinal() => 3,
-        _ => null,
-    };
+    /// <summary>The refusal of a value that would take the saga's data above <see cref="DataBytesMax"/>.</summary>
+    internal static Refusal DataTooLarge { get; } = new(
+        ActorsErrorCode.TooLarge,
+        $"The input, results and signals of a saga can have at most {DataBytesMax} bytes together. Use ids instead of large values.");
 
     public required string Definition { get; init; }
 
@@ -47,17 +41,17 @@ internal sealed record SagaState
     public required int DefinitionVersion { get; init; }
 
     /// <summary>The hash of that version's steps.</summary>
-    [JsonIgnore]
     public string PlanHash { get; init; } = "";
 
-    /// <summary>Tells the saga from all others with the same id; see <see cref="SagaNonces"/>. Callers must never see it.</summary>
+    /// <summary>The random number in the saga's request ids; see <see cref="SagaNonces"/>. Callers must never see it.</summary>
     public required long Start { get; init; }
 
-    /// <summary>The random number of the call that has started the saga, if that is not <see cref="Start"/>.</summary>
+    /// <summary>
+    /// The random number that the starting caller has sent, to recognize its own start. Null if it is <see cref="Start"/>.
+    /// </summary>
     public long? CallerNonce { get; init; }
 
-    /// <summary>How often the remaining calls got new request ids. The saga's direction does not change after that.</summary>
-    [JsonIgnore]
+    /// <summary>How often an operator's retry has given the remaining requests new ids. The saga keeps its direction after that.</summary>
     public int Renewals { get; init; }
 
     public required JsonText Input { get; init; }
@@ -69,8 +63,8 @@ internal sealed record SagaState
     public required SagaDirection Direction { get; init; }
 
     /// <summary>
-    /// The index of the step that may have been executed. All steps before it were done, skipped or passed. In a parallel group, the same
-    /// holds for the other steps without a result as for this one. The number of steps if all were done.
+    /// The index of the step that may have been executed. All steps before it were done, skipped or passed. In a parallel group, the other
+    /// steps without a result may have been executed too. The number of steps if all were done.
     /// </summary>
     public required int Cursor { get; init; }
 
@@ -87,13 +81,16 @@ internal sealed record SagaState
     public ImmutableDictionary<string, StepRefusals>? Refusals { get; init; }
 
     /// <summary>
-    /// Whether a class's own <c>Idempotency-Key</c> replaces the generated one. Earlier releases sent both, and a key must not change.
+    /// Whether the <c>Idempotency-Key</c> that a saga class sets replaces the generated one. A saga that an earlier release has started
+    /// keeps sending both, because a key must not change.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OwnKeys { get; init; }
 
-    /// <summary>The chain of sends that has started the saga; null if none has, or a wait or an operator has ended it.</summary>
-    public SagaChain? Chain { get; init; }
+    /// <summary>
+    /// The chain of sends and events that has started the saga. Its steps pass the chain on, so that an entity and a saga cannot start each
+    /// other without end. Null if there was none, or a wait or an operator has ended it.
+    /// </summary>
+    public CausalChain? Chain { get; init; }
 
     /// <summary>The step that has started this saga; null if it is no child.</summary>
     public ParentLink? Parent { get; init; }
@@ -102,17 +99,15 @@ internal sealed record SagaState
     public ImmutableSortedDictionary<string, ChildLink>? Children { get; init; }
 
     /// <summary>Whether the saga may ever have started a child.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasChildren { get; init; }
 
     /// <summary>The saga's claims for locks; null if there are none.</summary>
     public ImmutableArray<SagaHold>? Holds { get; init; }
 
-    /// <summary>Who has promised to notify the saga about the current round; null if nobody has.</summary>
+    /// <summary>Whether a child or a lock has promised to notify the saga about its open requests; null if neither has.</summary>
     public SagaWaitReason? AwaitedNews { get; init; }
 
-    /// <summary>Whether a notice has arrived that the replies to the current round may not reflect.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    /// <summary>Whether a child or a lock has notified the saga while it was awake. It then asks again before it sleeps.</summary>
     public bool HasNews { get; init; }
 
     /// <summary>The loops that have stored their list, by step; null if there are none.</summary>
@@ -129,29 +124,23 @@ internal sealed record SagaState
     /// <summary>The number of attempts of the current call.</summary>
     public int Attempts { get; init; }
 
-    /// <summary>
-    /// Whether an attempt of the current call may have been executed, or may still be in progress. In a loop: of every item of the batch.
-    /// </summary>
-    public bool InDoubt { get; init; }
-
-    /// <summary>The items of the current batch that are in doubt because of their own attempts; null if there are none.</summary>
-    public ImmutableSortedSet<int>? ItemsInDoubt { get; init; }
-
-    /// <summary>The members of the current group that <see cref="InDoubt"/> does not apply to; null if there are none.</summary>
-    public ImmutableSortedSet<int>? StepsWithoutDoubt { get; init; }
+    /// <summary>Which of the open requests are in doubt.</summary>
+    public Round Round { get; init; } = Round.NotSent;
 
     /// <summary>The fingerprint of each request that may be sent, or is in doubt, by its name; null if there are none.</summary>
     public ImmutableSortedDictionary<string, string>? Fingerprints { get; init; }
 
-    /// <summary>For each own idempotency key, the request that it belongs to. Both are hashes. Null if there are none.</summary>
+    /// <summary>
+    /// For each idempotency key that the definition has chosen, the request that uses it. Both are hashes. Null if there are none.
+    /// </summary>
     public ImmutableSortedDictionary<string, string>? KeyOwners { get; init; }
 
-    /// <summary>The restore that the saga has been through; null if it knows its past.</summary>
+    /// <summary>The restore from a backup that the saga has been through; null if no restore has lost any of its writes.</summary>
     public SagaRecovery? Recovery { get; init; }
 
     /// <summary>
-    /// Since when the current call may have been executed, or the step that it undoes if that is in doubt. The target must have kept its
-    /// receipt since then. At a step that waits: when the wait began.
+    /// The earliest time at which an open request may have been executed, so that its target has needed to keep the receipt since then.
+    /// For the undo of a step in doubt, it is the time of that step. At a step that waits, it is when the wait began.
     /// </summary>
     public required DateTimeOffset CallSince { get; init; }
 
@@ -170,6 +159,12 @@ internal sealed record SagaState
     /// <summary>The process that executes the saga; null after a hand-over and during a stored delay.</summary>
     public string? Driver { get; init; }
 
+    /// <summary>
+    /// Whether a write of this activation has made it the driver, so that it knows which requests are in flight. This is never stored. It
+    /// is a part of the state so that it is lost if that write is dropped.
+    /// </summary>
+    public bool HasLocalDriver { get; init; }
+
     /// <summary>The number of take-overs from processes that ended, since the last progress.</summary>
     public int TakeOvers { get; init; }
 
@@ -179,7 +174,7 @@ internal sealed record SagaState
     /// <summary>When the saga compensates; null if it has no deadline, has reached its pivot, or already compensates.</summary>
     public DateTimeOffset? DeadlineAt { get; init; }
 
-    /// <summary>The request id of the last operator action. Silos of 0.2.0 use it instead of receipts.</summary>
+    /// <summary>The request id of the last operator action. An action that 0.2.0 has accepted has no other receipt.</summary>
     public string? LastAction { get; init; }
 
     public required DateTimeOffset StartedAt { get; init; }
@@ -201,13 +196,6 @@ internal sealed record SagaState
 
     public ImmutableArray<SagaHistoryEntry> History { get; init; } = [];
 
-    [JsonInclude, JsonPropertyName("planHash")]
-    internal string StoredPlanHash
-    {
-        get => LegacyPlanHashes.Write(this);
-        init => (PlanHash, Renewals) = LegacyPlanHashes.Read(value);
-    }
-
     /// <summary>The loop of a step; null if the step is no loop, or has no list yet.</summary>
     internal SagaLoop? LoopOf(string? step) => step is null ? null : Loops?.GetValueOrDefault(step);
 
@@ -226,7 +214,7 @@ internal sealed record SagaState
     /// <summary>The result of a step as JSON text; null if it was not done.</summary>
     internal string? ResultOf(string step) => FindResult(step)?.Value.Text;
 
-    /// <summary>The number in the request ids of the saga's steps, or of its undos.</summary>
+    /// <summary>Returns the number in the request ids of the saga's steps, or of its undos.</summary>
     internal long NonceOf(bool undo) => undo || Direction == SagaDirection.Forward ? Start - Renewals : Start;
 
     internal bool IsFinal() => this.Phase() == SagaPhase.Ended;
@@ -234,9 +222,9 @@ internal sealed record SagaState
     /// <summary>Whether the step was refused at <see cref="CallSince"/>, and its next request has had no attempt.</summary>
     internal bool IsAfterRefusal()
     {
-        if (this is not { Direction: SagaDirection.Forward, Attempts: 0, InDoubt: false, LastError: { } error }) return false;
+        if (this is not { Direction: SagaDirection.Forward, Attempts: 0, Round.IsAnyInDoubt: false, LastError: { } error }) return false;
 
-        // A request that is held back, or needs another build, has an error but no attempt.
+        // A request that was not sent has an error without an attempt too. Only the history tells that from the error of a refusal.
         var last = History.LastOrDefault(entry => entry.Op == "do");
         return RefusalsOf(Step).Count > 0 && last is { Outcome: "refused" } && last.Code == error.Code;
     }
@@ -254,13 +242,7 @@ internal sealed record SagaState
     }
 
     /// <summary>Returns a refusal if the input, the results and the signals are too large, together with more JSON text, or null.</summary>
-    internal Refusal? CheckSize(string more = "")
-    {
-        if (Encoding.UTF8.GetByteCount(more) <= BytesLeft()) return null;
-        return new Refusal(
-            ActorsErrorCode.TooLarge,
-            $"The input, results and signals of a saga can have at most {DataBytesMax} bytes together. Use ids instead of large values.");
-    }
+    internal Refusal? CheckSize(string more = "") => Encoding.UTF8.GetByteCount(more) <= BytesLeft() ? null : DataTooLarge;
 
     /// <summary>How much more data the saga can store. The lists of its loops count too.</summary>
     internal int BytesLeft()
@@ -284,7 +266,7 @@ internal sealed record SagaState
     internal static string HashOf(string input) => RequestIdentity.HashOf("start", input, omitsNulls: true).ToString("N");
 }
 
-/// <summary>The reply of a step that was done.</summary>
+/// <summary>The reply of a step that was done, or the payload of a signal.</summary>
 internal sealed record SagaResult(string Step, JsonText Value)
 {
     /// <summary>Whether the step had nothing to change. What it found belongs to another caller, so the saga must not undo it.</summary>
@@ -300,18 +282,3 @@ internal sealed record SagaResult(string Step, JsonText Value)
 /// <param name="Count">How many had a code that is retried. The step's next request has this number in its id.</param>
 /// <param name="Code">The code of the refusal after which the saga went on; null if it did not.</param>
 internal readonly record struct StepRefusals(int Count, string? Code);
-
-/// <summary>
-/// Where a saga is in a chain of sends. Its steps pass that on, so that an entity and a saga cannot start each other without end.
-/// </summary>
-internal sealed record SagaChain(int Hops, int Width, string? Path)
-{
-    /// <summary>A saga that emits events, or whose children can, could start itself again through a subscription alone.</summary>
-    internal static SagaChain? Of(CalledBy cause, SagaPlan plan)
-    {
-        var staysInChain = cause.Chain.Width > 0 || (cause.Chain.Hops > 0 && plan.Composes);
-        return staysInChain ? new SagaChain(cause.Chain.Hops, cause.Chain.Width, cause.Chain.Path) : null;
-    }
-
-    internal CausalChain OfEvents() => new CausalChain(Hops, Width, Path).OfEvents();
-}

@@ -1,15 +1,17 @@
 using static Actors.Sagas.CallOutcome;
 using static Actors.Sagas.FailureKind;
+using static Actors.Sagas.SagaIncident;
 using static Actors.Sagas.SagaPhase;
 
 namespace Actors.Sagas;
 
 /// <summary>
-/// The transition table: what a saga does after an attempt. It is the same for a step, a member of a group and an item of a loop. The
-/// first row that matches decides. The README draws it with the same numbers.
+/// The transition table. It says what a saga does after an attempt, in the same way for a step, a member of a group and an item of a loop.
+/// It also has every way in which a saga becomes stuck. The first row that matches decides. The README draws the rows with their numbers.
 /// </summary>
 internal static class SagaTable
 {
+    /// <summary>Returns the move after the outcome of an attempt.</summary>
     public static SagaMove Decide(SagaState? saga, SagaPlan plan, SagaAttempt attempt, CallOutcome outcome)
     {
         var step = plan.Steps[attempt.Step];
@@ -19,12 +21,12 @@ internal static class SagaTable
         {
             _ when !isInDoubt && IsCountedAsInDoubt() => SagaMove.EndDoubt, // 1
 
-            // Whatever has taken the saga from this request has counted it as in doubt.
-            _ when !SagaRounds.IsAwaited(saga, plan, attempt) => SagaMove.Ignore, // 2
+            // The decision that has taken the saga away from this request has put it in doubt if it was in flight.
+            _ when !SagaRounds.IsAwaited(saga, plan, attempt.Request) => SagaMove.Ignore, // 2
             Failed { Kind: NeedsBuild or NeedsBuildMidway } => SagaMove.AwaitBuild, // 3
             Done => SagaMove.Advance, // 4
 
-            // Only a step that expects refusals can match these.
+            // Only a step that expects refusals can match rows 5 to 7.
             _ when !isInDoubt && IsEndedBySignal() => SagaMove.SkipForSignal, // 5
             Failed { Kind: Refused } refusal when HasRequestsLeft(refusal) => SagaMove.SendNewRequest, // 6
             Failed { Kind: Refused } refusal when ContinuesOn(refusal) => SagaMove.SkipRefused, // 7
@@ -43,11 +45,13 @@ internal static class SagaTable
             _ => SagaMove.Compensate, // 15
         };
 
-        bool IsCountedAsInDoubt() => saga.Phase() switch
+        bool IsCountedAsInDoubt()
         {
-            Paused when SagaRounds.IsOpen(saga!, plan, attempt) => outcome is Failed,
-            var phase => (phase.IsActive() || phase == Paused) && SagaRequests.AwaitsUndoInDoubt(saga!, plan, attempt),
-        };
+            var phase = saga.Phase();
+            if (phase == Paused && SagaRounds.IsOpen(saga!, plan, attempt.Request)) return outcome is Failed;
+            if (phase != Paused && !phase.IsActive()) return false;
+            return SagaRequests.AwaitsUndoInDoubt(saga!, plan, attempt.Request);
+        }
 
         bool IsMishap(Failed failure) => failure switch
         {
@@ -55,7 +59,8 @@ internal static class SagaTable
             _ => failure.Kind is Transient or Unanswered or Invalid,
         };
 
-        // If the lost time had got past the step, its service would have repeated that success. A child would not.
+        // A refusal by the step's service proves that the saga did not pass the step before the restore: the service would have repeated
+        // its success. A child's refusal proves nothing, because the restore has taken the child back too.
         bool MayHaveGoneFurther(Failed failure)
         {
             var isEvidence = failure is { Kind: Refused, IsUndeclared: false } && SagaRecovery.CallsOutside(step) && !step.ExpectsRefusals;
@@ -73,6 +78,44 @@ internal static class SagaTable
         bool HasAttemptsLeft() => attempt.Number < SagaDelays.RetryOf(plan, attempt).Attempts;
     }
 
+    /// <summary>Returns the error with which an incident makes the saga stuck; null if the saga goes on.</summary>
+    /// <param name="saga">The saga.</param>
+    /// <param name="plan">Its plan. It can only be null for an incident whose rows do not use it.</param>
+    /// <param name="incident">The incident.</param>
+    public static SagaError? WhyStuck(SagaState saga, SagaPlan? plan, SagaIncident incident)
+    {
+        return incident switch
+        {
+            // Rows 10 to 14 have decided these.
+            GaveUp { IsRestored: false } failed => failed.Error,
+            GaveUp failed => StuckErrors.MayHaveGoneFurther(saga, failed.Error),
+
+            TakenOver limit when saga.TakeOvers >= limit.TakeOversMax => StuckErrors.Poison(saga), // 16
+
+            // A saga that is stuck keeps its own error, which decides what actions can help it.
+            LockBroken broken when saga.Phase() != Stuck => StuckErrors.LockBroken(saga, broken.Lock), // 17
+            ResultTooLarge result => StuckErrors.ResultTooLarge(result.Step, result.Item), // 18
+            RowTooLarge row when saga.Phase().IsActive() => StuckErrors.RowTooLarge(row.Step, row.Reason), // 19
+            KeyReplayed replayed => StuckErrors.KeyTaken(saga, replayed.Step), // 20
+
+            // Only a saga that was restored from a backup can match the remaining rows.
+            _ when saga.Recovery is null => null,
+            CancellationRefused when IsUnreviewed() => StuckErrors.MayHaveGoneFurther(saga, SagaErrorCodes.Cancelled), // 21
+            RoundOpened when MayHaveRunBeforeSignal() => StuckErrors.MayHaveRunBeforeSignal(saga, plan!.Steps[saga.Cursor]), // 22
+            RoundOpened or StepReached or DeadlinePassed when NeedsReview() => StuckErrors.NeedsReview(saga), // 23
+            DeadlinePassed when MayHaveGoneFurther() => StuckErrors.MayHaveGoneFurther(saga, SagaErrorCodes.Deadline), // 24
+            _ => null,
+        };
+
+        bool IsUnreviewed() => saga is { Recovery.IsReviewed: false, Direction: SagaDirection.Forward } && saga.Phase().IsActive();
+
+        bool MayHaveRunBeforeSignal() => SagaLostTime.MayHaveRunBeforeSignal(saga, plan!);
+
+        bool NeedsReview() => SagaLostTime.NeedsReview(saga, plan!);
+
+        bool MayHaveGoneFurther() => SagaLostTime.MayHaveGoneFurther(saga, plan!);
+    }
+
     /// <summary>Whether the failure ends its request, and any further attempt of the step is a new request with a new id.</summary>
     public static bool CountsAsRetriedRefusal(SagaPlanStep step, SagaAttempt attempt, Failed failure)
     {
@@ -87,7 +130,7 @@ internal enum SagaMove
     /// <summary>Nothing changes.</summary>
     Ignore = 0,
 
-    /// <summary>Store what has become of a request that the row has as in doubt.</summary>
+    /// <summary>Store the outcome of a request that the saga has as in doubt, and no longer waits for.</summary>
     EndDoubt,
 
     /// <summary>Leave the saga to a silo with another build.</summary>

@@ -10,33 +10,30 @@ internal static class ClaimCalls
 {
     private const string Queued = "lock-queued";
 
-    /// <summary>The result is the fencing token. Throws only if <paramref name="stopping"/> is cancelled.</summary>
+    /// <summary>
+    /// Sends the claim once. The result of a grant is the fencing token. Throws only if <paramref name="stopping"/> is cancelled.
+    /// </summary>
     /// <param name="call">The call of the step that declares the lock.</param>
     /// <param name="claim">The claim.</param>
     /// <param name="sender">Sends it.</param>
     /// <param name="stopping">Is cancelled when the activation ends.</param>
     internal static async Task<CallOutcome> AttemptAsync(StepCall call, LockClaim claim, StepSender sender, CancellationToken stopping)
     {
-        // Nobody waits for a saga that has neither a lock nor a parent.
+        // No other saga waits for one that has neither a lock nor a parent, so it cannot be a part of a deadlock.
         var canDeadlock = call.State.Parent is not null || SagaHolds.Live(call.State).Any(hold => hold.Token is not null);
         var command = new SagaCommand(SagaCommand.LockKind, claim.Lock, "claim", "")
         {
             Send = (grains, token) => ClaimAsync(grains, claim, canDeadlock, token),
         };
-        var hadSent = sender.HasSent;
         try
         {
             var sent = DurableCommand.ForStep(command.Name, command.Body, $"{call.RequestId}/{claim.Id}", undoes: null);
-            return OutcomeOf(await sender.SendAsync(command, sent, call.Step.Timeout, stopping));
+            return OutcomeOf(await sender.SendClaimAsync(command, sent, call.Step.Timeout, stopping));
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
             var detail = $"The lock '{claim.Lock}' did not answer. {exception.GetType().Name}: {exception.Message}";
             return StepFailures.Create(FailureKind.Transient, WireNames.Of(ActorsErrorCode.Unavailable), detail);
-        }
-        finally
-        {
-            sender.HasSent = hadSent;
         }
     }
 
@@ -55,7 +52,10 @@ internal static class ClaimCalls
             deadlock ?? new Refusal(ActorsErrorCode.LockHeld, $"The saga waits for the lock '{claim.Lock}'.") { Reason = Queued });
     }
 
-    /// <summary>If the lock refuses, the attempt is invalid and not refused, so that the step's ContinueOn does not apply.</summary>
+    /// <summary>
+    /// Returns the outcome for the lock's reply. A refusal counts as an invalid attempt, so that the step's ContinueOn cannot skip the step
+    /// because of it.
+    /// </summary>
     private static CallOutcome OutcomeOf(CommandReply reply)
     {
         if (reply is not CommandReply.Refused { Refusal: var refusal }) return new CallOutcome.Done(((CommandReply.Done)reply).Body);

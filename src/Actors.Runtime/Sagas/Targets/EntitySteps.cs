@@ -34,7 +34,10 @@ internal sealed class EntitySteps : StepTarget
         return SharesTarget(call, undo) ? DoubtRemedy.Undo : DoubtRemedy.Repeat;
     }
 
-    /// <summary>The saga's own events say who has started it. In a chain of sends, its commands count as a handler's do.</summary>
+    /// <summary>
+    /// Returns the caller that a target sees: the saga itself, with the chain that has started it. Who has started the saga is in the
+    /// saga's own events.
+    /// </summary>
     internal static CalledBy SenderOf(StepCall call)
     {
         var saga = new CalledBy($"{SagaKeys.Kind(call.State.Definition)}/{call.Id}");
@@ -44,8 +47,7 @@ internal sealed class EntitySteps : StepTarget
         var commands = call.Blueprint.Plan.Steps
             .Where(step => Continues(step.Do) || Continues(step.Undo))
             .Sum(step => (long?)call.State.LoopOf(step.Name)?.Count ?? 1);
-        var width = Math.Max(chain.Width, 1) * commands;
-        return saga with { Chain = new(chain.Hops, (int)Math.Min(width, int.MaxValue), chain.Path) };
+        return saga with { Chain = chain.Widen(int.CreateSaturating(commands)) };
 
         static bool Continues(string? kind)
             => SagaCommand.IsChild(kind) || kind?.StartsWith(GrainTypes.Entity, StringComparison.Ordinal) is true;

@@ -7,12 +7,15 @@ namespace Actors.Sagas.Targets;
 /// <summary>Steps that send a request to a service. docs/sagas-over-http.md has the contract.</summary>
 internal sealed class HttpSteps : StepTarget
 {
-    /// <summary>An HTTP call ends by its own timeout, because only it knows whether the request has left.</summary>
+    /// <summary>
+    /// How much longer the saga waits than the HTTP call. The call should end by its own timeout, because only it knows whether the request
+    /// has reached the network.
+    /// </summary>
     private static readonly TimeSpan TimeoutMargin = TimeSpan.FromSeconds(1);
 
     internal static HttpSteps Instance { get; } = new();
 
-    /// <summary>Returns the undo for a host that did not get the step.</summary>
+    /// <summary>Adds a header to an undo, which tells its host that the step went to another host.</summary>
     internal static SagaCommand ToOtherHost(SagaCommand undo)
         => undo with { Headers = (undo.Headers ?? []).SetItem("Actors-Other-Host", "true") };
 
@@ -22,7 +25,7 @@ internal sealed class HttpSteps : StepTarget
         var sent = request.ToCall();
         var timeout = sender.IsDebugged() ? Timeout.InfiniteTimeSpan : call.Step.Timeout;
         var command = request.Command with { Headers = HeadersOf(request), Attempt = AttemptOf(call, request.Command, timeout) };
-        if (sender.Limits is not { } limits) return await sender.SendAsync(command, sent, call.Step.Timeout, stopping);
+        if (sender.Limits is not { } limits) return await sender.SendAsync(call, command, sent, call.Step.Timeout, stopping);
 
         var calls = command.Http!.ConcurrencyMax ?? command.ConcurrencyMax ?? limits.RequestsMax;
         var limit = new CallLimit(command.Attempt.Destination, calls);
@@ -43,7 +46,7 @@ internal sealed class HttpSteps : StepTarget
         // A status such as 404 says that there is nothing to undo yet. It does not stop a step that is still in progress.
         if (undo.Http!.DoneStatuses.Any(status => status >= 400)) return DoubtRemedy.RepeatAndUndo;
 
-        // Two hosts of one service can share their receipts.
+        // Another host is asked first, because two hosts of one service can share their receipts.
         return HostOf(command) == HostOf(undo) ? DoubtRemedy.Undo : DoubtRemedy.AskOtherHost;
     }
 

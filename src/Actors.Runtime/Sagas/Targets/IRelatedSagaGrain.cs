@@ -4,7 +4,7 @@ using Actors.Leases;
 
 namespace Actors.Sagas.Targets;
 
-/// <summary>A saga, as other sagas see it. Every call can be repeated. Silos of release 0.4.0 do not have this interface.</summary>
+/// <summary>A saga, as other sagas see it. Every call can be repeated.</summary>
 [Alias("Actors.Sagas.IRelatedSagaGrain")]
 internal interface IRelatedSagaGrain : IGrainWithStringKey
 {

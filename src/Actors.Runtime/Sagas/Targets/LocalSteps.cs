@@ -9,17 +9,16 @@ internal static class LocalSteps
     /// <summary>Adds the local steps that follow a decision to its write.</summary>
     /// <param name="id">The saga's id.</param>
     /// <param name="blueprint">Its definition.</param>
-    /// <param name="image">The record before the decision.</param>
+    /// <param name="context">The context of the decision.</param>
     /// <param name="decision">A decision that writes.</param>
-    /// <param name="now">The current time.</param>
-    internal static SagaDecision AddTo(string id, SagaBlueprint blueprint, RecordImage<SagaState> image, SagaDecision decision, Moment now)
+    internal static SagaDecision AddTo(string id, SagaBlueprint blueprint, DecisionContext context, SagaDecision decision)
     {
-        while (SagaLocalMachine.IsDue(decision.Next, blueprint.Plan, image.Epoch))
+        while (SagaLocalMachine.IsDue(decision.Next, blueprint.Plan, context.Image.Epoch))
         {
-            var step = Execute(id, blueprint, image with { State = decision.Next }, now);
+            var step = Execute(id, blueprint, context.With(decision.Next) with { KnownPlan = blueprint.Plan });
 
-            // The step needs another build. The driver finds that too, and leaves the saga to another silo.
-            if (!step.Writes) break;
+            // Only the driver can leave the saga to another build, because it must end the activation. It runs the step once more.
+            if (step.Reply.Action is SagaAction.AwaitBuild || !step.Writes) break;
             decision = SagaDecisions.Join(decision, step);
         }
 
@@ -27,18 +26,18 @@ internal static class LocalSteps
     }
 
     /// <summary>Decides the local step that the saga is at, if there is one.</summary>
-    internal static SagaDecision Execute(string id, SagaBlueprint blueprint, RecordImage<SagaState> image, Moment now)
+    internal static SagaDecision Execute(string id, SagaBlueprint blueprint, DecisionContext context)
     {
-        var turn = new SagaTurn(image, blueprint.Plan, now);
-        if (!SagaLocalMachine.IsDue(image.State, blueprint.Plan, image.Epoch)) return turn.Ignore();
+        if (!SagaLocalMachine.IsDue(context.Saga, blueprint.Plan, context.Image.Epoch)) return context.Ignore();
 
-        var call = new StepCall(id, blueprint, image.State!, SagaLocalMachine.AttemptOf(image.State!), now.Utc);
-        if ((StepCommands.Make(call, out var command) ?? FindFailure(command)) is { } failure) return SagaLocalMachine.Fail(turn, failure);
+        var call = new StepCall(id, blueprint, context.Saga!, SagaLocalMachine.AttemptOf(context.Saga!), context.Now.Utc);
+        var failure = StepCommands.Make(call, out var command) ?? FindFailure(command);
+        if (failure is not null) return SagaLocalMachine.Fail(context, failure);
         return command switch
         {
-            { Time: { } time } => SagaLocalMachine.Wait(turn, time),
-            { Event: { } data } => SagaLocalMachine.Emit(turn, command.Name, data),
-            _ => SagaLocalMachine.Pass(turn),
+            { Time: { } time } => SagaLocalMachine.Wait(context, time),
+            { Event: { } data } => SagaLocalMachine.Emit(context, command.Name, data),
+            _ => SagaLocalMachine.Pass(context),
         };
     }
 
@@ -49,7 +48,9 @@ internal static class LocalSteps
         _ => null,
     };
 
-    /// <summary>An event that the commit cannot write would also keep the step before it from being stored.</summary>
+    /// <summary>
+    /// Returns why an event cannot be stored, or null. In the commit, it would take the result of the previous step with it.
+    /// </summary>
     private static CallOutcome.Failed? ValidateEvent(string type, object data)
     {
         int bytes;

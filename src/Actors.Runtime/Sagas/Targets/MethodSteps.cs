@@ -7,7 +7,9 @@ internal sealed class MethodSteps : StepTarget
 {
     internal static MethodSteps Instance { get; } = new();
 
-    /// <summary>Returns what the method of a command has thrown. Null for another kind of command, and for the step's own timeout.</summary>
+    /// <summary>
+    /// Returns what the method of a command has thrown. Null for another kind of command, and for the step's own timeout.
+    /// </summary>
     internal static Exception? FindThrown(SagaCommand command, Exception caught) => caught switch
     {
         _ when command.Kind != SagaCommand.MethodKind => null,
@@ -22,7 +24,10 @@ internal sealed class MethodSteps : StepTarget
         return sender.SendStepAsync(request.Call, command, request.ToCall(), stopping);
     }
 
-    /// <summary>Only the step's own grain knows whether it has executed the step. Two services can share their receipts.</summary>
+    /// <summary>
+    /// Asks the undo's method if it can know whether the step was executed: if it is the step's own grain, or if both are services, which
+    /// can share their receipts. Otherwise the step is repeated.
+    /// </summary>
     internal override DoubtRemedy RemedyOf(StepCall call, SagaCommand undo)
     {
         var step = call.Undone();
@@ -35,7 +40,8 @@ internal sealed class MethodSteps : StepTarget
 
     private static StepInvocation InvocationOf(StepCall call, SagaCommand command)
     {
-        // A step of another kind leaves no receipt with the method, which would take that as proof that there is nothing to undo.
+        // An undo names its step only if that was a method too. Otherwise it would find no receipt, and conclude that there is nothing to
+        // undo.
         var undoesMethod = call.Attempt.Undo && call.Step.Do == SagaCommand.MethodKind;
         return new StepInvocation
         {

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
+using Actors.Storage;
 
 namespace Actors.Sagas.Targets;
 
@@ -14,28 +15,39 @@ internal static class RequestFingerprints
     private static readonly ImmutableSortedDictionary<string, string> None =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
-    /// <summary>Makes the command of a call once, so that the one that is sent is the one whose fingerprint is stored.</summary>
+    /// <summary>
+    /// Adds the command to a call. It is made only once, so that the command that is sent is the one whose fingerprint is stored.
+    /// </summary>
     internal static StepCall WithCommand(StepCall call)
         => NeedsOne(call) && StepCommands.Make(call, out var command) is null ? call with { Command = command } : call;
 
-    /// <summary>Whether the row must get the call's fingerprint before the call is sent. That of a request in doubt stays.</summary>
+    /// <summary>
+    /// Whether the saga must store the call's fingerprint before it sends the call. The fingerprint of a request in doubt is never
+    /// replaced.
+    /// </summary>
     internal static bool IsOutdated(StepCall call)
     {
         if (call.Command is not { } command) return false;
         return Find(call) is not { } stored || (!call.Attempt.InDoubt && stored != Of(call, command));
     }
 
-    /// <summary>Whether the command differs from the one that may have been sent. Rows of earlier releases do not tell.</summary>
+    /// <summary>
+    /// Whether the command differs from the one that may have been sent. False if the saga has no fingerprint, as in rows of earlier
+    /// releases.
+    /// </summary>
     internal static bool HasChanged(StepCall call, SagaCommand command)
     {
-        // A service has no address to compare with that of the grain which an earlier build has called.
+        // The method of a service has no fingerprint. If the saga has one, an earlier build has called a grain, and the two cannot be
+        // compared.
         if (call.Kind == SagaCommand.MethodKind && !call.CallsGrain) return false;
         return Find(call) is { } stored && stored != Of(call, command);
     }
 
     internal static string? Find(StepCall call) => call.State.Fingerprints?.GetValueOrDefault(call.Name);
 
-    /// <summary>Adds the fingerprint of a call that has its command, and claims its key.</summary>
+    /// <summary>
+    /// Adds the fingerprint of a call that has its command. It also links a child, and makes the request the owner of its idempotency key.
+    /// </summary>
     internal static SagaState Add(SagaState saga, StepCall call)
     {
         if (call.Command is not { } command) return saga;
@@ -44,7 +56,18 @@ internal static class RequestFingerprints
         return SharedKeys.Claim(saga, call, command) with { Fingerprints = added };
     }
 
-    /// <summary>Brings the fingerprints up to date in the write that opens or ends a round. That saves a write before the round.</summary>
+    /// <summary>Writes the fingerprints of calls that are about to be sent.</summary>
+    internal static SagaDecision Store(DecisionContext context, List<StepCall> calls)
+    {
+        // After a new version, the calls are not sent, and their fingerprints could replace those of the next round.
+        if (context.Saga is not { } saga || saga.Version != calls[0].State.Version) return SagaDecisions.Keep(context.Image);
+        return SagaDecisions.Write(context.Image, calls.Aggregate(saga, Add), SagaAction.None.Instance, DueChange.Keep);
+    }
+
+    /// <summary>
+    /// Drops the fingerprints that the saga no longer needs, and adds those of its next round. Doing that in the write that opens the round
+    /// saves a separate write.
+    /// </summary>
     internal static SagaState Update(string id, SagaBlueprint blueprint, SagaState? before, SagaState after)
     {
         if (after.IsFinal() || MayBeInFlight(before, after)) return after;
@@ -63,7 +86,9 @@ internal static class RequestFingerprints
     internal static string Hash(string text, int bytes)
         => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, bytes));
 
-    /// <summary>A child can be running for as long as its request has a fingerprint.</summary>
+    /// <summary>
+    /// Drops the links of the children whose requests have no fingerprint any more. Such a child has ended, or was never started.
+    /// </summary>
     private static SagaState KeepLinks(SagaState saga)
     {
         if (saga.Children is not { } children) return saga;
@@ -71,7 +96,10 @@ internal static class RequestFingerprints
         return saga with { Children = kept.IsEmpty ? null : kept };
     }
 
-    /// <summary>An entity answers a repeat as it did before, whatever its body. Other headers can hold tokens that change.</summary>
+    /// <summary>
+    /// Returns the fingerprint of a command. It leaves out the body for an entity, which answers a repeat from its receipt, and all headers
+    /// but the key, because they can have tokens that change.
+    /// </summary>
     private static string Of(StepCall call, SagaCommand command)
     {
         if (command.Http is not { } http) return Hash(command.Key, bytes: 9);
@@ -85,7 +113,10 @@ internal static class RequestFingerprints
         return StepTarget.Of(call.Kind) is HttpSteps or EntitySteps or ChildSteps || call.CallsGrain;
     }
 
-    /// <summary>Whether the write leaves the driver in its round, such as one that stores a signal for a later step.</summary>
+    /// <summary>
+    /// Whether the driver stays in its round across the write, as when a signal for a later step is stored. Its requests may then be in
+    /// flight, so their fingerprints must stay.
+    /// </summary>
     private static bool MayBeInFlight(SagaState? before, SagaState after)
     {
         if (!before.Phase().HasDriver() || !after.Phase().HasDriver()) return false;
@@ -97,8 +128,7 @@ internal static class RequestFingerprints
 
     private static IEnumerable<StepCall> OpenCallsOf(string id, SagaBlueprint blueprint, SagaState saga)
     {
-        var plan = blueprint.Plan;
-        var first = SagaRounds.NextAttempt(saga, SagaPath.IndexOf(plan, saga.Step!));
-        return SagaRounds.AttemptsOf(saga, plan, first).Select(attempt => new StepCall(id, blueprint, saga, attempt, saga.UpdatedAt));
+        var attempts = SagaRounds.NextAttempts(saga, blueprint.Plan);
+        return attempts.Select(attempt => new StepCall(id, blueprint, saga, attempt, saga.UpdatedAt));
     }
 }

@@ -9,7 +9,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
     private static readonly CallOutcome.Done WithoutResult = new(CallOutcome.Done.NoResult);
     private static readonly CallOutcome.Done NothingToUndo = WithoutResult with { Unchanged = true };
 
-    /// <summary>Throws only if <paramref name="stopping"/> is cancelled.</summary>
+    /// <summary>Makes one attempt, and returns its outcome. Throws only if <paramref name="stopping"/> is cancelled.</summary>
     internal async Task<CallOutcome> AttemptAsync(StepCall call, CancellationToken stopping)
     {
         if (call.Step.Class == SagaStepClass.Wait) return EndWait(call.State, call.Step);
@@ -19,7 +19,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         if (needsReceipt && call.ReceiptMayHaveExpired) return Expired(call, undoesDoubt);
         if (undoesDoubt && CheckStepInDoubt(call) is { } unsafeUndo) return unsafeUndo;
 
-        // This repeat cancels the child. Only one that completes all the same needs the undo.
+        // While the saga compensates, a repeat of a child's step cancels the child. The undo is needed only if the child still completes.
         if (undoesDoubt && SagaCommand.IsChild(call.Step.Do)) return await DecideStepAsync(call, stopping);
 
         var outcome = await MakeAndSendAsync(call, undoesDoubt, stopping);
@@ -41,25 +41,35 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         return RequestFingerprints.HasChanged(call, command) ? StepFailures.Changed(call.Step, attempt, undoesDoubt) : null;
     }
 
-    /// <summary>Each remedy names the step's request, or repeats it.</summary>
+    /// <summary>
+    /// Returns why a step in doubt cannot be undone safely, or null. Each way to undo it names or repeats the step's request, so that
+    /// request must still be the same.
+    /// </summary>
     private static CallOutcome.Failed? CheckStepInDoubt(StepCall undo)
     {
         var step = undo.Undone();
         if (StepCommands.Make(step, out var command) is not { } failure) return CheckRepeat(step, command, undoesDoubt: true);
 
-        // It could be made when it was sent, and only it has its own key.
+        // The definition can no longer make the step's command. An HTTP request that was sent may have had its own key, which only that
+        // command tells.
         var needsCommand = step.Kind == SagaCommand.HttpKind && RequestFingerprints.Find(step) is not null;
         return needsCommand ? failure : null;
     }
 
-    /// <summary>The time is over. While the saga was paused, or waited for another build, the signal may have arrived.</summary>
+    /// <summary>
+    /// Returns the outcome of a wait whose time is over. Its signal may have arrived while the saga was paused, or waited for another
+    /// build.
+    /// </summary>
     private static CallOutcome EndWait(SagaState saga, SagaPlanStep step)
     {
         if (SagaSignals.ReplyTo(saga, step) is { } reply) return new CallOutcome.Done(reply);
         return step.Do == SagaCommand.DelayKind ? WithoutResult : StepFailures.NoSignal(step, saga.WaitTimeOf(step));
     }
 
-    /// <summary>If a step that was done had nothing to change, its receipt tells the target that there is nothing to undo.</summary>
+    /// <summary>
+    /// Whether the undo of a step that was done must name the step's receipt. From that, the target learns if the step changed nothing, so
+    /// that there is nothing to undo.
+    /// </summary>
     private bool AsksWhatWasChanged(StepCall call, SagaCommand command)
     {
         if (!call.Attempt.Undo) return false;
@@ -96,7 +106,9 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         return asked is CallOutcome.Failed { Code: SagaErrorCodes.NoReceipt } ? await DecideStepAsync(call, stopping) : asked;
     }
 
-    /// <summary>Repeats the step instead of its undo. Its result is stored, and the next round undoes it like any other.</summary>
+    /// <summary>
+    /// Repeats a step in doubt instead of sending its undo. If the step is done, the next round undoes it like any other.
+    /// </summary>
     private async Task<CallOutcome> DecideStepAsync(StepCall call, CancellationToken stopping)
     {
         var repeat = await RepeatStepAsync(call.Undone(), stopping);

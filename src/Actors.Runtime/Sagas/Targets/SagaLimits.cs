@@ -8,10 +8,13 @@ namespace Actors.Sagas.Targets;
 /// <summary>What the sagas of a silo share: the budget of background work, and for each destination its slots and its breaker.</summary>
 internal class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> options, TimeProvider time)
 {
-    /// <summary>After this time a saga stores a delay instead, which needs no activation and shows why it waits.</summary>
+    /// <summary>
+    /// How long a request waits for a slot. After that, its saga stores a delay, which needs no activation and shows why it waits.
+    /// </summary>
     private static readonly TimeSpan QueueTimeMax = TimeSpan.FromMinutes(1);
 
-    // A response of 1 MiB takes about ten times as much while it is decoded and parsed. One destination gets a sixth of the heap.
+    // How many large responses of one destination are read at once. Each takes about 10 MiB while it is parsed, so together they get a
+    // sixth of the heap.
     private static readonly int LargeBodiesMax = (int)Math.Clamp(ManagedHeap.LimitOfProcess / (64 * 1024 * 1024), 2, int.MaxValue);
 
     private readonly ConcurrentDictionary<string, CircuitBreaker> _breakers = [];

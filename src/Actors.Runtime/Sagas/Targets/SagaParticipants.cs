@@ -18,7 +18,7 @@ internal sealed class SagaParticipants(
 
     private async Task<CommandReply> RequestAsync(SagaCommand command, CancellationToken cancellationToken)
     {
-        // The slot is released in the turn of the grain. Otherwise large replies would pile up while the grain waits for a thread.
+        // The slot is released on the grain's scheduler. Otherwise large replies would pile up while the grain waits for a thread.
         using var slot = limits.LargeBodySlotOf(command.Attempt!.Destination);
         return await ExchangeAsync(command, slot, cancellationToken).ConfigureAwait(true);
     }
@@ -41,7 +41,8 @@ internal sealed class SagaParticipants(
         request.Headers.TryAddWithoutValidation("Idempotency-Key", attempt.IdempotencyKey);
         var reply = await caller.SendWithSlotAsync(request, attempt.Timeout, slot, cancellationToken).ConfigureAwait(false);
 
-        // A service that is down needs no sparing, and its sagas must be able to use up their attempts.
+        // A service that refuses connections does not open the breaker. Calls cost it nothing, and its sagas must be able to use up their
+        // attempts.
         var isStruggling = !reply.IsUnsent && (reply.IsOutage || reply.Fault == OutboundFault.TimedOut);
         if (isStruggling) breaker.Fail(entered, reply.RetryAfter, attempt.IsRetry);
         else breaker.Succeed(entered);
@@ -56,7 +57,9 @@ internal sealed class SagaParticipants(
         return command.Http!.IsForm ? FormBody.Create(json) : new StringContent(json, Encoding.UTF8, "application/json");
     }
 
-    /// <summary>The application's code must not run in the turn of the grain: if it blocks, the saga could not be cancelled.</summary>
+    /// <summary>
+    /// Calls a step's method on the thread pool. On the grain's scheduler, a method that blocks would keep the saga from being cancelled.
+    /// </summary>
     private Task<CommandReply> CallAsync(SagaCommand command, CancellationToken cancellationToken) => Task.Run<CommandReply>(
         async () =>
         {

@@ -23,10 +23,10 @@ internal class SagaTransport(IGrainFactory grains, SagaParticipants participants
             command = command with { Attempt = attempt with { Timeout = Timeout.InfiniteTimeSpan, IsForced = true } };
         }
 
-        // A refusal in a method would use up the attempts of a saga that was admitted.
+        // Calls inside a method bypass the overload limits. The saga has passed them already, and a refusal would use up its attempts.
         if (command.Kind is SagaCommand.MethodKind) Admission.Exempt();
 
-        // A method of the application acts for the whole process, which must be able to use its locks later.
+        // A method does not run under the saga's name. A lock that it takes belongs to the process, which must be able to use it later.
         if (command.Kind is SagaCommand.HttpKind or SagaCommand.MethodKind) return await participants.SendAsync(command, cancellationToken);
 
         command.Sender.Enter();
@@ -34,6 +34,9 @@ internal class SagaTransport(IGrainFactory grains, SagaParticipants participants
         return await grains.GetRecordGrain<ICommandGrain>(command.Kind, command.Key).ExecuteLongAsync(call, cancellationToken);
     }
 
-    /// <summary>A saga with a clock of its own is simulated. Neither real time nor other sagas may change its course.</summary>
+    /// <summary>
+    /// Whether the saga lab runs the saga, which it does with a clock of its own. Neither real time nor other sagas may then change its
+    /// course.
+    /// </summary>
     private bool IsSimulated(RecordKey saga) => TimeOf(saga) != time;
 }

@@ -48,7 +48,9 @@ internal static class StepCommands
     /// <summary>Returns the exception if a class has thrown it. A definition in JSON has no code that a stack trace could show.</summary>
     private static Exception? OfApplication(Exception exception, StepCall call) => call.Blueprint is JsonBlueprint ? null : exception;
 
-    /// <summary>Which steps of its group are done differs from one attempt to the next, and the command must not.</summary>
+    /// <summary>
+    /// Hides the results of the step's own group from its command. They can differ between two attempts, and the command must not.
+    /// </summary>
     private static SagaContext WithoutGroup(SagaContext context, StepCall call)
     {
         if (call.Attempt.Undo || call.Step.Group is not { } group) return context;
@@ -57,7 +59,10 @@ internal static class StepCommands
         return context with { Results = context.Results.RemoveRange(members) };
     }
 
-    /// <summary>Any part of a response can be marked as a secret. The types of a saga class would read such an object as empty.</summary>
+    /// <summary>
+    /// Returns what the definition's code can read. For a class, the secrets in responses are revealed, because its types would read the
+    /// mark of a secret as an empty object.
+    /// </summary>
     private static SagaContext ContextOf(StepCall call)
     {
         var context = StepContexts.Of(call.Id, call.State, call.Attempt.Item, call.Attempt.Undo);

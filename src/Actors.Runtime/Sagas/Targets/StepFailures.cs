@@ -3,11 +3,13 @@ using Actors.Sagas.Definitions;
 
 namespace Actors.Sagas.Targets;
 
-/// <summary>The failures of attempts that have no reply: the call threw an exception, or it was not made.</summary>
+/// <summary>Makes the failures of attempts that have no reply, because the call threw an exception or was not made.</summary>
 internal static class StepFailures
 {
     /// <summary>Begins the error of a doubt without a declared lifetime. Stored sagas have this text, so it must not change.</summary>
     internal const string ReceiptExpired = "It was unknown for more than";
+
+    internal const string NotWanted = "The request was not sent, because the saga has changed.";
 
     private const string DecideCondition = "For this saga, use 'mark-done' with the result true or false.";
     private const int DetailLengthMax = 500;
@@ -21,7 +23,7 @@ internal static class StepFailures
         StepTargetException { IsMissing: true } => NeedsBuild(FailureKind.NeedsBuild, SagaErrorCodes.TargetMissing, exception.Message),
         StepTargetException => Create(FailureKind.Transient, WireNames.Of(ActorsErrorCode.Unavailable), exception.Message),
 
-        // A method reads results while it runs, and may have had an effect before.
+        // A method reads earlier results while it runs. So it may have had an effect before it met one that this build cannot read.
         SagaDataException => NeedsBuild(FailureKind.NeedsBuildMidway, SagaErrorCodes.Unreadable, exception.Message),
         MissingResultException missing
             => Create(FailureKind.Unanswered, SagaErrorCodes.CallFailed, missing.Message) with { MissingResult = missing.Step },
@@ -32,12 +34,13 @@ internal static class StepFailures
         _ => Create(FailureKind.Unanswered, SagaErrorCodes.CallFailed, $"{exception.GetType().Name}: {exception.Message}"),
     };
 
-    /// <summary>The definition's code has thrown while it made a command or a list.</summary>
+    /// <summary>Makes the failure for an exception that the definition's code has thrown while it made a command or a list.</summary>
     internal static CallOutcome.Failed OfDefinition(Exception exception, SagaBlueprint blueprint, bool inDoubt) => exception switch
     {
         SagaDataException => NeedsBuild(FailureKind.NeedsBuild, SagaErrorCodes.Unreadable, exception.Message),
 
-        // Earlier releases took such values for unequal. An upgrade must not undo their sagas.
+        // A condition compares values of different types. Earlier releases took those for unequal, so the saga asks an operator instead of
+        // compensating after an upgrade.
         DefinitionException { IsAcrossTypes: true }
             => Create(FailureKind.NeedsOperator, SagaErrorCodes.DefinitionFailed, $"{exception.Message} {DecideCondition}"),
         LoopListException list => CannotBeMade(list.Code, list.Message, inDoubt),
@@ -47,7 +50,10 @@ internal static class StepFailures
         _ => CannotBeMade(SagaErrorCodes.DefinitionFailed, $"{exception.GetType().Name}: {exception.Message}", inDoubt),
     };
 
-    /// <summary>There is no valid request. One in doubt stays in doubt: another build may have sent it.</summary>
+    /// <summary>
+    /// Makes the failure of a request that the definition cannot make. A request in doubt stays in doubt, because another build may have
+    /// sent it.
+    /// </summary>
     internal static CallOutcome.Failed CannotBeMade(string code, string detail, bool inDoubt)
         => Create(inDoubt ? FailureKind.Undecidable : FailureKind.Invalid, code, detail);
 
@@ -76,9 +82,8 @@ internal static class StepFailures
         return Create(FailureKind.NeedsOperator, SagaErrorCodes.RequestChanged, detail);
     }
 
-    /// <summary>The request had not left yet when the saga was cancelled or paused, or got its signal.</summary>
-    internal static CallOutcome.Failed Withdrawn()
-        => Create(FailureKind.HeldBack, SagaErrorCodes.HeldBack, "The request was not sent, because the saga has changed.");
+    /// <summary>Makes the outcome of a request that had not left when the saga was cancelled or paused, or got the step's signal.</summary>
+    internal static CallOutcome.Failed Withdrawn() => Create(FailureKind.HeldBack, SagaErrorCodes.HeldBack, NotWanted);
 
     internal static CallOutcome.Failed NeedsBuild(FailureKind kind, string code, string detail)
         => Create(kind, code, $"{detail} The saga continues when a build that can execute it is deployed.");

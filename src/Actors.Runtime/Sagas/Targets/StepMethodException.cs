@@ -14,7 +14,9 @@ internal sealed class StepMethodException(string code, string message, Exception
     internal static StepMethodException OfService(Exception thrown)
         => new(CodeOf(thrown), $"It is unknown whether the method was executed. {thrown.GetType().Name}: {thrown.Message}", thrown);
 
-    /// <summary>Keeps only the exception's type and stack trace. A message of Orleans names the grain's key, which can be a secret.</summary>
+    /// <summary>
+    /// Keeps only the exception's type and stack trace. A message of Orleans names the grain's key, which can be a secret.
+    /// </summary>
     internal static StepMethodException OfGrain(Exception thrown)
     {
         var detail = thrown is TimeoutException

@@ -3,68 +3,68 @@ using Actors.Commands;
 
 namespace Actors.Sagas.Targets;
 
-/// <summary>Sends a command through the saga's grain, and waits for its reply until the timeout.</summary>
-internal sealed class StepSender(ISagaHost host, TimeProvider time, SagaLimits? limits = null)
+/// <summary>Sends a command through the saga's grain if the saga still wants it, and waits for its reply until the timeout.</summary>
+internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider time, SagaLimits? limits = null)
 {
     /// <summary>Whether a debugger is attached to this process. An unanswered call then has no time limit.</summary>
     internal Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
 
-    /// <summary>What the sagas of this silo share; null for a saga that is simulated.</summary>
+    /// <summary>The limits that the sagas of this silo share; null for a saga that the saga lab simulates.</summary>
     internal SagaLimits? Limits => limits;
 
     internal TimeProvider Time => time;
 
-    /// <summary>Ends the waits of requests for a slot, because the saga has changed. Requests that were sent continue.</summary>
-    internal CancellationToken Interrupted { get; set; }
-
-    /// <summary>Whether the saga, as it is now, still wants the request. It is asked in the turn that sends.</summary>
-    internal Func<StepCall, bool> IsWanted { get; init; } = static _ => true;
-
     /// <summary>Gets what a method throws after the saga has stopped waiting for it.</summary>
     internal Action<Exception> OnLateException { get; init; } = static _ => { };
-
-    /// <summary>Whether a request has left whose outcome is not stored.</summary>
-    internal bool HasSent { get; set; }
-
-    /// <summary>The attempts of the current round that have asked for a slot, and have not left.</summary>
-    internal HashSet<SagaAttempt> Queued { get; } = [];
 
     internal static CommandReply HeldBack(string detail)
         => new CommandReply.Refused(new Refusal(ActorsErrorCode.Unavailable, detail) { Reason = SagaErrorCodes.HeldBack });
 
-    /// <summary>Sends a command with the timeout of its step, and within the step's limit if it has one.</summary>
+    /// <inheritdoc cref="OpenRound.IsWanted"/>
+    internal bool IsWanted(StepCall step) => round.IsWanted(step);
+
+    /// <summary>
+    /// Sends a command with the timeout of its step. If the step has a limit of concurrent calls, it waits for a slot first.
+    /// </summary>
     internal async Task<CommandReply> SendStepAsync(StepCall step, SagaCommand command, CommandCall call, CancellationToken stopping)
     {
         var timeout = step.Step.Timeout;
-        if (limits is null || command.ConcurrencyMax is not { } calls) return await SendAsync(command, call, timeout, stopping);
-
+        if (limits is null || command.ConcurrencyMax is not { } calls) return await SendAsync(step, command, call, timeout, stopping);
         return await SendWithinAsync(new CallLimit(step.Destination, calls), step, command, call, timeout, stopping)
             ?? HeldBack("Too many calls of this step are in progress. If its target can take more, raise the step's ConcurrencyMax.");
     }
 
-    /// <summary>Waits for a slot, and then sends the command. Returns null if it was not sent.</summary>
+    /// <summary>Waits for a slot, and then sends the command. Returns null if it has got no slot in time.</summary>
     internal async Task<CommandReply?> SendWithinAsync(
         CallLimit limit, StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
     {
-        Queued.Add(step.Attempt);
         var queued = time.GetTimestamp();
-        using var slot = await limits!.TakeSlotAsync(limit, Interrupted);
+        using var slot = await limits!.TakeSlotAsync(limit, round.Interrupted);
 
-        // The next attempt tells the operator that the key has expired.
+        // A repeat is not sent if its key has expired during the wait. The next attempt reports that to the operator.
         var later = step with { Now = step.Now + time.GetElapsedTime(queued) };
         var hasExpired = step.Attempt.InDoubt && later.HasOutlivedKey(command);
         stopping.ThrowIfCancellationRequested();
-        if (slot is null || hasExpired || !IsWanted(step)) return null;
-
-        Queued.Remove(step.Attempt);
-        return await SendAsync(command, call, timeout, stopping);
+        if (slot is null || hasExpired) return null;
+        return await SendAsync(step, command, call, timeout, stopping);
     }
 
+    /// <summary>Sends a command at once, unless the saga no longer wants it.</summary>
     /// <exception cref="TimeoutException">There is no reply in time.</exception>
-    internal async Task<CommandReply> SendAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
+    internal Task<CommandReply> SendAsync(
+        StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
+        => round.TryLeave(step) ? CallAsync(command, call, timeout, stopping) : Task.FromResult(HeldBack(StepFailures.NotWanted));
+
+    /// <summary>
+    /// Sends a claim to its lock. A claim is in the saga's row before it is sent, so it is no request that can be in doubt.
+    /// </summary>
+    /// <exception cref="TimeoutException">There is no reply in time.</exception>
+    internal Task<CommandReply> SendClaimAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
+        => CallAsync(command, call, timeout, stopping);
+
+    private async Task<CommandReply> CallAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
     {
         using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        HasSent = true;
         var answer = host.SendAsync(command, call, abandoned.Token);
         try
         {

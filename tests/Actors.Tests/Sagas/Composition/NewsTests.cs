@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
+using static Actors.Tests.Sagas.SagaCommits;
 
 namespace Actors.Tests.Sagas;
 
@@ -36,19 +37,19 @@ public sealed class NewsTests
     {
         var parent = new ParentLink(new SagaParent("meal", "1", "dish", Item: null), "request", Depth: 1, Width: 1);
         _image = _image with { State = _image.State! with { Parent = parent } };
-        var stuck = Commit(SagaDecisions.Stuck(_image, _image.State, new SagaError("hold", "sold-out", ""), Now));
+        var stuck = Commit(At(_image, Plan, Now).GetStuck(_image.State, new SagaIncident.GaveUp(false, new("hold", "sold-out", ""))));
         var noticeOfStuck = SagaDuties.Of(_image.State);
         Apply("terminate");
 
-        var afterFailure = Commit(SagaDutyMachine.Discharge(_image, new SagaDuties(Notice: null, [], []), Plan, Now));
-        var afterOldNotice = Commit(SagaDutyMachine.Discharge(_image, noticeOfStuck, Plan, Now));
+        var afterFailure = Commit(SagaDutyMachine.Discharge(At(_image, Plan, Now), new SagaDuties(Notice: null, [], [])));
+        var afterOldNotice = Commit(SagaDutyMachine.Discharge(At(_image, Plan, Now), noticeOfStuck));
 
         Assert.Equal(DueChange.In(TimeSpan.FromSeconds(5)), afterFailure.Due);
         Assert.Equal(DueChange.In(TimeSpan.Zero), afterOldNotice.Due);
         Assert.Equal(DueChange.In(TimeSpan.Zero), stuck.Due);
-        Assert.False(SagaMachine.Expire(_image, Plan, Now with { Utc = Now.Utc.AddYears(1) }).Writes);
+        Assert.False(SagaMachine.Expire(At(_image, Plan, Now with { Utc = Now.Utc.AddYears(1) })).Writes);
         var noticeOfEnd = SagaDuties.Of(_image.State);
-        Assert.Equal(DueChange.In(Plan.Retention!.Value), Commit(SagaDutyMachine.Discharge(_image, noticeOfEnd, Plan, Now)).Due);
+        Assert.Equal(DueChange.In(Plan.Retention!.Value), Commit(SagaDutyMachine.Discharge(At(_image, Plan, Now), noticeOfEnd)).Due);
         Assert.StartsWith("""{"format":4""", SagaState.Type.Write(_image.State));
     }
 
@@ -62,22 +63,22 @@ public sealed class NewsTests
         var stuck = StillRunning with { Failure = StillRunning.Failure with { Code = SagaErrorCodes.ChildStuck } };
         var polled = StillRunning with { Failure = new(isInProgress ? FailureKind.InProgress : FailureKind.Unanswered, "other", "") };
 
-        var next = SagaRetries.Repeat(new SagaTurn(_image, Plan, Now), saga, [polled, stuck], jitter: 0).Next!;
+        var next = SagaRetries.Repeat(At(_image, Plan, Now), saga, [polled, stuck], jitter: 0).Next!;
 
         Assert.Equal(ChildReport.Stuck, SagaFamily.ReportOf(next));
     }
 
     private Decision<SagaState, MachineReply> Apply(string happening) => Commit(happening switch
     {
-        "reply" => SagaStepMachine.Failed(_image, Plan, [StillRunning], jitter: 0, Now),
-        "notice" => SagaNews.Notify(_image, Plan, Options, "silo", Now),
-        "notice-without-plan" => SagaNews.Notify(_image, plan: null, Options, "silo", Now),
-        "wake" => SagaMachine.TakeOver(_image, Plan, Options, "silo", driverEnded: false, Now),
+        "reply" => SagaStepMachine.Failed(At(_image, Plan, Now), [StillRunning], jitter: 0),
+        "notice" => SagaNews.Notify(At(_image, Plan, Now, Options)),
+        "notice-without-plan" => SagaNews.Notify(At(_image, plan: null, Now, Options)),
+        "wake" => SagaMachine.TakeOver(At(_image, Plan, Now, Options), driverEnded: false),
         _ => Act(Enum.Parse<SagaVerb>(happening, ignoreCase: true)),
     });
 
     private Decision<SagaState, MachineReply> Act(SagaVerb verb)
-        => SagaOperatorMachine.Act(_image, Plan, new ActOnSaga { Verb = verb, RequestId = $"{verb}" }, Options, "silo", Now);
+        => SagaOperatorMachine.Act(At(_image, Plan, Now, Options), new ActOnSaga { Verb = verb, RequestId = $"{verb}" });
 
     private Decision<SagaState, MachineReply> Commit(Decision<SagaState, MachineReply> decision)
     {

@@ -15,8 +15,9 @@ public sealed class BatchRepliesTests
             var batch = new BatchReplies(Room);
             foreach (var (item, size) in items) batch.Add(Attempt(item, undo: false), Reply(new string('1', size)));
 
-            Assert.Equal([true, false, false, true, true, false], batch.ToList().Select(done => done.Reply.IsTooLarge));
-            Assert.Equal([4, 400_000, 400_000, 4, 4, 10], batch.ToList().Select(done => done.Reply.Result.Length));
+            var replies = sizes.Select((_, item) => batch.ReplyOf(Attempt(item, undo: false))).ToList();
+            Assert.Equal([true, false, false, true, true, false], replies.Select(reply => reply.IsTooLarge));
+            Assert.Equal([4, 400_000, 400_000, 4, 4, 10], replies.Select(reply => reply.Result.Length));
         }
     }
 
@@ -28,7 +29,7 @@ public sealed class BatchRepliesTests
         var batch = new BatchReplies(room: 0);
         batch.Add(Attempt(0, undo), Reply(body));
 
-        Assert.Equal(new DoneAttempt(Attempt(0, undo), Reply("null")), Assert.Single(batch.ToList()));
+        Assert.Equal(Reply("null"), batch.ReplyOf(Attempt(0, undo)));
     }
 
     private static SagaAttempt Attempt(int item, bool undo) => new(0, undo, 1, InDoubt: false) { Item = item };

@@ -1,6 +1,7 @@
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
+using static Actors.Tests.Sagas.SagaCommits;
 
 namespace Actors.Tests.Sagas;
 
@@ -15,8 +16,8 @@ public sealed class GroupWriteTests
 
         var saga = await world.RunAsync();
 
-        // The start, its fingerprints, a group of three, a condition, two steps and a group of two.
-        Assert.Equal((SagaStatus.Completed, 7), (saga.Status, saga.Version));
+        // The start, a group of three, a condition, two steps and a group of two.
+        Assert.Equal((SagaStatus.Completed, 6), (saga.Status, saga.Version));
         var done = saga.History.Where(entry => entry.Outcome == "done").Select(entry => entry.Step);
         Assert.Equal("hotel flight car expensive voucher pay ticket mail", string.Join(' ', done));
     }
@@ -38,11 +39,12 @@ public sealed class GroupWriteTests
     {
         var plan = HolidaySaga.Plan;
         var start = new StartSaga { Input = "{}" };
-        var image = SagaMachine.Start(default, plan, start, "", SagaWorld.Options, "node", Now, new SagaOrigin(Nonce: 1)).Reply.Image;
+        var image = SagaMachine.Start(At(default, plan, Now, SagaWorld.Options, "node"), start, "", new SagaOrigin(Nonce: 1)).Reply.Image;
         string[] results = ["1", $"\"{new string('x', SagaState.DataBytesMax)}\"", "3"];
-        var members = results.Select((result, step) => new DoneAttempt(new(step, Undo: false, Number: 1, InDoubt: false), new(result)));
+        var members = results.Select(
+            (result, step) => new EndedAttempt(new(step, Undo: false, Number: 1, InDoubt: false), new CallOutcome.Done(result)));
 
-        var decision = SagaStepMachine.AllDone(image, plan, [.. members], Now);
+        var decision = SagaRoundMachine.Decide(At(image, plan, Now), [.. members], jitter: 0);
 
         AssertStuckAtFlight(decision.Next!);
         Assert.Equal(["saga-stuck"], decision.Events.Select(one => one.Type));
@@ -53,6 +55,6 @@ public sealed class GroupWriteTests
     {
         Assert.Equal((SagaStatus.Stuck, "flight", SagaErrorCodes.TooLarge), (saga.Status, saga.Step, saga.LastError?.Code));
         Assert.Equal(["hotel"], saga.Results.Select(result => result.Step));
-        Assert.Equal([1, 2], SagaRequests.StepsInDoubt(saga, HolidaySaga.Plan));
+        Assert.Equal([1, 2], SagaRounds.NextAttempts(saga, HolidaySaga.Plan).Where(one => one.InDoubt).Select(one => one.Step));
     }
 }

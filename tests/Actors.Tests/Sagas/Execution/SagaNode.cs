@@ -12,6 +12,7 @@ internal sealed class SagaNode : ISagaHost, IDisposable
 {
     private readonly SagaWorld _world;
     private readonly RecordCell<SagaState> _cell;
+    private readonly SagaCommitter _committer;
     private readonly SagaDriver _driver;
     private readonly TaskScheduler _turns = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
     private volatile bool _dead;
@@ -23,8 +24,10 @@ internal sealed class SagaNode : ISagaHost, IDisposable
         var type = world.Registry.RecordType with { ReservedBytes = world.ReservedBytes };
         _cell = new RecordCell<SagaState>(
             SagaWorld.Key, new StoreRecords(new CrashingStore(this, world), world.Store), type, TimeProvider.System, _ => { });
-        _driver = new SagaDriver(
-            SagaWorld.Key, _cell, world.Registry, this, SagaWorld.Options, TimeProvider.System, NullLogger.Instance);
+        var log = new SagaLog(SagaWorld.Key, NullLogger.Instance);
+        _committer = new SagaCommitter(SagaWorld.Key, _cell, world.Registry, SagaWorld.Options, Process, log);
+        var sender = new StepSender(this, _committer.Round, TimeProvider.System);
+        _driver = new SagaDriver(SagaWorld.Key, _committer, world.Registry, this, sender, log);
     }
 
     public string Process => "node";
@@ -40,8 +43,8 @@ internal sealed class SagaNode : ISagaHost, IDisposable
             {
                 var input = ActorsJson.Write(SagaWorld.Input);
                 var origin = new SagaOrigin(SagaNonces.From(Random.Shared.NextInt64()), SagaTrace.Current);
-                var turn = await _cell.ExecuteAsync((image, now) => SagaMachine.Start(
-                    image, _world.Plan, new StartSaga { Input = input }, SagaState.HashOf(input), SagaWorld.Options, Process, now, origin));
+                var turn = await CommitAsync(
+                    context => SagaMachine.Start(context, new StartSaga { Input = input }, SagaState.HashOf(input), origin));
                 if (turn.Created) _driver.Drive();
             }
             else
@@ -65,8 +68,7 @@ internal sealed class SagaNode : ISagaHost, IDisposable
         _mayCommit = decided.Task;
         var waking = _driver.WakeAsync();
         var cancel = new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = "1" };
-        var cancelling = _cell.ExecuteAsync(
-            (image, now) => SagaOperatorMachine.Act(image, _world.Plan, cancel, SagaWorld.Options, Process, now));
+        var cancelling = CommitAsync(context => SagaOperatorMachine.Act(context, cancel));
         decided.SetResult();
         await Task.WhenAll(cancelling, waking);
         _driver.Drive();
@@ -78,8 +80,8 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     {
         var start = new StartSaga { Input = ActorsJson.Write(SagaWorld.Input) };
         var origin = new SagaOrigin(Nonce: 1, SagaTrace.Current);
-        await _cell.ExecuteAsync((image, now) => SagaMachine.Start(image, _world.Plan, start, "", SagaWorld.Options, Process, now, origin));
-        await _cell.ExecuteAsync((image, _) => SagaMachine.HandOver(image, mayHaveCalled: false));
+        await CommitAsync(context => SagaMachine.Start(context, start, "", origin));
+        await CommitAsync(SagaMachine.HandOver);
     });
 
     internal Task CancelAsync() => ActAsync(SagaVerb.Cancel);
@@ -88,8 +90,8 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     {
         try
         {
-            var turn = await _cell.ExecuteAsync((image, now) => SagaOperatorMachine.Act(
-                image, _world.Plan, new ActOnSaga { Verb = verb, RequestId = Guid.NewGuid().ToString() }, SagaWorld.Options, Process, now));
+            var action = new ActOnSaga { Verb = verb, RequestId = Guid.NewGuid().ToString() };
+            var turn = await CommitAsync(context => SagaOperatorMachine.Act(context, action));
             if (turn.Refusal is null) _driver.Drive();
             await _driver.Running;
             return turn.Refusal;
@@ -118,6 +120,9 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     {
         if (_dead) throw new IOException("The node is dead.");
     }
+
+    private Task<MachineReply> CommitAsync(Func<DecisionContext, Decision<SagaState, MachineReply>> decide)
+        => _committer.CommitAsync(context => decide(context with { KnownPlan = _world.Plan }));
 
     private Task Turn(Func<Task> work)
         => Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _turns).Unwrap();

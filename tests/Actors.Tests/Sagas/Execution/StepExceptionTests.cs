@@ -28,6 +28,7 @@ public sealed class StepExceptionTests(StepExceptionTests.Node node) : IClassFix
     [Theory]
     [InlineData("condition")]
     [InlineData("list")]
+    [InlineData("event")]
     public async Task The_exception_of_a_definition_is_an_error(string bug)
     {
         await node.StartAsync(bug);
@@ -88,6 +89,8 @@ public sealed class StepExceptionTests(StepExceptionTests.Node node) : IClassFix
         ];
     }
 
+    internal sealed record Checked(bool IsFine);
+
     internal sealed record Bug : ISagaInput<Buggy>;
 
     /// <summary>The saga's id says where it throws.</summary>
@@ -131,6 +134,7 @@ public sealed class StepExceptionTests(StepExceptionTests.Node node) : IClassFix
                 .ForEach("each", x => new[] { Code.Run(x.Id, "list") }, step => step
                     .Do<Code>((_, _, _) => Task.CompletedTask)
                     .Undo<Code>((_, _, _) => Task.CompletedTask)))
+            .Emit(x => new Checked(Code.Run(x.Id, "event")))
             .Pivot("pay", step => step.Do<Code>((_, x, _) => Call(x.Id, "pivot")))
             .Retriable("mail", step => step.Do<Code>((_, x, _) => Call(x.Id, "after-pivot")).Retry(Thrice));
 

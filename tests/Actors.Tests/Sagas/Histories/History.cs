@@ -30,6 +30,8 @@ internal sealed class History
     private readonly HistoryOperator _operator;
     private readonly DefectLog _defects = new();
     private Backup? _backup;
+    private bool _splitsCommits;
+    private bool _hasMisled;
 
     private History(HistoryHost host, int seed)
     {
@@ -38,7 +40,7 @@ internal sealed class History
         _store = new HistoryStore(host.UnusedStore, _loop, _transcript);
         _network = new HistoryNetwork(seed, _loop, _transcript);
         _silo = new HistorySilo(host, _loop, _store, _network, _defects);
-        _operator = new HistoryOperator(_silo, _store, _transcript);
+        _operator = new HistoryOperator(_silo, _store, _network, _targets, _transcript);
     }
 
     /// <summary>Returns the transcript. Call it without a synchronization context.</summary>
@@ -47,17 +49,52 @@ internal sealed class History
     /// <param name="stepsMax">The number of steps after which nothing disturbs the sagas any more.</param>
     internal static string Run(HistoryHost host, int seed, int stepsMax = int.MaxValue) => new History(host, seed).Run(stepsMax);
 
+    /// <summary>
+    /// Returns what is wrong with the sagas' effects. Here, races and crashes also come between commits that not every build
+    /// makes, such as those which 0.5.0 took for a round with several outcomes. So these histories cannot be compared.
+    /// </summary>
+    internal static List<string> Judge(HistoryHost host, int seed)
+    {
+        var history = new History(host, seed) { _splitsCommits = true };
+        history.Run(int.MaxValue);
+        return [.. history._defects.Found, .. history.FindWrongEffects()];
+    }
+
+    private IEnumerable<string> FindWrongEffects()
+    {
+        if (!HasEnded()) yield return "The sagas do not end.";
+        if (_silo.Locks.Values.Any(one => !one.Queue.IsEmpty)) yield return "A lock is still claimed.";
+
+        // The runtime cannot know better than an operator, a service that lies, or a backup.
+        if (_operator.HasOverruled || _hasMisled) yield break;
+
+        // A child that has completed is the effect of its parent's step.
+        var balances = _targets.Balances;
+        foreach (var parent in _store.Rows.Where(row => row.Status == "completed").Select(row => _store.Read(row.Key).Parent?.Saga))
+        {
+            if (parent is null) continue;
+            var step = parent.Item is null ? $"{parent.Id}/{parent.Step}" : $"{parent.Id}/{parent.Step}[{parent.Item}]";
+            balances = balances.SetItem(step, balances.GetValueOrDefault(step) + 1);
+        }
+
+        foreach (var (request, effects) in balances.Where(balance => balance.Value != 0))
+        {
+            var saga = _store.Rows.Single(row => request.StartsWith($"{row.Key.Key}/", StringComparison.Ordinal));
+            if (effects != 1 || saga.Status != "completed") yield return $"'{request}' has {effects} effects, and is {saga.Status}.";
+        }
+    }
+
     private string Run(int stepsMax)
     {
         var steps = Math.Min(_random.Next(5, 60), stepsMax);
         Take(StartSagas);
         for (var step = 1; step < steps && !HasEnded(); step++) Take(Disturb);
 
-        _network.IsIdle = true;
+        _network.QueuedShare = 0;
         for (var step = 0; step < CalmStepsMax && !HasEnded(); step++) Take(Calm);
 
         foreach (var row in _store.Rows) _transcript.Add(Transcript.Effect, $"{row.Key.Key} {row.Status}");
-        _transcript.Add(Transcript.Effect, $"books {string.Join(' ', _targets.Balances)}");
+        _transcript.Add(Transcript.Effect, $"books {string.Join(' ', _targets.Balances.Select(step => $"{step.Key}={step.Value}"))}");
         _transcript.Add(Transcript.Effect, $"claims {_silo.Locks.Values.Sum(one => one.Queue.Count)}");
         foreach (var defect in _defects.Found) _transcript.Add(Transcript.Effect, $"defect {defect}");
         _transcript.Add(Transcript.Commits, $"{_store.CommitCount}");
@@ -124,8 +161,18 @@ internal sealed class History
 
     private void Proceed(bool withFaults)
     {
-        if (_network.Messages is not [_, ..] messages) PassTime();
-        else Deliver(Pick(messages), withFaults ? _random.Next(100) : null);
+        var avoidsLargeRounds = _silo.IsStoreSlow && !_splitsCommits;
+        var messages = _network.Messages.FindAll(message => !avoidsLargeRounds || !MayEndLargeRound(message));
+        if (messages.Count > 0) Deliver(Pick(messages), withFaults ? _random.Next(100) : null);
+        else if (!avoidsLargeRounds || _loop.NextTimerAt is null) PassTime();
+    }
+
+    /// <summary>Whether the message can end a round that has several outcomes, or a guess besides its outcome.</summary>
+    private bool MayEndLargeRound(HistoryNetwork.Message message)
+    {
+        if (message is not HistoryNetwork.Request { Call: var call }) return false;
+        var step = call.RequestId!.Split('/')[4];
+        return step.EndsWith(']') || HistorySagas.GroupOf(step).Length > 0 || _targets.MayBeGuessed(call);
     }
 
     /// <summary>Lets several things happen while a commit is in progress. That commit can then fail, or be the silo's last.</summary>
@@ -146,7 +193,9 @@ internal sealed class History
         var end = _random.Next(6);
         Note($"the race ends with {end}");
         if (end == 0) _store.OverloadOne();
-        if (end == 1) _store.CommitOne();
+
+        // Two builds can differ in which write is the first, and a crash would then keep different actions.
+        if (end == 1 && _splitsCommits) _store.CommitOne();
         if (end is 1 or 2) Crash();
     }
 
@@ -155,7 +204,7 @@ internal sealed class History
         Note($"{message.Name.Split(" undoes=")[0]}: fault {fault}");
         _network.Remove(message);
         if (message is HistoryNetwork.Duty duty) _loop.Start(duty.Deliver);
-        if (message is HistoryNetwork.SlotWait wait) Grant(wait, isTooLate: fault < 5);
+        if (message is HistoryNetwork.SlotWait wait) Grant(wait, isTooLate: fault < 5 && !_silo.IsStoreSlow);
         if (message is HistoryNetwork.Request request) _loop.Start(() => AnswerAsync(request, fault));
     }
 
@@ -184,8 +233,10 @@ internal sealed class History
             ?? Task.FromResult(_targets.Execute(command, request.Call));
         await ((Task)executing).ConfigureAwait(HistoryLoop.WithoutThrowing);
         var isReplyLost = fault is >= 18 and < 23;
+        var lies = fault == 29 && isService;
+        _hasMisled |= lies;
         if (fault is >= 23 and < 29) request.Reply.SetException(new IOException("The connection broke."));
-        else if (fault == 29 && isService) request.Reply.SetResult(Replayed);
+        else if (lies) request.Reply.SetResult(Replayed);
         else if (!isReplyLost) request.Reply.SetFromTask(executing);
     }
 
@@ -252,6 +303,7 @@ internal sealed class History
             return;
         }
 
+        _hasMisled = true;
         _silo.Crash();
         _store.Restore(_backup.Rows);
         _targets.Entities = _backup.Entities;

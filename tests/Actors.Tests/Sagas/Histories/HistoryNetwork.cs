@@ -15,8 +15,8 @@ internal sealed class HistoryNetwork(int seed, HistoryLoop loop, Transcript tran
     /// <summary>In an order that does not depend on which was sent first.</summary>
     internal List<Message> Messages => [.. _messages.OrderBy(message => message.Name, StringComparer.Ordinal)];
 
-    /// <summary>Whether no request has to wait for a slot.</summary>
-    internal bool IsIdle { get; set; }
+    /// <summary>How many of 100 requests have to wait for a slot.</summary>
+    internal int QueuedShare { get; set; } = 35;
 
     private SagaLimits Limits => field ??= new Slots(this, loop);
 
@@ -66,7 +66,7 @@ internal sealed class HistoryNetwork(int seed, HistoryLoop loop, Transcript tran
 
     private Task<IDisposable?> WaitAsync(string destination, int share, CancellationToken token)
     {
-        if (IsIdle || Draw($"{destination} {_messages.Count}") >= share) return Task.FromResult<IDisposable?>(Stream.Null);
+        if (Draw($"{destination} {_messages.Count}") >= share) return Task.FromResult<IDisposable?>(Stream.Null);
         var wait = new SlotWait($"a slot for {destination}", token);
         Add(wait);
         return wait.Slot.Task;
@@ -92,9 +92,10 @@ internal sealed class HistoryNetwork(int seed, HistoryLoop loop, Transcript tran
         : SagaLimits(budget: null!, Options.Create(new SagaOptions()), time)
     {
         internal override async Task<IDisposable> EnterBackgroundAsync(CancellationToken stopping)
-            => await network.WaitAsync("background work", share: 15, stopping) ?? throw new OperationCanceledException(stopping);
+            => await network.WaitAsync("background work", network.QueuedShare / 2, stopping)
+                ?? throw new OperationCanceledException(stopping);
 
         internal override Task<IDisposable?> TakeSlotAsync(CallLimit limit, CancellationToken interrupted)
-            => network.WaitAsync(limit.Destination, share: 35, interrupted);
+            => network.WaitAsync(limit.Destination, network.QueuedShare, interrupted);
     }
 }

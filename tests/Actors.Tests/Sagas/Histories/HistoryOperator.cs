@@ -3,13 +3,17 @@ using Actors.Storage;
 
 namespace Actors.Tests.Sagas.Histories;
 
-/// <summary>Starts the sagas of a history, signals them and repairs them.</summary>
-internal sealed class HistoryOperator(HistorySilo silo, HistoryStore store, Transcript transcript)
+/// <summary>Starts the sagas of a history, signals them and repairs them. It says "not executed" only if that is true.</summary>
+internal sealed class HistoryOperator(
+    HistorySilo silo, HistoryStore store, HistoryNetwork network, HistoryTargets targets, Transcript transcript)
 {
-    private const int RetriesMax = 3;
+    private const int RepairsMax = 12;
 
-    private readonly Dictionary<RecordKey, int> _retries = [];
+    private readonly Dictionary<RecordKey, int> _repairs = [];
     private int _actions;
+
+    /// <summary>Whether an action has been sent after which the books need not balance, such as a termination.</summary>
+    internal bool HasOverruled { get; private set; }
 
     internal void Start(string definition, string id, int number, long nonce)
     {
@@ -25,6 +29,7 @@ internal sealed class HistoryOperator(HistorySilo silo, HistoryStore store, Tran
 
     internal void Act(RecordKey key, SagaVerb verb, string? notExecuted = null)
     {
+        HasOverruled |= verb is SagaVerb.MarkDone or SagaVerb.Compensate or SagaVerb.Terminate;
         var action = new ActOnSaga { Verb = verb, RequestId = $"{++_actions}", NotExecuted = notExecuted };
         Call(key, $"{verb} {notExecuted}", saga => saga.ActAsync(action, CancellationToken.None));
     }
@@ -40,22 +45,53 @@ internal sealed class HistoryOperator(HistorySilo silo, HistoryStore store, Tran
             2 when random.Next(3) == 0 => SagaVerb.Terminate,
             _ => saga.Status == SagaStatus.Paused ? SagaVerb.Resume : SagaVerb.Retry,
         };
-        Act(key, verb, verb == SagaVerb.Retry && random.Next(4) == 0 ? saga.Step : null);
+        var asksTarget = random.Next(4) == 0 && verb == SagaVerb.Retry;
+        Act(key, verb, asksTarget && IsNotExecuted(key, saga) ? saga.Step : null);
     }
 
-    /// <summary>Lets one paused or stuck saga go on, and terminates one that stays stuck. Returns false if there is none.</summary>
+    /// <summary>Lets one paused or stuck saga go on, as the manual says. Returns false if there is none.</summary>
     internal bool HelpOne()
     {
-        if (store.Rows.FirstOrDefault(row => row.Status is "paused" or "stuck") is not { Key: var key, Status: var status }) return false;
-        if (status == "paused")
-        {
-            Act(key, SagaVerb.Resume);
-            return true;
-        }
+        if (store.Rows.FirstOrDefault(NeedsHelp)?.Key is not { } key) return false;
 
-        _retries[key] = _retries.GetValueOrDefault(key) + 1;
-        Act(key, _retries[key] > RetriesMax ? SagaVerb.Terminate : SagaVerb.Retry);
+        var saga = store.Read(key);
+        if (saga.Status == SagaStatus.Paused) Act(key, SagaVerb.Resume);
+        else if (saga.Status == SagaStatus.Waiting) Act(key, SagaVerb.Terminate);
+        else HelpStuck(key, saga, _repairs[key] = _repairs.GetValueOrDefault(key) + 1);
         return true;
+    }
+
+    /// <summary>A saga that needs the result of a step which was marked as done waits for a build that never comes.</summary>
+    private bool NeedsHelp(StoredRecord row)
+    {
+        if (row.Status == "waiting") return store.Read(row.Key).LastError?.Code == SagaErrorCodes.Unreadable;
+        return row.Status is "paused" or "stuck";
+    }
+
+    private void HelpStuck(RecordKey key, SagaState saga, int repairs)
+    {
+        if (repairs > RepairsMax) Act(key, SagaVerb.Terminate);
+        else if (repairs % 2 == 1) Act(key, SagaVerb.Retry);
+        else if (IsNotExecuted(key, saga)) Act(key, SagaVerb.Retry, saga.Step);
+        else Act(key, SagaVerb.MarkDone);
+    }
+
+    /// <summary>Whether no open request of the current step has had an effect, and none can still arrive.</summary>
+    private bool IsNotExecuted(RecordKey key, SagaState saga)
+    {
+        if (network.Messages.Exists(message => message.Name.Contains($"/{key.Key}/", StringComparison.Ordinal))) return false;
+        if (saga.Step is not { } step || saga.HasChildren) return false;
+
+        var isUndoOfResult = saga.Direction == SagaDirection.Backward && saga.ResultOf(step) is not null;
+        if (isUndoOfResult) return saga.LoopOf(step) is null && HasEffect(step);
+
+        // The answer counts for all open requests of a group or a batch.
+        var open = SagaLoops.Batch(saga).Select(item => $"{step}[{item}]").DefaultIfEmpty(step);
+        var group = saga.Direction == SagaDirection.Forward ? HistorySagas.GroupOf(step) : [];
+        open = open.Concat(group.Where(member => saga.ResultOf(member) is null));
+        return !open.Any(HasEffect);
+
+        bool HasEffect(string request) => targets.Balances.ContainsKey($"{key.Key}/{request}");
     }
 
     private void Call(RecordKey key, string name, Func<SagaGrain, Task<SagaReply>> call)

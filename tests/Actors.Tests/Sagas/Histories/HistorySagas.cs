@@ -18,10 +18,15 @@ internal static class HistorySagas
         RetriedCodes = [HistoryTargets.Declined],
     };
 
+    private static readonly string[][] Groups = [["hotel", "flight", "car"], ["ticket", "receipt"], ["meal", "table"]];
+
     internal static string[] Names { get; } = ["purchase", "group", "loop", "dunning", "parent", "holder"];
 
     internal static void AddTo(ActorsBuilder actors) => actors
         .AddSaga<Purchase>().AddSaga<Group>().AddSaga<Loop>().AddSaga<Dunning>().AddSaga<Parent>().AddSaga<Child>().AddSaga<Holder>();
+
+    /// <summary>Returns the members of a step's parallel group; none if it is in no group.</summary>
+    internal static string[] GroupOf(string step) => Array.Find(Groups, group => group.Contains(step)) ?? [];
 
     private static HttpCommand Post(string host, object body)
         => HttpCommand.Post($"https://{host}.example/", body) with { KeyLifetime = TimeSpan.FromDays(1) };
@@ -84,7 +89,7 @@ internal static class HistorySagas
             .Pivot("pay", step => CallEntity(step))
             .Parallel("confirm", group => group
                 .Retriable("ticket", step => CallService(step))
-                .Retriable("mail", step => CallEntity(step)));
+                .Retriable("receipt", step => CallEntity(step)));
     }
 
     [Saga("loop")]

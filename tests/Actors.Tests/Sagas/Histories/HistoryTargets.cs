@@ -12,6 +12,8 @@ internal sealed class HistoryTargets(int seed)
 {
     internal const string Declined = "declined";
 
+    private const int Guessed = 3;
+
     private static readonly string LargeResult = $"\"{new string('x', SagaState.DataBytesMax)}\"";
 
     /// <summary>A restore takes the entities back with the sagas.</summary>
@@ -20,11 +22,10 @@ internal sealed class HistoryTargets(int seed)
     internal Books Services { get; private set; } = new([], []);
 
     /// <summary>The steps whose effects are not undone, with the number of those effects.</summary>
-    internal IEnumerable<string> Balances => Entities.Balances.Concat(Services.Balances)
+    internal ImmutableSortedDictionary<string, int> Balances => Entities.Balances.Concat(Services.Balances)
         .GroupBy(balance => balance.Key, balance => balance.Value)
         .Where(step => step.Sum() != 0)
-        .Select(step => $"{step.Key}={step.Sum()}")
-        .Order(StringComparer.Ordinal);
+        .ToImmutableSortedDictionary(step => step.Key, step => step.Sum(), StringComparer.Ordinal);
 
     /// <summary>Returns a number below 100 that depends only on the history and the text, and not on the order of the questions.</summary>
     internal static int Draw(int seed, string text) => (int)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text), seed) % 100);
@@ -34,6 +35,9 @@ internal sealed class HistoryTargets(int seed)
         var refusal = new Refusal(kind, "No.") { Reason = code };
         return new CommandReply.Refused(fact is null ? refusal : refusal.With(fact, "true"));
     }
+
+    /// <summary>Whether the request can get a refusal that the saga only guesses from its wording.</summary>
+    internal bool MayBeGuessed(CommandCall call) => Draw(seed, call.RequestId!) == Guessed;
 
     internal CommandReply Execute(SagaCommand command, CommandCall call)
     {
@@ -72,7 +76,7 @@ internal sealed class HistoryTargets(int seed)
         {
             0 when Draw(seed, "large") < 10 => books.WithReceipt(id, Done(LargeResult)).WithEffect(id, +1),
             1 or 2 when isEntity => books.WithReceipt(id, done with { Unchanged = true }),
-            3 when !isEntity => books.WithReceipt(id, Refuse(ActorsErrorCode.CommandRefused, Declined, ServiceReply.GuessFact)),
+            Guessed when !isEntity => books.WithReceipt(id, Refuse(ActorsErrorCode.CommandRefused, Declined, ServiceReply.GuessFact)),
             4 when !isEntity => books.WithReceipt(id, Refuse(ActorsErrorCode.NotAllowed, "http-307")),
             var number when number >= 100 - declinedShare => books.WithReceipt(id, Refuse(ActorsErrorCode.CommandRefused, Declined)),
             _ => books.WithReceipt(id, done).WithEffect(id, +1),

@@ -34,7 +34,10 @@ internal sealed partial class Transcript
 
     internal void Add(string kind, string text) => _text.Append(kind).Append(' ').Append(text).Append('\n');
 
-    /// <summary>Leaves out what is random, and what depends on the number of commits: the saga's version, and the ids of claims.</summary>
+    /// <summary>
+    /// Leaves out what is random, an empty list of items in doubt, and what depends on the number of commits: the saga's version, and the
+    /// ids of claims.
+    /// </summary>
     internal void AddRow(string saga, string json, DateTimeOffset? dueAt)
     {
         var comparable = ClaimId().Replace(Incidental().Replace(SortDictionaries(json), ""), match => NameOfClaim(match.Value));
@@ -62,7 +65,7 @@ internal sealed partial class Transcript
         return _claims[id];
     }
 
-    [GeneratedRegex(""","(version|callerNonce)":\d+""")]
+    [GeneratedRegex(""","(version|callerNonce)":\d+|,"itemsInDoubt":\[\]""")]
     private static partial Regex Incidental();
 
     [GeneratedRegex("""(?<="id":")[0-9a-f]{32}""")]

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Records;
 using Actors.Sagas;
+using static Actors.Tests.Sagas.SagaCommits;
 
 namespace Actors.Tests.Sagas;
 
@@ -63,14 +64,14 @@ internal sealed class LoopSimulation
     internal SagaState Run()
     {
         var start = new StartSaga { Input = "{}" };
-        var action = Apply(SagaMachine.Start(_image, Plan, start, "hash", Options, "silo", _now, new SagaOrigin(Nonce: 1)));
+        var action = Apply(SagaMachine.Start(At(_image, Plan, _now, Options), start, "hash", new SagaOrigin(Nonce: 1)));
         for (var turns = 0; !State.IsFinal(); turns++)
         {
             Assert.True(turns < 5000, "The saga does not end.");
             action = action switch
             {
                 SagaAction.Call call => Call(call.Attempt),
-                SagaAction.Delay delay => Disturb() ? TakeOver() : SagaRounds.Resume(_image.State, Plan, delay.Then),
+                SagaAction.Delay => Disturb() ? TakeOver() : SagaRounds.Next(_image.State, Plan),
                 _ => Continue(),
             };
         }
@@ -83,25 +84,13 @@ internal sealed class LoopSimulation
         if (Plan.Steps[attempt.Step].Parallelism is not null && attempt.Item is null)
         {
             ImmutableArray<LoopItem> items = [.. Enumerable.Range(0, Count).Select(index => new LoopItem(index, "0"))];
-            return Disturb() ? TakeOver() : Apply(SagaLoopMachine.Start(_image, Plan, attempt, items, _now));
+            return Disturb() ? TakeOver() : Apply(SagaLoopMachine.Start(At(_image, Plan, _now), attempt, items));
         }
 
-        var attempts = attempt.Item is null ? [attempt] : SagaRounds.AttemptsOfBatch(State, attempt).ToList();
+        var attempts = SagaRounds.NextAttempts(State, Plan).ToList();
         Assert.InRange(attempts.Count, 1, BatchSize);
-        List<DoneAttempt> done = [];
-        List<FailedAttempt> failed = [];
-        foreach (var one in attempts)
-        {
-            if (Send(one) is { } failure) failed.Add(new FailedAttempt(one, failure));
-            else done.Add(new DoneAttempt(one, new CallOutcome.Done($"{one.Item ?? 0}")));
-        }
-
-        if (Disturb()) return TakeOver();
-        SagaAction action = SagaAction.None.Instance;
-        if (attempt.Item is not null) action = Apply(SagaLoopMachine.Record(_image, Plan, done, failed, _now));
-        else if (done is [var only]) action = Apply(SagaStepMachine.Done(_image, Plan, attempt, only.Reply, _now));
-        if (failed.Count == 0) return action;
-        return Disturb() ? TakeOver() : Apply(SagaStepMachine.Failed(_image, Plan, failed, jitter: 0, _now));
+        var round = attempts.ConvertAll(one => new EndedAttempt(one, (CallOutcome?)Send(one) ?? new CallOutcome.Done($"{one.Item ?? 0}")));
+        return Disturb() ? TakeOver() : Apply(SagaRoundMachine.Decide(At(_image, Plan, _now), round, jitter: 0));
     }
 
     private CallOutcome.Failed? Send(SagaAttempt attempt)
@@ -144,13 +133,13 @@ internal sealed class LoopSimulation
         return TakeOver();
     }
 
-    private SagaAction TakeOver() => Apply(SagaMachine.TakeOver(_image, Plan, Options, "silo", State.Driver is not null, _now));
+    private SagaAction TakeOver() => Apply(SagaMachine.TakeOver(At(_image, Plan, _now, Options), State.Driver is not null));
 
     private SagaAction Act(SagaVerb verb)
     {
         var before = State;
         var request = new ActOnSaga { Verb = verb, RequestId = $"{_image.Version}" };
-        var decision = SagaOperatorMachine.Act(_image, Plan, request, Options, "silo", _now);
+        var decision = SagaOperatorMachine.Act(At(_image, Plan, _now, Options), request);
         if (verb == SagaVerb.MarkDone && decision.Writes) DoByHand(before);
         return Apply(decision);
     }

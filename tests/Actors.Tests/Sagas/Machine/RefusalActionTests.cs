@@ -1,6 +1,7 @@
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Tests.Records;
+using static Actors.Tests.Sagas.SagaCommits;
 
 namespace Actors.Tests.Sagas;
 
@@ -66,7 +67,7 @@ public sealed class RefusalActionTests
     {
         Start(Charge);
 
-        var refusal = SagaSignalMachine.Signal(_image, plan: null, new SignalSaga("paid", Payment), Options, "silo", _now).Reply.Refusal;
+        var refusal = SagaSignalMachine.Signal(At(_image, plan: null, _now, Options), new SignalSaga("paid", Payment)).Reply.Refusal;
 
         Assert.Equal(ActorsErrorCode.Unavailable, refusal?.Code);
     }
@@ -108,8 +109,8 @@ public sealed class RefusalActionTests
     public void A_saga_that_a_paused_store_has_held_back_is_not_in_doubt_so_its_signal_ends_the_step()
     {
         Start(Charge);
-        Apply(SagaMachine.HandOver(_image, mayHaveCalled: false));
-        Apply(SagaMachine.HandOver(_image));
+        Apply(SagaMachine.HandOver(At(_image, Plan, _now) with { InFlight = InFlight.None }));
+        Apply(SagaMachine.HandOver(At(_image, Plan, _now)));
         Act(SagaVerb.Pause);
         Signal();
         Act(SagaVerb.Resume);
@@ -152,7 +153,7 @@ public sealed class RefusalActionTests
         var retry = new ActOnSaga { Verb = SagaVerb.Retry, RequestId = "r", Input = """{"list":[2]}""" };
 
         var (action, refusal) = new SagaActionReader("1", _blueprint, targets: null!).Read(retry, State);
-        refusal ??= SagaOperatorMachine.Act(_image, Plan, action, Options, "silo", _now).Reply.Refusal;
+        refusal ??= SagaOperatorMachine.Act(At(_image, Plan, _now, Options), action).Reply.Refusal;
 
         Assert.Equal(isRefused ? ActorsErrorCode.SagaActionConflict : null, refusal?.Code);
     }
@@ -161,19 +162,20 @@ public sealed class RefusalActionTests
     {
         _blueprint = RefusalDefinitionTests.Read(steps);
         var start = new StartSaga { Input = """{"list":[1]}""" };
-        Apply(SagaMachine.Start(_image, Plan, start, "hash", Options, "silo", _now, new SagaOrigin(SagaNonces.From(Random.Shared.NextInt64()))));
+        var origin = new SagaOrigin(SagaNonces.From(Random.Shared.NextInt64()));
+        Apply(SagaMachine.Start(At(_image, Plan, _now, Options), start, "hash", origin));
     }
 
     private void Done(string reply)
-        => Apply(SagaStepMachine.Done(_image, Plan, Attempt, new CallOutcome.Done(reply), _now));
+        => Apply(SagaStepMachine.Done(At(_image, Plan, _now), Attempt, new CallOutcome.Done(reply)));
 
     private void Fail(CallOutcome.Failed failure)
-        => Apply(SagaStepMachine.Failed(_image, Plan, [new FailedAttempt(Attempt, failure)], jitter: 0, _now));
+        => Apply(SagaStepMachine.Failed(At(_image, Plan, _now), [new FailedAttempt(Attempt, failure)], jitter: 0));
 
-    private MachineReply Signal() => Apply(SagaSignalMachine.Signal(_image, Plan, new SignalSaga("paid", Payment), Options, "silo", _now));
+    private MachineReply Signal() => Apply(SagaSignalMachine.Signal(At(_image, Plan, _now, Options), new SignalSaga("paid", Payment)));
 
     private MachineReply Act(SagaVerb verb)
-        => Apply(SagaOperatorMachine.Act(_image, Plan, new ActOnSaga { Verb = verb, RequestId = $"{verb}" }, Options, "silo", _now));
+        => Apply(SagaOperatorMachine.Act(At(_image, Plan, _now, Options), new ActOnSaga { Verb = verb, RequestId = $"{verb}" }));
 
     private MachineReply Apply(Decision<SagaState, MachineReply> decision)
     {

@@ -2,6 +2,7 @@ using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Targets;
+using static Actors.Tests.Sagas.SagaCommits;
 
 namespace Actors.Tests.Sagas;
 
@@ -48,9 +49,9 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
 
     internal async Task<SagaState> RunAsync()
     {
-        var calls = new SagaCalls(new StepSender(this, TimeProvider.System) { IsDebugged = () => false });
+        var calls = new SagaCalls(new StepSender(this, new OpenRound(() => _image), TimeProvider.System) { IsDebugged = () => false });
         var start = new StartSaga { Input = "{}" };
-        var action = Apply(SagaMachine.Start(_image, Plan, start, "hash", Options, "silo", _now, new SagaOrigin(SagaNonces.From(seed))));
+        var action = Apply(SagaMachine.Start(At(_image, Plan, _now, Options), start, "hash", new SagaOrigin(SagaNonces.From(seed))));
         for (var turns = 0; !State.IsFinal(); turns++)
         {
             Assert.True(turns < 1000, "The saga does not end.");
@@ -58,7 +59,7 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
             action = Disturb() ?? action switch
             {
                 SagaAction.Call call => await CallAsync(calls, call.Attempt),
-                SagaAction.Delay delay => SagaRounds.Resume(State, Plan, delay.Then),
+                SagaAction.Delay => SagaRounds.Next(State, Plan),
                 _ => Wake(),
             };
         }
@@ -106,9 +107,7 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
     {
         var outcome = await calls.AttemptAsync(new StepCall("1", _blueprint, State, attempt, _now.Utc), CancellationToken.None);
         if (Disturb() is { } instead) return instead;
-        return outcome is CallOutcome.Failed failure
-            ? Apply(SagaStepMachine.Failed(_image, Plan, [new FailedAttempt(attempt, failure)], jitter: 0, _now))
-            : Apply(SagaStepMachine.Done(_image, Plan, attempt, (CallOutcome.Done)outcome, _now));
+        return Apply(SagaRoundMachine.Decide(At(_image, Plan, _now), [new EndedAttempt(attempt, outcome)], jitter: 0));
     }
 
     /// <summary>Returns the next action, or null if the driver continues as it would have.</summary>
@@ -116,16 +115,16 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
     {
         var (signals, deployments) = (State.Status == SagaStatus.Waiting ? 0.5 : 0.04, State.RetryAt is null ? 0.02 : 0.2);
         if (Plan.Signals.Any() && Happens(signals) && Signal() is var resumed and not SagaAction.None) return resumed;
-        if (Happens(0.03)) return Apply(SagaMachine.TakeOver(_image, Plan, Options, "other", driverEnded: true, _now));
-        if (Happens(deployments)) return Apply(SagaMachine.AwaitBuild(_image, SagaErrorCodes.DefinitionMissing, "Missing.", Options));
+        if (Happens(0.03)) return Apply(SagaMachine.TakeOver(At(_image, Plan, _now, Options, "other"), driverEnded: true));
+        if (Happens(deployments)) return Apply(SagaMachine.AwaitBuild(At(_image, plan: null, _now, Options), NotHere));
         return Happens(0.02) ? Act(SagaVerb.Pause) : null;
     }
 
     private SagaAction Signal()
     {
         var rests = State.RetryAt is not null || State.Status is SagaStatus.Stuck or SagaStatus.Paused;
-        if (rests && !State.InDoubt) SentBeforeSignal ??= Sent.Count;
-        return Apply(SagaSignalMachine.Signal(_image, Plan, new SignalSaga("paid", "{}"), Options, "silo", _now));
+        if (rests && !State.Round.IsAnyInDoubt) SentBeforeSignal ??= Sent.Count;
+        return Apply(SagaSignalMachine.Signal(At(_image, Plan, _now, Options), new SignalSaga("paid", "{}")));
     }
 
     private SagaAction Wake()
@@ -136,12 +135,11 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
         }
 
         if (State.RetryAt > _now.Utc) _now = new Moment(TimeSpan.Zero, State.RetryAt.Value);
-        return Apply(SagaMachine.TakeOver(_image, Plan, Options, "silo", driverEnded: false, _now));
+        return Apply(SagaMachine.TakeOver(At(_image, Plan, _now, Options), driverEnded: false));
     }
 
     private SagaAction Act(SagaVerb verb)
-        => Apply(SagaOperatorMachine.Act(
-            _image, Plan, new ActOnSaga { Verb = verb, RequestId = $"{_random.Next()}" }, Options, "silo", _now));
+        => Apply(SagaOperatorMachine.Act(At(_image, Plan, _now, Options), new ActOnSaga { Verb = verb, RequestId = $"{_random.Next()}" }));
 
     private bool Happens(double chance) => _random.NextDouble() < chance;
 

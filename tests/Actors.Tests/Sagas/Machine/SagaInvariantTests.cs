@@ -20,7 +20,7 @@ public sealed class SagaInvariantTests
         ["the result of a step is lost or replaced"] = (Calling(Pay), Calling(Pay) with { Results = [] }),
         ["a saga goes forward after it has begun to compensate"] = (Undoing, Calling(Pay)),
         ["a request that may have been executed gets a new id"] = (Calling(Mail), Calling(Mail) with { Renewals = 1 }),
-        ["a compensated saga has a request in doubt"] = (Undoing, Compensated with { InDoubt = true }),
+        ["a compensated saga has a request in doubt"] = (Undoing, SagaRequests.DoubtAll(Compensated)),
         ["a compensated saga has a step left to undo"] = (Undoing, Compensated with { Undone = 0 }),
         ["a compensated saga has an item left to undo"] = (Undoing, Compensated.WithLoop("hold", OpenLoop)),
         ["a saga is completed before its last step"] = (Calling(Pay), Calling(Mail) with { Status = SagaStatus.Completed }),

@@ -2,6 +2,7 @@ using Actors.Feed;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
+using static Actors.Tests.Sagas.SagaCommits;
 
 namespace Actors.Tests.Sagas;
 
@@ -32,10 +33,10 @@ public sealed class SagaMachineTests
     public void The_same_input_finds_the_saga_and_other_input_is_refused()
     {
         Start();
-        var same = SagaMachine.Start(_image, TripSaga.Plan, new StartSaga { Input = "{}", Tags = [] }, "h", Options, Process, _now, new(Nonce: 1));
+        var same = SagaMachine.Start(Context, new StartSaga { Input = "{}", Tags = [] }, "h", new(Nonce: 1));
         Assert.False(same.Writes);
         Assert.Null(same.Reply.Refusal);
-        var other = SagaMachine.Start(_image, TripSaga.Plan, new StartSaga { Input = "{}", Tags = [] }, "other", Options, Process, _now, new(Nonce: 1));
+        var other = SagaMachine.Start(Context, new StartSaga { Input = "{}", Tags = [] }, "other", new(Nonce: 1));
         Assert.Equal(ActorsErrorCode.SagaInputDiffers, other.Reply.Refusal?.Code);
     }
 
@@ -61,12 +62,12 @@ public sealed class SagaMachineTests
         Assert.IsType<SagaAction.None>(decision.Reply.Action);
 
         var forEver = TripSaga.Plan with { Retention = null };
-        Assert.Equal(DueChange.Never, SagaMachine.Expire(_image, forEver, _now).Due);
+        Assert.Equal(DueChange.Never, SagaMachine.Expire(At(_image, forEver, _now)).Due);
         _now = _now with { Utc = _now.Utc.AddDays(29) };
-        Assert.Equal(DueChange.In(TimeSpan.FromDays(1)), SagaMachine.Expire(_image, TripSaga.Plan, _now).Due);
+        Assert.Equal(DueChange.In(TimeSpan.FromDays(1)), SagaMachine.Expire(Context).Due);
         _now = _now with { Utc = _now.Utc.AddDays(1) };
-        Assert.True(SagaMachine.Expire(_image, TripSaga.Plan, _now).Reply);
-        Assert.False(SagaMachine.Expire(_image, plan: null, _now).Reply);
+        Assert.True(SagaMachine.Expire(Context) is { Writes: true, Next: null });
+        Assert.NotNull(SagaMachine.Expire(At(_image, plan: null, _now)).Next);
     }
 
     [Fact]
@@ -84,7 +85,7 @@ public sealed class SagaMachineTests
     {
         Start();
         Done(1);
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(2, Undo: false, 2, InDoubt: true), No)], 0, _now));
+        Apply(SagaStepMachine.Failed(Context, [new(new SagaAttempt(2, Undo: false, 2, InDoubt: true), No)], 0));
         Assert.Equal(["flight", "hotel", "note"], _image.State!.Undo);
     }
 
@@ -93,7 +94,7 @@ public sealed class SagaMachineTests
     {
         Start();
         var taken = TakeOver();
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(Attempt(taken), No)], 0, _now));
+        Apply(SagaStepMachine.Failed(Context, [new(Attempt(taken), No)], 0));
         Assert.Equal(["hotel", "note"], _image.State!.Undo);
     }
 
@@ -105,9 +106,10 @@ public sealed class SagaMachineTests
         var first = Fail(1, Doubt, jitter: 1);
         Assert.Equal((1, "timeout", DueChange.Keep), (_image.State!.Attempts, _image.State.LastError?.Code, first.Due));
         var pause = Assert.IsType<SagaAction.Delay>(first.Reply.Action);
-        Assert.Equal((TimeSpan.FromMilliseconds(0.5), 2, true), (pause.For, pause.Then.Number, pause.Then.InDoubt));
-        Assert.Equal(_image.State.History, SagaStepMachine.Failed(_image, TripSaga.Plan, [new(pause.Then, Doubt)], 0, _now).Next!.History);
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(1, Undo: false, 3, InDoubt: true), Doubt)], 0, _now));
+        var next = SagaRounds.NextAttempt(_image.State!, 1);
+        Assert.Equal((TimeSpan.FromMilliseconds(0.5), 2, true), (pause.For, next.Number, next.InDoubt));
+        Assert.Equal(_image.State.History, SagaStepMachine.Failed(Context, [new(next, Doubt)], 0).Next!.History);
+        Apply(SagaStepMachine.Failed(Context, [new(new SagaAttempt(1, Undo: false, 3, InDoubt: true), Doubt)], 0));
         Assert.Equal((SagaStatus.Compensating, SagaDirection.Backward), (_image.State!.Status, _image.State.Direction));
         Assert.Equal(["hotel", "note"], _image.State.Undo);
     }
@@ -116,9 +118,9 @@ public sealed class SagaMachineTests
     public void Each_fifth_attempt_is_stored_whatever_its_pause()
     {
         ToPivot();
-        var decision = Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(3, Undo: false, 5, InDoubt: true), Doubt)], 0, _now));
+        var decision = Apply(SagaStepMachine.Failed(Context, [new(new SagaAttempt(3, Undo: false, 5, InDoubt: true), Doubt)], 0));
         Assert.True(decision.Writes);
-        Assert.Equal((5, true, SagaStatus.Running), (_image.State!.Attempts, _image.State.InDoubt, _image.State.Status));
+        Assert.Equal((5, true, SagaStatus.Running), (_image.State!.Attempts, _image.State.Round.IsAnyInDoubt, _image.State.Status));
         Assert.Equal(DueChange.Keep, decision.Due);
     }
 
@@ -131,11 +133,11 @@ public sealed class SagaMachineTests
             Steps = [.. TripSaga.Plan.Steps.Select(step => step with { Retry = new SagaRetry { Delay = TimeSpan.FromSeconds(8), DelayMax = TimeSpan.FromSeconds(8) } })],
         };
         Start();
-        var decision = Apply(SagaStepMachine.Failed(_image, slow, [new(new SagaAttempt(1, Undo: false, 1, InDoubt: false), Busy)], 0, _now));
+        var decision = Apply(SagaStepMachine.Failed(At(_image, slow, _now), [new(new SagaAttempt(1, Undo: false, 1, InDoubt: false), Busy)], 0));
         Assert.Equal(DueChange.In(TimeSpan.FromSeconds(8)), decision.Due);
         Assert.IsType<SagaAction.None>(decision.Reply.Action);
-        Assert.False(SagaMachine.HandOver(_image).Writes);
-        Assert.False(SagaMachine.Renew(_image, Options).Writes);
+        Assert.False(SagaMachine.HandOver(Context).Writes);
+        Assert.False(SagaMachine.Renew(Context).Writes);
 
         _now = _now with { Utc = _now.Utc.AddSeconds(3) };
         var early = TakeOver();
@@ -152,7 +154,7 @@ public sealed class SagaMachineTests
     public void A_hand_over_is_due_at_once_and_leaves_the_call_in_doubt()
     {
         Start();
-        var decision = Apply(SagaMachine.HandOver(_image));
+        var decision = Apply(SagaMachine.HandOver(Context));
         Assert.Equal((DueChange.In(TimeSpan.Zero), null), (decision.Due, _image.State!.Driver));
         Assert.True(Attempt(TakeOver()).InDoubt);
     }
@@ -162,7 +164,7 @@ public sealed class SagaMachineTests
     public void A_pivot_in_doubt_is_stuck_and_never_compensated_nor_cancelled()
     {
         ToPivot();
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(3, Undo: false, 7, InDoubt: true), Doubt)], 0, _now));
+        Apply(SagaStepMachine.Failed(Context, [new(new SagaAttempt(3, Undo: false, 7, InDoubt: true), Doubt)], 0));
         Assert.Equal((SagaStatus.Stuck, SagaDirection.Forward), (_image.State!.Status, _image.State.Direction));
         Assert.Equal(ActorsErrorCode.SagaNotCancellable, Act(SagaVerb.Cancel).Reply.Refusal?.Code);
         var retried = Act(SagaVerb.Retry);
@@ -177,7 +179,7 @@ public sealed class SagaMachineTests
         Fail(3, No);
         Assert.Equal(["flight", "hotel", "note"], _image.State!.Undo);
         _image = before;
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(3, Undo: false, 7, InDoubt: false), Busy)], 0, _now));
+        Apply(SagaStepMachine.Failed(Context, [new(new SagaAttempt(3, Undo: false, 7, InDoubt: false), Busy)], 0));
         Assert.Equal(SagaStatus.Compensating, _image.State!.Status);
     }
 
@@ -186,7 +188,7 @@ public sealed class SagaMachineTests
     {
         Start();
         Act(SagaVerb.Cancel);
-        var late = SagaStepMachine.Done(_image, TripSaga.Plan, new SagaAttempt(1, Undo: false, 1, InDoubt: false), Reply, _now);
+        var late = SagaStepMachine.Done(Context, new SagaAttempt(1, Undo: false, 1, InDoubt: false), Reply);
         Assert.False(late.Writes);
         Assert.Equal(new SagaAttempt(1, Undo: true, 1, InDoubt: false), Attempt(late));
     }
@@ -202,7 +204,7 @@ public sealed class SagaMachineTests
         var again = Act(SagaVerb.Cancel);
         Assert.False(again.Writes);
         Assert.Null(again.Reply.Refusal);
-        for (var step = 2; step >= 0; step--) Apply(SagaStepMachine.Done(_image, TripSaga.Plan, new SagaAttempt(step, Undo: true, 1, InDoubt: false), Reply, _now));
+        for (var step = 2; step >= 0; step--) Apply(SagaStepMachine.Done(Context, new SagaAttempt(step, Undo: true, 1, InDoubt: false), Reply));
         Assert.Equal(SagaStatus.Compensated, _image.State!.Status);
         Assert.Null(Act(SagaVerb.Cancel).Reply.Refusal);
     }
@@ -242,7 +244,7 @@ public sealed class SagaMachineTests
         Start();
         Done(1);
         Fail(2, No);
-        var waiting = Apply(SagaMachine.AwaitBuild(_image, SagaErrorCodes.DefinitionMissing, "Not here.", Options));
+        var waiting = Apply(SagaMachine.AwaitBuild(At(_image, plan: null, _now, Options), NotHere));
         Assert.Equal((SagaStatus.Waiting, SagaErrorCodes.DefinitionMissing), (_image.State!.Status, _image.State.LastError?.Code));
         Assert.Equal(DueChange.In(TimeSpan.FromSeconds(15)), waiting.Due);
         var resumed = TakeOver(ended: false);
@@ -254,12 +256,12 @@ public sealed class SagaMachineTests
     public void An_action_needs_its_version_and_its_repeat_changes_nothing()
     {
         Start();
-        var wrong = SagaOperatorMachine.Act(_image, TripSaga.Plan, new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = "r", IfVersion = 7 }, Options, Process, _now);
+        var wrong = SagaOperatorMachine.Act(Context, new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = "r", IfVersion = 7 });
         Assert.Equal(ActorsErrorCode.PreconditionFailed, wrong.Reply.Refusal?.Code);
         var act = new ActOnSaga { Verb = SagaVerb.Terminate, RequestId = "r", IfVersion = _image.Version };
-        Apply(SagaOperatorMachine.Act(_image, TripSaga.Plan, act, Options, Process, _now));
+        Apply(SagaOperatorMachine.Act(Context, act));
         Assert.Equal(SagaStatus.Terminated, _image.State!.Status);
-        var repeat = SagaOperatorMachine.Act(_image, TripSaga.Plan, act, Options, Process, _now);
+        var repeat = SagaOperatorMachine.Act(Context, act);
         Assert.False(repeat.Writes);
         Assert.Null(repeat.Reply.Refusal);
         Assert.Equal(ActorsErrorCode.SagaActionConflict, Act(SagaVerb.Terminate).Reply.Refusal?.Code);
@@ -270,19 +272,18 @@ public sealed class SagaMachineTests
     {
         ToPivot();
         var read = _image.Version;
-        Apply(SagaMachine.Renew(_image, Options));
+        Apply(SagaMachine.Renew(Context));
         TakeOver();
-        Apply(SagaMachine.HandOver(_image));
-        Apply(SagaMachine.AwaitBuild(_image, SagaErrorCodes.DefinitionMissing, "Not here.", Options));
+        Apply(SagaMachine.HandOver(Context));
+        Apply(SagaMachine.AwaitBuild(At(_image, plan: null, _now, Options), NotHere));
         TakeOver(ended: false);
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(3, Undo: false, 5, InDoubt: true), Busy)], 0, _now));
+        Apply(SagaStepMachine.Failed(Context, [new(new SagaAttempt(3, Undo: false, 5, InDoubt: true), Busy)], 0));
         Assert.True(_image.Version > read);
         Assert.Null(Terminate(read).Reply.Refusal);
         Done(3);
         Assert.Equal(ActorsErrorCode.PreconditionFailed, Terminate(read).Reply.Refusal?.Code);
 
-        Decision<SagaState, MachineReply> Terminate(long version) => SagaOperatorMachine.Act(
-            _image, TripSaga.Plan, new ActOnSaga { Verb = SagaVerb.Terminate, RequestId = "r", IfVersion = version }, Options, Process, _now);
+        Decision<SagaState, MachineReply> Terminate(long version) => SagaOperatorMachine.Act(Context, new ActOnSaga { Verb = SagaVerb.Terminate, RequestId = "r", IfVersion = version });
     }
 
     [Fact]
@@ -313,7 +314,7 @@ public sealed class SagaMachineTests
         Assert.Equal((3, DueChange.In(Options.Lease)), (Attempt(marked).Step, marked.Due));
         Fail(3, No);
         Assert.Equal(["flight", "hotel", "note"], _image.State!.Undo);
-        Apply(SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(2, Undo: true, 1, InDoubt: false), No)], 0, _now));
+        Apply(SagaStepMachine.Failed(Context, [new(new SagaAttempt(2, Undo: true, 1, InDoubt: false), No)], 0));
         Assert.Equal(SagaStatus.Stuck, _image.State!.Status);
         Assert.Equal(new SagaAttempt(1, Undo: true, 1, InDoubt: false), Attempt(Act(SagaVerb.MarkDone)));
         Assert.Equal(["hotel", "note"], SagaCompensation.StepsToUndo(_image.State!, TripSaga.Plan));
@@ -331,7 +332,7 @@ public sealed class SagaMachineTests
     {
         Start();
         Assert.Equal(["tag:vip", "version:2"], SagaFacets.Of(_image.State!).Tags);
-        Apply(SagaMachine.Stop(_image, new SagaError("hotel", "too-large", "Too large."), _now));
+        Apply(SagaMachine.StopTooLarge(Context, "hotel", "Too large."));
         var stuck = SagaFacets.Of(_image.State!);
         Assert.Equal("stuck", stuck.Status);
         Assert.Contains("step:hotel", stuck.Tags);
@@ -359,9 +360,11 @@ public sealed class SagaMachineTests
 
     private static SagaAttempt Attempt(Decision<SagaState, MachineReply> decision) => Assert.IsType<SagaAction.Call>(decision.Reply.Action).Attempt;
 
-    private Decision<SagaState, MachineReply> Start() => Apply(SagaMachine.Start(_image, TripSaga.Plan, new StartSaga { Input = "{\"id\":1}", Tags = ["vip"] }, "h", Options, Process, _now, new(Nonce: 1)));
+    private DecisionContext Context => At(_image, TripSaga.Plan, _now, Options, Process);
 
-    private Decision<SagaState, MachineReply> TakeOver(bool ended = true) => Apply(SagaMachine.TakeOver(_image, TripSaga.Plan, Options, Process, ended, _now));
+    private Decision<SagaState, MachineReply> Start() => Apply(SagaMachine.Start(Context, new StartSaga { Input = "{\"id\":1}", Tags = ["vip"] }, "h", new(Nonce: 1)));
+
+    private Decision<SagaState, MachineReply> TakeOver(bool ended = true) => Apply(SagaMachine.TakeOver(Context, ended));
 
     private void ToPivot()
     {
@@ -370,11 +373,10 @@ public sealed class SagaMachineTests
         Done(2);
     }
 
-    private Decision<SagaState, MachineReply> Done(int step) => Apply(
-        SagaStepMachine.Done(_image, TripSaga.Plan, new SagaAttempt(step, Undo: false, 1, InDoubt: false), Reply, _now));
+    private Decision<SagaState, MachineReply> Done(int step) => Apply(SagaStepMachine.Done(Context, new(step, false, 1, false), Reply));
 
     private Decision<SagaState, MachineReply> Fail(int step, CallOutcome.Failed failure, double jitter = 0) => Apply(
-        SagaStepMachine.Failed(_image, TripSaga.Plan, [new(new SagaAttempt(step, Undo: false, 1, InDoubt: false), failure)], jitter, _now));
+        SagaStepMachine.Failed(Context, [new(new SagaAttempt(step, Undo: false, 1, InDoubt: false), failure)], jitter));
 
     [Theory]
     [InlineData(SagaVerb.Cancel, "saga-cancelled")]
@@ -382,13 +384,12 @@ public sealed class SagaMachineTests
     public void An_action_has_one_event_for_audits_with_its_reason(SagaVerb verb, string type)
     {
         Start();
-        var acted = SagaOperatorMachine.Act(_image, TripSaga.Plan, new ActOnSaga { Verb = verb, RequestId = "r", Reason = "wrong order" }, Options, Process, _now);
+        var acted = SagaOperatorMachine.Act(Context, new ActOnSaga { Verb = verb, RequestId = "r", Reason = "wrong order" });
         var deed = Assert.Single(acted.Events, one => AuditEvents.Types.Contains(one.Type));
         Assert.Equal((type, "wrong order"), (deed.Type, ((SagaDecisions.SagaActed)deed.Data).Reason));
     }
 
-    private Decision<SagaState, MachineReply> Act(SagaVerb verb) => Apply(
-        SagaOperatorMachine.Act(_image, TripSaga.Plan, new ActOnSaga { Verb = verb, RequestId = Guid.NewGuid().ToString() }, Options, Process, _now));
+    private Decision<SagaState, MachineReply> Act(SagaVerb verb) => Apply(SagaOperatorMachine.Act(Context, new() { Verb = verb, RequestId = $"{Guid.NewGuid()}" }));
 
     private Decision<SagaState, MachineReply> Apply(Decision<SagaState, MachineReply> decision)
     {

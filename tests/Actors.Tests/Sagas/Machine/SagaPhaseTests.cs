@@ -28,7 +28,8 @@ public sealed class SagaPhaseTests
     [Fact]
     public void Only_the_loss_of_a_driver_puts_an_open_request_in_doubt()
     {
-        var inDoubt = Rows.Where(row => row.Value is { } saga && SagaRequests.OfOpen(SagaRequests.Interrupt(saga)) is RequestState.InDoubt);
+        var inDoubt = Rows.Where(
+            row => row.Value is { } saga && SagaRequests.DoubtInFlight(saga, Plan, InFlight.Unknown).Round.IsAnyInDoubt);
         Assert.Equal([SagaPhase.Calling, SagaPhase.Undoing], inDoubt.Select(row => row.Key));
     }
 

@@ -1,6 +1,7 @@
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
+using static Actors.Tests.Sagas.SagaCommits;
 
 namespace Actors.Tests.Sagas;
 
@@ -64,7 +65,7 @@ public sealed class SagaShapeTests
         Assert.Equal(("flight", called), (State.Step, State.CallSince));
         Fail(("flight", Doubt with { Code = SagaErrorCodes.DoubtExpired, Kind = FailureKind.Undecidable }));
         var confirmed = new ActOnSaga { Verb = SagaVerb.Retry, RequestId = "1", NotExecuted = "flight" };
-        Apply(SagaOperatorMachine.Act(_image, _plan, confirmed, Options, "one", _now));
+        Apply(SagaOperatorMachine.Act(Context, confirmed));
         Assert.Equal(("hotel", called), (Assert.Single(State.Undo), State.CallSince));
     }
 
@@ -78,7 +79,7 @@ public sealed class SagaShapeTests
         Assert.Equal((SagaStatus.Stuck, "mail"), (State.Status, State.Step));
         Assert.NotNull(Act(SagaVerb.Compensate).Reply.Refusal);
         Act(SagaVerb.MarkDone);
-        Assert.Equal((SagaStatus.Running, "ticket", true), (State.Status, State.Step, State.InDoubt));
+        Assert.Equal((SagaStatus.Running, "ticket", true), (State.Status, State.Step, State.Round.IsAnyInDoubt));
     }
 
     [Fact]
@@ -210,7 +211,7 @@ public sealed class SagaShapeTests
         Done("voucher");
         Fail(("pay", Doubt with { Kind = FailureKind.Undecidable }));
         var retry = new ActOnSaga { Verb = SagaVerb.Retry, RequestId = "r", Input = "{}" };
-        Assert.Equal(ActorsErrorCode.SagaActionConflict, SagaOperatorMachine.Act(_image, _plan, retry, Options, "one", _now).Reply.Refusal?.Code);
+        Assert.Equal(ActorsErrorCode.SagaActionConflict, SagaOperatorMachine.Act(Context, retry).Reply.Refusal?.Code);
     }
 
     [Fact]
@@ -243,7 +244,7 @@ public sealed class SagaShapeTests
     private void Start(Action<SagaBuilder<Order>>? build = null)
     {
         if (build is not null) _plan = new Custom(build).ToBlueprint().Plan;
-        Apply(SagaMachine.Start(new RecordImage<SagaState>(null, 0), _plan, new StartSaga { Input = "{}" }, "h", Options, "one", _now, new(Nonce: 1)));
+        Apply(SagaMachine.Start(Context with { Image = default }, new StartSaga { Input = "{}" }, "h", new(Nonce: 1)));
     }
 
     private void Decide(bool expensive)
@@ -254,21 +255,23 @@ public sealed class SagaShapeTests
 
     private void Pass(int days) => _now = _now with { Utc = _now.Utc.AddDays(days) };
 
+    private DecisionContext Context => At(_image, _plan, _now, Options, "one");
+
     private SagaAttempt Attempt(string step) => new(SagaPath.IndexOf(_plan, step), State.Direction == SagaDirection.Backward, 1, InDoubt: false);
 
     private Decision<SagaState, MachineReply> Done(string step, string result = "{}")
-        => Apply(SagaStepMachine.Done(_image, _plan, Attempt(step), new CallOutcome.Done(result), _now));
+        => Apply(SagaStepMachine.Done(Context, Attempt(step), new CallOutcome.Done(result)));
 
     private Decision<SagaState, MachineReply> Fail(params (string Step, CallOutcome.Failed Why)[] failed)
-        => Apply(SagaStepMachine.Failed(_image, _plan, [.. failed.Select(one => new FailedAttempt(Attempt(one.Step), one.Why))], 0, _now));
+        => Apply(SagaStepMachine.Failed(Context, [.. failed.Select(one => new FailedAttempt(Attempt(one.Step), one.Why))], 0));
 
-    private Decision<SagaState, MachineReply> Wake() => Apply(SagaMachine.TakeOver(_image, _plan, Options, "one", driverEnded: false, _now));
+    private Decision<SagaState, MachineReply> Wake() => Apply(SagaMachine.TakeOver(Context, driverEnded: false));
 
     private Decision<SagaState, MachineReply> Approve()
-        => Apply(SagaSignalMachine.Signal(_image, _plan, new SignalSaga("approval", "{}"), Options, "one", _now));
+        => Apply(SagaSignalMachine.Signal(Context, new SignalSaga("approval", "{}")));
 
     private Decision<SagaState, MachineReply> Act(SagaVerb verb, string? result = null)
-        => Apply(SagaOperatorMachine.Act(_image, _plan, new ActOnSaga { Verb = verb, RequestId = $"{Guid.NewGuid()}", Result = result }, Options, "one", _now));
+        => Apply(SagaOperatorMachine.Act(Context, new ActOnSaga { Verb = verb, RequestId = $"{Guid.NewGuid()}", Result = result }));
 
     private Decision<SagaState, MachineReply> Apply(Decision<SagaState, MachineReply> decision)
     {

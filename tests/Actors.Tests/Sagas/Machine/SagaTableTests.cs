@@ -133,7 +133,7 @@ public sealed partial class SagaTableTests
             match => int.Parse(match.Groups["number"].Value, provider: null),
             match => Enum.Parse<SagaMove>(match.Groups["move"].Value));
 
-    [GeneratedRegex(@"^\| (?<number>\d+) \|.*\| `(?<move>\w+)` \|", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| (?<number>\d+) \|.*\| `(?<move>[A-Z]\w+)` \|$", RegexOptions.Multiline)]
     private static partial Regex RowOfReadme();
 
     [GeneratedRegex(@"=> SagaMove\.(?<move>\w+), // (?<number>\d+)")]

@@ -1,6 +1,7 @@
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Targets;
+using static Actors.Tests.Sagas.SagaCommits;
 
 namespace Actors.Tests.Sagas;
 
@@ -67,8 +68,7 @@ public sealed class IdempotencyKeyTests
         var now = new Moment(TimeSpan.Zero, DateTimeOffset.UnixEpoch);
         var start = new StartSaga { Input = ActorsJson.Write(SagaWorld.Input) };
         var origin = new SagaOrigin(SagaNonces.From(Random.Shared.NextInt64())) { OwnKeys = ownKeys };
-        var state = SagaMachine.Start(
-            new RecordImage<SagaState>(null, 0), blueprint.Plan, start, "", SagaWorld.Options, "silo", now, origin).Next!;
+        var state = SagaMachine.Start(At(default, blueprint.Plan, now, SagaWorld.Options), start, "", origin).Next!;
         return new StepCall("1", blueprint, state, new SagaAttempt(0, Undo: false, 1, InDoubt: false), now.Utc);
     }
 }

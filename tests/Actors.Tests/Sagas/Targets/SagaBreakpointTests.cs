@@ -28,11 +28,12 @@ public sealed class SagaBreakpointTests : ISagaHost
             Direction = SagaDirection.Forward,
             Cursor = 1,
             Start = 1,
+            Driver = "silo",
             CallSince = time.GetUtcNow(),
             StartedAt = time.GetUtcNow(),
             UpdatedAt = time.GetUtcNow(),
         };
-        var calls = new SagaCalls(new StepSender(this, time) { IsDebugged = () => debugged });
+        var calls = new SagaCalls(new StepSender(this, new OpenRound(() => new(state, Version: 1)), time) { IsDebugged = () => debugged });
         var call = new StepCall("t", TripSaga.Blueprint, state, new SagaAttempt(1, Undo: false, 1, InDoubt: false), time.GetUtcNow());
         var attempt = calls.AttemptAsync(call, TestContext.Current.CancellationToken);
 

@@ -7,6 +7,7 @@ using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
 using Actors.Security;
 using Actors.Storage;
+using static Actors.Tests.Sagas.SagaCommits;
 using static Actors.Tests.Sagas.WaitHost;
 
 namespace Actors.Tests.Sagas;
@@ -130,7 +131,7 @@ public sealed class WaitRuleTests
             .Query("quote", step => step.Do(_ => HttpCommand.Get("https://a.example/")))
             .Emit(_ => new Served()));
         var cause = new CalledBy("subscription/again") { Chain = new(Hops: 7, Width: 0) };
-        var origin = new SagaOrigin(1) { Chain = SagaChain.Of(cause, blueprint.Plan) };
+        var origin = new SagaOrigin(1) { Chain = SagaOrigin.ChainOf(cause.Chain, blueprint.Plan) };
 
         var events = new Run(blueprint, origin).Reply("{}");
 
@@ -217,7 +218,7 @@ public sealed class WaitRuleTests
         internal Run(SagaBlueprint blueprint, SagaOrigin? origin = null)
         {
             _blueprint = blueprint;
-            Commit(SagaMachine.Start(_image, Plan, new StartSaga { Input = "{}" }, "", _options, "silo", Now, origin ?? new(1)));
+            Commit(SagaMachine.Start(At(_image, Plan, Now, _options), new StartSaga { Input = "{}" }, "", origin ?? new(1)));
         }
 
         internal SagaPlan Plan => _blueprint.Plan;
@@ -227,27 +228,27 @@ public sealed class WaitRuleTests
         private string ClaimId => SagaHolds.Live(State).Single().Claim.Id;
 
         internal void Act(SagaVerb verb)
-            => Commit(SagaOperatorMachine.Act(_image, Plan, new ActOnSaga { Verb = verb, RequestId = $"{verb}" }, _options, "silo", Now));
+            => Commit(SagaOperatorMachine.Act(At(_image, Plan, Now, _options), new ActOnSaga { Verb = verb, RequestId = $"{verb}" }));
 
         internal bool Signal(string name)
-            => Commit(SagaSignalMachine.Signal(_image, Plan, new(name, "{}"), _options, "silo", Now)).Reply.Refusal is null;
+            => Commit(SagaSignalMachine.Signal(At(_image, Plan, Now, _options), new(name, "{}"))).Reply.Refusal is null;
 
         internal ImmutableArray<RecordEvent> Reply(string result)
-            => Commit(SagaStepMachine.Done(_image, Plan, SagaRounds.NextAttempt(State, State.Cursor), new(result), Now)).Events;
+            => Commit(SagaStepMachine.Done(At(_image, Plan, Now), SagaRounds.NextAttempt(State, State.Cursor), new(result))).Events;
 
         /// <summary>Claims and grants the lock of the first step. Returns the events of the grant's commit.</summary>
         internal IEnumerable<string> Grant()
         {
             var (attempt, step) = (SagaRounds.NextAttempt(State, State.Cursor), Plan.Steps[0]);
-            Commit(SagaHoldMachine.Claim(new(_image, Plan, Now), attempt, step, RecordKey.Create("saga/rules", "1"), "1"));
-            return Commit(SagaHoldMachine.Grant(new(_image, Plan, Now), attempt, step, ClaimId, token: 1)).Events.Select(one => one.Type);
+            Commit(SagaHoldMachine.Claim(At(_image, Plan, Now), attempt, step, RecordKey.Create("saga/rules", "1"), "1"));
+            return Commit(SagaHoldMachine.Grant(At(_image, Plan, Now), attempt, step, ClaimId, token: 1)).Events.Select(one => one.Type);
         }
 
-        internal void Break() => Commit(SagaHoldMachine.Lose(_image, ClaimId, "Broken.", Now, by: null));
+        internal void Break() => Commit(SagaHoldMachine.Lose(At(_image, Plan, Now), ClaimId, "Broken.", by: null));
 
         private Decision<SagaState, MachineReply> Commit(Decision<SagaState, MachineReply> decision)
         {
-            decision = LocalSteps.AddTo("1", _blueprint, _image, decision, Now);
+            decision = LocalSteps.AddTo("1", _blueprint, At(_image, Plan, Now), decision);
             _image = _image.Commit(decision, Plan, Now);
             return decision;
         }
