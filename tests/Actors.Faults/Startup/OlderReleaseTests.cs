@@ -1,5 +1,4 @@
 using Actors.Tests.Support;
-using static Actors.Faults.Startup.StartupServers;
 
 namespace Actors.Faults.Startup;
 
@@ -16,10 +15,12 @@ public sealed class OlderReleaseTests(StartupServers servers) : IClassFixture<St
         await using var old = await StartOldAsync(settings);
         await AddAsync(old);
 
-        var said = await RefusedAsync(settings);
+        await using var silo = NodeProcess.Silo(settings);
+        silo.Launch();
 
-        Assert.Contains(TooOld, said, StringComparison.Ordinal);
-        Assert.Contains("Stop all older silos", said, StringComparison.Ordinal);
+        Assert.Equal(2, await silo.EndAsync(Cancel));
+        Assert.Contains(TooOld, silo.Output, StringComparison.Ordinal);
+        Assert.Contains("Stop all older silos", silo.Output, StringComparison.Ordinal);
         Assert.Equal(2, await AddAsync(old));
     }
 
