@@ -10,7 +10,7 @@ internal interface IScheduleGrain : IRecordGrain
     [Alias("Put")]
     Task<ScheduleReply> PutAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken);
 
-    /// <summary>The same with a dialect, a start or an end. A silo of 0.3.0 would drop those, and lacks this method.</summary>
+    /// <summary>The same. Clients of 0.4.0 and 0.5.0 call it for a schedule with a dialect, a start or an end.</summary>
     [Alias("PutExtended")]
     Task<ScheduleReply> PutExtendedAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken);
 

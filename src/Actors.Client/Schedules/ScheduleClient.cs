@@ -57,9 +57,7 @@ public sealed class ScheduleClient
         var grain = Grain(name);
         return Accept(await _calls.InvokeAsync(SendAsync, repeatable: true, cancellationToken).ConfigureAwait(false));
 
-        Task<ScheduleReply> SendAsync(CancellationToken attempt) => schedule is { Dialect: null, StartsAt: null, EndsAt: null }
-            ? grain.PutAsync(schedule, ifVersion, attempt)
-            : grain.PutExtendedAsync(schedule, ifVersion, attempt);
+        Task<ScheduleReply> SendAsync(CancellationToken attempt) => grain.PutAsync(schedule, ifVersion, attempt);
     }
 
     private static ScheduleReply.Done Accept(ScheduleReply reply)

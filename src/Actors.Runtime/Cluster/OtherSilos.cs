@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 
@@ -37,9 +38,9 @@ internal sealed class OtherSilos(IServiceProvider services, ILocalSiloDetails lo
         return ListReleases();
     }
 
-    private bool LacksMetadata(ClusterMember member) => member.Status == SiloStatus.Active && MetadataOf(member).Count == 0;
+    private bool LacksMetadata(ClusterMember member) => member.Status == SiloStatus.Active && MetadataOf(member).IsEmpty;
 
-    private IReadOnlyDictionary<string, string> MetadataOf(ClusterMember member)
+    private ImmutableDictionary<string, string> MetadataOf(ClusterMember member)
         => services.GetRequiredService<ISiloMetadataCache>().GetSiloMetadata(member.SiloAddress).Metadata;
 
     private IEnumerable<ClusterMember> Members() => services.GetRequiredService<IClusterMembershipService>().CurrentSnapshot.Members.Values
