@@ -2,7 +2,6 @@ using Actors.Feed;
 using Actors.Storage;
 using Actors.Streams;
 using Actors.Testing;
-using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
