@@ -75,7 +75,7 @@ internal sealed class DefinitionReader
             ReadSteps(part.Require("then"), after.InBranch(), place with { When = name, IsOtherwise = false });
             if (part["otherwise"] is { } otherwise) ReadSteps(otherwise, after.InBranch(), place with { When = name, IsOtherwise = true });
 
-            // If one branch fails the saga, the steps after the condition are its other branch.
+            // If one branch fails the saga, the later steps run only after the other one. So they may use results that can be missing.
             if (_steps.Exists(one => one.Plan.When == name && one.Plan.FailCode is not null)) after = after.InBranch();
         }
 

@@ -84,7 +84,10 @@ internal sealed class SagaDriver(
         if (reply.HasWritten && wasAsleep) Drive();
     }
 
-    /// <summary>Reacts to the saga's due time: takes the saga over, or moves the due time if this activation already executes it.</summary>
+    /// <summary>
+    /// Reacts to the saga's due time. A saga that has ended is deleted after its retention. One that this activation executes only gets a
+    /// new due time, unless its deadline has passed. Any other is taken over.
+    /// </summary>
     internal async Task WakeAsync()
     {
         if (_isWaking) return;

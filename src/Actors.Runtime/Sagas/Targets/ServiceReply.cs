@@ -10,7 +10,7 @@ namespace Actors.Sagas.Targets;
 /// <summary>Decides what a service's response says about a step. docs/saga-responses.md has the rules.</summary>
 internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOptions options)
 {
-    /// <summary>The fact of a refusal in doubt that another attempt cannot resolve.</summary>
+    /// <summary>The key in a refusal's facts that makes the outcome <see cref="FailureKind.Undecidable"/>, so it is not retried.</summary>
     internal const string FinalFact = "final";
 
     /// <summary>The fact of a refusal after which the saga may neither continue nor compensate.</summary>

@@ -45,6 +45,7 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         var later = step with { Now = step.Now + time.GetElapsedTime(queued) };
         var hasExpired = step.Attempt.InDoubt && later.HasOutlivedKey(command);
         stopping.ThrowIfCancellationRequested();
+        if (!round.IsWanted(step)) return HeldBack(StepFailures.NotWanted);
         if (slot is null || hasExpired) return null;
         return await SendAsync(step, command, call, timeout, stopping);
     }

@@ -12,8 +12,8 @@ internal static class HistoriesCommand
         var seed = new Option<int>("--seed") { Description = "The seed of the first history." };
         var count = new Option<int>("--count") { Description = "The number of histories.", DefaultValueFactory = _ => 1 };
         var steps = new Option<int>("--steps") { Description = "Ends the disturbances early.", DefaultValueFactory = _ => int.MaxValue };
-        var against = new Option<FileInfo?>("--against") { Description = "The Actors.Tests.dll of the build to compare with." };
-        var record = new Option<FileInfo?>("--record") { Description = "Writes the other build's lines on which both agree to this file." };
+        var against = new Option<FileInfo>("--against") { Description = "The Actors.Tests.dll of the build to compare with." };
+        var record = new Option<FileInfo>("--record") { Description = "Writes the other build's lines on which both agree to this file." };
         var judge = new Option<bool>("--judge") { Description = "Checks the effects of this build against the books of its targets." };
         var serve = new Option<bool>(OtherBuild.ServeOption) { Hidden = true };
         against.AcceptExistingOnly();
