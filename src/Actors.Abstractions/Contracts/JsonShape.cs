@@ -33,6 +33,7 @@ internal sealed class JsonShape
         var isObject = Kind == JsonTypeInfoKind.Object;
         Members = isObject ? [.. _info!.Properties.Where(member => !member.IsExtensionData).Select(MemberShape.Of)] : [];
         _fields = [.. Members.Where(member => member.IsRead && member.IsOnlyForSagas).Select(member => member.Name)];
+        HiddenFields = isObject ? [.. Records.HiddenFields.Of(_info!)] : [];
         Removed = [.. type.GetCustomAttributes<RemovedMemberAttribute>().SelectMany(removed => SpellingsOf(removed.Name))];
         HasExtensionData = isObject && _info!.Properties.Any(member => member.IsExtensionData);
         Upgrade = isObject && type.IsAssignableTo(typeof(IUpgradable)) ? UpgradeOf(type) : null;
@@ -51,6 +52,13 @@ internal sealed class JsonShape
     internal JsonTypeInfoKind Kind { get; }
 
     internal ImmutableArray<MemberShape> Members { get; }
+
+    /// <summary>The private fields that may have data which JSON does not restore.</summary>
+    internal ImmutableArray<FieldInfo> HiddenFields { get; }
+
+    /// <summary>The members that are written but not read, and may have a value of their own instead of a computed one.</summary>
+    internal IEnumerable<MemberShape> MaybeUnrestored
+        => Members.Where(member => member.IsSetOnlyByConstructor || (member.IsComputed && !HiddenFields.IsEmpty));
 
     /// <summary>The names of the members that were removed.</summary>
     internal ImmutableHashSet<string> Removed { get; }

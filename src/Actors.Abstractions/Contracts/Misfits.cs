@@ -19,8 +19,11 @@ internal static class Misfits
 
     internal static JsonException NoFields(string path, List<string> fields, JsonShape shape) => At(
         path,
-        $"lacks {List(fields)} of {shape.Name}. It was stored without these fields, so their values are unknown. "
-        + "Set them in IUpgradable.Upgrade, read the value as another type, or end the saga.");
+        shape.IsTuple
+            ? $"lacks {List(fields)} of its tuple. It was stored without them, so their values are unknown. "
+                + "Read the value as a record that sets them in IUpgradable.Upgrade, or end the saga."
+            : $"lacks {List(fields)} of {shape.Name}. It was stored without these fields, so their values are unknown. "
+                + "Put [JsonIgnore] on them if no step needs them. Otherwise set them in IUpgradable.Upgrade, or end the saga.");
 
     internal static JsonException InList(string path, string unknown, JsonShape shape) => At(
         path,

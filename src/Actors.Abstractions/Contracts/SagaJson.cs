@@ -17,7 +17,7 @@ internal sealed class SagaJson
     private static readonly StoredJson FieldReader = new(StoredWithFields);
 
     private readonly Type _type;
-    private readonly bool _hasGetOnlyMembers;
+    private readonly bool _needsComparison;
 
     private SagaJson(Type type)
     {
@@ -31,7 +31,7 @@ internal sealed class SagaJson
             && JsonRoundTrip.Explain(type, ActorsJson.Options).Count == 0
             && !JsonShape.Of(type, withFields: true).Reachable().Any(shape => shape.HasFields);
         UsesFields = allowsFields && !needsOnlyProperties;
-        _hasGetOnlyMembers = UsesFields && Shape.Reachable().Any(shape => shape.Members.Any(member => member.IsSetOnlyByConstructor));
+        _needsComparison = Shape.Reachable().Any(shape => shape.MaybeUnrestored.Any());
     }
 
     /// <summary>Whether the type's public fields are written and read.</summary>
@@ -39,6 +39,13 @@ internal sealed class SagaJson
 
     /// <summary>Says which member JSON cannot restore, and what to change; null if it restores all of them.</summary>
     internal string? Loss { get; }
+
+    /// <summary>Names a private field that may have data which JSON does not restore; null if there is none, or each is ignored.</summary>
+    internal string? HiddenField => Shape.Reachable()
+        .SelectMany(shape => shape.HiddenFields)
+        .Where(hidden => !HiddenFields.IsIgnored(hidden))
+        .Select(hidden => $"'{hidden.Name}' of {TypeNames.Of(hidden.DeclaringType!)}")
+        .FirstOrDefault();
 
     /// <summary>The options that read a caller's text strictly.</summary>
     internal JsonSerializerOptions Sent => UsesFields ? SentWithFields : ActorsJson.Sent;
@@ -63,14 +70,15 @@ internal sealed class SagaJson
     /// <exception cref="JsonException">JSON cannot restore the type, or the text does not fit it.</exception>
     internal object Read(string json, JsonOrigin origin)
     {
-        if (Loss is not null) throw new JsonException($"{Loss} Make a member that you add 'required', because the stored value lacks it.");
+        if (Loss is not null) throw new JsonException($"{Loss} The stored value may lack this data, so make a new member 'required'.");
 
         var (value, current, _) = (UsesFields ? FieldReader : StoredJson.Default).Read(json, _type, origin);
-        if (!_hasGetOnlyMembers) return value;
+        if (!_needsComparison) return value;
 
         var restored = JsonSerializer.SerializeToNode(value, _type, Stored);
         if (SentValues.FindUnrestored(JsonNode.Parse(current), restored, Shape) is not { } member) return value;
-        throw new JsonException($"{member} has no setter, and its constructor gives it another value than was stored. Give it 'init'.");
+        throw new JsonException(
+            $"{member} has no setter, and gets another value than was stored. Give it 'init', or [JsonIgnore] if no step needs it.");
     }
 
     /// <summary>Returns a caller's text in the form in which it is stored, with marked secrets. It invents no value for a field.</summary>
@@ -112,10 +120,10 @@ internal sealed class SagaJson
     /// <summary>Writes a value that was read from a caller's text, with all that the caller has sent and without invented fields.</summary>
     private string Rewrite(string json, object? value, JsonSerializerOptions plain)
     {
-        if (!UsesFields) return JsonSerializer.Serialize(value, _type, plain);
+        var text = JsonSerializer.Serialize(value, _type, UsesFields ? StoredWithFields : plain);
+        if (!UsesFields && !_needsComparison) return text;
 
-        var text = JsonSerializer.Serialize(value, _type, StoredWithFields);
-        var isRestored = Loss is null && !_hasGetOnlyMembers;
+        var isRestored = Loss is null && !_needsComparison;
         if (isRestored && FindMissingFields(json) is null) return text;
 
         var written = JsonNode.Parse(text);

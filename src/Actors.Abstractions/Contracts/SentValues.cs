@@ -44,8 +44,8 @@ internal static class SentValues
     {
         var lost =
             from pair in PairObjects(stored, restored, shape)
-            from member in pair.Shape.Members
-            where member.IsSetOnlyByConstructor && pair.Sent.ContainsKey(member.Name)
+            from member in pair.Shape.MaybeUnrestored
+            where pair.Sent.ContainsKey(member.Name)
             where !IsSame(SecretNodes.Open(pair.Sent[member.Name]), SecretNodes.Open(pair.Written[member.Name]), member)
             select $"'{member.CodeName}' of {pair.Shape.Name}";
         return lost.FirstOrDefault();

@@ -21,12 +21,14 @@ internal static class DataFields
 
         // A property without a field of its own restores one that was written by hand; which one is unknown.
         var restoresOthers = restored.Except(fields.Select(NameOf), StringComparer.OrdinalIgnoreCase).Any();
-        return
+        var lostFields =
             from field in fields
             let mayHaveValue = !IsIgnored(field) || (storesFields && IsOmittedWhenEmpty(field))
             where !restored.Contains(NameOf(field)) && mayHaveValue && !(restoresOthers && !field.IsPublic && !IsAutomatic(field))
             where !(storesFields && MayBeComputedAgain(field, info))
+            where !(storesFields && restored.Count > 0 && HiddenFields.IsProbablyHarmless(field))
             select Explain(field, storesFields);
+        return storesFields ? ExplainHandWrittenSetters(info).Concat(lostFields) : lostFields;
     }
 
     /// <summary>Returns one sentence for each property that a collection has besides its items, which JSON does not keep.</summary>
@@ -80,10 +82,24 @@ internal static class DataFields
         bool IsCopy(ConstructorInfo constructor) => constructor.GetParameters() is [var source] && source.ParameterType == info.Type;
     }
 
-    private static bool IsRestored(JsonPropertyInfo member) => member.Set is not null || member.AssociatedParameter is not null || member.IsExtensionData;
+    /// <summary>Returns one sentence for each stored property whose setter is written by hand and is not public.</summary>
+    private static IEnumerable<string> ExplainHandWrittenSetters(JsonTypeInfo info) =>
+        from member in info.Properties
+        where member.Get is not null && !IsRestored(member)
+        let property = member.AttributeProvider as PropertyInfo
+        where property?.SetMethod is { IsPublic: false } && !Of(info.Type).Any(field => PropertyOf(field)?.Name == property.Name)
+        select ExplainSetter($"'{property.Name}' of {TypeNames.Of(property.DeclaringType!)}");
+
+    private static bool IsRestored(JsonPropertyInfo member)
+    {
+        if (member.Set is not null || member.AssociatedParameter is not null || member.IsExtensionData) return true;
+
+        // Only a saga compares what it has read with what was stored. A list that the constructor also fills would have its items twice.
+        return member.Options.IncludeFields && member.ObjectCreationHandling == JsonObjectCreationHandling.Populate;
+    }
 
     // The compiler names the field of the property Total "<Total>k__BackingField".
-    private static bool IsAutomatic(FieldInfo field) => field.Name[0] == '<';
+    internal static bool IsAutomatic(FieldInfo field) => field.Name[0] == '<';
 
     internal static string NameOf(FieldInfo field)
         => IsAutomatic(field) ? field.Name[1..field.Name.IndexOf('>', StringComparison.Ordinal)] : field.Name;
@@ -99,13 +115,18 @@ internal static class DataFields
     {
         if (PropertyOf(field) is not { } property)
         {
-            var kind = storesFields ? "a field that is read-only or not public" : "a field, and fields are not stored";
-            return $"{Name(field)} is {kind}. Use a property with 'init', or put [JsonIgnore] on the field";
+            return storesFields
+                ? $"{Name(field)} is a field that is read-only or not public. Use a property with 'init'. "
+                    + "If the field has no data of its own, put [JsonIgnore] on it"
+                : $"{Name(field)} is a field, and fields are not stored. Use a property with 'init', or put [JsonIgnore] on the field";
         }
 
         if (property.GetMethod?.IsPublic is not true) return $"{Name(field)} is not public, so its value would be lost. Make it public with 'init', or put [JsonInclude] on it";
         return property.SetMethod is null
             ? $"{Name(field)} cannot be set, so its value would be lost. Give it 'init' or a constructor parameter; if it is computed, write it as '{property.Name} => ...'"
-            : $"{Name(field)} has a setter that is not public, so its value would be lost. Give it 'init' or a constructor parameter, or put [JsonInclude] on it";
+            : ExplainSetter(Name(field));
     }
+
+    private static string ExplainSetter(string property) => $"{property} has a setter that is not public, so its value would be lost. "
+        + "Give it 'init' or a constructor parameter, or put [JsonInclude] on it";
 }

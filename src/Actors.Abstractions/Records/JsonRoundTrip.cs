@@ -135,7 +135,7 @@ internal sealed class JsonRoundTrip
             ? [.. DataFields.ExplainLost(info)]
             : [$"{place} is of the type {name}, which cannot be created from JSON. {fault}"];
         var isOfLibrary = info.Type.Namespace?.StartsWith("System", StringComparison.Ordinal) is true
-            || (IsForSagas && fault is null && DataFields.HasOnlyPrivateData(info.Type));
+            || (IsForSagas && fault is null && IsOpaque(info));
         if (lost.Count > 0 && isOfLibrary)
         {
             _faults.Add($"{place} {NotRestored(info.Type)}");
@@ -152,6 +152,10 @@ internal sealed class JsonRoundTrip
             }
         }
     }
+
+    /// <summary>Whether a type keeps all its data private, and has no property that JSON sets.</summary>
+    private static bool IsOpaque(JsonTypeInfo info)
+        => DataFields.HasOnlyPrivateData(info.Type) && !info.Properties.Any(member => member.Set is not null);
 
     private static string NotRestored(Type type) => $"is of the type {TypeNames.Of(type)}, which JSON cannot restore. Use another type or a [JsonConverter]";
 

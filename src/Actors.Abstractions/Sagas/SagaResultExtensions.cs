@@ -23,10 +23,12 @@ public static class SagaResultExtensions
         }
         catch (JsonException exception)
         {
+            var type = TypeNames.Of(typeof(TResult));
+            var fault = SagaJson.Of(typeof(TResult)).Loss is null
+                ? $"is no {type}. Use the handle with which its definition adds the step."
+                : $"cannot be read as {type}, which JSON cannot restore.";
             throw new InvalidOperationException(
-                $"The result '{step}' of the saga '{saga.Definition}/{saga.Id}' is no {TypeNames.Of(typeof(TResult))}. "
-                + $"Use the handle with which its definition adds the step. {exception.Message}",
-                exception);
+                $"The result '{step}' of the saga '{saga.Definition}/{saga.Id}' {fault} {exception.Message}", exception);
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Actors.Storage;
 using Actors.Upgrades;
 
 namespace Actors.Sagas;

@@ -22,7 +22,7 @@ internal sealed class ResultCheck(SagaBlueprint blueprint, bool isNewest, IReadO
         var reads = forward.Concat(backward).SelectMany(code => code.Reads).Where(ReadsKnownResult).ToList();
         foreach (var read in reads) blueprint.Results.NoteRead(read.Name);
 
-        List<ResultFinding> findings = [.. ValueCheck.WarnOfUnread(blueprint.Results, reads)];
+        List<ResultFinding> findings = [.. ValueCheck.WarnOfUnread(blueprint.Results, reads), .. ValueCheck.WarnOfHiddenFields(reads)];
         for (var i = 0; i < forward.Count; i++)
         {
             findings.AddRange(Check(new Place(i, IsUndo: false, forward[i])));

@@ -102,6 +102,43 @@ public sealed class SagaValueTests
     }
 
     [Fact]
+    public async Task A_value_in_a_private_field_is_not_read_as_empty()
+    {
+        var result = await StoreAsync(new Aggregate("a-1").Add(900));
+        var (signal, _) = BlueprintOf<Waits<Aggregate>>().ReadSignal("value", result);
+
+        Assert.Equal("""{"id":"a-1","lines":[900]}""", signal);
+        Assert.Contains("'Lines' of Aggregate", Assert.Throws<SagaDataException>(() => Read<Aggregate>(result)).Message);
+        Assert.Contains("'Lines' of IgnoredLines", Assert.Throws<SagaDataException>(() => Read<IgnoredLines>(result)).Message);
+    }
+
+    [Fact]
+    public async Task A_private_field_that_loses_nothing_does_not_fail_its_reader()
+    {
+        Assert.Equal("a-1", Read<Aggregate>(await StoreAsync(new Aggregate("a-1"))).Id);
+        Assert.Equal("900 cents", Read<Cached>(await StoreAsync(new Cached { Cents = 900 })).Text);
+        Assert.Equal([900], Read<Observable>(await StoreAsync(new Observable { Lines = { 900 } })).Lines);
+    }
+
+    [Theory]
+    [InlineData(typeof(Reads<Aggregate>), "'_lines' of Aggregate")]
+    [InlineData(typeof(Reads<Cached>), "'_text' of Cached")]
+    public void A_silo_warns_of_a_private_field_that_may_have_data(Type saga, string field)
+    {
+        var registry = Register(saga);
+
+        Assert.Empty(registry.Faults);
+        Assert.Contains(field, Assert.Single(registry.Warnings));
+    }
+
+    [Fact]
+    public void An_ignored_field_need_not_be_stored_or_sent()
+    {
+        Assert.Equal(900, Read<Flagged>("""{"cents":900}""").Cents);
+        Assert.Null(BlueprintOf<WaitsAndReads<Flagged>>().ReadSignal("value", """{"cents":900}""").Refusal);
+    }
+
+    [Fact]
     public void The_results_of_a_child_follow_the_same_rules()
     {
         var child = Read<ChildResult>("""{"new":{"cents":900},"old":{}}""");
@@ -114,6 +151,7 @@ public sealed class SagaValueTests
     [Theory]
     [InlineData(typeof(Reads<Guarded>), "'Cents' of Guarded has a setter that is not public")]
     [InlineData(typeof(Reads<Estimate[]>), "'At' of Estimate is of the type Instant, which JSON cannot restore")]
+    [InlineData(typeof(Reads<HandWritten>), "'Cents' of HandWritten has a setter that is not public")]
     [InlineData(typeof(Reads<Basket>), "'Prices' of Basket cannot be set")]
     [InlineData(typeof(WaitsAndReads<Guarded>), "'Cents' of Guarded has a setter that is not public")]
     public void A_silo_does_not_start_if_a_step_reads_what_JSON_cannot_restore(Type saga, string cause)
@@ -141,6 +179,8 @@ public sealed class SagaValueTests
     [InlineData(typeof(Offer))]
     [InlineData(typeof(Wrapped))]
     [InlineData(typeof(Invoice))]
+    [InlineData(typeof(Observable))]
+    [InlineData(typeof(IgnoredLines))]
     [InlineData(typeof(Converted))]
     [InlineData(typeof(ChildResult))]
     [InlineData(typeof(object))]

@@ -83,6 +83,78 @@ internal sealed class Basket
     public List<long> Prices { get; } = [];
 }
 
+/// <summary>One property restores a private field, and the other does not.</summary>
+internal sealed class HandWritten
+{
+    private long _cents;
+    private string _currency = "";
+
+    public long Cents { get => _cents; private set => _cents = value; }
+
+    public string Currency { get => _currency; set => _currency = value; }
+}
+
+/// <summary>Like the aggregate of a domain model, or a Protobuf message with a repeated field.</summary>
+internal sealed class Aggregate(string id)
+{
+    private readonly string _id = id;
+    private readonly List<long> _lines = [];
+
+    public string Id => _id;
+
+    public IReadOnlyList<long> Lines => _lines;
+
+    internal Aggregate Add(long cents)
+    {
+        _lines.Add(cents);
+        return this;
+    }
+}
+
+internal sealed class IgnoredLines
+{
+    [JsonIgnore]
+    private readonly List<long> _lines = [];
+
+    public string Id { get; init; } = "";
+
+    public IReadOnlyList<long> Lines => _lines;
+}
+
+internal sealed class Cached
+{
+    private string? _text;
+
+    public long Cents { get; init; }
+
+    public string Text => _text ??= $"{Cents} cents";
+}
+
+internal sealed class Observable
+{
+    private readonly object _gate = new();
+
+    public event Action? Changed;
+
+    public long Cents { get; set; }
+
+    [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
+    public List<long> Lines { get; } = [];
+
+    internal void Change()
+    {
+        lock (_gate) Changed?.Invoke();
+    }
+}
+
+internal sealed class Flagged
+{
+    [JsonIgnore]
+    public bool IsDirty;
+
+    public long Cents { get; set; }
+}
+
 /// <summary>Like Noda Time's type, it has only private state.</summary>
 internal readonly struct Instant(long ticks)
 {
