@@ -12,7 +12,7 @@ internal static class SagaProgress
     public static SagaDecision Arrive(DecisionContext context, SagaState saga, DueChange due)
     {
         var plan = context.Plan;
-        if (context.FindStuck(SagaLostTime.AddDoubt(saga, plan), SagaIncident.StepReached.Instance) is { } stuck) return stuck;
+        if (FindStuck(context, saga) is { } stuck) return stuck;
         saga = UseSignals(context, saga);
         if (saga.Step is null) return context.End(SagaSignals.TakeAll(saga, plan), SagaStatus.Completed);
 
@@ -54,6 +54,14 @@ internal static class SagaProgress
         var noted = saga.AddHistory(context.Now, "do", "skipped", step.Name, detail: detail);
         var skipped = SagaSignals.Take(noted, step) with { Cursor = saga.Cursor + 1 };
         return context.NewRound(SagaPath.Advance(skipped, context.Plan));
+    }
+
+    /// <summary>Returns the write that makes a restored saga stuck at the step which it has reached; null if it may go on.</summary>
+    private static SagaDecision? FindStuck(DecisionContext context, SagaState saga)
+    {
+        // The pivot may have run in the lost time, so a deadline must not undo the earlier steps.
+        if (saga.Cursor >= context.Plan.Pivot) saga = saga with { DeadlineAt = null };
+        return context.FindStuck(SagaLostTime.AddDoubt(saga, context.Plan), SagaIncident.StepReached.Instance);
     }
 
     /// <summary>Moves past the steps whose signals have already arrived.</summary>

@@ -17,6 +17,6 @@ internal sealed class DefectLog : ILogger<SagaGrain>
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
         var isDefect = eventId.Name == "LogBroken" || exception?.Message.Contains("a defect in Actors", StringComparison.Ordinal) is true;
-        if (isDefect) Found.Add($"{exception}".ReplaceLineEndings(" "));
+        if (isDefect) Found.Add($"{exception?.GetType().Name}: {exception?.Message}".ReplaceLineEndings(" "));
     }
 }

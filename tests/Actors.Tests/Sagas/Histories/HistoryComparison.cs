@@ -53,7 +53,8 @@ internal sealed class HistoryComparison(HistoryHost host, OtherBuild other)
         var text = new StringBuilder();
         foreach (var (difference, seeds) in _seeds)
         {
-            text.AppendLine(CultureInfo.InvariantCulture, $"{seeds.Count,7} {difference} ({string.Join(' ', seeds.Take(ExamplesMax))})");
+            var examples = difference == OtherEffects ? seeds : seeds.Take(ExamplesMax);
+            text.AppendLine(CultureInfo.InvariantCulture, $"{seeds.Count,7} {difference} ({string.Join(' ', examples)})");
         }
 
         return $"{text}With the same calls, the other build has made {_otherCommits} commits, and this one {_ownCommits}.\n";
