@@ -56,9 +56,12 @@ internal sealed class JsonShape
     /// <summary>The private fields that may have data which JSON does not restore.</summary>
     internal ImmutableArray<FieldInfo> HiddenFields { get; }
 
-    /// <summary>The members that are written but not read, and may have a value of their own instead of a computed one.</summary>
-    internal IEnumerable<MemberShape> MaybeUnrestored
-        => Members.Where(member => member.IsSetOnlyByConstructor || (member.IsComputed && !HiddenFields.IsEmpty));
+    /// <summary>The members that are stored, and can get another value by being read. Only a comparison can tell.</summary>
+    internal IEnumerable<MemberShape> MaybeUnrestored => Members.Where(member =>
+    {
+        if (member.IsSetOnlyByConstructor || member.IsPopulated) return true;
+        return member.IsComputed && !HiddenFields.IsEmpty;
+    });
 
     /// <summary>The names of the members that were removed.</summary>
     internal ImmutableHashSet<string> Removed { get; }

@@ -43,6 +43,9 @@ internal sealed record MemberShape
     /// <summary>Whether it is a property that has a value of its own, but neither a setter nor a constructor parameter.</summary>
     internal required bool IsSetOnlyByConstructor { get; init; }
 
+    /// <inheritdoc cref="DataFields.IsPopulated"/>
+    internal required bool IsPopulated { get; init; }
+
     /// <summary>Whether the form of its value has public fields.</summary>
     internal required bool WithFields { get; init; }
 
@@ -76,6 +79,7 @@ internal sealed record MemberShape
             HasConverter = declared.IsDefined(typeof(JsonConverterAttribute)),
             IsOnlyForSagas = declared is FieldInfo field && DataFields.IsOnlyForSagas(field),
             IsSetOnlyByConstructor = member is { Get: not null, AssociatedParameter: null } && DataFields.IsGetOnly(declared),
+            IsPopulated = DataFields.IsPopulated(member),
             WithFields = member.Options.IncludeFields,
         };
     }

@@ -40,10 +40,10 @@ internal sealed class SagaJson
     /// <summary>Says which member JSON cannot restore, and what to change; null if it restores all of them.</summary>
     internal string? Loss { get; }
 
-    /// <summary>Names a private field that may have data which JSON does not restore; null if there is none, or each is ignored.</summary>
+    /// <summary>Names a private field that may have data which JSON does not restore; null if none deserves a warning.</summary>
     internal string? HiddenField => Shape.Reachable()
         .SelectMany(shape => shape.HiddenFields)
-        .Where(hidden => !HiddenFields.IsIgnored(hidden))
+        .Where(HiddenFields.DeservesWarning)
         .Select(hidden => $"'{hidden.Name}' of {TypeNames.Of(hidden.DeclaringType!)}")
         .FirstOrDefault();
 
@@ -78,7 +78,8 @@ internal sealed class SagaJson
         var restored = JsonSerializer.SerializeToNode(value, _type, Stored);
         if (SentValues.FindUnrestored(JsonNode.Parse(current), restored, Shape) is not { } member) return value;
         throw new JsonException(
-            $"{member} has no setter, and gets another value than was stored. Give it 'init', or [JsonIgnore] if no step needs it.");
+            $"{member} has no setter that restores it, and gets another value than was stored. "
+            + "Give it 'init', or [JsonIgnore] if no step needs it or it depends on the clock.");
     }
 
     /// <summary>Returns a caller's text in the form in which it is stored, with marked secrets. It invents no value for a field.</summary>

@@ -85,12 +85,13 @@ internal static class SentValues
         foreach (var name in shape.FindMissingFields(sent)) hasChanged |= written.Remove(name);
         foreach (var member in shape.Members)
         {
-            if (!member.IsComputed || sent[member.Name] is not { } value) continue;
+            if (!member.IsComputed && !member.IsPopulated) continue;
+            if (!sent.TryGetPropertyValue(member.Name, out var value)) continue;
             if (JsonNode.DeepEquals(SecretNodes.Open(value), SecretNodes.Open(written[member.Name]))) continue;
 
             // The serializer has not marked the secrets inside this value, so all of it is hidden if it can have one.
             var isSecret = member.IsSecret || JsonShape.Of(member.Type, withFields: true).MayHaveSecrets;
-            written[member.Name] = isSecret ? SecretNodes.Mark(SecretNodes.Open(value)) : value.DeepClone();
+            written[member.Name] = isSecret && value is not null ? SecretNodes.Mark(SecretNodes.Open(value)) : value?.DeepClone();
             hasChanged = true;
         }
 

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -90,12 +91,21 @@ internal static class DataFields
         where property?.SetMethod is { IsPublic: false } && !Of(info.Type).Any(field => PropertyOf(field)?.Name == property.Name)
         select ExplainSetter($"'{property.Name}' of {TypeNames.Of(property.DeclaringType!)}");
 
-    private static bool IsRestored(JsonPropertyInfo member)
+    internal static bool IsRestored(JsonPropertyInfo member)
     {
         if (member.Set is not null || member.AssociatedParameter is not null || member.IsExtensionData) return true;
 
         // Only a saga compares what it has read with what was stored. A list that the constructor also fills would have its items twice.
-        return member.Options.IncludeFields && member.ObjectCreationHandling == JsonObjectCreationHandling.Populate;
+        return member.Options.IncludeFields && IsPopulated(member);
+    }
+
+    /// <summary>Whether JSON adds to the value that the constructor has given a member, instead of replacing it.</summary>
+    internal static bool IsPopulated(JsonPropertyInfo member)
+    {
+        if (member.ObjectCreationHandling is { } own) return own == JsonObjectCreationHandling.Populate;
+        var ofType = member.DeclaringType.GetCustomAttribute<JsonObjectCreationHandlingAttribute>();
+        var isContainer = member.PropertyType != typeof(string) && member.PropertyType.IsAssignableTo(typeof(IEnumerable));
+        return isContainer && ofType?.Handling == JsonObjectCreationHandling.Populate;
     }
 
     // The compiler names the field of the property Total "<Total>k__BackingField".

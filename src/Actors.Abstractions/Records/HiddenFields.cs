@@ -19,28 +19,43 @@ internal static class HiddenFields
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
         return DataFields.Of(info.Type)
             .Where(field => !field.IsPublic && !DataFields.IsAutomatic(field))
-            .Where(field => !IsPlumbing(field) && !restored.Contains(PlainName(field.Name)));
+            .Where(field => !IsEventOrLock(field) && !restored.Contains(PlainName(field.Name)));
     }
 
-    /// <summary>Whether a private field is a lock or an event, or looks like a cache. Such a field is no reason to refuse a type.</summary>
+    /// <summary>Whether a private field is ignored, is a lock or a callback, or looks like a cache. No type is refused for it.</summary>
     internal static bool IsProbablyHarmless(FieldInfo field)
     {
         if (field.IsPublic || DataFields.IsAutomatic(field)) return false;
-        if (IsPlumbing(field) || IsOfGenericType(field, typeof(Lazy<>))) return true;
+        if (!DeservesWarning(field) || IsOfGenericType(field, typeof(Lazy<>))) return true;
 
         // A cache is null until it is needed.
-        var canBeNull = !field.FieldType.IsValueType || IsOfGenericType(field, typeof(Nullable<>));
-        return canBeNull && !field.IsInitOnly;
+        return !field.IsInitOnly && new NullabilityInfoContext().Create(field).ReadState != NullabilityState.NotNull;
     }
 
-    /// <summary>Whether the user has said that the field needs no restoring.</summary>
-    internal static bool IsIgnored(FieldInfo field) => field.IsDefined(typeof(JsonIgnoreAttribute));
-
-    private static bool IsPlumbing(FieldInfo field)
+    /// <summary>Whether a user should look at the field. False if it rarely has data, or if the user has said that it has none.</summary>
+    internal static bool DeservesWarning(FieldInfo field)
     {
-        var type = field.FieldType;
-        if (type.IsAssignableTo(typeof(Delegate))) return true;
-        return type == typeof(Lock) || type == typeof(SemaphoreSlim) || (type == typeof(object) && field.IsInitOnly);
+        if (IsIgnored(field) || IsEventOrLock(field)) return false;
+
+        // Every Protobuf message has this field.
+        if (field.Name == "_unknownFields") return false;
+        if (field.FieldType.IsAssignableTo(typeof(Delegate))) return false;
+        return field.FieldType != typeof(object) || !field.IsInitOnly;
+    }
+
+    /// <summary>Whether the field has [JsonIgnore], or the property that is named like it.</summary>
+    private static bool IsIgnored(FieldInfo field)
+    {
+        var properties = field.DeclaringType!.GetProperties()
+            .Where(property => string.Equals(property.Name, PlainName(field.Name), StringComparison.OrdinalIgnoreCase));
+        return properties.Append<MemberInfo>(field)
+            .Any(member => member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition == JsonIgnoreCondition.Always);
+    }
+
+    private static bool IsEventOrLock(FieldInfo field)
+    {
+        if (field.FieldType == typeof(Lock) || field.FieldType == typeof(SemaphoreSlim)) return true;
+        return field.DeclaringType!.GetEvent(field.Name, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic) is not null;
     }
 
     private static bool IsOfGenericType(FieldInfo field, Type definition)

@@ -146,7 +146,7 @@ internal sealed class JsonRoundTrip
         if (fault is not null) return;
         foreach (var member in info.Properties)
         {
-            if ((member.CustomConverter is null || SecretJson.IsSecret(member)) && !member.IsExtensionData && (member.Set is not null || member.AssociatedParameter is not null))
+            if ((member.CustomConverter is null || SecretJson.IsSecret(member)) && !member.IsExtensionData && DataFields.IsRestored(member))
             {
                 Visit(member.PropertyType, $"'{((System.Reflection.MemberInfo)member.AttributeProvider!).Name}' of {name}");
             }

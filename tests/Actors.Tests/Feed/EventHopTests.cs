@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Actors.Entities;
 using Actors.Feed;
 using Actors.Records;
 using Actors.Security;

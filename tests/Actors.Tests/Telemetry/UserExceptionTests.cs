@@ -1,8 +1,6 @@
 using System.Text.Json.Nodes;
 using Actors.Commands;
-using Actors.Contracts;
 using Actors.Entities;
-using Actors.EntityFrameworkCore;
 using Actors.Leaders;
 using Actors.Leaders.Partitions;
 using Actors.Locks;

@@ -1,6 +1,5 @@
 using Actors.Commands;
 using Actors.Entities;
-using Actors.EntityFrameworkCore;
 using Actors.Sagas;
 using Actors.Testing;
 using Actors.Tests.EntityFramework;

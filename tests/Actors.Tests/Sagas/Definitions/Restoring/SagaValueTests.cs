@@ -113,6 +113,20 @@ public sealed class SagaValueTests
     }
 
     [Fact]
+    public void A_value_that_changes_by_being_read_fails_its_reader()
+    {
+        Assert.Throws<SagaDataException>(() => Read<Boxed>("""{"id":"a","cents":900}"""));
+        Assert.Throws<SagaDataException>(() => Read<Prefilled>("""{"lines":[100,800]}"""));
+    }
+
+    [Fact]
+    public void A_signal_is_stored_with_the_values_that_reading_would_change()
+    {
+        Assert.Equal("""{"id":"a","cents":null}""", BlueprintOf<Waits<Boxed>>().ReadSignal("value", """{"id":"a","cents":null}""").Payload);
+        Assert.Equal("""{"lines":[800]}""", BlueprintOf<Waits<Prefilled>>().ReadSignal("value", """{"lines":[800]}""").Payload);
+    }
+
+    [Fact]
     public async Task A_private_field_that_loses_nothing_does_not_fail_its_reader()
     {
         Assert.Equal("a-1", Read<Aggregate>(await StoreAsync(new Aggregate("a-1"))).Id);
@@ -152,6 +166,8 @@ public sealed class SagaValueTests
     [InlineData(typeof(Reads<Guarded>), "'Cents' of Guarded has a setter that is not public")]
     [InlineData(typeof(Reads<Estimate[]>), "'At' of Estimate is of the type Instant, which JSON cannot restore")]
     [InlineData(typeof(Reads<HandWritten>), "'Cents' of HandWritten has a setter that is not public")]
+    [InlineData(typeof(Reads<PopulatedGuards>), "'Cents' of Guarded has a setter that is not public")]
+    [InlineData(typeof(Reads<Summed>), "'_lines' of Summed is a field")]
     [InlineData(typeof(Reads<Basket>), "'Prices' of Basket cannot be set")]
     [InlineData(typeof(WaitsAndReads<Guarded>), "'Cents' of Guarded has a setter that is not public")]
     public void A_silo_does_not_start_if_a_step_reads_what_JSON_cannot_restore(Type saga, string cause)
@@ -180,6 +196,7 @@ public sealed class SagaValueTests
     [InlineData(typeof(Wrapped))]
     [InlineData(typeof(Invoice))]
     [InlineData(typeof(Observable))]
+    [InlineData(typeof(WithEvents))]
     [InlineData(typeof(IgnoredLines))]
     [InlineData(typeof(Converted))]
     [InlineData(typeof(ChildResult))]

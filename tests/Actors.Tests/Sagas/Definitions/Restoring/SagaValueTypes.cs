@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Actors.Contracts;
 using Actors.Sagas;
 
 #pragma warning disable CA1051, SA1401, CS0649 // Public fields are what is tested.
@@ -145,6 +144,47 @@ internal sealed class Observable
     {
         lock (_gate) Changed?.Invoke();
     }
+}
+
+internal sealed class PopulatedGuards
+{
+    [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
+    public List<Guarded> Lines { get; } = [];
+}
+
+[JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
+internal sealed class Prefilled
+{
+    public List<long> Lines { get; set; } = [100];
+}
+
+internal sealed class Summed
+{
+    private List<long> _lines = [];
+
+    public string Id { get; init; } = "";
+
+    public long Total() => _lines.Sum();
+}
+
+/// <summary>Like a union of several types.</summary>
+internal sealed class Boxed
+{
+    private readonly object? _value;
+
+    public string Id { get; init; } = "";
+
+    public long? Cents => _value as long? ?? 0;
+}
+
+internal sealed class WithEvents
+{
+    private readonly List<object> _events = [];
+
+    public long Cents { get; init; }
+
+    [JsonIgnore]
+    public IReadOnlyList<object> Events => _events;
 }
 
 internal sealed class Flagged
