@@ -66,7 +66,7 @@ public sealed partial class EventCatalogTests
         return await EventCatalog.ValidateAsync(events, new(bench.Store, bench.Store), TestContext.Current.CancellationToken);
     }
 
-    [GeneratedRegex(@"(Events|Machine|Draft|Decisions|Waits)\.cs$")]
+    [GeneratedRegex(@"(Events|Machine|Draft|Decisions|Waits)\.cs$|Sagas.Machine.")]
     private static partial Regex Emitter();
 
     [GeneratedRegex("\"((?:lock|leader|member|partitions|session|saga|subscription|event)-[a-z-]+)\"")]
