@@ -1,5 +1,6 @@
 using Actors.Sagas;
 using Actors.Tests.Support;
+using Actors.Tests.Telemetry;
 using static Actors.Tests.Sagas.Till;
 
 namespace Actors.Tests.Sagas;
@@ -155,7 +156,8 @@ public sealed class SameRequestTests(MoneyHost host) : IClassFixture<MoneyHost>
 
     [Theory]
     [InlineData("", "/pay/1 /refund")]
-    [InlineData("pause", "/pay/1 /pay/1 /refund")]
+    [InlineData("pause", "/pay/1 /refund")]
+    [InlineData("pause and reply", "/pay/1 /pay/1 /refund")]
     [InlineData("pause after", "/pay/1 /refund")]
     [InlineData("restart after", "/pay/1 /pay/1 /refund")]
     [InlineData("restart", "/pay/1 /pay/1 /refund")]
@@ -163,14 +165,22 @@ public sealed class SameRequestTests(MoneyHost host) : IClassFixture<MoneyHost>
     {
         await using var till = await OpenAsync(host, $"{{'name':'pay','forEach':'{{{{input.list}}}}',{OneAtATime},{Refund}}}");
         var gate = till.Hold();
-        var saga = await till.StartAsync(input: "{'list':[1,2,3]}");
+        using var traces = new TraceLog();
+        SagaHandle saga = null!;
+        await traces.RunAsync(async () => saga = await till.StartAsync(input: "{'list':[1,2,3]}"));
         await Eventually.HoldsAsync(() => till.Paths.Length == 1);
 
-        if (also == "pause")
+        if (also is "pause" or "pause and reply")
         {
             await ActAsync(saga, SagaVerb.Pause);
+            Assert.Single((await saga.DescribeAsync(Cancel)).Calls, call => call.IsInDoubt);
+        }
+
+        if (also == "pause and reply")
+        {
+            // A paused saga stores no result, so only the end of an attempt's span shows that the reply has arrived.
             gate.SetResult();
-            await ServiceSaga.UntilAsync(saga, found => found.Calls.Count(call => call.IsInDoubt) == 1);
+            await Eventually.HoldsAsync(() => traces.Spans.Any(span => span.GetTagItem("actors.saga.item") is 0));
         }
 
         if (also == "restart")
