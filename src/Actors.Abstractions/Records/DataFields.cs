@@ -22,14 +22,20 @@ internal static class DataFields
 
         // A property without a field of its own restores one that was written by hand; which one is unknown.
         var restoresOthers = restored.Except(fields.Select(NameOf), StringComparer.OrdinalIgnoreCase).Any();
-        var lostFields =
-            from field in fields
-            let mayHaveValue = !IsIgnored(field) || (storesFields && IsOmittedWhenEmpty(field))
-            where !restored.Contains(NameOf(field)) && mayHaveValue && !(restoresOthers && !field.IsPublic && !IsAutomatic(field))
-            where !(storesFields && MayBeComputedAgain(field, info))
-            where !(storesFields && restored.Count > 0 && HiddenFields.IsProbablyHarmless(field))
-            select Explain(field, storesFields);
+        var lostFields = fields.Where(IsLost).Select(field => Explain(field, storesFields));
         return storesFields ? ExplainHandWrittenSetters(info).Concat(lostFields) : lostFields;
+
+        bool IsLost(FieldInfo field)
+        {
+            if (restored.Contains(NameOf(field))) return false;
+
+            var isPrivateByHand = !field.IsPublic && !IsAutomatic(field);
+            if (restoresOthers && isPrivateByHand) return false;
+            if (!storesFields) return !IsIgnored(field);
+            if (IsIgnored(field) && !IsOmittedWhenEmpty(field)) return false;
+            if (MayBeComputedAgain(field, info)) return false;
+            return restored.Count == 0 || !HiddenFields.IsProbablyHarmless(field);
+        }
     }
 
     /// <summary>Returns one sentence for each property that a collection has besides its items, which JSON does not keep.</summary>

@@ -134,9 +134,7 @@ internal sealed class JsonRoundTrip
         List<string> lost = fault is null
             ? [.. DataFields.ExplainLost(info)]
             : [$"{place} is of the type {name}, which cannot be created from JSON. {fault}"];
-        var isOfLibrary = info.Type.Namespace?.StartsWith("System", StringComparison.Ordinal) is true
-            || (IsForSagas && fault is null && IsOpaque(info));
-        if (lost.Count > 0 && isOfLibrary)
+        if (lost.Count > 0 && IsOfLibrary(info, canBeCreated: fault is null))
         {
             _faults.Add($"{place} {NotRestored(info.Type)}");
             return;
@@ -144,13 +142,26 @@ internal sealed class JsonRoundTrip
 
         _faults.AddRange(lost);
         if (fault is not null) return;
-        foreach (var member in info.Properties)
+        foreach (var member in info.Properties.Where(NeedsVisit))
         {
-            if ((member.CustomConverter is null || SecretJson.IsSecret(member)) && !member.IsExtensionData && DataFields.IsRestored(member))
-            {
-                Visit(member.PropertyType, $"'{((System.Reflection.MemberInfo)member.AttributeProvider!).Name}' of {name}");
-            }
+            Visit(member.PropertyType, $"'{((System.Reflection.MemberInfo)member.AttributeProvider!).Name}' of {name}");
         }
+    }
+
+    /// <summary>Whether the serializer restores a member by the rules of its type. Only the converter of a secret does that too.</summary>
+    private static bool NeedsVisit(JsonPropertyInfo member)
+    {
+        if (member.IsExtensionData) return false;
+        if (!DataFields.IsRestored(member)) return false;
+        return member.CustomConverter is null || SecretJson.IsSecret(member);
+    }
+
+    /// <summary>Whether the user probably cannot change the type, so that advice about its members would not help.</summary>
+    private bool IsOfLibrary(JsonTypeInfo info, bool canBeCreated)
+    {
+        if (info.Type.Namespace?.StartsWith("System", StringComparison.Ordinal) is true) return true;
+        if (!IsForSagas) return false;
+        return canBeCreated && IsOpaque(info);
     }
 
     /// <summary>Whether a type keeps all its data private, and has no property that JSON sets.</summary>
