@@ -57,14 +57,15 @@ internal sealed class SagaJson
     internal static SagaJson Of(Type type) => Known.GetOrAdd(type, static type => new SagaJson(type));
 
     /// <summary>Writes the payload of a signal for its sender, as <see cref="ActorsJson.WriteRequest"/> writes a command.</summary>
+    /// <remarks>If its fields cannot be written, they are left out. A saga that reads the signal then refuses it.</remarks>
     internal static string WriteSignal(object payload)
     {
         ArgumentNullException.ThrowIfNull(payload);
-        return Of(payload.GetType()).TryWriteFields(payload) ?? ActorsJson.WriteRequest(payload);
+        return Of(payload.GetType()).Write(payload, plain: ActorsJson.Stored).Text;
     }
 
     /// <summary>Writes a value of the type. If its fields cannot be written, it leaves them out, and the value cannot be read.</summary>
-    internal string Write(object? value) => TryWriteFields(value) ?? JsonSerializer.Serialize(value, _type, ActorsJson.Options);
+    internal WrittenValue Write(object? value) => Write(value, plain: ActorsJson.Options);
 
     /// <summary>Reads a stored result or signal.</summary>
     /// <exception cref="JsonException">JSON cannot restore the type, or the text does not fit it.</exception>
@@ -118,6 +119,20 @@ internal sealed class SagaJson
         }
     }
 
+    private WrittenValue Write(object? value, JsonSerializerOptions plain)
+    {
+        if (!UsesFields) return new WrittenValue(JsonSerializer.Serialize(value, _type, plain));
+        try
+        {
+            return new WrittenValue(JsonSerializer.Serialize(value, _type, StoredWithFields));
+        }
+        catch (Exception exception)
+        {
+            // A field can hold a cycle, a stream or a getter that throws. The step is done, so only a reader of its result may fail.
+            return new WrittenValue(JsonSerializer.Serialize(value, _type, plain), exception);
+        }
+    }
+
     /// <summary>Writes a value that was read from a caller's text, with all that the caller has sent and without invented fields.</summary>
     private string Rewrite(string json, object? value, JsonSerializerOptions plain)
     {
@@ -133,18 +148,9 @@ internal sealed class SagaJson
     }
 
     private JsonNode? Parse(string json) => JsonNode.Parse(StoredJson.Modernize(json, _type, UsesFields));
-
-    private string? TryWriteFields(object? value)
-    {
-        if (!UsesFields) return null;
-        try
-        {
-            return JsonSerializer.Serialize(value, _type, StoredWithFields);
-        }
-        catch (Exception)
-        {
-            // A field can hold a cycle, a stream or a getter that throws. The step is done, so only a reader of its result may fail.
-            return null;
-        }
-    }
 }
+
+/// <summary>A result or a signal as JSON.</summary>
+/// <param name="Text">The JSON text.</param>
+/// <param name="FieldFault">Why the text lacks the value's fields; null if it has them.</param>
+internal readonly record struct WrittenValue(string Text, Exception? FieldFault = null);

@@ -278,8 +278,10 @@ internal sealed class SagaBlueprint<TInput>(
 
         // A client of an earlier release sends no fields. A refusal lets it send again, but only a reader needs the values.
         var isRead = Results.Find(signal) is { IsRead: true };
-        if (isRead && SagaJson.Of(type).FindMissingFields(json) is { } missing) throw new JsonException($"{missing} Send its fields.");
-        return payload;
+        if (!isRead || SagaJson.Of(type).FindMissingFields(json) is not { } missing) return payload;
+        throw new JsonException(
+            $"{missing} Send its fields. The .NET client leaves out all fields if JSON cannot write one of them, such as a cycle. "
+            + "Put [JsonIgnore] on such a field.");
     }
 
     private protected override string Explain(string what, string json, JsonException exception)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.Security;
 
 namespace Actors.Sagas;
@@ -42,10 +43,13 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
     public Func<IServiceProvider, CancellationToken, Task<string>>? Method { get; init; }
 
     /// <summary>As <see cref="Method"/>, and tells the method about its attempt.</summary>
-    internal Func<IServiceProvider, StepInvocation?, CancellationToken, Task<string>>? Invoke { get; init; }
+    internal Func<IServiceProvider, StepInvocation?, CancellationToken, Task<WrittenValue>>? Invoke { get; init; }
 
     /// <summary>The attempt in which the method is called.</summary>
     internal StepInvocation? Invocation { get; init; }
+
+    /// <summary>Gets the cause if the method's result is stored without its fields.</summary>
+    internal Action<Exception>? OnFieldsLeftOut { get; init; }
 
     /// <summary>How many calls of the step a silo makes at once; null if the step sets no limit.</summary>
     internal int? ConcurrencyMax { get; init; }

@@ -96,7 +96,7 @@ internal sealed record StepCommand<TInput>(
             var key = keyOf(context);
             if (callee.ValidateKey(key) is { } wrong) throw new InvalidOperationException(wrong.Detail);
 
-            async Task<string> InvokeAsync(IServiceProvider services, StepInvocation? invocation, CancellationToken cancellationToken)
+            async Task<WrittenValue> InvokeAsync(IServiceProvider services, StepInvocation? invocation, CancellationToken cancellationToken)
             {
                 var target = (TTarget)callee.Resolve(services, key);
                 var result = await method(target, context.During(invocation), cancellationToken).ConfigureAwait(false);
@@ -105,7 +105,8 @@ internal sealed record StepCommand<TInput>(
 
             return new SagaCommand(SagaCommand.MethodKind, key, "", "")
             {
-                Method = (services, cancellationToken) => InvokeAsync(services, invocation: null, cancellationToken),
+                Method = async (services, cancellationToken)
+                    => (await InvokeAsync(services, invocation: null, cancellationToken).ConfigureAwait(false)).Text,
                 Invoke = InvokeAsync,
             };
         })

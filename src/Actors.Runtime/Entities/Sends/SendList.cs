@@ -122,7 +122,7 @@ internal static class SendList
     private static string BodyOf(HandlerSend send)
     {
         var type = send.Message.GetType();
-        if (send.Signal is not null) return SagaJson.Of(type).Write(send.Message);
+        if (send.Signal is not null) return SagaJson.Of(type).Write(send.Message).Text;
         return JsonSerializer.Serialize(send.Message, type, ActorsJson.Options);
     }
 

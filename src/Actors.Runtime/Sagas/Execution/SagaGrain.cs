@@ -77,6 +77,7 @@ internal sealed class SagaGrain(
         var sender = new StepSender(this, Committer.Round, transport.TimeOf(Key), transport.LimitsOf(Key))
         {
             OnLateException = log.ThrewLate,
+            OnFieldsLeftOut = log.FieldsLeftOut,
         };
         _duties = new DutyRunner(Key, Committer, GrainFactory, logger);
         _driver = new SagaDriver(Key, Committer, registry, this, sender, log, LegacyStepReceipts.From(ServiceProvider), _duties);

@@ -29,11 +29,19 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
 
     internal void ThrewLate(Exception exception) => LogThrewLate(exception, key);
 
+    internal void FieldsLeftOut(string step, Exception exception) => LogFieldsLeftOut(exception, key, step);
+
     internal void ReceiptExpired(string step) => LogReceiptExpired(key, step);
 
     internal void Waiting(CallOutcome.Failed why) => LogWaiting(key, why.Code, why.Detail);
 
-    internal void Stuck(SagaState saga) => LogStuck(key, saga.Step ?? "", saga.LastError?.Code ?? "", saga.LastError?.Detail ?? "");
+    internal void Stuck(SagaState saga)
+    {
+        var step = saga.Step ?? "";
+        var code = saga.LastError?.Code ?? "";
+        var detail = saga.LastError?.Detail ?? "";
+        LogStuck(key, step, code, detail);
+    }
 
     internal void Interrupted(Exception exception) => LogFault(exception, key);
 
@@ -59,6 +67,12 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Saga '{Key}': a step's method failed after the saga had stopped waiting for it.")]
     private partial void LogThrewLate(Exception exception, RecordKey key);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Saga '{Key}': the result of step '{Step}' is stored without its public fields, because JSON cannot write one of them. "
+            + "A step that reads the result will wait with 'unreadable'. Put [JsonIgnore] on that field.")]
+    private partial void LogFieldsLeftOut(Exception exception, RecordKey key, string step);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -20,7 +20,11 @@ internal sealed class MethodSteps : StepTarget
 
     internal override Task<CommandReply> SendAsync(StepRequest request, StepSender sender, CancellationToken stopping)
     {
-        var command = request.Command with { Invocation = InvocationOf(request.Call, request.Command) };
+        var command = request.Command with
+        {
+            Invocation = InvocationOf(request.Call, request.Command),
+            OnFieldsLeftOut = fault => sender.OnFieldsLeftOut(request.Call.Step.Name, fault),
+        };
         return sender.SendStepAsync(request.Call, command, request.ToCall(), stopping);
     }
 

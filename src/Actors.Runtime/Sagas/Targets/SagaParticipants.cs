@@ -67,7 +67,8 @@ internal sealed class SagaParticipants(
             try
             {
                 var result = await command.Invoke!(scope.ServiceProvider, command.Invocation, cancellationToken).ConfigureAwait(false);
-                return new CommandReply.Done(result, Version: 0, Replayed: false);
+                if (result.FieldFault is { } fault) command.OnFieldsLeftOut?.Invoke(fault);
+                return new CommandReply.Done(result.Text, Version: 0, Replayed: false);
             }
             catch (StepRefusedException refused)
             {

@@ -17,6 +17,9 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     /// <summary>Gets what a method throws after the saga has stopped waiting for it.</summary>
     internal Action<Exception> OnLateException { get; init; } = static _ => { };
 
+    /// <summary>Gets the name of a step whose result is stored without its fields, and the cause.</summary>
+    internal Action<string, Exception> OnFieldsLeftOut { get; init; } = static (_, _) => { };
+
     internal static CommandReply HeldBack(string detail)
         => new CommandReply.Refused(new Refusal(ActorsErrorCode.Unavailable, detail) { Reason = SagaErrorCodes.HeldBack });
 
