@@ -56,7 +56,12 @@ internal sealed record MemberShape
     internal bool IsComputed => !IsRead && !IsNeverWritten;
 
     /// <summary>The form of its value; null if that is not read, or only its converter knows it.</summary>
-    internal JsonShape? Shape => IsRead && !HasConverter ? JsonShape.Of(Type, WithFields) : null;
+    internal JsonShape? Shape => IsRestored && !HasConverter ? JsonShape.Of(Type, WithFields) : null;
+
+    /// <summary>Whether reading sets or fills its value. Only the results and signals of sagas can have a filled member.</summary>
+    private bool IsRestored => IsRead || IsFilled;
+
+    private bool IsFilled => WithFields && IsPopulated && IsWritten;
 
     internal static MemberShape Of(JsonPropertyInfo member)
     {

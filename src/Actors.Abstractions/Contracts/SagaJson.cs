@@ -77,10 +77,8 @@ internal sealed class SagaJson
         if (!_needsComparison) return value;
 
         var restored = JsonSerializer.SerializeToNode(value, _type, Stored);
-        if (SentValues.FindUnrestored(JsonNode.Parse(current), restored, Shape) is not { } member) return value;
-        throw new JsonException(
-            $"{member} has no setter that restores it, and gets another value than was stored. "
-            + "Give it 'init', or [JsonIgnore] if no step needs it or it depends on the clock.");
+        if (SentValues.ExplainUnrestored(JsonNode.Parse(current), restored, Shape, Stored) is { } loss) throw new JsonException(loss);
+        return value;
     }
 
     /// <summary>Returns a caller's text in the form in which it is stored, with marked secrets. It invents no value for a field.</summary>

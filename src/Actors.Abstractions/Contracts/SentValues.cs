@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 
@@ -39,24 +40,29 @@ internal static class SentValues
         return hasChanged;
     }
 
-    /// <summary>Names the first property without a setter to which reading has given another value than was stored; null if none.</summary>
-    internal static string? FindUnrestored(JsonNode? stored, JsonNode? restored, JsonShape shape)
+    /// <summary>Explains the first member to which reading has given another value than was stored; null if there is none.</summary>
+    internal static string? ExplainUnrestored(JsonNode? stored, JsonNode? restored, JsonShape shape, JsonSerializerOptions options)
     {
         var lost =
             from pair in PairObjects(stored, restored, shape)
             from member in pair.Shape.MaybeUnrestored
             where pair.Sent.ContainsKey(member.Name)
-            where !IsSame(SecretNodes.Open(pair.Sent[member.Name]), SecretNodes.Open(pair.Written[member.Name]), member)
-            select $"'{member.CodeName}' of {pair.Shape.Name}";
+            where !IsSame(SecretNodes.Open(pair.Sent[member.Name]), SecretNodes.Open(pair.Written[member.Name]), member.Type, options)
+            select $"'{member.CodeName}' of {pair.Shape.Name} {ExplainDifference(member)}";
         return lost.FirstOrDefault();
     }
 
-    private static bool IsSame(JsonNode? stored, JsonNode? restored, MemberShape member)
+    private static string ExplainDifference(MemberShape member) => member.IsPopulated
+        ? "is populated, and gets another value than was stored. Remove Populate from it or its type, and give it 'init'."
+        : "has no setter that restores it, and gets another value than was stored. "
+            + "Give it 'init', or [JsonIgnore] if no step needs it or it depends on the clock.";
+
+    private static bool IsSame(JsonNode? stored, JsonNode? restored, Type type, JsonSerializerOptions options)
     {
         if (JsonNode.DeepEquals(stored, restored)) return true;
 
         // A response can spell a value in another way, such as a date.
-        var respelled = stored is null ? null : Rewriting.TryRewrite(stored, JsonShape.Of(member.Type));
+        var respelled = stored is null ? null : Rewriting.TryRewrite(stored, type, options);
         return respelled is not null && JsonNode.DeepEquals(respelled, restored);
     }
 

@@ -110,8 +110,12 @@ internal static class DataFields
     {
         if (member.ObjectCreationHandling is { } own) return own == JsonObjectCreationHandling.Populate;
         var ofType = member.DeclaringType.GetCustomAttribute<JsonObjectCreationHandlingAttribute>();
-        var isContainer = member.PropertyType != typeof(string) && member.PropertyType.IsAssignableTo(typeof(IEnumerable));
-        return isContainer && ofType?.Handling == JsonObjectCreationHandling.Populate;
+        if (ofType?.Handling != JsonObjectCreationHandling.Populate) return false;
+        if (member.PropertyType == typeof(string)) return false;
+        if (member.PropertyType.IsAssignableTo(typeof(IEnumerable))) return true;
+
+        // A computed property returns a new object each time, so only a property with a field of its own can be filled.
+        return !member.PropertyType.IsValueType && IsGetOnly((MemberInfo)member.AttributeProvider!);
     }
 
     // The compiler names the field of the property Total "<Total>k__BackingField".

@@ -28,6 +28,9 @@ internal static class HiddenFields
         if (field.IsPublic || DataFields.IsAutomatic(field)) return false;
         if (!DeservesWarning(field) || IsOfGenericType(field, typeof(Lazy<>))) return true;
 
+        // Such a field is usually a lock, but can be the value of a union.
+        if (field.FieldType == typeof(object) && field.IsInitOnly) return true;
+
         // A cache is null until it is needed.
         return !field.IsInitOnly && new NullabilityInfoContext().Create(field).ReadState != NullabilityState.NotNull;
     }
@@ -39,8 +42,7 @@ internal static class HiddenFields
 
         // Every Protobuf message has this field.
         if (field.Name == "_unknownFields") return false;
-        if (field.FieldType.IsAssignableTo(typeof(Delegate))) return false;
-        return field.FieldType != typeof(object) || !field.IsInitOnly;
+        return !field.FieldType.IsAssignableTo(typeof(Delegate));
     }
 
     /// <summary>Whether the field has [JsonIgnore], or the property that is named like it.</summary>

@@ -71,7 +71,7 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "Saga '{Key}': the result of step '{Step}' is stored without its public fields, because JSON cannot write one of them. "
-            + "A step that reads the result will wait with 'unreadable'. Put [JsonIgnore] on that field.")]
+            + "No later step can read their values. Put [JsonIgnore] on that field.")]
     private partial void LogFieldsLeftOut(Exception exception, RecordKey key, string step);
 
     [LoggerMessage(

@@ -42,7 +42,7 @@ internal static class ValueCheck
             if (SagaJson.Of(read.Type!) is not { Loss: null, HiddenField: { } hidden }) continue;
 
             var warning = $"A step reads '{read.Name}', but JSON does not restore the private field {hidden}. "
-                + "If it has data of its own, store that in a property with 'init'. If it is a cache, put [JsonIgnore] on it.";
+                + "If it has data of its own, store that in a property with 'init'. If it is a cache or a lock, put [JsonIgnore] on it.";
             yield return new ResultFinding(warning, IsFault: false);
         }
     }

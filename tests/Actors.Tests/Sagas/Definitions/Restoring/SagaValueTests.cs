@@ -116,7 +116,27 @@ public sealed class SagaValueTests
     public void A_value_that_changes_by_being_read_fails_its_reader()
     {
         Assert.Throws<SagaDataException>(() => Read<Boxed>("""{"id":"a","cents":900}"""));
-        Assert.Throws<SagaDataException>(() => Read<Prefilled>("""{"lines":[100,800]}"""));
+        Assert.Contains("Remove Populate", Assert.Throws<SagaDataException>(() => Read<Prefilled>("""{"lines":[100,800]}""")).Message);
+    }
+
+    [Fact]
+    public async Task A_populated_object_is_restored()
+        => Assert.Equal(900, Read<PopulatedPart>(await StoreAsync(new PopulatedPart { Total = { Cents = 900 } })).Total.Cents);
+
+    [Fact]
+    public void An_item_of_a_populated_list_can_omit_some_of_its_fields()
+    {
+        var (signal, _) = BlueprintOf<WaitsAndReads<Populated<Price>>>().ReadSignal("value", """{"lines":[{"cents":900}]}""");
+
+        Assert.Equal(900, Read<Populated<Price>>(signal).Lines[0].Cents);
+    }
+
+    [Fact]
+    public void A_signal_is_refused_if_an_item_of_a_populated_list_has_no_fields()
+    {
+        var (_, refusal) = BlueprintOf<WaitsAndReads<Populated<Price>>>().ReadSignal("value", """{"lines":[{}]}""");
+
+        Assert.Contains("lacks 'cents'", refusal?.Detail);
     }
 
     [Fact]
@@ -137,6 +157,8 @@ public sealed class SagaValueTests
     [Theory]
     [InlineData(typeof(Reads<Aggregate>), "'_lines' of Aggregate")]
     [InlineData(typeof(Reads<Cached>), "'_text' of Cached")]
+    [InlineData(typeof(Reads<Populated<Cached>>), "'_text' of Cached")]
+    [InlineData(typeof(Reads<Union>), "'_value' of Union")]
     public void A_silo_warns_of_a_private_field_that_may_have_data(Type saga, string field)
     {
         var registry = Register(saga);
@@ -166,7 +188,7 @@ public sealed class SagaValueTests
     [InlineData(typeof(Reads<Guarded>), "'Cents' of Guarded has a setter that is not public")]
     [InlineData(typeof(Reads<Estimate[]>), "'At' of Estimate is of the type Instant, which JSON cannot restore")]
     [InlineData(typeof(Reads<HandWritten>), "'Cents' of HandWritten has a setter that is not public")]
-    [InlineData(typeof(Reads<PopulatedGuards>), "'Cents' of Guarded has a setter that is not public")]
+    [InlineData(typeof(Reads<Populated<Guarded>>), "'Cents' of Guarded has a setter that is not public")]
     [InlineData(typeof(Reads<Summed>), "'_lines' of Summed is a field")]
     [InlineData(typeof(Reads<Basket>), "'Prices' of Basket cannot be set")]
     [InlineData(typeof(WaitsAndReads<Guarded>), "'Cents' of Guarded has a setter that is not public")]

@@ -131,7 +131,7 @@ internal sealed class Cached
 
 internal sealed class Observable
 {
-    private readonly object _gate = new();
+    private readonly Lock _gate = new();
 
     public event Action? Changed;
 
@@ -146,10 +146,32 @@ internal sealed class Observable
     }
 }
 
-internal sealed class PopulatedGuards
+internal sealed class Populated<T>
 {
     [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
-    public List<Guarded> Lines { get; } = [];
+    public List<T> Lines { get; } = [];
+}
+
+[JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
+internal sealed class PopulatedPart
+{
+    public Settable Total { get; } = new();
+}
+
+internal sealed class Price
+{
+    public long Cents;
+    public string? Currency;
+}
+
+/// <summary>Its field could also be a lock.</summary>
+internal sealed class Union
+{
+    private readonly object _value = 0L;
+
+    public string Id { get; init; } = "";
+
+    public long ToCents() => (long)_value;
 }
 
 [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
