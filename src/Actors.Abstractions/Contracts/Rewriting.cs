@@ -7,14 +7,11 @@ namespace Actors.Contracts;
 internal static class Rewriting
 {
     /// <summary>Returns a value as this build would write it; null if it cannot be read or written.</summary>
-    internal static JsonNode? TryRewrite(JsonNode stored, JsonShape shape) => TryRewrite(stored, shape.Type, ActorsJson.Stored);
-
-    /// <inheritdoc cref="TryRewrite(JsonNode, JsonShape)"/>
-    internal static JsonNode? TryRewrite(JsonNode stored, Type type, JsonSerializerOptions options)
+    internal static JsonNode? TryRewrite(JsonNode stored, JsonShape shape)
     {
         try
         {
-            return JsonSerializer.SerializeToNode(stored.Deserialize(type, options), type, options);
+            return JsonSerializer.SerializeToNode(stored.Deserialize(shape.Type, ActorsJson.Stored), shape.Type, ActorsJson.Stored);
         }
         catch (Exception)
         {

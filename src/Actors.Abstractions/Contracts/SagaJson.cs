@@ -41,7 +41,7 @@ internal sealed class SagaJson
     internal string? Loss { get; }
 
     /// <summary>Names a private field that may have data which JSON does not restore; null if none deserves a warning.</summary>
-    internal string? HiddenField => Shape.Reachable()
+    internal string? HiddenField => ShapesWithData()
         .SelectMany(shape => shape.HiddenFields)
         .Where(HiddenFields.DeservesWarning)
         .Select(hidden => $"'{hidden.Name}' of {TypeNames.Of(hidden.DeclaringType!)}")
@@ -77,7 +77,8 @@ internal sealed class SagaJson
         if (!_needsComparison) return value;
 
         var restored = JsonSerializer.SerializeToNode(value, _type, Stored);
-        if (SentValues.ExplainUnrestored(JsonNode.Parse(current), restored, Shape, Stored) is { } loss) throw new JsonException(loss);
+        var loss = SentValues.ExplainUnrestored(JsonNode.Parse(current), restored, Shape, (part, type) => Respell(part, type, origin));
+        if (loss is not null) throw new JsonException(loss);
         return value;
     }
 
@@ -117,6 +118,17 @@ internal sealed class SagaJson
         }
     }
 
+    /// <summary>Returns the forms of all parts that are restored, and of those that only a constructor sets.</summary>
+    private IEnumerable<JsonShape> ShapesWithData()
+    {
+        var restored = Shape.Reachable();
+        var constructed = restored
+            .SelectMany(shape => shape.Members)
+            .Where(member => member.IsSetOnlyByConstructor && !member.HasConverter)
+            .SelectMany(member => JsonShape.Of(member.Type, UsesFields).Reachable());
+        return restored.Concat(constructed);
+    }
+
     private WrittenValue Write(object? value, JsonSerializerOptions plain)
     {
         if (!UsesFields) return new WrittenValue(JsonSerializer.Serialize(value, _type, plain));
@@ -143,6 +155,23 @@ internal sealed class SagaJson
         var written = JsonNode.Parse(text);
         var hasChanged = SentValues.Keep(Parse(json), written, Shape);
         return hasChanged ? written!.ToJsonString(ActorsJson.Stored) : text;
+    }
+
+    /// <summary>
+    /// Reads a part of a value with all checks, and writes it again. A plain read would lose what the read of the whole has lost, and the
+    /// two would look equal.
+    /// </summary>
+    private JsonNode? Respell(JsonNode part, Type type, JsonOrigin origin)
+    {
+        try
+        {
+            return JsonSerializer.SerializeToNode(Of(type).Read(part.ToJsonString(), origin), type, Stored);
+        }
+        catch (JsonException)
+        {
+            // The comparison then reports the member that has this part.
+            return null;
+        }
     }
 
     private JsonNode? Parse(string json) => JsonNode.Parse(StoredJson.Modernize(json, _type, UsesFields));

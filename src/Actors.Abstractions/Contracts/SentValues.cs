@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 
@@ -7,6 +6,9 @@ namespace Actors.Contracts;
 /// <summary>Compares the text of a signal or a result with its type, which may not restore all of it.</summary>
 internal static class SentValues
 {
+    /// <summary>Returns a value as this build would write it; null if reading it as the type would lose anything.</summary>
+    internal delegate JsonNode? Respell(JsonNode value, Type type);
+
     /// <summary>Says where the first object lacks its fields; null if none does.</summary>
     internal static string? FindMissingFields(JsonNode? sent, JsonShape declared, string path)
     {
@@ -41,13 +43,13 @@ internal static class SentValues
     }
 
     /// <summary>Explains the first member to which reading has given another value than was stored; null if there is none.</summary>
-    internal static string? ExplainUnrestored(JsonNode? stored, JsonNode? restored, JsonShape shape, JsonSerializerOptions options)
+    internal static string? ExplainUnrestored(JsonNode? stored, JsonNode? restored, JsonShape shape, Respell respell)
     {
         var lost =
             from pair in PairObjects(stored, restored, shape)
             from member in pair.Shape.MaybeUnrestored
             where pair.Sent.ContainsKey(member.Name)
-            where !IsSame(SecretNodes.Open(pair.Sent[member.Name]), SecretNodes.Open(pair.Written[member.Name]), member.Type, options)
+            where !IsSame(SecretNodes.Open(pair.Sent[member.Name]), SecretNodes.Open(pair.Written[member.Name]), member.Type, respell)
             select $"'{member.CodeName}' of {pair.Shape.Name} {ExplainDifference(member)}";
         return lost.FirstOrDefault();
     }
@@ -57,12 +59,12 @@ internal static class SentValues
         : "has no setter that restores it, and gets another value than was stored. "
             + "Give it 'init', or [JsonIgnore] if no step needs it or it depends on the clock.";
 
-    private static bool IsSame(JsonNode? stored, JsonNode? restored, Type type, JsonSerializerOptions options)
+    private static bool IsSame(JsonNode? stored, JsonNode? restored, Type type, Respell respell)
     {
         if (JsonNode.DeepEquals(stored, restored)) return true;
 
         // A response can spell a value in another way, such as a date.
-        var respelled = stored is null ? null : Rewriting.TryRewrite(stored, type, options);
+        var respelled = stored is null ? null : respell(stored, type);
         return respelled is not null && JsonNode.DeepEquals(respelled, restored);
     }
 

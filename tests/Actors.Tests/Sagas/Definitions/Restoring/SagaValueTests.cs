@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Actors.Contracts;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
 using Microsoft.Extensions.DependencyInjection;
@@ -101,6 +102,24 @@ public sealed class SagaValueTests
         Assert.Contains("'Id' of Ticket has no setter", Assert.Throws<SagaDataException>(() => Read<Ticket[]>(result)).Message);
     }
 
+    [Theory]
+    [InlineData(typeof(Whole<Guarded>), """{"cents":900,"pin":null}""")]
+    [InlineData(typeof(Whole<Basket>), """{"prices":[900]}""")]
+    [InlineData(typeof(Whole<Settable>), """{"cents":900}""")]
+    [InlineData(typeof(Whole<Grant>), "{}")]
+    public void A_part_without_a_setter_is_not_read_as_empty(Type type, string part)
+    {
+        var stored = $$"""{"id":"a","part":{{part}}}""";
+
+        var failure = Assert.Throws<JsonException>(() => SagaJson.Of(type).Read(stored, JsonOrigin.Stored));
+
+        Assert.StartsWith("'Part' of Whole", failure.Message);
+    }
+
+    [Fact]
+    public void A_response_can_spell_a_computed_value_in_another_way()
+        => Assert.Equal(2031, Read<Dated>("""{"year":2031,"start":"2031-01-01T00:00:00.000Z"}""", isResponse: true).Start.Year);
+
     [Fact]
     public async Task A_value_in_a_private_field_is_not_read_as_empty()
     {
@@ -158,6 +177,7 @@ public sealed class SagaValueTests
     [InlineData(typeof(Reads<Aggregate>), "'_lines' of Aggregate")]
     [InlineData(typeof(Reads<Cached>), "'_text' of Cached")]
     [InlineData(typeof(Reads<Populated<Cached>>), "'_text' of Cached")]
+    [InlineData(typeof(Reads<Whole<Instant>>), "'_duration' of Instant")]
     [InlineData(typeof(Reads<Union>), "'_value' of Union")]
     public void A_silo_warns_of_a_private_field_that_may_have_data(Type saga, string field)
     {

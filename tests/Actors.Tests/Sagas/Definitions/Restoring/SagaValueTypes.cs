@@ -77,6 +77,20 @@ internal sealed record Ticket(long Cents)
     public Guid Id { get; } = Guid.NewGuid();
 }
 
+/// <summary>The constructor creates a part, which other code fills.</summary>
+internal sealed class Whole<TPart>(string id)
+    where TPart : new()
+{
+    public string Id { get; } = id;
+
+    public TPart Part { get; } = new();
+}
+
+internal sealed record Dated(int Year)
+{
+    public DateTimeOffset Start { get; } = new(Year, 1, 1, 0, 0, 0, TimeSpan.Zero);
+}
+
 internal sealed class Basket
 {
     public List<long> Prices { get; } = [];
