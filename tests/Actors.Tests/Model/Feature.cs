@@ -1,4 +1,5 @@
 using System.Reflection;
+using Actors.Feed;
 
 namespace Actors.Tests.Model;
 
@@ -31,6 +32,19 @@ internal abstract class Feature
     /// <summary>Called once, after the last node has stopped.</summary>
     internal virtual void CleanUp()
     {
+    }
+
+    /// <summary>Returns all kept events that a request selects. The limit of one read also counts the events that it skips.</summary>
+    protected async Task<List<FeedEvent>> ReadAllEventsAsync(ReadFeed request)
+    {
+        List<FeedEvent> events = [];
+        for (var batch = new FeedBatch([], "") { HasMore = true }; batch.HasMore;)
+        {
+            batch = await Client.Events.ReadAsync(request with { After = batch.Next });
+            events.AddRange(batch.Events);
+        }
+
+        return events;
     }
 }
 

@@ -23,13 +23,8 @@ internal sealed class Expiry : Feature
     {
         foreach (var coupon in _coupons.FindAll(coupon => World.Now - coupon.IssuedAt > TimeSpan.FromHours(11)))
         {
-            List<string> types = [];
-            for (var batch = new FeedBatch([], "") { HasMore = true }; batch.HasMore;)
-            {
-                batch = await Client.Events.ReadAsync(new ReadFeed { After = batch.Next, Prefix = coupon.Id, Limit = 1000 });
-                types.AddRange(batch.Events.Select(read => read.Type));
-            }
-
+            var events = await ReadAllEventsAsync(new ReadFeed { Prefix = coupon.Id });
+            var types = events.ConvertAll(read => read.Type);
             var isGone = await Client.Entities.DescribeAsync("coupon", coupon.Id) is null;
             var mayBeDeleted = World.Now - coupon.IssuedAt > TimeSpan.FromDays(7);
             var holds = isGone && (types is ["warned", "expired"] || (mayBeDeleted && types is [] or ["expired"]));

@@ -31,13 +31,9 @@ internal sealed class Purges : Feature
             text.AppendLine(await World.Host.Http.GetStringAsync($"/v1/{path}"));
         }
 
-        for (var batch = new FeedBatch([], "") { HasMore = true }; batch.HasMore;)
-        {
-            batch = await Client.Events.ReadAsync(new ReadFeed { After = batch.Next, Limit = 1000 });
-
-            // Sagas are records of their own, which must be purged themselves.
-            foreach (var read in batch.Events.Where(read => read.Kind != "saga/order")) text.AppendLine(read.Data);
-        }
+        // Sagas are records of their own, which must be purged themselves.
+        var events = await ReadAllEventsAsync(new ReadFeed());
+        foreach (var read in events.Where(read => read.Kind != "saga/order")) text.AppendLine(read.Data);
 
         var left = text.ToString().Split('\n').Where(line => _purged.Exists(line.Contains)).ToList();
         World.Require(left.Count == 0, "Purged text is gone", string.Join('\n', left));

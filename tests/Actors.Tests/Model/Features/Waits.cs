@@ -54,10 +54,10 @@ internal sealed class Waits : Feature
                 (false, false) => "no-signal: offered",
                 _ => "both answers were taken",
             };
-            var read = new ReadFeed { After = "", Kind = "saga/offer", Prefix = id, Types = ["offered", "sold"] };
-            var events = string.Join(' ', (await Client.Events.ReadAsync(read)).Events.Select(one => one.Type));
+            var read = new ReadFeed { Kind = "saga/offer", Prefix = id, Types = ["offered", "sold"] };
+            var events = string.Join(' ', (await ReadAllEventsAsync(read)).Select(one => one.Type));
             var actual = $"{saga.Error?.Code ?? WireNames.Of(saga.Status)}: {events}";
-            World.Require(actual == end, "Only one answer is taken, and each event is emitted once", $"{id} is {actual}: {end}");
+            World.Require(actual == end, "Only one answer is taken, and each event is emitted once", $"{id} is '{actual}', not '{end}'");
             foreach (var send in refused) await Client.Entities.ActOnTimerAsync("bidder", id, new ActOnTimer(send.Name, TimerVerb.Cancel));
         }
 
