@@ -1,4 +1,5 @@
 using Actors.Storage;
+using Actors.Storage.Postgres;
 using Actors.Tests.Support;
 using Npgsql;
 using static Actors.Tests.Storage.OpenStore;
@@ -9,6 +10,9 @@ namespace Actors.Tests.Storage;
 [SecondTier]
 public sealed class SafeguardTests(SharedPostgres postgres)
 {
+    private const string CountWaiting =
+        "select count(*) from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'";
+
     [Fact]
     public async Task A_commit_that_has_passed_its_guard_is_not_left_behind()
     {
@@ -26,8 +30,7 @@ public sealed class SafeguardTests(SharedPostgres postgres)
         await using var locking = new NpgsqlCommand("select from actors.record for share", holder);
         await locking.ExecuteNonQueryAsync(Cancel);
         var commit = slow.WriteAsync(key, "late");
-        const string isWaiting = "select count(*) from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'";
-        await Eventually.HoldsAsync(async () => await store.SqlAsync(0, isWaiting) == "1");
+        await Eventually.HoldsAsync(async () => await store.SqlAsync(0, CountWaiting) == "1");
 
         var refusal = await Record.ExceptionAsync(() => store.StepUntilAsync((view, _) => view[store.Ids[1]].Layout.Held.Count > 0));
         await hold.RollbackAsync(Cancel);
@@ -62,6 +65,32 @@ public sealed class SafeguardTests(SharedPostgres postgres)
         }
 
         Assert.Equal(version, (await store.Silo.Store.ReadAsync(Key(key), Cancel)).Record?.Version);
+    }
+
+    [Fact]
+    public async Task A_mover_writes_nothing_if_the_layout_has_changed_since_its_read()
+    {
+        await using var store = await GrowingStore.CreateAsync(postgres);
+        await store.Silo.WriteAsync(GrowingStore.MovedFirst().First());
+        await store.PlanAsync(PlanAction.Add, 1);
+        await store.StepUntilAsync((_, step) => step is MoveStep.Copy);
+        await store.StepAsync();
+        await store.Growth.CancelAsync(Cancel);
+        var (view, removal) = await store.StepUntilAsync((_, step) => step is MoveStep.Delete);
+
+        // Until this change is committed, the mover's read sees the old layout, and its write waits at the gate.
+        const string raiseVersion = $"update actors.meta set value = value::bigint + 1 where key = '{MetaKeys.LayoutVersion}'";
+        await using var changer = new NpgsqlConnection(store.Addresses[1] + ";Pooling=false");
+        await changer.OpenAsync(Cancel);
+        await using var change = await changer.BeginTransactionAsync(Cancel);
+        await using var changing = new NpgsqlCommand($"{CommitGate.Close}; {raiseVersion}", changer);
+        await changing.ExecuteNonQueryAsync(Cancel);
+        var late = store.Growth.Mover.RunAsync(view, removal, Cancel);
+        await Eventually.HoldsAsync(async () => await store.SqlAsync(1, CountWaiting) == "1");
+        await change.CommitAsync(Cancel);
+
+        await Assert.ThrowsAsync<LayoutChangedException>(() => late);
+        Assert.Equal("1", await store.SqlAsync(1, "select count(*) from actors.record"));
     }
 
     [Fact]
