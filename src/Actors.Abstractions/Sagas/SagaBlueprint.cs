@@ -15,7 +15,7 @@ public abstract class SagaBlueprint
     }
 
     /// <summary>The steps as data.</summary>
-    public SagaPlan Plan { get; }
+    public SagaPlan Plan { get; private set; }
 
     /// <summary>Everything that is wrong with the definition; empty if it can run.</summary>
     public ImmutableArray<string> Faults { get; }
@@ -113,6 +113,9 @@ public abstract class SagaBlueprint
             return ("", new Refusal(ActorsErrorCode.InvalidRequest, $"The payload of the signal '{signal}' is not valid. {exception.Message}"));
         }
     }
+
+    /// <summary>Gives the plan the defaults of 0.6. A silo calls this before it uses the blueprint.</summary>
+    internal void UseSafeDefaults() => Plan = DefaultRetries.MakeSafe(Plan);
 
     /// <summary>Returns a refusal if no step waits for the signal, or null.</summary>
     internal Refusal? ValidateSignal(string signal)

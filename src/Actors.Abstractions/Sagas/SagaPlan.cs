@@ -54,6 +54,9 @@ public sealed record SagaPlan
         }
     }
 
+    /// <summary>Whether the silo that executes the plan has selected the defaults of 0.6. It is not sent.</summary>
+    internal bool HasSafeDefaults { get; init; }
+
     /// <summary>Whether the saga has children, locks, computed times, waits for several signals, failures or events of its own.</summary>
     internal bool Composes => HasComputedDeadline || Steps.Any(step => step.Composes);
 
@@ -224,8 +227,8 @@ public sealed record SagaPlanStep
         Name = name,
         Class = stepClass,
         Timeout = SagaRetry.DefaultTimeout,
-        Retry = stepClass is SagaStepClass.Compensatable or SagaStepClass.Query ? SagaRetry.Brief : SagaRetry.Patient,
-        UndoRetry = SagaRetry.Patient,
+        Retry = DefaultRetries.Of(stepClass),
+        UndoRetry = DefaultRetries.Patient,
     };
 }
 

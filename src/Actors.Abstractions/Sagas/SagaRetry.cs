@@ -17,14 +17,22 @@ public sealed record SagaRetry
     internal static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>10 attempts within about a minute. For steps that can be undone: then the saga compensates.</summary>
-    public static SagaRetry Brief { get; } = new();
+    public static SagaRetry Brief { get; } = new() { Attempts = 10 };
 
     /// <summary>60 attempts over 26 to 52 minutes. For undos, and for steps that cannot be undone: then the saga is stuck.</summary>
     public static SagaRetry Patient { get; } = new() { Attempts = 60, DelayMax = TimeSpan.FromMinutes(1) };
 
     /// <summary>The number of attempts, including the first. 1 to 10,000. Default: 10.</summary>
     [Id(0)]
-    public int Attempts { get; init; } = 10;
+    public int Attempts
+    {
+        get;
+        init
+        {
+            field = value;
+            DeclaresAttempts = true;
+        }
+    } = 10;
 
     /// <summary>The delay after the first attempt. 1 ms to 30 days. Default: 0.2 s.</summary>
     [Id(1)]
@@ -45,6 +53,9 @@ public sealed record SagaRetry
     [Id(4)]
     public ImmutableArray<string> RetriedCodes { get; init; } = [];
 
+    /// <summary>Whether the definition has chosen the number of attempts. It is not part of the retry's value, and is not sent.</summary>
+    internal bool DeclaresAttempts { get; init; }
+
     /// <summary>Whether refusals are retried after delays that are too long for a doubt: services forget idempotency keys.</summary>
     internal bool SpansDays => DelayMax > SagaRules.DurationMax && !RetriedCodes.IsDefaultOrEmpty;
 
@@ -63,4 +74,12 @@ public sealed record SagaRetry
     [JsonIgnore, IgnoreDataMember]
     [Obsolete("Use RetriedCodes."), EditorBrowsable(EditorBrowsableState.Never)]
     public ImmutableArray<string> Codes { get => RetriedCodes; init => RetriedCodes = value; }
+
+    /// <inheritdoc/>
+    public bool Equals(SagaRetry? other) => other is not null && Values().Equals(other.Values());
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Values().GetHashCode();
+
+    private (int, TimeSpan, double, TimeSpan, ImmutableArray<string>) Values() => (Attempts, Delay, DelayFactor, DelayMax, RetriedCodes);
 }

@@ -26,6 +26,7 @@ internal static class KernelServices
         silo.Configure<SiloMessagingOptions>(options => options.MaxEnqueuedRequestsHardLimit = EnqueuedRequestsMax);
         silo.UseSiloMetadata(SiloMetadataItems.Create());
         silo.AddIncomingGrainCallFilter<ReminderPause>();
+        ActorsDefaults.AddTo(silo.Services);
         silo.Services.AddRecordStore();
         silo.Services.AddNearPlacement();
         silo.Services.AddSweeping();

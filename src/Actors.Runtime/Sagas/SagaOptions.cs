@@ -34,7 +34,7 @@ public sealed class SagaOptions
 
     /// <summary>
     /// Whether a 409 or 422 after an attempt in doubt counts as a refusal because of its wording, if the request declares no refusals. That
-    /// can be wrong, so turn it off once your requests declare theirs. Default: true.
+    /// can be wrong. Default: false with the defaults of 0.6, otherwise true.
     /// </summary>
     public bool GuessRefusals { get; set; } = true;
 
@@ -43,4 +43,7 @@ public sealed class SagaOptions
     /// again. It applies to new sagas that are kept for 100 days or more. At least 32 characters. Default: none, for random keys.
     /// </summary>
     public string? KeySecret { get; set; }
+
+    /// <summary>Whether the program has selected the defaults of 0.6.</summary>
+    internal bool HasSafeDefaults { get; set; }
 }

@@ -7,6 +7,7 @@ using Actors.Sagas.Targets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Actors.Sagas;
 
@@ -14,6 +15,8 @@ internal static class SagaServices
 {
     internal static IServiceCollection AddSagas(this IServiceCollection services)
     {
+        // This comes before the settings, which can replace a default.
+        services.AddOptions<SagaOptions>().Configure<IServiceProvider>((options, provider) => SetDefaults(options, AreSafe(provider)));
         services.AddActorsOptions<SagaOptions, SagaOptionsValidator>("Actors:Sagas");
         services.TryAddSingleton(RegistryFactory(services));
         services.TryAddSingleton(CreateRecordType);
@@ -26,6 +29,20 @@ internal static class SagaServices
         services.AddGrainService<SagaBuildService>();
         services.AddHostedService<StrandedSagaMonitor>();
         return services;
+    }
+
+    /// <summary>Creates the options without validating them, so that a wrong release is reported with the other faults.</summary>
+    private static bool AreSafe(IServiceProvider provider)
+    {
+        var defaults = new ActorsDefaults();
+        foreach (var source in provider.GetServices<IConfigureOptions<ActorsDefaults>>()) source.Configure(defaults);
+        return defaults.AreSafe;
+    }
+
+    private static void SetDefaults(SagaOptions options, bool areSafe)
+    {
+        options.HasSafeDefaults = areSafe;
+        options.GuessRefusals = !areSafe;
     }
 
     private static RecordType<SagaState> CreateRecordType(IServiceProvider provider)
@@ -51,7 +68,8 @@ internal static class SagaServices
             {
                 var classes = provider.GetServices<SagaDefinitionType>();
                 var logger = provider.GetService<ILogger<SagaRegistry>>();
-                return new SagaRegistry(classes, new SagaActivator(provider, services), new MissingTargets(provider), logger);
+                var activator = new SagaActivator(provider, services);
+                return new SagaRegistry(classes, activator, new MissingTargets(provider), logger, AreSafe(provider));
             }
             finally
             {

@@ -144,8 +144,8 @@ internal sealed class DefinitionReader
             Do = command?.Kind,
             Undo = undo?.Kind,
             Timeout = part["timeoutSeconds"]?.Seconds(TimeoutMin, DurationMax) ?? plan.Timeout,
-            Retry = ReadRetry(part["retry"], plan.Retry, command),
-            UndoRetry = ReadRetry(part["undoRetry"], plan.UndoRetry, undo),
+            Retry = RetryReader.Read(part["retry"], plan.Retry, code => ReadCode(code, command)),
+            UndoRetry = RetryReader.Read(part["undoRetry"], plan.UndoRetry, code => ReadCode(code, undo)),
             Parallelism = list is null ? null : part["parallelism"]?.Integer(1, ParallelismMax) ?? DefaultParallelism,
             ContinueOn = part["continueOn"]?.Items.Select(code => ReadRefusal(code, command)).ToImmutableArray(),
             Until = until?.Require("name").Name("signal name"),
@@ -164,21 +164,6 @@ internal sealed class DefinitionReader
         var code = ReadCode(part, command);
         if (command is not HttpCall request || !request.LeavesDoubt(code)) return code;
         throw part.Fault($"After '{code}' the request may have been executed. If not, add the status to 'refusedStatuses'.");
-    }
-
-    private static SagaRetry ReadRetry(DefinitionPart? part, SagaRetry usual, JsonCall? command)
-    {
-        if (part is null) return usual;
-        part.Allow("attempts", "delaySeconds", "delayFactor", "delayMaxSeconds", "retriedCodes");
-        var delay = part["delaySeconds"]?.Seconds(DelayMin, DelayMax) ?? usual.Delay;
-        return new SagaRetry
-        {
-            Attempts = part["attempts"]?.Integer(1, AttemptsMax) ?? usual.Attempts,
-            Delay = delay,
-            DelayFactor = part["delayFactor"]?.Number(1, DelayFactorMax) ?? usual.DelayFactor,
-            DelayMax = part["delayMaxSeconds"]?.Seconds(delay, DelayMax) ?? (delay > usual.DelayMax ? delay : usual.DelayMax),
-            RetriedCodes = [.. part["retriedCodes"]?.Items.Select(code => ReadCode(code, command)) ?? []],
-        };
     }
 
     private readonly record struct Place(string? Group, string? When, bool IsOtherwise, string? Hold)

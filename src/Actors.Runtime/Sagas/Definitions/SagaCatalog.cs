@@ -46,7 +46,12 @@ internal sealed partial class SagaCatalog(
     }
 
     /// <exception cref="DefinitionException">The document is not valid.</exception>
-    internal JsonBlueprint Read(string definition, int version, string document) => DefinitionReader.Read(definition, version, document, options.Value.Secrets);
+    internal JsonBlueprint Read(string definition, int version, string document)
+    {
+        var blueprint = DefinitionReader.Read(definition, version, document, options.Value.Secrets);
+        if (options.Value.HasSafeDefaults) blueprint.UseSafeDefaults();
+        return blueprint;
+    }
 
     /// <summary>Returns the warnings about a definition, and logs those that this silo has not logged yet.</summary>
     internal ImmutableArray<string> Announce(JsonBlueprint blueprint)

@@ -16,17 +16,21 @@ internal sealed partial class SagaRegistry
     private readonly Dictionary<SagaVersion, (Type Class, SagaBlueprint Blueprint)> _superseded = [];
     private readonly Lazy<ImmutableArray<SagaDefinitionDescription>> _descriptions;
     private readonly ILogger _logger;
+    private readonly bool _hasSafeDefaults;
 
     /// <param name="definitions">The classes.</param>
     /// <param name="activator">Creates them. Null: they need no services.</param>
     /// <param name="missing">Checks the targets of their steps. Null: they are not checked.</param>
     /// <param name="logger">Gets the exceptions of their code. Null: only their messages are kept.</param>
+    /// <param name="hasSafeDefaults">Whether the program has selected the defaults of 0.6.</param>
     public SagaRegistry(
         IEnumerable<SagaDefinitionType> definitions,
         SagaActivator? activator = null,
         MissingTargets? missing = null,
-        ILogger? logger = null)
+        ILogger? logger = null,
+        bool hasSafeDefaults = false)
     {
+        _hasSafeDefaults = hasSafeDefaults;
         _logger = logger ?? NullLogger.Instance;
         var faults = ImmutableArray.CreateBuilder<string>();
         foreach (var type in definitions.Select(definition => definition.Type).Distinct()) Add(type, activator, faults);
@@ -203,6 +207,7 @@ internal sealed partial class SagaRegistry
             return;
         }
 
+        if (_hasSafeDefaults) blueprint.UseSafeDefaults();
         blueprint.OnCheckFailed = exception => LogCheckFailed(_logger, exception, blueprint.Plan.Definition);
         faults.AddRange(blueprint.Faults.Select(fault => $"{saga} is invalid. {fault}"));
         faults.AddRange(

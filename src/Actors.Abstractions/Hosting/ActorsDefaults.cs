@@ -1,0 +1,42 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Actors.Hosting;
+
+/// <summary>
+/// The setting <c>Actors:Defaults</c>, which selects the defaults of a release. A program without it keeps those of 0.5.0, because it may
+/// rely on them. A better default never gets a setting of its own.
+/// </summary>
+internal sealed class ActorsDefaults
+{
+    internal const string Current = "0.6";
+    internal const string Released = "0.5";
+
+    /// <summary>The release as it was spelled, or null.</summary>
+    public string? Defaults { get; set; }
+
+    /// <summary>The release as its first two numbers; null if none is selected.</summary>
+    internal string? Release
+    {
+        get
+        {
+            if (string.IsNullOrWhiteSpace(Defaults)) return null;
+            var text = Defaults.Trim().Trim('"').TrimStart('v', 'V').Replace(',', '.');
+            return Version.TryParse(text, out var version) ? version.ToString(2) : text;
+        }
+    }
+
+    /// <summary>Whether the program has selected the defaults of 0.6.</summary>
+    internal bool AreSafe => Release == Current;
+
+    internal static void AddTo(IServiceCollection services) => services.AddActorsOptions<ActorsDefaults, Validator>("Actors");
+
+    private sealed class Validator : IValidateOptions<ActorsDefaults>
+    {
+        private const string Allowed = $"Use '{Current}' for the defaults of this release, or '{Released}' to keep the earlier ones.";
+
+        public ValidateOptionsResult Validate(string? name, ActorsDefaults options) => new SettingsCheck("Actors")
+            .Require(nameof(Defaults), options.Defaults, options.Release is null or Current or Released, Allowed)
+            .Result();
+    }
+}
