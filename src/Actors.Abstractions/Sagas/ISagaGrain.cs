@@ -135,11 +135,18 @@ public sealed record ActOnSaga
     public int? Item { get; init; }
 
     /// <summary>
-    /// With <see cref="SagaVerb.Retry"/>: the step that the saga is stuck at. The operator confirms that its calls in doubt were not
-    /// executed, and will not be. Null: they stay in doubt.
+    /// With <see cref="SagaVerb.Retry"/>: the step at which the saga is stuck or paused. The operator confirms that its calls in doubt
+    /// were not executed, and will not be. Null: they stay in doubt.
     /// </summary>
     [Id(8)]
     public string? NotExecuted { get; init; }
+
+    /// <summary>
+    /// With <see cref="NotExecuted"/>: whether the call is sent with a new idempotency key, because its service answers the old one with
+    /// a stored error. If the call was executed after all, it is then executed twice. Default: false.
+    /// </summary>
+    [Id(9)]
+    public bool NewKey { get; init; }
 
     [Obsolete("Use SagaRules.ReasonLengthMax."), EditorBrowsable(EditorBrowsableState.Never)]
     public const int ReasonLengthMax = SagaRules.ReasonLengthMax;

@@ -54,7 +54,12 @@ public class SagaContext<TInput>
     public string? RefusalOf<TResult>(StepResult<TResult> step) => RefusalOf(StepResult<TResult>.NameOf(step));
 
     /// <summary>Whether an earlier step was done and has a result.</summary>
-    public bool HasResult(string step) => Past.Results.ContainsKey(step);
+    /// <remarks>If an undo asks about its own step while that is in doubt, the saga first repeats the step.</remarks>
+    public bool HasResult(string step)
+    {
+        if (step == Past.InDoubt) throw new MissingResultException(step, $"It is unknown whether the step '{step}' was done.");
+        return Past.Results.ContainsKey(step);
+    }
 
     /// <summary>Whether an earlier step was done, or has taken the signal.</summary>
     public bool HasResult<TResult>(StepResult<TResult> step) => HasResult(StepResult<TResult>.NameOf(step));
@@ -148,6 +153,9 @@ public sealed record SagaContext(string Id, string Input, ImmutableDictionary<st
 
     /// <summary>How often the step of the command was refused and tried again.</summary>
     internal int Refusals { get; init; }
+
+    /// <summary>For an undo whose step or item is in doubt, the name of that step. Otherwise null.</summary>
+    internal string? InDoubt { get; init; }
 
     /// <summary>The codes of the refusals after which the saga went on, by step.</summary>
     internal ImmutableDictionary<string, string> Refused { get; init; } = [];

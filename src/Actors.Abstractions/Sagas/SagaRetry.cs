@@ -9,20 +9,23 @@ namespace Actors.Sagas;
 /// How often a command is tried, and how long the saga waits between two attempts. The delay begins with <see cref="Delay"/> and grows by
 /// <see cref="DelayFactor"/> up to <see cref="DelayMax"/>. Each delay of up to an hour is shortened at random by up to a half.
 /// With <see cref="RetriedCodes"/> and a <see cref="DelayMax"/> above an hour, the attempts and delays of a step apply to these refusals.
-/// Its other failures are retried in between as by <see cref="Patient"/>, so that a doubt does not last for days.
+/// Its other failures are retried in between after at most some minutes, so that a doubt does not last for days.
 /// </summary>
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaRetry")]
 public sealed record SagaRetry
 {
     internal static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>10 attempts within about a minute. For steps that can be undone: then the saga compensates.</summary>
+    /// <summary>10 attempts within about a minute. Before the pivot, the saga then compensates.</summary>
     public static SagaRetry Brief { get; } = new() { Attempts = 10 };
 
-    /// <summary>60 attempts over 26 to 52 minutes. For undos, and for steps that cannot be undone: then the saga is stuck.</summary>
+    /// <summary>60 attempts over 26 to 52 minutes. Before the pivot, the saga then compensates.</summary>
     public static SagaRetry Patient { get; } = new() { Attempts = 60, DelayMax = TimeSpan.FromMinutes(1) };
 
-    /// <summary>The number of attempts, including the first. 1 to 10,000. Default: 10.</summary>
+    /// <summary>
+    /// The number of attempts, including the first. 1 to 10,000. Default: 10. With the defaults of 0.6, that default counts only the
+    /// refusals in <see cref="RetriedCodes"/>: other failures are retried for hours, and then the saga is stuck.
+    /// </summary>
     [Id(0)]
     public int Attempts
     {

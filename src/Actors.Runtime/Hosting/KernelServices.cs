@@ -49,7 +49,7 @@ internal static class KernelServices
         ProcessTimeProvider.AddTo(services);
         services.AddOptions<Registrations>().ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<Registrations>, RegistrationValidator>());
-        services.AddHostedService<InstrumentsStartup>();
+        services.AddHostedService<InstrumentsStartup>().AddHostedService<DefaultsAdvice>();
         services.AddSingleton<ISiloStoppingHandler, LegacyStoppingHandlers>().AddSingleton<SiloEnding>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<SiloEnding>());
     }

@@ -44,7 +44,7 @@ internal static class SagaActionReceipts
     /// </summary>
     private static string NameOf(ActOnSaga action)
     {
-        var verb = WireNames.Of(action.Verb);
+        var verb = action.NewKey ? "retry-with-new-key" : WireNames.Of(action.Verb);
         var call = $"{action.Step ?? action.NotExecuted}{(action.Item is null ? "" : $"[{action.Item}]")}";
         return call.Length == 0 ? verb : $"{verb}/{call}";
     }

@@ -33,6 +33,8 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
 
     internal void ReceiptExpired(string step) => LogReceiptExpired(key, step);
 
+    internal void OldKey(string step) => LogOldKey(key, step);
+
     internal void Waiting(CallOutcome.Failed why) => LogWaiting(key, why.Code, why.Detail);
 
     internal void Stuck(SagaState saga)
@@ -79,6 +81,12 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         Message = "Saga '{Key}' continues at step '{Step}', whose receipt from before the upgrade may have expired. "
             + "The step or its undo may take effect twice, or the undo not at all. Check the step's target.")]
     private partial void LogReceiptExpired(RecordKey key, string step);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Saga '{Key}' repeats '{Step}', which has been in doubt for more than a day. Its target may have forgotten the key, and "
+            + "execute it twice. Check that there, and give the step a KeyLifetime.")]
+    private partial void LogOldKey(RecordKey key, string step);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Saga '{Key}' is waiting ({Code}): {Detail}")]
     private partial void LogWaiting(RecordKey key, string code, string detail);

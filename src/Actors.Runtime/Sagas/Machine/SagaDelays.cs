@@ -9,12 +9,16 @@ internal static class SagaDelays
     /// <summary>A signal can only end a delay that is stored, because only then does the record say that no call is in progress.</summary>
     internal static bool IsStored(TimeSpan delay, SagaPlanStep step) => delay >= StoredMin || step.Until is not null;
 
-    /// <summary>The retry that repeats a request.</summary>
-    internal static SagaRetry RetryOf(SagaPlan plan, SagaAttempt attempt)
+    /// <summary>The retry that repeats a request after a failure.</summary>
+    internal static SagaRetry RetryOf(SagaPlan plan, FailedAttempt failed)
     {
-        var step = plan.Steps[attempt.Step];
-        if (attempt.Undo) return step.UndoRetry;
-        return step.Retry.SpansDays ? SagaRetry.Patient : step.Retry;
+        var step = plan.Steps[failed.Attempt.Step];
+        var retry = failed.Attempt.Undo ? step.UndoRetry : step.Retry;
+        if (!failed.Attempt.Undo && retry.SpansDays) return plan.HasSafeDefaults ? DefaultRetries.Outage : DefaultRetries.Patient;
+        if (!plan.HasSafeDefaults || retry.DeclaresAttempts) return retry;
+
+        var isForOtherFailures = !retry.RetriedCodes.IsEmpty && !retry.RetriedCodes.Contains(failed.Failure.Code);
+        return isForOtherFailures ? DefaultRetries.Outage : retry;
     }
 
     /// <summary>The delay before the same request is sent again.</summary>
@@ -24,10 +28,11 @@ internal static class SagaDelays
     /// <param name="jitter">A random number from 0 to 1, which shortens the delay by up to a half.</param>
     internal static TimeSpan BeforeRepeat(SagaPlan plan, FailedAttempt failed, TimeSpan waited, double jitter)
     {
-        var retry = RetryOf(plan, failed.Attempt);
-        return failed.Failure.Kind.IsPending()
-            ? WhilePending(retry, waited, failed.Failure.RetryAfter)
-            : After(retry, failed.Attempt.Number, failed.Failure.RetryAfter, jitter);
+        var retry = RetryOf(plan, failed);
+        if (!failed.Failure.Kind.IsPending()) return After(retry, failed.Attempt.Number, failed.Failure.RetryAfter, jitter);
+
+        // A target that works on the request has no outage, so it is asked more often.
+        return WhilePending(ReferenceEquals(retry, DefaultRetries.Outage) ? SagaRetry.Patient : retry, waited, failed.Failure.RetryAfter);
     }
 
     /// <summary>The delay after a number of failures. One above an hour is a promise to somebody, so it has no jitter.</summary>

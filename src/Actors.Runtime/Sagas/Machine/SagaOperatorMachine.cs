@@ -20,7 +20,9 @@ internal static class SagaOperatorMachine
         if (before.LastAction == request.RequestId) return SagaDecisions.Keep(image);
         if (CheckVersion(before, request) is { } outdated) return SagaDecisions.Refuse(image, outdated);
         if (request.Verb == SagaVerb.Cancel && IsCancelled(before)) return SagaDecisions.Keep(image);
-        if (Check(before, context.KnownPlan, request.Verb) is { } refusal) return SagaDecisions.Refuse(image, refusal);
+        if (IsAboutToRetry(before, request)) return SagaDecisions.Keep(image);
+        if (CheckNotExecuted(context, before, request) is { } unsure) return SagaDecisions.Refuse(image, unsure);
+        if (Check(before, context.KnownPlan, request) is { } refusal) return SagaDecisions.Refuse(image, refusal);
         if (CheckStep(before, request) is { } elsewhere) return SagaDecisions.Refuse(image, elsewhere);
 
         var item = request.Verb == SagaVerb.MarkDone ? SagaLoops.CurrentItem(before) : null;
@@ -52,14 +54,36 @@ internal static class SagaOperatorMachine
         return new Refusal(ActorsErrorCode.PreconditionFailed, detail).With("version", $"{saga.Version}");
     }
 
+    /// <summary>A short delay is not stored. The next attempt is then in flight or seconds away, which is what a retry asks for.</summary>
+    private static bool IsAboutToRetry(SagaState saga, ActOnSaga request)
+    {
+        if (request is not { Verb: SagaVerb.Retry, Input: null, NotExecuted: null, NewKey: false }) return false;
+        return saga.Phase().HasDriver() && saga.LastError is not null;
+    }
+
+    /// <summary>What an operator has found at the target holds only if the saga has sent nothing since.</summary>
+    private static Refusal? CheckNotExecuted(DecisionContext context, SagaState saga, ActOnSaga request)
+    {
+        if (request.NotExecuted is null)
+        {
+            const string Rule = "A new key would execute a call twice if it was executed before. "
+                + "Look it up at its target. If it was not executed, use 'retry' with 'newKey' and the step in 'notExecuted'.";
+            return request.NewKey ? new Refusal(ActorsErrorCode.InvalidRequest, Rule) : null;
+        }
+
+        if (!saga.Phase().IsHalted())
+        {
+            const string Rule = "Only the step of a stuck or paused saga can be confirmed as not executed.";
+            return SagaDecisions.Conflict(saga, saga.IsFinal() ? Rule : $"{Rule} Pause it, and then look up the call at its target.");
+        }
+
+        if (context.InFlight.Requests is not [_, ..]) return null;
+        return SagaDecisions.Conflict(saga, "A call is still in progress. Wait for the step's timeout, and then look it up again.");
+    }
+
     /// <summary>Refuses an action that names another step or item than the current one. The operator has checked only that one.</summary>
     private static Refusal? CheckStep(SagaState saga, ActOnSaga request)
     {
-        if (request.NotExecuted is not null && saga.Phase() != SagaPhase.Stuck)
-        {
-            return SagaDecisions.Conflict(saga, "Only the step of a stuck saga can be confirmed as not executed.");
-        }
-
         var item = SagaLoops.CurrentItem(saga);
         var isOtherStep = (request.Step ?? request.NotExecuted ?? saga.Step) != saga.Step;
         var isOtherItem = (request.Item ?? item) != item;
@@ -77,15 +101,15 @@ internal static class SagaOperatorMachine
     }
 
     /// <summary>Returns why the action is not allowed now, or null. Only a pause and a termination need no plan.</summary>
-    private static Refusal? Check(SagaState saga, SagaPlan? plan, SagaVerb verb)
+    private static Refusal? Check(SagaState saga, SagaPlan? plan, ActOnSaga request)
     {
         var phase = saga.Phase();
-        return verb switch
+        return request.Verb switch
         {
             SagaVerb.Pause when !phase.ContinuesByItself() => Conflict("Only a saga that continues by itself can be paused."),
             SagaVerb.Terminate when phase == SagaPhase.Ended => Conflict("It has already ended."),
             SagaVerb.Resume when phase != SagaPhase.Paused => Conflict("Only a paused saga can be resumed."),
-            SagaVerb.Retry when phase is not (SagaPhase.Stuck or SagaPhase.Delayed)
+            SagaVerb.Retry when request.NotExecuted is null && phase is not (SagaPhase.Stuck or SagaPhase.Delayed)
                 => Conflict("Only a saga that is stuck, or waits for its next attempt, can be retried."),
             SagaVerb.Cancel when phase == SagaPhase.Ended
                 => NotCancellable($"The saga is {WireNames.Of(saga.Status)} and cannot be cancelled."),

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Actors.Upgrades;
 
 namespace Actors.Sagas;
 
@@ -31,8 +30,7 @@ internal static class SagaRepairs
         if (request.Input is not null && next.CheckSize() is { } full) return SagaDecisions.Refuse(context.Image, full);
 
         if (WaitsAgain(saga, context)) next = next with { CallSince = context.Now.Utc, WaitTime = null };
-        var isConfirmed = request.NotExecuted is not null || LegacyRetries.ConfirmsNotExecuted(saga);
-        if (isConfirmed) return ConfirmNotExecuted(context, next);
+        if (request.NotExecuted is not null) return ConfirmNotExecuted(context, next);
 
         // A deadline that has passed is dropped. It would make the saga compensate, and miss the steps that a restore has lost.
         var code = saga.LastError?.Code;

@@ -32,10 +32,10 @@ internal static class SagaTable
             Failed { Kind: Refused } refusal when ContinuesOn(refusal) => SagaMove.SkipRefused, // 7
 
             Failed { Kind: InProgress or HeldBack } => SagaMove.Repeat, // 8
-            Failed { Kind: Transient or Unanswered } when HasAttemptsLeft() => SagaMove.Repeat, // 9
+            Failed { Kind: Transient or Unanswered } failure when HasAttemptsLeft(failure) => SagaMove.Repeat, // 9
 
-            // A step that would have been tried for days does not end its saga unless its target has refused it.
-            Failed failure when step.Retry.SpansDays && IsMishap(failure) => SagaMove.GetStuck, // 10
+            // A fault is no decision against the step, so it does not end the saga.
+            Failed failure when IsMishap(failure) => SagaMove.GetStuck, // 10
             Failed { Kind: NeedsOperator or Replayed } => SagaMove.GetStuck, // 11
 
             // The request has failed for good.
@@ -53,11 +53,18 @@ internal static class SagaTable
             return SagaRequests.AwaitsUndoInDoubt(saga!, plan, attempt.Request);
         }
 
-        bool IsMishap(Failed failure) => failure switch
+        bool IsMishap(Failed failure)
         {
-            { Kind: Refused } => failure.IsUndeclared && !step.Retry.RetriedCodes.Contains(failure.Code),
-            _ => failure.Kind is Transient or Unanswered or Invalid,
-        };
+            if (!plan.HasSafeDefaults && !step.Retry.SpansDays) return false;
+            var isListed = step.Retry.RetriedCodes.Contains(failure.Code);
+            return failure.Kind switch
+            {
+                Refused => failure.IsUndeclared && !isListed,
+                Transient or Unanswered => step.Retry.SpansDays || !(isListed || step.Retry.DeclaresAttempts),
+                Undecidable => plan.HasSafeDefaults && failure.Code != SagaErrorCodes.InProgressExpired,
+                _ => failure.Kind == Invalid,
+            };
+        }
 
         // A refusal by the step's service proves that the saga did not pass the step before the restore: the service would have repeated
         // its success. A child's refusal proves nothing, because the restore has taken the child back too.
@@ -75,7 +82,7 @@ internal static class SagaTable
 
         bool ContinuesOn(Failed refusal) => !attempt.Undo && step.ContinueOn?.Contains(refusal.Code) is true;
 
-        bool HasAttemptsLeft() => attempt.Number < SagaDelays.RetryOf(plan, attempt).Attempts;
+        bool HasAttemptsLeft(Failed failure) => attempt.Number < SagaDelays.RetryOf(plan, new FailedAttempt(attempt, failure)).Attempts;
     }
 
     /// <summary>Returns the error with which an incident makes the saga stuck; null if the saga goes on.</summary>

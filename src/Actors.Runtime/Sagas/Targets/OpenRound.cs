@@ -12,9 +12,13 @@ internal sealed class OpenRound(Func<RecordImage<SagaState>> newest)
 {
     private ImmutableList<SagaRequest> _left = [];
     private CancellationTokenSource? _queue;
+    private TaskCompletionSource? _givenUp;
 
     /// <summary>Is cancelled when the requests that are queued for a slot should stop waiting.</summary>
     internal CancellationToken Interrupted => _queue?.Token ?? CancellationToken.None;
+
+    /// <summary>Completes when the saga no longer goes forward, so that the methods of its steps should stop.</summary>
+    internal Task GivenUp => (_givenUp ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
     /// <summary>Returns which requests have left without a stored outcome. Only an activation that has become the driver knows.</summary>
     internal InFlight InFlightOf(SagaState? saga)
@@ -35,11 +39,17 @@ internal sealed class OpenRound(Func<RecordImage<SagaState>> newest)
         finally
         {
             _queue = null;
+            _givenUp = null;
         }
     }
 
     /// <summary>Ends the waits for slots, because the saga has changed. Requests that have left continue.</summary>
-    internal void Interrupt() => _queue?.Cancel();
+    internal void Interrupt()
+    {
+        _queue?.Cancel();
+        if (_givenUp is null || newest().State is not { } saga) return;
+        if (saga.IsFinal() || saga.Direction == SagaDirection.Backward) _givenUp.TrySetResult();
+    }
 
     /// <summary>Whether the saga, with all decisions so far, still wants the call to be sent.</summary>
     internal bool IsWanted(StepCall call)

@@ -14,6 +14,9 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
     {
         if (call.Step.Class == SagaStepClass.Wait) return EndWait(call.State, call.Step);
 
+        // What a step without a change has found belongs to another caller.
+        if (call.UndoneRequest is RequestState.Done { Unchanged: true }) return NothingToUndo;
+
         var undoesDoubt = call.UndoneRequest is RequestState.InDoubt;
         var needsReceipt = call.Attempt.InDoubt || undoesDoubt;
         if (needsReceipt && call.ReceiptMayHaveExpired) return Expired(call, undoesDoubt);
@@ -30,14 +33,14 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
     private static CallOutcome.Failed Expired(StepCall call, bool undoesDoubt)
     {
         var isMade = StepCommands.Make(undoesDoubt ? call.Undone() : call, out var command) is null;
-        return StepFailures.Expired(call.Step, call.Attempt, undoesDoubt, isMade ? command.KeyLifetime : null);
+        return StepFailures.Expired(call.Step, call.Attempt, undoesDoubt, isMade ? call.LifetimeOf(command) : null);
     }
 
     /// <summary>Returns why a request that may have been executed must not be sent again, or null.</summary>
     private static CallOutcome.Failed? CheckRepeat(StepCall call, SagaCommand command, bool undoesDoubt)
     {
         var attempt = call.Attempt with { Undo = !call.IsForward };
-        if (call.HasOutlivedKey(command)) return StepFailures.Expired(call.Step, attempt, undoesDoubt, command.KeyLifetime);
+        if (call.HasOutlivedKey(command)) return StepFailures.Expired(call.Step, attempt, undoesDoubt, call.LifetimeOf(command));
         return RequestFingerprints.HasChanged(call, command) ? StepFailures.Changed(call.Step, attempt, undoesDoubt) : null;
     }
 
@@ -68,12 +71,11 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
 
     /// <summary>
     /// Whether the undo of a step that was done must name the step's receipt. From that, the target learns if the step changed nothing, so
-    /// that there is nothing to undo.
+    /// that there is nothing to undo. Only rows of earlier releases do not say that themselves.
     /// </summary>
     private bool AsksWhatWasChanged(StepCall call, SagaCommand command)
     {
         if (!call.Attempt.Undo) return false;
-        if (call.UndoneRequest is RequestState.Done { Unchanged: true }) return true;
         return legacyReceipts.DecidesUndo(call.State, call.Step, call.Now) && EntitySteps.SharesTarget(call, command);
     }
 
@@ -90,7 +92,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
     /// Undoes a step in doubt. If the undo's target cannot know what the step has changed, a repeat of it finds that out.
     /// </summary>
     private Task<CallOutcome> UndoDoubtAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
-        => StepTarget.Of(call.Step.Do!).RemedyOf(call, undo) switch
+        => RemedyOf(call, undo) switch
         {
             DoubtRemedy.Undo => SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping),
             DoubtRemedy.AskOtherHost => AskUndoAsync(call, HttpSteps.ToOtherHost(undo), stopping),
@@ -99,6 +101,19 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
             DoubtRemedy.RepeatAndUndo => RepeatAndUndoAsync(call, undo, stopping),
             _ => throw new UnreachableException("The target has no remedy for a doubt."),
         };
+
+    private static DoubtRemedy RemedyOf(StepCall call, SagaCommand undo)
+    {
+        // A method has no receipt of a request.
+        if (call.Step.Do == SagaCommand.HttpKind && undo.Kind != SagaCommand.HttpKind) return DoubtRemedy.Repeat;
+
+        var remedy = StepTarget.Of(call.Step.Do!).RemedyOf(call, undo);
+        if (!call.Blueprint.Plan.HasSafeDefaults) return remedy;
+
+        // Another host or service that does not know the code 'no-receipt' would undo what was never done.
+        var asksOther = remedy == DoubtRemedy.AskOtherHost || (remedy == DoubtRemedy.AskMethod && call.Undone().Callee != call.Callee);
+        return asksOther ? DoubtRemedy.Repeat : remedy;
+    }
 
     private async Task<CallOutcome> AskUndoAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
     {
@@ -139,6 +154,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
     private async Task<CallOutcome> SendAsync(StepRequest request, CancellationToken stopping)
     {
         if (!sender.IsWanted(request.Call)) return StepFailures.Withdrawn();
+        if (request.Call.Attempt.InDoubt && request.Call.HasOldKey(request.Command)) sender.OnOldKey(request.Call.Name);
         try
         {
             var target = StepTarget.Of(request.Command.Kind);

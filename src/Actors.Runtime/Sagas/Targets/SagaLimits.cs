@@ -24,6 +24,8 @@ internal class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> options
     /// <summary>The limit of an HTTP step that sets none.</summary>
     internal int RequestsMax => options.Value.ConcurrencyMax;
 
+    internal AbandonedAttempts Abandoned { get; } = new(time);
+
     internal CircuitBreaker BreakerOf(string destination) => _breakers.GetOrAdd(destination, _ => new CircuitBreaker(time));
 
     internal LargeBodySlot LargeBodySlotOf(string destination)

@@ -18,6 +18,9 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
     /// </summary>
     internal static readonly TimeSpan DoubtMax = DurableCommand.StepRetention - TimeSpan.FromDays(1);
 
+    /// <summary>How long a service or a method is trusted to remember a key, if the step does not say. Providers promise a day.</summary>
+    internal static readonly TimeSpan UsualKeyLifetime = TimeSpan.FromDays(1);
+
     /// <summary>The command, if it was already made. A definition that breaks its contract would make another one each time.</summary>
     internal SagaCommand? Command { get; init; }
 
@@ -87,9 +90,20 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
         }
     }
 
+    /// <summary>How long the target is trusted to remember the request's key; null if that is as long as receipts last.</summary>
+    internal TimeSpan? LifetimeOf(SagaCommand command)
+        => command.KeyLifetime ?? (Blueprint.Plan.HasSafeDefaults && HasOutsideKey(command) ? UsualKeyLifetime : null);
+
     /// <summary>Whether the service may have forgotten the request's key. A tenth of its lifetime is the margin for late calls.</summary>
     internal bool HasOutlivedKey(SagaCommand command)
-        => Step.Class != SagaStepClass.Query && Now - State.CallSince > command.KeyLifetime * 0.9;
+        => Step.Class != SagaStepClass.Query && Now - State.CallSince > LifetimeOf(command) * 0.9;
+
+    /// <summary>Whether the request has no known lifetime, and is older than most providers remember.</summary>
+    internal bool HasOldKey(SagaCommand command)
+    {
+        if (Step.Class == SagaStepClass.Query || !HasOutsideKey(command)) return false;
+        return LifetimeOf(command) is null && Now - State.CallSince > UsualKeyLifetime;
+    }
 
     /// <summary>The same for all attempts of the request.</summary>
     internal string RequestId
@@ -112,4 +126,6 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
         Attempt = Attempt with { Undo = false, InDoubt = true },
         Command = null,
     };
+
+    private static bool HasOutsideKey(SagaCommand command) => command.Kind is SagaCommand.HttpKind or SagaCommand.MethodKind;
 }

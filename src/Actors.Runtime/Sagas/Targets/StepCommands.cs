@@ -67,6 +67,7 @@ internal static class StepCommands
     {
         var context = StepContexts.Of(call.Id, call.State, call.Attempt.Item, call.Attempt.Undo);
         if (call.Blueprint is JsonBlueprint) return context;
+        if (call.UndoneRequest is RequestState.InDoubt) context = context with { InDoubt = call.Step.Name };
 
         var done = call.Blueprint.Plan.Steps.Where(step => context.Results.ContainsKey(step.Name)).ToList();
         var revealed = done

@@ -6,9 +6,6 @@ namespace Actors.Sagas.Targets;
 /// <summary>Makes the failures of attempts that have no reply, because the call threw an exception or was not made.</summary>
 internal static class StepFailures
 {
-    /// <summary>Begins the error of a doubt without a declared lifetime. Stored sagas have this text, so it must not change.</summary>
-    internal const string ReceiptExpired = "It was unknown for more than";
-
     internal const string NotWanted = "The request was not sent, because the saga has changed.";
 
     private const string DecideCondition = "For this saga, use 'mark-done' with the result true or false.";
@@ -69,7 +66,7 @@ internal static class StepFailures
         var call = NameRequestsInDoubt(step, attempt, undoesDoubt);
         var reason = keyLifetime is { } lifetime
             ? $"It is unknown whether {call} was executed, and that was too long ago for a key with a lifetime of {lifetime}."
-            : $"{ReceiptExpired} {StepCall.DoubtMax.TotalDays} days whether {call} was executed, "
+            : $"It was unknown for more than {StepCall.DoubtMax.TotalDays} days whether {call} was executed, "
                 + "and its target no longer has the receipt.";
         return Create(FailureKind.Undecidable, SagaErrorCodes.DoubtExpired, $"{reason} {AskOperator(step, undoesDoubt)}");
     }

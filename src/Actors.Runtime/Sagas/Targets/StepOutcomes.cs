@@ -10,6 +10,8 @@ internal static class StepOutcomes
     private const string NoRefusal = "An attempt may have been executed, so this does not count as a refusal. "
         + "If the response rules that out, declare it in the request's refused statuses or codes.";
 
+    private const string Undeclared = "If this response means that the service refuses the step, add it to the request's refused statuses.";
+
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromHours(1);
 
     internal static CallOutcome Of(CommandOutcome outcome, StepCall call)
@@ -24,6 +26,7 @@ internal static class StepOutcomes
         if (kind == FailureKind.NeedsOperator) return StepFailures.Create(kind, code, detail);
 
         if (kind.MayHaveRun() && IsExpected(code, call)) detail = $"{NoRefusal} {detail}";
+        else if (NeedsDeclaration(refused.Refusal, code, call)) detail = $"{detail} {Undeclared}";
         return StepFailures.Create(kind, code, detail) with
         {
             RetryAfter = RetryAfter(refused.Refusal),
@@ -69,6 +72,14 @@ internal static class StepOutcomes
     /// <summary>A query changes nothing, so its lost replies cannot contradict a refusal that it expects.</summary>
     private static bool HasDoubt(StepCall call)
         => call.Attempt.InDoubt && call.Step is not { Class: SagaStepClass.Query, ExpectsRefusals: true };
+
+    /// <summary>Such a status can come from a gateway or from an expired token, so it makes the saga stuck.</summary>
+    private static bool NeedsDeclaration(Refusal refusal, string code, StepCall call)
+    {
+        if (!call.Blueprint.Plan.HasSafeDefaults || call.Attempt.Undo) return false;
+        if (call.Kind != SagaCommand.HttpKind || refusal.Code != ActorsErrorCode.NotAllowed) return false;
+        return !call.Step.Retry.RetriedCodes.Contains(code) && call.Step.ContinueOn?.Contains(code) is not true;
+    }
 
     private static bool IsExpected(string code, StepCall call)
     {

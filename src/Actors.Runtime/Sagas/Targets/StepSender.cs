@@ -20,6 +20,9 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     /// <summary>Gets the name of a step whose result is stored without its fields, and the cause.</summary>
     internal Action<string, Exception> OnFieldsLeftOut { get; init; } = static (_, _) => { };
 
+    /// <summary>Gets the name of a request in doubt that is repeated, although its target may have forgotten its key.</summary>
+    internal Action<string> OnOldKey { get; init; } = static _ => { };
+
     internal static CommandReply HeldBack(string detail)
         => new CommandReply.Refused(new Refusal(ActorsErrorCode.Unavailable, detail) { Reason = SagaErrorCodes.HeldBack });
 
@@ -57,22 +60,51 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     /// <exception cref="TimeoutException">There is no reply in time.</exception>
     internal Task<CommandReply> SendAsync(
         StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
-        => round.TryLeave(step) ? CallAsync(command, call, timeout, stopping) : Task.FromResult(HeldBack(StepFailures.NotWanted));
+    {
+        if (!round.TryLeave(step)) return Task.FromResult(HeldBack(StepFailures.NotWanted));
+
+        var takesTurns = command.Kind == SagaCommand.MethodKind && step.Blueprint.Plan.HasSafeDefaults;
+        if (takesTurns && limits is not null) return CallMethodAsync(step, command, call, timeout, stopping);
+        return CallAsync(command, call, timeout, method: null, stopping);
+    }
 
     /// <summary>
     /// Sends a claim to its lock. A claim is in the saga's row before it is sent, so it is no request that can be in doubt.
     /// </summary>
     /// <exception cref="TimeoutException">There is no reply in time.</exception>
     internal Task<CommandReply> SendClaimAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
-        => CallAsync(command, call, timeout, stopping);
+        => CallAsync(command, call, timeout, method: null, stopping);
 
-    private async Task<CommandReply> CallAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
+    /// <summary>Calls a method when no earlier attempt of it, or of the step that it undoes, runs in this process.</summary>
+    private async Task<CommandReply> CallMethodAsync(
+        StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
+    {
+        var abandoned = limits!.Abandoned;
+        var givenUp = step.IsForward ? round.GivenUp : null;
+        if (step.UndoneRequest is RequestState.InDoubt) await abandoned.JoinAsync(step.Undone().RequestId, timeout, stopping);
+        if (await abandoned.JoinAsync(step.RequestId, timeout, stopping) is { } late) return late;
+        if (givenUp is { IsCompleted: true }) return Cancelled();
+        return await CallAsync(command, call, timeout, new MethodCall(step.RequestId, givenUp), stopping);
+    }
+
+    private static CommandReply.Refused Cancelled()
+    {
+        const string Detail = "The method has stopped, because its saga was cancelled. It is unknown whether it was executed.";
+        return new CommandReply.Refused(new Refusal(ActorsErrorCode.OutcomeUnknown, Detail) { Reason = SagaErrorCodes.CallFailed });
+    }
+
+    private async Task<CommandReply> CallAsync(
+        SagaCommand command, CommandCall call, TimeSpan timeout, MethodCall? method, CancellationToken stopping)
     {
         using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var answer = host.SendAsync(command, call, abandoned.Token);
         try
         {
-            return await answer.WaitAsync(timeout, time, stopping);
+            var waiting = answer.WaitAsync(timeout, time, stopping);
+
+            // The saga still waits for the method, because only its end can tell whether there is something to undo.
+            if (method?.GivenUp is { } givenUp && await Task.WhenAny(waiting, givenUp) == givenUp) await abandoned.CancelAsync();
+            return await waiting;
         }
         catch (TimeoutException) when (!answer.IsFaulted && IsDebugged())
         {
@@ -80,14 +112,24 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         }
         catch (TimeoutException)
         {
-            _ = ReportLateExceptionAsync(command, answer);
+            Abandon();
             await abandoned.CancelAsync();
             throw;
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            _ = ReportLateExceptionAsync(command, answer);
+            Abandon();
             throw;
+        }
+        catch (OperationCanceledException) when (abandoned.IsCancellationRequested)
+        {
+            return Cancelled();
+        }
+
+        void Abandon()
+        {
+            _ = ReportLateExceptionAsync(command, answer);
+            if (method is not null) limits!.Abandoned.Add(method.RequestId, answer);
         }
     }
 
@@ -98,4 +140,7 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         if (answer.Exception?.InnerException is not { } caught) return;
         if (MethodSteps.FindThrown(command, caught) is { } thrown) OnLateException(thrown);
     }
+
+    /// <summary>The attempt of a method, and what signals its token before the timeout.</summary>
+    private sealed record MethodCall(string RequestId, Task? GivenUp);
 }

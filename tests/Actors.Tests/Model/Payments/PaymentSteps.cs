@@ -59,10 +59,7 @@ internal sealed class PaymentSteps(PaymentWorld world)
         var sagas = await world.ListAsync();
         foreach (var payment in world.Payments.Where(payment => !payment.WasRestored))
         {
-            // For a doubt that is older than any receipt, it is the operator's word too.
-            var saga = sagas[payment.Id];
-            var isRecent = world.Now - saga.StartedAt < TimeSpan.FromDays(80);
-            if (saga.Status == SagaStatus.Stuck && isRecent) await TryAsync(world.HandleOf(payment).RetryAsync());
+            if (sagas[payment.Id].Status == SagaStatus.Stuck) await TryAsync(world.HandleOf(payment).RetryAsync());
         }
     }
 

@@ -17,7 +17,11 @@ internal sealed class PaymentWorld : IAsyncDisposable
     private ActorsTestHost _host = null!;
     private Action? _whileDown;
 
-    private PaymentWorld(TestPaymentProvider provider) => (Provider, Build) = (provider, new PaymentBuild(provider.Url));
+    private PaymentWorld(TestPaymentProvider provider, string defaults)
+        => (Provider, Build, Defaults) = (provider, new PaymentBuild(provider.Url), defaults);
+
+    /// <summary>The release whose defaults the host selects.</summary>
+    internal string Defaults { get; }
 
     internal TestPaymentProvider Provider { get; }
 
@@ -39,9 +43,9 @@ internal sealed class PaymentWorld : IAsyncDisposable
 
     private TestClock Clock => (TestClock)_host.Services.GetRequiredService<TimeProvider>();
 
-    internal static async Task<PaymentWorld> StartAsync()
+    internal static async Task<PaymentWorld> StartAsync(string defaults)
     {
-        var world = new PaymentWorld(await TestPaymentProvider.StartAsync());
+        var world = new PaymentWorld(await TestPaymentProvider.StartAsync(), defaults);
         world._host = await ActorsTestHost.StartAsync(world.Configure, world.ConfigureSilo);
         return world;
     }
@@ -151,7 +155,7 @@ internal sealed class PaymentWorld : IAsyncDisposable
     private void Configure(ActorsBuilder actors)
     {
         Interlocked.Exchange(ref _whileDown, null)?.Invoke();
-        actors.UseSqlite(Store.Live);
+        actors.UseDefaults(Defaults).UseSqlite(Store.Live);
         actors.Services.AddSingleton(Build);
         actors.Services.AddSingleton<ILoggerProvider>(new BreachLog(Breaches.Enqueue));
         PaymentClasses.AddTo(actors);

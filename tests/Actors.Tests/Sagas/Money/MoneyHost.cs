@@ -19,7 +19,7 @@ public class MoneyHost : IAsyncLifetime
     private protected virtual (string Name, string Value) Option => ("GuessRefusals", "false");
 
     public async ValueTask InitializeAsync() => Node = await ActorsTestHost.StartAsync(
-        actors => actors.AddSaga<Purchase>().AddSaga<Payout>().AddSaga<Booking>().AddSaga<Tally>(),
+        actors => Configure(actors.AddSaga<Purchase>().AddSaga<Payout>().AddSaga<Booking>().AddSaga<Tally>()),
         silo =>
         {
             silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
@@ -44,6 +44,10 @@ public class MoneyHost : IAsyncLifetime
     }
 
     internal Task RestoreAsync(TimeSpan lost = default) => RestoreAsync(Node, lost);
+
+    private protected virtual void Configure(ActorsBuilder actors)
+    {
+    }
 
     public sealed record Sale(string Service, string[] Payees);
 

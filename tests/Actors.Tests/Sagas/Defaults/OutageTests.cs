@@ -1,0 +1,142 @@
+using Actors.Sagas;
+using static Actors.Tests.Sagas.ScriptedHost;
+using static Actors.Tests.Sagas.Till;
+
+namespace Actors.Tests.Sagas;
+
+/// <summary>With the defaults of 0.6, only a refusal, a cancellation, a deadline or declared attempts make a saga compensate.</summary>
+[Collection(nameof(SafeHost))]
+public sealed class OutageTests(SafeHost host)
+{
+    private const string Undo = "'undo':{'url':'SERVICE/refund'},'timeoutSeconds':60";
+
+    private static readonly TimeSpan Minutes = TimeSpan.FromMinutes(5);
+
+    [Fact]
+    public async Task An_outage_of_an_hour_only_delays_a_saga()
+    {
+        var end = host.Now + TimeSpan.FromHours(1);
+        var saga = await host.StartAsync<Plain>("charge", (_, _) => host.Now < end ? throw new IOException("Down.") : Task.CompletedTask);
+
+        var found = await host.PassUntilAsync(saga, Minutes, one => one.IsFinal);
+
+        Assert.Equal(SagaStatus.Completed, found.Status);
+        Assert.DoesNotContain("refund", host.Methods.CallsOf(saga.Id));
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task A_provider_that_is_down_for_an_hour_delays_fifty_orders_and_cancels_none()
+    {
+        await using var till = await OpenAsync(host, $"{{'name':'pay','do':{{'url':'SERVICE/pay'}},{Undo}}},{Ship}");
+        var end = host.Now + TimeSpan.FromHours(1);
+        till.Service.Answer = (_, http) => ServiceSaga.ReplyAsync(http, host.Now < end ? 503 : 200, "{}");
+        var orders = await Task.WhenAll(Enumerable.Range(0, 50).Select(number => till.StartAsync($"order-{number}")));
+
+        foreach (var order in orders)
+        {
+            Assert.Equal(SagaStatus.Completed, (await host.PassUntilAsync(order, Minutes, one => one.IsFinal)).Status);
+        }
+
+        Assert.Equal(50, till.Paths.Count(path => path == "/ship"));
+        Assert.DoesNotContain("/refund", till.Paths);
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task A_saga_is_stuck_when_an_outage_outlasts_its_attempts()
+    {
+        var saga = await host.StartAsync<Plain>("charge", (_, _) => throw new IOException("Down."));
+
+        var found = await host.PassUntilAsync(saga, Minutes, one => one.Status != SagaStatus.Running);
+
+        Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.CallFailed), (found.Status, found.Error?.Code));
+        Assert.Equal(Enumerable.Repeat("charge", 200), host.Methods.CallsOf(saga.Id));
+    }
+
+    [Fact]
+    public async Task Declared_attempts_make_a_saga_compensate()
+    {
+        await using var till = await OpenAsync(host, $"{{'name':'pay','do':{{'url':'SERVICE/pay'}},{Undo},'retry':{{'attempts':1}}}}");
+        till.Answer((503, ""));
+
+        Assert.Equal(SagaStatus.Compensated, (await EndAsync(await till.StartAsync())).Status);
+        Assert.Equal(["/pay", "/refund"], till.Paths);
+    }
+
+    [Fact]
+    public async Task Declared_delays_alone_do_not_end_a_saga()
+    {
+        const string Retry = "'retry':{'delaySeconds':0.001,'delayMaxSeconds':0.001}";
+        await using var till = await OpenAsync(host, $"{{'name':'pay','do':{{'url':'SERVICE/pay'}},{Undo},{Retry}}}");
+        till.Answer([.. Enumerable.Repeat((500, ""), 12)]);
+
+        var found = await host.PassUntilAsync(await till.StartAsync(), Minutes, one => one.IsFinal);
+
+        Assert.Equal(SagaStatus.Completed, found.Status);
+    }
+
+    [Fact]
+    public async Task A_retried_refusal_keeps_its_own_attempts()
+    {
+        var saga = await host.StartAsync<Funded>("charge", (_, _) => throw new StepRefusedException("no-funds", "The wallet is empty."));
+
+        Assert.Equal((SagaStatus.Compensated, "no-funds"), await EndAsync(saga));
+        Assert.Equal(10, host.Methods.CallsOf(saga.Id).Length);
+    }
+
+    [Fact]
+    public async Task A_step_that_retries_a_refusal_outlasts_an_outage()
+    {
+        var calls = 0;
+        var saga = await host.StartAsync<Funded>("charge", (_, _) => ++calls <= 12 ? throw new IOException("Down.") : Task.CompletedTask);
+
+        Assert.Equal(SagaStatus.Completed, (await host.PassUntilAsync(saga, Minutes, one => one.IsFinal)).Status);
+    }
+
+    [Theory]
+    [InlineData(401, "", SagaStatus.Stuck)]
+    [InlineData(404, "", SagaStatus.Stuck)]
+    [InlineData(402, ",'refusedStatuses':[402]", SagaStatus.Compensated)]
+    [InlineData(409, "", SagaStatus.Compensated)]
+    public async Task Only_the_status_of_a_refusal_makes_a_saga_compensate(int status, string declared, SagaStatus expected)
+    {
+        await using var till = await OpenAsync(host, $"{{'name':'pay','do':{{'url':'SERVICE/pay'{declared}}},{Undo}}}");
+        till.Answer((status, ""));
+
+        var found = await ServiceSaga.RestAsync(await till.StartAsync());
+
+        Assert.Equal(expected, found.Status);
+        Assert.Equal(expected == SagaStatus.Stuck, found.Error!.Detail.Contains("refused statuses", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_bug_in_a_definition_undoes_nothing()
+    {
+        var saga = await host.StartAsync<Buggy>("charge", (_, _) => Task.CompletedTask);
+
+        Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.DefinitionFailed), await EndAsync(saga));
+        Assert.Equal(["charge"], host.Methods.CallsOf(saga.Id));
+    }
+
+    [Fact]
+    public async Task A_key_without_a_lifetime_is_trusted_for_a_day()
+    {
+        await using var till = await OpenAsync(host, $"{{'name':'pay','class':'pivot','do':{{'url':'SERVICE/pay'}},{Once}}}");
+        till.Answer((504, ""));
+        var saga = await till.StartAsync();
+        await EndAsync(saga);
+        await host.Node.AdvanceAsync(TimeSpan.FromDays(2));
+
+        for (var i = 0; i < 2; i++)
+        {
+            await ActAsync(saga, SagaVerb.Retry);
+            Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.DoubtExpired), await EndAsync(saga));
+        }
+
+        Assert.Equal(["/pay"], till.Paths);
+        await ActAsync(saga, SagaVerb.Retry, notExecuted: "pay");
+        Assert.Equal(SagaStatus.Completed, (await EndAsync(saga)).Status);
+    }
+
+}

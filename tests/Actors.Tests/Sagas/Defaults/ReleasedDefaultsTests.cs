@@ -1,0 +1,74 @@
+using Actors.Hosting;
+using Actors.Sagas;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using static Actors.Tests.Sagas.ScriptedHost;
+using static Actors.Tests.Sagas.Till;
+
+namespace Actors.Tests.Sagas;
+
+/// <summary>A program that selects no defaults keeps the released ones, and is told of the others.</summary>
+[Collection(nameof(ScriptedHost))]
+public sealed class ReleasedDefaultsTests(ScriptedHost host)
+{
+    [Fact]
+    public async Task An_outage_makes_a_saga_compensate()
+    {
+        var saga = await host.StartAsync<Plain>("charge", (_, _) => throw new IOException("Down."));
+
+        var found = await host.PassUntilAsync(saga, TimeSpan.FromMinutes(1), one => one.IsFinal);
+
+        Assert.Equal(SagaStatus.Compensated, found.Status);
+        Assert.Equal([.. Enumerable.Repeat("charge", 10), "refund"], host.Methods.CallsOf(saga.Id));
+    }
+
+    [Fact]
+    public async Task A_bug_in_a_definition_makes_a_saga_compensate()
+        => Assert.Equal(SagaStatus.Compensated, (await EndAsync(await host.StartAsync<Buggy>("charge", (_, _) => Task.CompletedTask))).Status);
+
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData("", 1)]
+    [InlineData("0.5", 0)]
+    [InlineData("0.6", 0)]
+    public async Task The_log_has_one_line_unless_defaults_are_selected(string? release, int lines)
+    {
+        using var log = new WarningLog();
+        using var loggers = LoggerFactory.Create(logging => logging.AddProvider(log));
+        var advice = new DefaultsAdvice(Options.Create(Read(release)), loggers.CreateLogger<DefaultsAdvice>());
+
+        await advice.StartAsync(Cancel);
+
+        Assert.Equal(lines, log.With("Actors:Defaults").Count);
+    }
+
+    [Theory]
+    [InlineData("0.6")]
+    [InlineData("0.6.0")]
+    [InlineData(" v0.6 ")]
+    [InlineData("0,6")]
+    [InlineData("\"0.6\"")]
+    public void A_release_has_several_spellings(string release) => Assert.True(Read(release).AreSafe);
+
+    [Theory]
+    [InlineData("0.7")]
+    [InlineData("latest")]
+    [InlineData("true")]
+    public void An_unknown_release_is_refused(string release)
+    {
+        var refusal = Assert.Throws<OptionsValidationException>(() => Read(release));
+
+        Assert.Contains($"Actors:Defaults is '{release}'. Use '0.6'", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static ActorsDefaults Read(string? release)
+    {
+        var settings = new ConfigurationBuilder().AddInMemoryCollection([new("Actors:Defaults", release)]).Build();
+        var services = new ServiceCollection().AddSingleton<IConfiguration>(settings);
+        ActorsDefaults.AddTo(services);
+        using var provider = services.BuildServiceProvider();
+        return provider.GetRequiredService<IOptions<ActorsDefaults>>().Value;
+    }
+}
