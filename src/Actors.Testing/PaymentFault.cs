@@ -20,4 +20,10 @@ public enum PaymentFault
 
     /// <summary>A gateway answers 401. The provider does not see the request.</summary>
     Unauthorized = 5,
+
+    /// <summary>The request is not executed, and gets 500. So does every repeat with its key.</summary>
+    StoredError = 6,
+
+    /// <summary>The request is executed, but gets 500. So does every repeat with its key.</summary>
+    StoredErrorAfterExecution = 7,
 }

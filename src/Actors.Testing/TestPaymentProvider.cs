@@ -1,5 +1,6 @@
 using System.Net;
 using Actors.Outbound;
+using Actors.Sagas;
 using Actors.Testing.Payments;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -13,7 +14,7 @@ namespace Actors.Testing;
 /// A payment provider on a free loopback port. It keeps its own books, so a test can check what a saga has really charged.
 /// <c>POST /charges</c> takes a <c>reference</c> of your choice and an <c>amount</c>, and returns the charge's <c>id</c>.
 /// <c>POST /refunds</c> takes that id as <c>charge</c>, or the <c>reference</c>. Both read JSON, forms, and the header
-/// <c>Idempotency-Key</c>. The code of an error is at <c>error.code</c>.
+/// <see cref="KeyHeader"/>. The outcome of a 200 is at <c>status</c>, and the code of an error is at <c>error.code</c>.
 /// </summary>
 /// <example>
 /// <code>
@@ -58,6 +59,27 @@ public sealed class TestPaymentProvider : IAsyncDisposable
         set => _processor.StoresRefusals = value;
     }
 
+    /// <summary>Whether a decline has the HTTP status 200 instead of 402. Its <c>status</c> is "failed". Default: false.</summary>
+    public bool DeclinesWith200
+    {
+        get => _processor.DeclinesWith200;
+        set => _processor.DeclinesWith200 = value;
+    }
+
+    /// <summary>The header that has the idempotency key. A request without it is always executed. Default: "Idempotency-Key".</summary>
+    public string KeyHeader
+    {
+        get;
+        set
+        {
+            ArgumentException.ThrowIfNullOrWhiteSpace(value);
+            field = value;
+        }
+    } = HttpCommand.DefaultKeyHeader;
+
+    /// <summary>Whether a stored response is repeated with the header <c>Idempotent-Replayed: true</c>. Default: true.</summary>
+    public bool MarksReplays { get; set; } = true;
+
     internal PaymentNetwork Network { get; }
 
     /// <summary>Starts a provider with empty books.</summary>
@@ -82,7 +104,7 @@ public sealed class TestPaymentProvider : IAsyncDisposable
         silo.Services.AddSingleton<IHostedService>(services => _clock.Follow(services.GetRequiredService<TimeProvider>()));
     }
 
-    /// <summary>Declines the next charges of a reference with 402.</summary>
+    /// <summary>Declines the next charges of a reference, with 402 unless <see cref="DeclinesWith200"/> is set.</summary>
     /// <param name="reference">The reference of the charges.</param>
     /// <param name="times">How many. Default: 1.</param>
     /// <param name="code">The error's code. Default: <c>card_declined</c>.</param>
@@ -92,6 +114,26 @@ public sealed class TestPaymentProvider : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfNegative(times);
         ArgumentException.ThrowIfNullOrEmpty(code);
         _processor.Decline(reference, times, code);
+    }
+
+    /// <summary>
+    /// Answers the next charge of a reference with the <c>status</c> "pending". It moves no money until <see cref="Settle"/>, and a refund
+    /// cancels it. A repeat with its key gets "pending" also after that.
+    /// </summary>
+    public void Defer(string reference)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(reference);
+        _processor.Defer(reference);
+    }
+
+    /// <summary>Decides the oldest pending charge of a reference. The provider sends no webhook: the test signals its saga.</summary>
+    /// <param name="reference">The reference of the charge.</param>
+    /// <param name="succeeds">Whether the money moves. Otherwise the charge counts as declined.</param>
+    /// <exception cref="InvalidOperationException">No charge of the reference is pending.</exception>
+    public void Settle(string reference, bool succeeds)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(reference);
+        _processor.Settle(reference, succeeds);
     }
 
     /// <summary>Gives each of the next requests of a reference one fault. Repeats and refunds count as requests.</summary>
@@ -124,7 +166,7 @@ public sealed class TestPaymentProvider : IAsyncDisposable
 
     private async Task HandleAsync(HttpContext http)
     {
-        var request = await PaymentRequest.ReadAsync(http.Request).ConfigureAwait(false);
+        var request = await PaymentRequest.ReadAsync(http.Request, KeyHeader).ConfigureAwait(false);
         if (await Network.SendAsync(request).WaitAsync(http.RequestAborted).ConfigureAwait(false) is not { } response)
         {
             http.Abort();
@@ -133,6 +175,7 @@ public sealed class TestPaymentProvider : IAsyncDisposable
 
         http.Response.StatusCode = response.Status;
         http.Response.ContentType = response.ContentType;
+        if (response.IsReplay && MarksReplays) http.Response.Headers["Idempotent-Replayed"] = "true";
         await http.Response.WriteAsync(response.Body, http.RequestAborted).ConfigureAwait(false);
     }
 }

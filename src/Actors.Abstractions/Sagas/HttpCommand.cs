@@ -7,6 +7,7 @@ namespace Actors.Sagas;
 /// <c>Idempotency-Key</c>, until the response says what has happened: 2xx that the step was done, 409 and 422 that it was refused and changed nothing. After 202 and
 /// 425 the service still works on it. After 408, 429, 5xx and no response it is unknown.
 /// After an attempt in doubt, a 409 or 422 is a refusal only if it is declared as one; see <see cref="RefusedCodes"/>.
+/// If the service can also refuse with 200, declare its <see cref="DoneCodes"/>.
 /// </summary>
 /// <param name="Method">The HTTP method.</param>
 /// <param name="Address">The absolute address. It needs https and a public host, unless the setting <c>Actors:Outbound:Allow</c> contains the host.</param>
@@ -20,11 +21,18 @@ namespace Actors.Sagas;
 /// </example>
 public sealed record HttpCommand(string Method, string Address, object? Body = null)
 {
+    internal const string DefaultKeyHeader = "Idempotency-Key";
+
     /// <summary>
-    /// More headers, such as Authorization. They are not stored. An <c>Idempotency-Key</c> of 1 to 255 printable ASCII characters replaces
-    /// the generated one, so a saga that runs again after a restore repeats no effect. Default: none.
+    /// More headers, such as Authorization. They are not stored. A key of 1 to 255 printable ASCII characters in <see cref="KeyHeader"/>
+    /// replaces the generated one, so a saga that runs again after a restore repeats no effect. Default: none.
     /// </summary>
     public ImmutableDictionary<string, string> Headers { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>
+    /// The header from which the service reads the idempotency key, such as "PayPal-Request-Id". Default: "Idempotency-Key".
+    /// </summary>
+    public string KeyHeader { get; init; } = DefaultKeyHeader;
 
     /// <summary>Whether the body, an object, is sent as <c>application/x-www-form-urlencoded</c>. Default: false.</summary>
     public bool IsForm { get; init; }
@@ -32,24 +40,37 @@ public sealed record HttpCommand(string Method, string Address, object? Body = n
     /// <summary>More statuses that mean done, such as 202 for "queued", or 404 in an undo. Default: none.</summary>
     public IReadOnlyList<int> DoneStatuses { get; init; } = [];
 
+    /// <summary>
+    /// The codes at <see cref="DoneCodePath"/> with which a 2xx response means done, such as "succeeded". Any other 2xx response is a
+    /// refusal if it has one of the <see cref="RefusedCodes"/>, and otherwise leaves the request in doubt. Default: none.
+    /// </summary>
+    public IReadOnlyList<string> DoneCodes { get; init; } = [];
+
+    /// <summary>
+    /// Where a 2xx response has its outcome, such as "status" or "resultCode". The value can be a string, a number or a boolean.
+    /// Set it together with <see cref="DoneCodes"/>. Default: null.
+    /// </summary>
+    public string? DoneCodePath { get; init; }
+
     /// <summary>Statuses that mean that no attempt was or will be executed, such as 402. Default: none.</summary>
     public IReadOnlyList<int> RefusedStatuses { get; init; } = [];
 
     /// <summary>
-    /// Codes that make a refusal final after an attempt in doubt. A response with another code then leaves the doubt.
-    /// Default: none, and the setting <c>Actors:Sagas:GuessRefusals</c> decides whether a 409 or 422 is judged by its wording.
+    /// Codes that mean that no attempt was or will be executed. They are read at <see cref="RefusalCodePath"/>, and in a 2xx response also
+    /// at <see cref="DoneCodePath"/>. Default: none.
     /// </summary>
     public IReadOnlyList<string> RefusedCodes { get; init; } = [];
 
     /// <summary>
     /// Where a refusal has its code, such as "error.code" or "errors.0.code". The code is taken in the service's own spelling.
-    /// Default: null, the member <c>code</c>.
+    /// If a success has a code there too, declare <see cref="DoneCodes"/>. Default: null, the member <c>code</c>.
     /// </summary>
     public string? RefusalCodePath { get; init; }
 
     /// <summary>
-    /// How long the service remembers an <c>Idempotency-Key</c>. A request in doubt is repeated for nine tenths of that time. Then the saga
-    /// is stuck with <see cref="SagaErrorCodes.DoubtExpired"/>. 1 s to 3,650 days. Default: null, and it is repeated for 89 days.
+    /// How long the service remembers an idempotency key. A request in doubt is repeated for nine tenths of that time. Then the saga is
+    /// stuck with <see cref="SagaErrorCodes.DoubtExpired"/>. 1 s to 3,650 days. Default: null, for a day with the defaults of 0.6, and
+    /// otherwise 89 days.
     /// </summary>
     public TimeSpan? KeyLifetime { get; init; }
 

@@ -66,6 +66,8 @@ internal sealed class PaymentNetwork(PaymentProcessor processor)
                     return Broken;
                 case PaymentFault.Unauthorized:
                     return Task.FromResult<PaymentResponse?>(PaymentResponse.Unauthorized);
+                case PaymentFault.StoredError or PaymentFault.StoredErrorAfterExecution:
+                    return Task.FromResult<PaymentResponse?>(processor.Process(request, sent.Fault));
                 default:
                     return Task.FromResult<PaymentResponse?>(processor.Process(request));
             }

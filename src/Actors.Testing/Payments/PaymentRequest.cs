@@ -15,12 +15,13 @@ internal sealed record PaymentRequest(
     internal const string Charge = "POST /charges";
     internal const string Refund = "POST /refunds";
 
-    internal string? Key => Headers.GetValueOrDefault("Idempotency-Key");
+    /// <summary>The idempotency key; null if the header that the provider reads is missing.</summary>
+    internal string? Key { get; private init; }
 
     /// <summary>What a repeat must have in common with the first request.</summary>
     internal string Fingerprint => $"{Route}{Query} {JsonSerializer.Serialize(Members)}";
 
-    internal static async Task<PaymentRequest> ReadAsync(HttpRequest request)
+    internal static async Task<PaymentRequest> ReadAsync(HttpRequest request, string keyHeader)
     {
         using var reader = new StreamReader(request.Body);
         var body = await reader.ReadToEndAsync(request.HttpContext.RequestAborted).ConfigureAwait(false);
@@ -28,7 +29,10 @@ internal sealed record PaymentRequest(
         foreach (var (name, value) in request.HasFormContentType ? ReadForm(body) : ReadJson(body)) members[name] = value;
 
         var headers = request.Headers.ToDictionary(header => header.Key, header => $"{header.Value}", StringComparer.OrdinalIgnoreCase);
-        return new PaymentRequest($"{request.Method} {request.Path}", $"{request.QueryString}", headers, members);
+        return new PaymentRequest($"{request.Method} {request.Path}", $"{request.QueryString}", headers, members)
+        {
+            Key = headers.GetValueOrDefault(keyHeader),
+        };
     }
 
     internal string? Member(string name) => Members.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;

@@ -108,6 +108,65 @@ public sealed class TestPaymentProviderTests : IAsyncLifetime
         Assert.Equal(["200 ch_1", "200 ch_1"], [await slow, await ChargeAsync("a")]);
     }
 
+    [Theory]
+    [InlineData(true, "200 card_declined")]
+    [InlineData(false, "200 ch_1")]
+    public async Task A_decline_with_200_is_stored_like_any_other(bool stores, string repeat)
+    {
+        (_provider.DeclinesWith200, _provider.StoresRefusals) = (true, stores);
+        _provider.Decline("order");
+
+        Assert.Equal(["200 card_declined", repeat], [await ChargeAsync("a"), await ChargeAsync("a")]);
+    }
+
+    [Theory]
+    [InlineData(PaymentFault.StoredError, 0)]
+    [InlineData(PaymentFault.StoredErrorAfterExecution, 1)]
+    public async Task A_stored_500_answers_its_key_and_no_other(PaymentFault fault, int executed)
+    {
+        _provider.Inject("order", fault);
+
+        Assert.Equal(["500 api_error", "500 api_error"], [await ChargeAsync("a"), await ChargeAsync("a")]);
+        Assert.Equal(executed, Books.Charges);
+        Assert.Equal($"200 ch_{executed + 1}", await ChargeAsync("b"));
+    }
+
+    [Fact]
+    public async Task A_key_in_the_wrong_header_is_ignored()
+    {
+        _provider.KeyHeader = "PayPal-Request-Id";
+
+        Assert.Equal(["200 ch_1", "200 ch_2"], [await ChargeAsync("a"), await ChargeAsync("a")]);
+    }
+
+    [Fact]
+    public async Task A_pending_charge_is_replayed_as_pending_after_it_has_succeeded()
+    {
+        _provider.Defer("order");
+        await ChargeAsync("a");
+        Assert.Equal(new PaymentBooks { Pending = 1 }, Books);
+        _provider.Settle("order", succeeds: true);
+
+        var body = JsonContent.Create(new { Reference = "order", Amount = 900 });
+        using var request = TestHttp.CreateRequest(HttpMethod.Post, $"{_provider.Url}/charges", body, ("Idempotency-Key", "a"));
+        using var repeat = await _http.SendAsync(request, Cancel);
+
+        Assert.Equal("pending", (string?)(await repeat.Content.ReadFromJsonAsync<JsonNode>(Cancel))!["status"]);
+        Assert.Equal(["true"], repeat.Headers.GetValues("Idempotent-Replayed"));
+        Assert.Equal(new PaymentBooks { Charges = 1, Balance = 900 }, Books);
+    }
+
+    [Fact]
+    public async Task A_refund_cancels_a_pending_charge()
+    {
+        _provider.Defer("order");
+        await ChargeAsync("a");
+
+        Assert.Equal("200 re_ch_1", await PostAsync("refunds", "b", JsonContent.Create(new { Charge = "ch_1" })));
+        Assert.Throws<InvalidOperationException>(() => _provider.Settle("order", succeeds: true));
+        Assert.Equal(new PaymentBooks(), Books);
+    }
+
     private Task<string> ChargeAsync(string key, long amount = 900)
         => PostAsync("charges", key, JsonContent.Create(new { Reference = "order", Amount = amount }));
 
