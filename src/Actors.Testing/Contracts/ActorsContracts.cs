@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Actors.Records;
 using Actors.Testing.Contracts;
 
 namespace Actors.Testing;
@@ -8,8 +9,8 @@ namespace Actors.Testing;
 public static class ActorsContracts
 {
     /// <summary>
-    /// Compares the states, commands, replies, events, and the inputs and results of sagas with a recorded contract. A change that keeps
-    /// stored data readable is recorded in the file, unless the environment variable <c>CI</c> is set. Commit the file.
+    /// Compares the states, commands, replies, events, and the steps, inputs, results and signals of sagas with a recorded contract. A
+    /// change that keeps stored data readable is recorded in the file, unless the environment variable <c>CI</c> is set. Commit the file.
     /// </summary>
     /// <example>
     /// <code>
@@ -21,35 +22,44 @@ public static class ActorsContracts
     /// <param name="path">The contract's file, relative to the source file that calls this method.</param>
     /// <param name="sourceFile">The compiler sets it.</param>
     /// <exception cref="ActorsContractException">
-    /// A type cannot read what was stored, and the message says what to declare. Or the file is missing or invalid, or outdated in CI.
+    /// A type cannot read what was stored, or the steps of a saga have changed without a new version. The message says what to do. Or the
+    /// file is missing or invalid, or outdated in CI. Or a saga class cannot be built, which is reported once.
     /// </exception>
     public static void Verify(Assembly assembly, string path, [CallerFilePath] string sourceFile = "")
+        => VerifyAssembly(assembly, path, sourceFile, services: null);
+
+    /// <summary>As the other overload, for saga classes that use their services in the constructor or while they add their steps.</summary>
+    /// <param name="assembly">The assembly with the entities and sagas.</param>
+    /// <param name="path">The contract's file, relative to the source file that calls this method.</param>
+    /// <param name="services">Has what the constructors of the saga classes ask for.</param>
+    /// <param name="sourceFile">The compiler sets it.</param>
+    /// <inheritdoc cref="Verify(Assembly, string, string)" path="/exception"/>
+    public static void Verify(Assembly assembly, string path, IServiceProvider services, [CallerFilePath] string sourceFile = "")
     {
-        ArgumentNullException.ThrowIfNull(assembly);
-        ArgumentException.ThrowIfNullOrWhiteSpace(path);
-        var ci = Environment.GetEnvironmentVariable("CI");
-        var isCi = !string.IsNullOrEmpty(ci) && ci != "0" && !ci.Equals("false", StringComparison.OrdinalIgnoreCase);
-        Verify(assembly.GetTypes(), ContractFile.Locate(path, sourceFile), mayRecord: !isCi);
+        ArgumentNullException.ThrowIfNull(services);
+        VerifyAssembly(assembly, path, sourceFile, services);
     }
 
-    internal static void Verify(IReadOnlyCollection<Type> types, ContractFile file, bool mayRecord)
+    internal static void Verify(IReadOnlyCollection<Type> types, ContractFile file, bool mayRecord, IServiceProvider? services = null)
     {
-        var roots = ContractRoots.Find(types);
+        var sagas = SagaClasses.Build(types, services);
+        var roots = ContractRoots.Find(types, sagas);
         if (roots.Count == 0)
         {
             throw new ActorsContractException("The assembly has no entities, sagas or events. Pass the one that defines them.");
         }
 
-        var current = ContractWriter.Describe(roots);
+        var current = ContractWriter.Describe(roots) with { Steps = ContractSteps.Describe(sagas), Unchecked = Gaps(types, sagas) };
         if (file.Read() is not { } recorded)
         {
             if (mayRecord) file.Write(current);
-            throw new ActorsContractException(mayRecord
+            var missing = mayRecord
                 ? $"There was no contract, so nothing was compared. It is now recorded in '{file.Path}'. Commit it, and run the test again."
-                : $"The contract '{file.Path}' does not exist. Run this test without the environment variable CI, and commit the file.");
+                : $"The contract '{file.Path}' does not exist. Run this test without the environment variable CI, and commit the file.";
+            throw new ActorsContractException(string.Join('\n', ExplainUnbuilt(sagas, recorded: null).Prepend(missing)));
         }
 
-        var problems = new ContractComparison(recorded).Explain(roots);
+        List<string> problems = [.. ContractSteps.Explain(recorded, sagas), .. new ContractComparison(recorded).Explain(roots)];
         if (problems.Count > 0)
         {
             throw new ActorsContractException(
@@ -67,7 +77,40 @@ public static class ActorsContracts
         }
 
         file.Write(current);
+        var unbuilt = ExplainUnbuilt(sagas, recorded);
+        if (unbuilt.Count > 0) throw new ActorsContractException(string.Join('\n', unbuilt));
     }
+
+    private static void VerifyAssembly(Assembly assembly, string path, string sourceFile, IServiceProvider? services)
+    {
+        ArgumentNullException.ThrowIfNull(assembly);
+        ArgumentException.ThrowIfNullOrWhiteSpace(path);
+        var ci = Environment.GetEnvironmentVariable("CI");
+        var isCi = !string.IsNullOrEmpty(ci) && ci != "0" && !ci.Equals("false", StringComparison.OrdinalIgnoreCase);
+        Verify(assembly.GetTypes(), ContractFile.Locate(path, sourceFile), mayRecord: !isCi, services);
+    }
+
+    /// <summary>Lists what cannot be checked. The texts quote no exception, because its message can differ between machines.</summary>
+    private static SortedDictionary<string, string>? Gaps(IReadOnlyCollection<Type> types, SagaClasses sagas)
+    {
+        var gaps = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var saga in sagas.Failed.Keys) gaps[saga] = $"Its class cannot be built. {ContractSteps.PassServices}";
+        foreach (var owner in ContractRoots.FindHiddenEvents(types))
+        {
+            gaps[$"events of {TypeNames.Of(owner)}"] = "The code does not show the type of an event. Pass a record to Emit.";
+        }
+
+        return gaps.Count == 0 ? null : gaps;
+    }
+
+    /// <summary>Reports the saga classes that cannot be built, unless the file lists them already.</summary>
+    private static List<string> ExplainUnbuilt(SagaClasses sagas, Contract? recorded) =>
+    [
+        .. from failed in sagas.Failed
+           where recorded?.Unchecked?.ContainsKey(failed.Key) is not true
+           select $"The steps, results, signals and events of '{failed.Key}' are not checked. {failed.Value} {ContractSteps.PassServices} "
+               + "Or accept that: once the file lists the saga under 'unchecked', the test passes.",
+    ];
 }
 
 /// <summary>The types do not keep their recorded contract, or it could not be read.</summary>

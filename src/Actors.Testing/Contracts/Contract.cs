@@ -10,6 +10,12 @@ internal sealed record Contract(SortedDictionary<string, string> Stored, SortedD
 {
     internal const string Custom = "custom";
 
+    /// <summary>The steps of sagas; see <see cref="ContractSteps"/>. Null if there are none, or the file is older.</summary>
+    public SortedDictionary<string, string>? Steps { get; init; }
+
+    /// <summary>What the test cannot check, and why. Null if there is nothing.</summary>
+    public SortedDictionary<string, string>? Unchecked { get; init; }
+
     /// <summary>
     /// Splits the name of a collection into those of its items and keys. The keys of a list are "". Null for other types.
     /// </summary>

@@ -5,7 +5,9 @@ using Actors.Contracts;
 namespace Actors.Testing.Contracts;
 
 /// <summary>Finds what the recorded types could store and the current ones cannot read.</summary>
-internal sealed class ContractComparison(Contract recorded)
+/// <param name="recorded">The recorded contract.</param>
+/// <param name="withFields">Whether the public fields of the current types count, as they do in results and signals.</param>
+internal sealed class ContractComparison(Contract recorded, bool withFields = false)
 {
     private const string Convert = "convert it in IUpgradable.Upgrade";
 
@@ -27,10 +29,18 @@ internal sealed class ContractComparison(Contract recorded)
     internal List<string> Explain(SortedDictionary<string, Type> roots)
     {
         List<string> problems = [];
+        var fields = new ContractComparison(recorded, withFields: true);
         foreach (var (root, name) in recorded.Stored)
         {
-            if (roots.TryGetValue(root, out var type)) problems.AddRange(Compare(name, type, $"'{root}'").Select(problem => problem.Text));
-            else if (ContractRoots.ExplainGone(root) is { } gone) problems.Add(gone);
+            if (roots.TryGetValue(root, out var type))
+            {
+                var comparison = ContractRoots.HasFields(root, type) ? fields : this;
+                problems.AddRange(comparison.Compare(name, type, $"'{root}'").Select(problem => problem.Text));
+            }
+            else if (ContractRoots.ExplainGone(root) is { } gone)
+            {
+                problems.Add(gone);
+            }
         }
 
         problems.AddRange(roots.Values.SelectMany(Declarations.ExplainAll).Select(contradiction => $"{contradiction}."));
@@ -39,7 +49,7 @@ internal sealed class ContractComparison(Contract recorded)
 
     private List<Problem> Compare(string name, Type type, string place)
     {
-        var shape = JsonShape.Of(type);
+        var shape = JsonShape.Of(type, withFields);
         var isValue = shape is { Kind: JsonTypeInfoKind.None, Values: null };
         var current = isValue ? ContractWriter.NameOfValue(shape) : shape.Name;
         if (isValue && current is Contract.Custom or "JsonElement" or "JsonNode") return [];

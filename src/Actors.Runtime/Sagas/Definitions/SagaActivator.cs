@@ -17,7 +17,7 @@ internal sealed class SagaActivator(IServiceProvider provider, IEnumerable<Servi
         return (SagaDefinition)constructor.Invoke(arguments);
     }
 
-    private static ConstructorInfo ConstructorOf(Type type)
+    internal static ConstructorInfo ConstructorOf(Type type)
     {
         var all = type.GetConstructors();
         var marked = Array.Find(all, one => one.IsDefined(typeof(ActivatorUtilitiesConstructorAttribute)));
