@@ -32,6 +32,9 @@ public static class SagaErrorCodes
     /// <summary>The service has done the step, but a later step needs its response, which cannot be read.</summary>
     public const string UnreadableReply = "unreadable-reply";
 
+    /// <summary>A 2xx response is neither the success nor a refusal that the request declares, so the request is in doubt.</summary>
+    public const string UnexpectedReply = "unexpected-reply";
+
     /// <summary>The signal that a step waits for did not arrive in time.</summary>
     public const string NoSignal = "no-signal";
 

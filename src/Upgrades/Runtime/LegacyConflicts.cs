@@ -26,6 +26,7 @@ internal static partial class LegacyConflicts
     internal static bool IsNeverGuessed(HttpCommand request)
     {
         if (request.RefusedCodes.Count > 0 || request.RefusalCodePath is not null) return true;
+        if (request.DoneCodePath is not null) return true;
         return request.RefusedStatuses.Contains(409) && request.RefusedStatuses.Contains(422);
     }
 

@@ -1,9 +1,11 @@
 namespace Actors.Sagas.Definitions;
 
-/// <summary>The header in which a definition can give a request its own key.</summary>
+/// <summary>The header that carries the key of a request, and in which a definition can give it its own.</summary>
 internal static class IdempotencyHeader
 {
-    internal const string Name = "Idempotency-Key";
+    internal static string Of(SagaCommand command) => command.Http?.KeyHeader ?? HttpCommand.DefaultKeyHeader;
 
-    internal static bool Is(string header) => header.Equals(Name, StringComparison.OrdinalIgnoreCase);
+    internal static bool Is(string header, SagaCommand command) => header.Equals(Of(command), StringComparison.OrdinalIgnoreCase);
+
+    internal static bool IsDefault(SagaCommand command) => Is(HttpCommand.DefaultKeyHeader, command);
 }

@@ -38,7 +38,6 @@ internal abstract class JsonCall(PlaceholderScope scope)
 internal sealed class HttpCall : JsonCall
 {
     private const int HeadersMax = 32;
-    private static readonly string[] Reserved = ["Actors-", "Connection", "Content-", "Host", "traceparent", "Transfer-Encoding"];
 
     private readonly DefinitionPart _url;
     private readonly Uri _origin;
@@ -50,8 +49,8 @@ internal sealed class HttpCall : JsonCall
         : base(scope)
     {
         part.Allow(
-            "url", "method", "headers", "body", "form",
-            "doneStatuses", "refusedStatuses", "refusedCodes", "refusalCodePath", "keyLifetimeSeconds",
+            "url", "method", "headers", "body", "form", "keyHeader",
+            "doneStatuses", "doneCodes", "doneCodePath", "refusedStatuses", "refusedCodes", "refusalCodePath", "keyLifetimeSeconds",
             "inProgressMaxSeconds", "concurrencyMax", "secretResults");
         _url = part.Require("url");
 
@@ -69,15 +68,17 @@ internal sealed class HttpCall : JsonCall
         foreach (var (name, value) in part["headers"]?.Members ?? [])
         {
             if (_headers.Count == HeadersMax) throw value.Fault($"There are too many headers. Use at most {HeadersMax}.");
-            if (Reserved.Any(prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))) throw value.Fault($"The header '{name}' is set by the silo. Remove it.");
-            if (name.Length == 0 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_') || !IsHeaderValue(value.Text))
+            if (HttpCommandRules.IsSetBySilo(name)) throw value.Fault($"The header '{name}' is set by the silo. Remove it.");
+            if (!HttpCommandRules.IsHeaderName(name) || !IsHeaderValue(value.Text))
             {
                 throw value.Fault("The header is not valid. Use letters, digits, '-' and '_' in its name, and printable ASCII characters in its value.");
             }
 
             var earlier = Templates.Placeholders.Count;
             _headers[name] = Templates.Text(value, PlaceholderUse.Header);
-            if (IdempotencyHeader.Is(name)) ValidateKey(value, Templates.Placeholders[earlier..], scope);
+            if (HttpCommandRules.ValidateHeader(name, _options) is { } misplaced) throw value.Fault(misplaced);
+            var isKey = name.Equals(_options.KeyHeader, StringComparison.OrdinalIgnoreCase);
+            if (isKey) ValidateKey(value, Templates.Placeholders[earlier..], scope);
         }
     }
 
@@ -131,7 +132,10 @@ internal sealed class HttpCall : JsonCall
         var options = new HttpCommand(part["method"]?.OneOf("GET", "POST", "PUT", "PATCH", "DELETE") ?? "POST", part.Require("url").Text)
         {
             IsForm = form is not null,
+            KeyHeader = part["keyHeader"]?.Text ?? HttpCommand.DefaultKeyHeader,
             DoneStatuses = Statuses("doneStatuses"),
+            DoneCodes = Texts("doneCodes"),
+            DoneCodePath = part["doneCodePath"]?.Text,
             RefusedStatuses = Statuses("refusedStatuses"),
             RefusedCodes = Texts("refusedCodes"),
             RefusalCodePath = part["refusalCodePath"]?.Text,

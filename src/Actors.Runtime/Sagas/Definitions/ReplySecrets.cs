@@ -56,7 +56,7 @@ internal sealed partial class ReplySecrets(SagaCommand sent, IEnumerable<string>
     {
         // A step's own key is no credential. It is made from ids, which operators need to see.
         var headers = (command.Headers ?? [])
-            .Where(header => isSecretHeader(header.Key) && !IdempotencyHeader.Is(header.Key))
+            .Where(header => isSecretHeader(header.Key) && !IdempotencyHeader.Is(header.Key, command))
             .Select(header => header.Value);
         return SecretScrubber.CredentialsOf(headers).Concat(SecretsOf(command.Body));
     }

@@ -50,7 +50,10 @@ internal static class OpenCalls
            select new SagaAttempt(step, Undo: false, Number: 1, InDoubt: true);
 
     private static string? KeyOf(StepCall call)
-        => StepCommands.Make(call, out var command) is null && command.Http is not null ? IdempotencyKeys.Of(call, command) : null;
+    {
+        if (StepCommands.Make(call, out var command) is not null || command.Http is null) return null;
+        return IdempotencyKeys.WithHeader(call, command);
+    }
 
     private static bool IsInDoubt(SagaState state, SagaPlan plan, SagaAttempt attempt)
     {
@@ -116,7 +119,7 @@ internal static class OpenCalls
             return shown with { TargetType = TypeNames.Of(callee.Type), GrainKey = grainKey, IdempotencyKey = key };
         }
 
-        var isOwn = command.Headers?.Keys.Any(IdempotencyHeader.Is) is true;
+        var isOwn = command.Headers?.Keys.Any(header => IdempotencyHeader.Is(header, command)) is true;
         return shown with
         {
             Method = command.Name,

@@ -56,7 +56,7 @@ internal sealed class HttpSteps : StepTarget
     private static ImmutableDictionary<string, string> HeadersOf(StepRequest request)
     {
         var (call, command, needsReceipt) = request;
-        var headers = IdempotencyKeys.Remove(command.Headers)
+        var headers = IdempotencyKeys.Remove(command)
             .SetItem("Actors-Saga", $"{Uri.EscapeDataString(call.State.Definition)}/{Uri.EscapeDataString(call.Id)}")
             .SetItem("Actors-Step", call.Step.Name);
         if (call.Attempt.Item is { } item) headers = headers.SetItem("Actors-Item", $"{item}");

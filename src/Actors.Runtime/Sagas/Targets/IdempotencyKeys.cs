@@ -5,12 +5,10 @@ using Actors.Sagas.Definitions;
 
 namespace Actors.Sagas.Targets;
 
-/// <summary>The <c>Idempotency-Key</c> of a request: the step's own, or else one that is made from its request id.</summary>
+/// <summary>The idempotency key of a request: the step's own, or else one that is made from its request id.</summary>
 internal static class IdempotencyKeys
 {
     internal const int LengthMax = 255;
-
-    private const string Header = IdempotencyHeader.Name;
 
     internal static string Of(StepCall call, SagaCommand command)
     {
@@ -20,8 +18,18 @@ internal static class IdempotencyKeys
         return string.Join(", ", [.. OwnKeys(command), Generate(call)]);
     }
 
+    /// <summary>
+    /// The key as the service sees it: in another header, the same text is no repeat. The default header adds nothing, because stored
+    /// fingerprints were made without it.
+    /// </summary>
+    internal static string WithHeader(StepCall call, SagaCommand command)
+    {
+        var key = Of(call, command);
+        return IdempotencyHeader.IsDefault(command) ? key : $"{IdempotencyHeader.Of(command).ToUpperInvariant()}\n{key}";
+    }
+
     /// <summary>The key that the definition has chosen for the request; null if it is sent with a generated one.</summary>
-    internal static string? OwnKeyOf(StepCall call, SagaCommand command) => UsesOwn(call) ? OwnKeyOf(command) : null;
+    internal static string? OwnKeyOf(StepCall call, SagaCommand command) => UsesOwn(call, command) ? OwnKeyOf(command) : null;
 
     internal static string? OwnKeyOf(SagaCommand command) => OwnKeys(command) is [var key] ? key : null;
 
@@ -29,12 +37,14 @@ internal static class IdempotencyKeys
     internal static string OfUndone(StepCall undo)
     {
         var step = undo.Undone();
-        var mayHaveOwn = UsesOwn(step) && step.Step.Do == SagaCommand.HttpKind;
-        return mayHaveOwn && StepCommands.Make(step, out var command) is null ? Of(step, command) : Generate(step);
+        if (step.Step.Do != SagaCommand.HttpKind) return Generate(step);
+        if (StepCommands.Make(step, out var command) is not null) return Generate(step);
+        return UsesOwn(step, command) ? Of(step, command) : Generate(step);
     }
 
-    internal static ImmutableDictionary<string, string> Remove(ImmutableDictionary<string, string>? headers)
-        => headers?.RemoveRange(headers.Keys.Where(IdempotencyHeader.Is)) ?? [];
+    /// <summary>Returns the headers of a request without its own key.</summary>
+    internal static ImmutableDictionary<string, string> Remove(SagaCommand command)
+        => command.Headers?.RemoveRange(command.Headers.Keys.Where(header => IdempotencyHeader.Is(header, command))) ?? [];
 
     /// <summary>
     /// Returns what is wrong with the request's own key, or null. The text does not have the key, which may have a secret.
@@ -42,30 +52,35 @@ internal static class IdempotencyKeys
     internal static string? Validate(StepCall call, SagaCommand command)
     {
         var own = OwnKeys(command);
-        if (own is [] || !UsesOwn(call)) return null;
-        if (own is not [var key]) return $"The request has {own.Count} headers '{Header}'. Use one.";
-        if (ValidateText(key) is { } wrong) return wrong;
+        if (own is [] || !UsesOwn(call, command)) return null;
+
+        var header = IdempotencyHeader.Of(command);
+        if (own is not [var key]) return $"The request has {own.Count} headers '{header}'. Use one.";
+        if (ValidateText(key, command) is { } wrong) return wrong;
 
         // The service would answer the undo with the step's response, and undo nothing.
         var isReused = call.Attempt.Undo && key == OfUndone(call);
-        return isReused ? $"The undo has the same '{Header}' as its step. Give it another one." : null;
+        return isReused ? $"The undo has the same '{header}' as its step. Give it another one." : null;
     }
 
-    internal static string? ValidateText(string key)
+    internal static string? ValidateText(string key, SagaCommand command)
     {
         const string Rule =
             "Use 1 to 255 printable ASCII characters, without a space at either end. Uri.EscapeDataString makes any id fit.";
-        if (string.IsNullOrWhiteSpace(key)) return $"The '{Header}' is empty. {Rule}";
-        if (key.Length > LengthMax) return $"The '{Header}' has {key.Length} characters. {Rule}";
+        var header = IdempotencyHeader.Of(command);
+        if (string.IsNullOrWhiteSpace(key)) return $"The '{header}' is empty. {Rule}";
+        if (key.Length > LengthMax) return $"The '{header}' has {key.Length} characters. {Rule}";
         return HttpCall.IsHeaderValue(key) && key == key.Trim()
             ? null
-            : $"The '{Header}' has characters that a header cannot carry. {Rule}";
+            : $"The '{header}' has characters that a header cannot carry. {Rule}";
     }
 
-    private static bool UsesOwn(StepCall call) => call.State.OwnKeys || call.Blueprint is JsonBlueprint;
+    /// <summary>Earlier releases joined a generated key only to an own key in the default header.</summary>
+    private static bool UsesOwn(StepCall call, SagaCommand command)
+        => call.State.OwnKeys || call.Blueprint is JsonBlueprint || !IdempotencyHeader.IsDefault(command);
 
     private static List<string> OwnKeys(SagaCommand command)
-        => [.. (command.Headers ?? []).Where(header => IdempotencyHeader.Is(header.Key)).Select(header => header.Value)];
+        => [.. (command.Headers ?? []).Where(header => IdempotencyHeader.Is(header.Key, command)).Select(header => header.Value)];
 
     /// <summary>A short key of ASCII characters, because services limit it: the id of a saga can have any characters.</summary>
     private static string Generate(StepCall call)

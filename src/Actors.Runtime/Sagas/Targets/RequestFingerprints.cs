@@ -103,7 +103,8 @@ internal static class RequestFingerprints
     private static string Of(StepCall call, SagaCommand command)
     {
         if (command.Http is not { } http) return Hash(command.Key, bytes: 9);
-        return Hash($"{command.Name}\n{command.Key}\n{IdempotencyKeys.Of(call, command)}\n{http.IsForm}\n{command.Body}", bytes: 9);
+        var key = IdempotencyKeys.WithHeader(call, command);
+        return Hash($"{command.Name}\n{command.Key}\n{key}\n{http.IsForm}\n{command.Body}", bytes: 9);
     }
 
     private static bool NeedsOne(StepCall call)

@@ -1,7 +1,9 @@
 using System.Text;
 using Actors.Commands;
+using Actors.Hosting;
 using Actors.Outbound;
 using Actors.Records;
+using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -9,7 +11,7 @@ namespace Actors.Sagas.Targets;
 
 /// <summary>Sends the commands of steps that call services outside of the cluster, or methods of the application.</summary>
 internal sealed class SagaParticipants(
-    OutboundCaller caller, SagaLimits limits, IOptions<SagaOptions> options, IServiceScopeFactory services)
+    OutboundCaller caller, SagaLimits limits, IOptions<SagaOptions> options, IServiceScopeFactory services, SettingsWarnings warnings)
 {
     internal SagaLimits Limits => limits;
 
@@ -38,7 +40,7 @@ internal sealed class SagaParticipants(
 
         using var request = new HttpRequestMessage(HttpMethod.Parse(command.Name), address) { Content = ContentOf(command) };
         foreach (var (name, value) in command.Headers ?? []) request.Headers.TryAddWithoutValidation(name, value);
-        request.Headers.TryAddWithoutValidation("Idempotency-Key", attempt.IdempotencyKey);
+        request.Headers.TryAddWithoutValidation(command.Http!.KeyHeader, attempt.IdempotencyKey);
         var reply = await caller.SendWithSlotAsync(request, attempt.Timeout, slot, cancellationToken).ConfigureAwait(false);
 
         // A service that refuses connections does not open the breaker. Calls cost it nothing, and its sagas must be able to use up their
@@ -46,7 +48,10 @@ internal sealed class SagaParticipants(
         var isStruggling = !reply.IsUnsent && (reply.IsOutage || reply.Fault == OutboundFault.TimedOut);
         if (isStruggling) breaker.Fail(entered, reply.RetryAfter, attempt.IsRetry);
         else breaker.Succeed(entered);
-        return new ServiceReply(reply, command, options.Value).Read();
+
+        var response = new ServiceReply(reply, command, options.Value);
+        if (response.IsAssumedDone) warnings.Log(LegacySuccesses.WarningOf(attempt.Destination));
+        return response.Read();
     }
 
     private static HttpContent? ContentOf(SagaCommand command)

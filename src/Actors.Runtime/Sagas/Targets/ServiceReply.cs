@@ -39,27 +39,57 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     private readonly ReplySecrets _secrets = new(sent, sent.Attempt!.Values, options.Secrets.Values);
     private readonly JsonElement? _json = Parse(reply, sent.Attempt!.ResultUse);
 
-    private bool IsDone
+    /// <summary>Whether the response counts as done only by the rule of earlier releases.</summary>
+    internal bool IsAssumedDone => !IsInterrupted && IsDone && Verdict == BodyVerdict.Unexpected;
+
+    private ReplyCodes Codes => field ??= new ReplyCodes(_request, _attempt.ListedCodes, _json, reply.IsSuccess);
+
+    private bool IsInterrupted => reply.Fault is OutboundFault.TimedOut or OutboundFault.Disconnected;
+
+    private bool HasDoneStatus
     {
         get
         {
-            if (reply.IsSuccess && HasRefusalInBody) return false;
             if (_request.DoneStatuses.Contains(reply.Status)) return true;
             return reply.IsSuccess && reply.Status != 202 && !_request.RefusedStatuses.Contains(reply.Status);
         }
     }
 
-    /// <summary>Some services refuse with 200. Without a path, the member "code" of a success can mean anything.</summary>
-    private bool HasRefusalInBody
+    /// <summary>Some services refuse with 200. The body of any other status cannot contradict that status.</summary>
+    private BodyVerdict Verdict
     {
         get
         {
-            if (_request.RefusalCodePath is null || SpelledCode() is not { } code) return false;
-            return _request.RefusedCodes.Contains(code) || _attempt.ListedCodes.Contains(code);
+            if (!reply.IsSuccess) return BodyVerdict.Success;
+            var hasBody = reply.Fault != OutboundFault.None || !string.IsNullOrWhiteSpace(reply.Text);
+            return Codes.Judge(isUnreadable: hasBody && _json is null, isDoneStatus: _request.DoneStatuses.Contains(reply.Status));
         }
     }
 
-    private bool IsRefusedByService => HasFlag("Actors-Refused") || HasRefusedCode();
+    private bool IsDone => HasDoneStatus && Verdict switch
+    {
+        BodyVerdict.Success => true,
+        BodyVerdict.Unexpected => LegacySuccesses.Accepts(_request, reply.Text, options),
+        _ => false,
+    };
+
+    private bool IsRefusedByService => HasFlag("Actors-Refused") || Codes.IsRefused;
+
+    /// <summary>Whether a conflict says that the service still works on the request.</summary>
+    private bool IsInProgress
+    {
+        get
+        {
+            if (reply.Headers!.NonValidated.Contains("Retry-After")) return true;
+
+            // The wording is only needed where the conflict would otherwise count as done, or as the refusal of a first attempt.
+            var staysInDoubt = _attempt.InDoubt && !IsDone;
+            if (staysInDoubt && !JudgesWording) return false;
+            return ReplyWording.SaysInProgress(reply.Text, Code() is null ? null : _json);
+        }
+    }
+
+    private bool JudgesWording => !options.HasSafeDefaults || options.GuessRefusals;
 
     /// <summary>Whether the service complains about a key that it can have seen before.</summary>
     private bool IsAboutKey
@@ -81,23 +111,25 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     internal CommandReply Read()
     {
         if (reply.IsUnsent) return Refuse(new Refusal(ActorsErrorCode.Unavailable, reply.Text));
-        var needsOnlyStatus = _attempt.ResultUse == ResultUse.Discarded && _request.RefusalCodePath is null;
+        var readsCodes = _request.RefusalCodePath is not null || _request.DoneCodePath is not null;
+        var needsOnlyStatus = _attempt.ResultUse == ResultUse.Discarded && !readsCodes;
         if (reply.IsSuccess && IsDone && needsOnlyStatus) return Done("null");
-        if (reply.Fault is OutboundFault.TimedOut or OutboundFault.Disconnected) return ReadInterrupted();
+        if (IsInterrupted) return ReadInterrupted();
         if (reply.Status != 409 && IsAboutKey) return ReadReusedKey();
         var mayConflictWithItself = reply.Status is 409 or 422 && (_attempt.InDoubt || IsAboutKey);
         if (mayConflictWithItself && ReadConflict() is { } conflict) return conflict;
         if (IsDone) return IsReplayOfOtherSaga ? ReadReplay() : ReadResult();
+        if (HasDoneStatus && Verdict == BodyVerdict.Unexpected) return ReadUnexpected();
         if (_request.RefusedStatuses.Contains(reply.Status)) return Refused(ActorsErrorCode.CommandRefused);
 
         return reply.Status switch
         {
-            202 when HasRefusalInBody => Refused(ActorsErrorCode.CommandRefused),
+            202 when Verdict == BodyVerdict.Refusal => Refused(ActorsErrorCode.CommandRefused),
             202 or 425 => InProgress(_request.InProgressMax, FinalFact),
             303 when sent.Name != "GET" => ReadSeeOther(),
             408 or 429 or >= 500 => Refuse(Doubt($"http-{reply.Status}", Explain())),
             409 or 422 => Refused(ActorsErrorCode.CommandRefused),
-            _ => Refused(HasRefusedCode() ? ActorsErrorCode.CommandRefused : ActorsErrorCode.NotAllowed),
+            _ => Refused(Codes.IsRefused ? ActorsErrorCode.CommandRefused : ActorsErrorCode.NotAllowed),
         };
     }
 
@@ -105,6 +137,16 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     {
         var code = reply.Fault == OutboundFault.TimedOut ? SagaErrorCodes.Timeout : SagaErrorCodes.CallFailed;
         return Refuse(Doubt(code, $"{_secrets.Scrub(reply.Text, null)} It is unknown whether the command was executed."));
+    }
+
+    /// <summary>The request is repeated, because the body may be that of a maintenance page, or of a state that passes.</summary>
+    private CommandReply.Refused ReadUnexpected()
+    {
+        var (done, refused) = _attempt.IsFromJson ? ("doneCodes", "refusedCodes") : ("DoneCodes", "RefusedCodes");
+        var found = Code() is { } code ? $"The response with the code '{code}'" : "The response";
+        var detail = $"{found} is neither a declared success nor a declared refusal, so the request may have been executed. "
+            + $"Declare the service's codes in {done} and {refused}. {Explain()}";
+        return Refuse(Doubt(SagaErrorCodes.UnexpectedReply, detail));
     }
 
     private CommandReply.Refused ReadSeeOther()
@@ -118,11 +160,7 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     {
         if (IsRefusedByService || _request.RefusedStatuses.Contains(reply.Status)) return null;
         if (options.FinalConflictHosts.Contains(new Uri(sent.Key).IdnHost, StringComparer.OrdinalIgnoreCase)) return null;
-        if (reply.Headers!.NonValidated.Contains("Retry-After") || ReplyWording.SaysInProgress(reply.Text, Code() is null ? null : _json))
-        {
-            return InProgress(_request.InProgressMax ?? ConflictInProgressMax, NeedsOperatorFact);
-        }
-
+        if (IsInProgress) return InProgress(_request.InProgressMax ?? ConflictInProgressMax, NeedsOperatorFact);
         if (IsDone || !_attempt.InDoubt) return null;
         if (LegacyConflicts.GuessesRefusal(_request, reply.Status, Code(), options))
         {
@@ -132,7 +170,7 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
         var remedy = "An earlier attempt may have been executed, so the call is retried until no attempts are left. "
             + $"If this {reply.Status} means that none was or will be, declare {DeclareConflict()} "
             + "add the host to Actors:Sagas:FinalConflictHosts.";
-        var reason = Code() is { } own && LegacyConflicts.IsVague(own) ? own : $"http-{reply.Status}";
+        var reason = JudgesWording && Code() is { } own && LegacyConflicts.IsVague(own) ? own : $"http-{reply.Status}";
         return Refuse(Doubt(reason, $"{Explain(ConflictLengthMax)} {remedy}"));
     }
 
@@ -156,7 +194,7 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     /// <summary>The narrowest declaration that makes this response final. A running saga keeps its definition in JSON.</summary>
     private string DeclareConflict()
     {
-        var code = SpelledCode();
+        var code = Codes.Spelled;
         var isDeclarable = code is { Length: > 0 and <= DeclaredCodeLengthMax }
             && code.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '.')
             && _secrets.Scrub(code, _json) == code;
@@ -214,24 +252,16 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
         return $"The service returned {reply.Status}. {OutboundReply.Shorten(text, lengthMax)}".TrimEnd();
     }
 
-    private bool HasRefusedCode() => SpelledCode() is { } code && _request.RefusedCodes.Contains(code);
-
     private bool HasFlag(string header) => reply.Headers!.TryGetValues(header, out var values) && values.Contains("true");
 
     /// <summary>The code that the saga gets. A step that lists "http-402" must not get a spelling that it has not asked for.</summary>
     private string? Code()
     {
-        if (SpelledCode() is not { } code || !RefusalCodes.IsOfService(code)) return null;
-        var isDeclared = _request.RefusalCodePath is not null || _attempt.ListedCodes.Contains(code);
+        if (Codes.Spelled is not { } code || !RefusalCodes.IsOfService(code)) return null;
+        var hasPath = _request.RefusalCodePath is not null || (reply.IsSuccess && _request.DoneCodePath is not null);
+        var isDeclared = hasPath || _attempt.ListedCodes.Contains(code);
         if (!isDeclared && Names.ValidateType("code", code) is not null) return null;
         return _secrets.Scrub(code, _json) == code ? code : null;
-    }
-
-    private string? SpelledCode()
-    {
-        if (_request.RefusalCodePath is not { } path) return Member("code");
-        var value = path.Split('.').Aggregate(_json ?? default, Placeholder.Find);
-        return value.ValueKind is JsonValueKind.String or JsonValueKind.Number ? value.ToString() : null;
     }
 
     /// <summary>A member of a problem document (RFC 9457).</summary>

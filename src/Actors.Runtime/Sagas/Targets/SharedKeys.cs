@@ -5,7 +5,7 @@ namespace Actors.Sagas.Targets;
 /// <summary>Finds own keys that would serve two requests to one host. Its service would answer the second as it did the first.</summary>
 internal static class SharedKeys
 {
-    private const string Advice = $"have the same '{Definitions.IdempotencyHeader.Name}' for one host. Give each request its own.";
+    private const string Advice = "have the same idempotency key for one host. Give each request its own.";
 
     /// <summary>Stores that the call's key belongs to it, unless an earlier request has it.</summary>
     internal static SagaState Claim(SagaState saga, StepCall call, SagaCommand command)
@@ -57,7 +57,11 @@ internal static class SharedKeys
         {
             if (step is not { Do: SagaCommand.HttpKind, When: null, Parallelism: null, Class: not SagaStepClass.Query }) continue;
             if (Forecast(blueprint, index, context) is not { } command || IdempotencyKeys.OwnKeyOf(command) is not { } own) continue;
-            if (IdempotencyKeys.ValidateText(own) is { } wrong) return Refuse($"The step '{step.Name}' would get an invalid key. {wrong}");
+            if (IdempotencyKeys.ValidateText(own, command) is { } wrong)
+            {
+                return Refuse($"The step '{step.Name}' would get an invalid key. {wrong}");
+            }
+
             if (KeyOf(own, command) is not { } key || owners.TryAdd(key, step.Name)) continue;
             return Refuse($"The steps '{owners[key]}' and '{step.Name}' {Advice}");
         }

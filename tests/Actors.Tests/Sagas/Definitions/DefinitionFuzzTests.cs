@@ -19,6 +19,7 @@ public sealed class DefinitionFuzzTests
           {"name":"a","description":"First.","timeoutSeconds":5,
            "retry":{"attempts":2,"delaySeconds":1,"delayFactor":2,"delayMaxSeconds":9,"retriedCodes":["busy"]},
            "do":{"url":"https://a.example/{{id}}?q={{input.text}}","method":"PUT","headers":{"X":"{{secrets.key}}"},"doneStatuses":[202],
+                 "keyHeader":"Request-Id","doneCodePath":"status","doneCodes":["ok"],
                  "secretResults":["token"],"body":{"n":"{{input.n}}","t":"x {{input.more.list.0}}"}},
            "undo":{"url":"https://a.example/{{results.a.id}}","form":{"card":"{{input.card}}"}}},
           {"name":"g","parallel":[{"name":"b","class":"query","do":{"entity":"counter","id":"{{id}}","command":"get","body":{}}}]},

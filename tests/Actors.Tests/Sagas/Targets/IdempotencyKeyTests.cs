@@ -18,7 +18,7 @@ public sealed class IdempotencyKeyTests
         Assert.Null(StepCommands.Make(call, out var command));
         Assert.Equal("invoice-1", IdempotencyKeys.Of(call, command));
         Assert.Equal("invoice-1", IdempotencyKeys.OfUndone(UndoOf(call)));
-        Assert.Empty(IdempotencyKeys.Remove(command.Headers));
+        Assert.Empty(IdempotencyKeys.Remove(command));
     }
 
     [Fact]
