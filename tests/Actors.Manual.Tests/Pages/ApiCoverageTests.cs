@@ -53,6 +53,8 @@ public sealed class ApiCoverageTests
         ["SagaHandle.ObserveAsync"] = "observing",
         ["Schedule"] = "timers",
         ["SignalOrStartAsync"] = "dunning",
+        ["TestPaymentProvider.Defer"] = "sagas",
+        ["TestPaymentProvider.Settle"] = "sagas",
         ["UndoSaga"] = "composing-sagas",
         ["Unschedule"] = "timers",
         ["WaitForOptional"] = "dunning",

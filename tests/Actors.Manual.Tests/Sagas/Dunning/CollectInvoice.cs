@@ -35,6 +35,8 @@ public sealed class CollectInvoice(IOptions<Provider> provider) : SagaDefinition
     private HttpCommand Request(SagaContext<Invoice> x)
         => HttpCommand.Post($"{provider.Value.Url}/charges", new { Reference = x.Id, x.Input.Customer, Amount = x.Input.Cents }) with
         {
+            DoneCodePath = "status",
+            DoneCodes = ["succeeded"],
             RefusedStatuses = [402],
             RefusalCodePath = "error.code",
             KeyLifetime = TimeSpan.FromHours(24),

@@ -21,7 +21,14 @@ public sealed class BuyCredit(IOptions<PaymentOptions> options) : SagaDefinition
         var request = HttpCommand.Post($"{options.Value.Url}/{path}", body)
             .WithHeader("Authorization", $"Bearer {options.Value.ApiKey}")
             .WithHeader("Idempotency-Key", $"credit-{path}-{Uri.EscapeDataString(orderId)}");
-        return request with { RefusalCodePath = "error.code", KeyLifetime = TimeSpan.FromHours(24) };
+        return request with
+        {
+            DoneCodePath = "status",
+            DoneCodes = ["succeeded"],
+            RefusedCodes = ["failed"],
+            RefusalCodePath = "error.code",
+            KeyLifetime = TimeSpan.FromHours(24),
+        };
     }
 }
 

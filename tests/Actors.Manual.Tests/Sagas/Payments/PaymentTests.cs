@@ -22,7 +22,7 @@ public sealed class PaymentTests
             builder.Configuration["Payments:Url"] = provider.Url;
             builder.Configuration["Payments:ApiKey"] = "test-key";
             builder.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
-            builder.AddActorsServer(actors => actors.AddEntity<Wallet>().AddSaga<BuyCredit>());
+            builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntity<Wallet>().AddSaga<BuyCredit>());
             builder.Services.Configure<PaymentOptions>(builder.Configuration.GetSection("Payments"));
         });
         var actors = server.Client;
