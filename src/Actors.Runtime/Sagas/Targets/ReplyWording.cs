@@ -3,7 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace Actors.Sagas.Targets;
 
-/// <summary>Looks for words in the body of a response. What it finds can only keep a request in doubt, and never ends a doubt.</summary>
+/// <summary>
+/// Looks for words in the body of a response. What it finds can only keep a request in doubt, and never ends a doubt. Without it, a
+/// complaint about the key would count as a refusal, or as done, although the service may have executed the key's first request.
+/// </summary>
 internal static partial class ReplyWording
 {
     /// <param name="text">The body.</param>

@@ -129,6 +129,9 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
             303 when sent.Name != "GET" => ReadSeeOther(),
             408 or 429 or >= 500 => Refuse(Doubt($"http-{reply.Status}", Explain())),
             409 or 422 => Refused(ActorsErrorCode.CommandRefused),
+
+            // A decline refuses this attempt. Only a declaration can say that it also rules out an earlier one.
+            402 when options.HasSafeDefaults && !_attempt.InDoubt => Refused(ActorsErrorCode.CommandRefused),
             _ => Refused(Codes.IsRefused ? ActorsErrorCode.CommandRefused : ActorsErrorCode.NotAllowed),
         };
     }

@@ -123,6 +123,13 @@ public sealed class ServiceReplyTests
         => Assert.Equal($"doubt http-{status}", Read(Plain, Repeat, status, body));
 
     [Fact]
+    public void An_undeclared_402_is_a_refusal_but_ends_no_doubt()
+    {
+        Assert.Equal("refused http-402", Read(Plain, First, 402, ""));
+        Assert.Equal("turned away http-402", Read(Plain, Repeat, 402, ""));
+    }
+
+    [Fact]
     public void Wording_keeps_a_request_in_progress_from_counting_as_done()
         => Assert.Equal("doubt under-way", Read(Plain with { DoneStatuses = [409] }, Repeat, 409, InUse));
 
