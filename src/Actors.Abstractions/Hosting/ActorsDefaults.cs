@@ -29,6 +29,9 @@ internal sealed class ActorsDefaults
     /// <summary>Whether the program has selected the defaults of 0.6.</summary>
     internal bool AreSafe => Release == Current;
 
+    /// <summary>Whether steps keep the few attempts of the earlier defaults. The saga lab sets this, to get to their undos.</summary>
+    internal bool ShortensOutages { get; set; }
+
     internal static void AddTo(IServiceCollection services) => services.AddActorsOptions<ActorsDefaults, Validator>("Actors");
 
     private sealed class Validator : IValidateOptions<ActorsDefaults>

@@ -3,6 +3,7 @@ using Actors.Commands;
 using Actors.Entities;
 using Actors.Leases;
 using Actors.Locks;
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Targets;
@@ -111,6 +112,9 @@ internal sealed class LabNode : IAsyncDisposable
         silo.Services.AddSingleton<TimeProvider>(Clock);
         silo.Services.RemoveAll<IRecordDatabase>().AddSingleton<IRecordDatabase>(new Database(this));
         silo.Services.AddSingleton<SagaTransport>(services => ActivatorUtilities.CreateInstance<Transport>(services, this));
+
+        // A step that never replies must be undone too, and not only be tried for hours.
+        silo.Configure<ActorsDefaults>(defaults => defaults.ShortensOutages = true);
 
         // The lab's jumps of the clock would run them in the middle of a trial.
         silo.Services.RemoveAll<DeclaredSchedule>();

@@ -11,9 +11,16 @@ internal sealed record PaymentBuild(string Url, int Version = 1, int Body = 0, i
     /// <summary>Only a move of the clock reaches it, however busy the machine is.</summary>
     internal static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
+    /// <summary>Whether the host has the defaults of 0.6, so that a request need not declare how long its key lasts.</summary>
+    internal bool HasSafeDefaults { get; init; }
+
     /// <summary>A charge. Without a key, it has the generated one.</summary>
     internal HttpCommand Charge(string reference, object amount, string? key)
-        => Request("charges", new { Reference = reference, Amount = amount, Layout = Body }, key) with { RefusedStatuses = [402] };
+        => Request("charges", new { Reference = reference, Amount = amount, Layout = Body }, key) with
+        {
+            RefusedStatuses = [402],
+            RefusedCodes = [Declined],
+        };
 
     internal HttpCommand RefundCharge(string id, string key) => Request("refunds", new { Charge = id }, key);
 
@@ -30,6 +37,9 @@ internal sealed record PaymentBuild(string Url, int Version = 1, int Body = 0, i
             request.DoneStatuses,
             request.RefusedStatuses,
             request.RefusalCodePath,
+            request.RefusedCodes,
+            request.DoneCodePath,
+            request.DoneCodes,
             KeyLifetimeSeconds = request.KeyLifetime!.Value.TotalSeconds,
             request.ConcurrencyMax,
         },
@@ -40,6 +50,8 @@ internal sealed record PaymentBuild(string Url, int Version = 1, int Body = 0, i
         var request = HttpCommand.Post($"{Url}/{path}?api={Address}", body) with
         {
             RefusalCodePath = "error.code",
+            DoneCodePath = "status",
+            DoneCodes = ["succeeded", "canceled"],
             KeyLifetime = TimeSpan.FromHours(24),
             ConcurrencyMax = 1,
         };

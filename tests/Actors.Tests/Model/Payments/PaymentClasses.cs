@@ -5,6 +5,8 @@ namespace Actors.Tests.Model.Payments;
 /// <summary>The sagas in C#. <see cref="PaymentDocuments"/> has the same in JSON.</summary>
 internal static class PaymentClasses
 {
+    internal const string PlainOrderName = "class-plain-order";
+
     private static readonly SagaRetry ForDays = new()
     {
         Attempts = 3,
@@ -21,7 +23,7 @@ internal static class PaymentClasses
     };
 
     internal static void AddTo(ActorsBuilder actors)
-        => actors.AddSaga<Invoice>().AddSaga<OrderById>().AddSaga<OrderByReference>().AddSaga<Payouts>();
+        => actors.AddSaga<Invoice>().AddSaga<OrderById>().AddSaga<OrderByReference>().AddSaga<Payouts>().AddSaga<PlainOrder>();
 
     private static void BuildOrder(SagaBuilder<Terms> saga, PaymentBuild build, Func<SagaContext<Terms>, HttpCommand> refund) => saga
         .Deadline(TimeSpan.FromDays(2.5))
@@ -63,6 +65,24 @@ internal static class PaymentClasses
     {
         protected override void Build(SagaBuilder<Terms> saga)
             => BuildOrder(saga, build, x => build.RefundReference(x.Id, $"{x.Id}-refund"));
+    }
+
+    /// <summary>An order as one would write it first: it leaves retries to the defaults, and its undo asks before it reads.</summary>
+    [Saga(PlainOrderName, RetentionDays = 400)]
+    private sealed class PlainOrder(PaymentBuild build) : SagaDefinition<Terms>
+    {
+        protected override void Build(SagaBuilder<Terms> saga) => saga
+            .WaitForOptional<Receipt>("confirmed", TimeSpan.FromSeconds(1))
+            .Compensatable("charge", step => step
+                .Do(x => Plain(build.Charge(x.Id, x.Input.Amount, x.Id)))
+                .Undo(x => Plain(build.RefundCharge(x.HasResult("charge") ? x.Result<Receipt>("charge").Id : "none", $"{x.Id}-refund")))
+                .Timeout(PaymentBuild.Timeout))
+            .WaitForOptional<Receipt>("packed", TimeSpan.FromHours(5))
+            .Pivot("ship", step => step
+                .Do(x => Plain(build.Charge($"{x.Id}-shipping", x.Input.Amount, $"{x.Id}-shipping")))
+                .Timeout(PaymentBuild.Timeout));
+
+        private HttpCommand Plain(HttpCommand request) => build.HasSafeDefaults ? request with { KeyLifetime = null } : request;
     }
 
     [Saga("class-payouts", RetentionDays = 400)]

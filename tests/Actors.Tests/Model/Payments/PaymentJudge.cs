@@ -55,6 +55,13 @@ internal sealed class PaymentJudge(PaymentWorld world)
 
         // Its only refusal is a decline, after which it goes on.
         if (payment.Kind == Payment.Invoice && saga.Status == SagaStatus.Compensated) yield return $"No {kind} saga gives up";
+        if (HasGivenUpWithoutReason(payment, saga)) yield return $"No fault makes the {kind} saga compensate that declares no attempts";
+    }
+
+    private bool HasGivenUpWithoutReason(Payment payment, SagaDescription saga)
+    {
+        if (!world.Build.HasSafeDefaults || payment.Definition != PaymentClasses.PlainOrderName) return false;
+        return saga.Cause?.Code is not (null or SagaErrorCodes.Cancelled or PaymentBuild.Declined);
     }
 
     private bool BooksAgree(Payment payment, SagaDescription saga)
@@ -106,7 +113,9 @@ internal sealed class PaymentJudge(PaymentWorld world)
             SagaErrorCodes.InvalidKey => payment.SharesKey,
             SagaErrorCodes.DoubtExpired => faults.Count > 0 || payment.WasRestarted,
             SagaErrorCodes.CallFailed => faults.Overlaps([PaymentFault.LostRequest, PaymentFault.LostResponse, PaymentFault.Late]),
-            SagaErrorCodes.Timeout or SagaErrorCodes.InProgressExpired or "idempotency_key_in_use" => faults.Contains(PaymentFault.Slow),
+            SagaErrorCodes.Timeout or SagaErrorCodes.InProgressExpired => faults.Contains(PaymentFault.Slow),
+            "idempotency_key_in_use" or "http-409" => faults.Contains(PaymentFault.Slow),
+            "http-500" => faults.Contains(PaymentFault.StoredError),
             "http-401" => faults.Contains(PaymentFault.Unauthorized),
             "idempotency_key_reused" => payment is { WasRestored: true, WasChanged: true },
             _ => false,

@@ -31,6 +31,33 @@ internal sealed class PaymentSteps(PaymentWorld world)
     [Step(2)]
     internal Task StartPayouts(int subject, int choice) => StartAsync(Payment.Payouts, "payouts", subject, choice);
 
+    [Step(2)]
+    internal Task StartPlainOrders(int subject, int choice) => StartAsync(Payment.Order, "plain-order", subject * 2, choice);
+
+    /// <summary>More requests are lost than the released defaults have attempts.</summary>
+    [Step]
+    internal Task StartInOutage(int subject, int choice) => StartPlainOrderAsync([.. Enumerable.Repeat(PaymentFault.LostRequest, 12)]);
+
+    /// <summary>The provider stores an error under the key without charging, and an operator gives the charge a new key.</summary>
+    [Step]
+    internal async Task StartWithStoredError(int subject, int choice)
+    {
+        var payment = await StartPlainOrderAsync(PaymentFault.StoredError);
+        var saga = world.HandleOf(payment);
+        if (await saga.DescribeAsync() is not { Step: "charge", Error.Code: "http-500", Direction: SagaDirection.Forward }) return;
+
+        await saga.ActAsync(new ActOnSaga { Verb = SagaVerb.Pause, RequestId = "pause" });
+        var repair = new ActOnSaga { Verb = SagaVerb.Retry, RequestId = "repair", NotExecuted = "charge", NewKey = true };
+        if (!await TryAsync(saga.ActAsync(repair))) await saga.ActAsync(new ActOnSaga { Verb = SagaVerb.Resume, RequestId = "resume" });
+    }
+
+    [Step]
+    internal Task DeclineWith200(int subject, int choice)
+    {
+        world.Provider.DeclinesWith200 = true;
+        return Task.CompletedTask;
+    }
+
     [Step(4)]
     internal async Task Pay(int subject, int choice)
     {
@@ -195,6 +222,16 @@ internal sealed class PaymentSteps(PaymentWorld world)
             world.Payments.Add(payment);
             await world.RestAsync();
         }
+    }
+
+    private async Task<Payment> StartPlainOrderAsync(params PaymentFault[] faults)
+    {
+        var payment = new Payment(Payment.Order, PaymentClasses.PlainOrderName, $"order-{++_names:000}", new Terms(900, []));
+        world.Provider.Inject(payment.Id, faults);
+        await world.Client.Sagas.StartAsync(payment.Definition, payment.Id, JsonSerializer.Serialize(payment.Terms, JsonSerializerOptions.Web));
+        world.Payments.Add(payment);
+        await world.RestAsync();
+        return payment;
     }
 
     /// <summary>A saga that is awake may send until the answer. One that sleeps can only send because of this request.</summary>

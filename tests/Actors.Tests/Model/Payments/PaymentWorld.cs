@@ -18,7 +18,10 @@ internal sealed class PaymentWorld : IAsyncDisposable
     private Action? _whileDown;
 
     private PaymentWorld(TestPaymentProvider provider, string defaults)
-        => (Provider, Build, Defaults) = (provider, new PaymentBuild(provider.Url), defaults);
+    {
+        (Provider, Defaults) = (provider, defaults);
+        Build = new PaymentBuild(provider.Url) { HasSafeDefaults = defaults == "0.6" };
+    }
 
     /// <summary>The release whose defaults the host selects.</summary>
     internal string Defaults { get; }

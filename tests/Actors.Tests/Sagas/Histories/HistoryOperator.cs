@@ -30,7 +30,8 @@ internal sealed class HistoryOperator(
     internal void Act(RecordKey key, SagaVerb verb, string? notExecuted = null)
     {
         HasOverruled |= verb is SagaVerb.MarkDone or SagaVerb.Compensate or SagaVerb.Terminate;
-        var action = new ActOnSaga { Verb = verb, RequestId = $"{++_actions}", NotExecuted = notExecuted };
+        var result = verb == SagaVerb.MarkDone ? """{"step":"operator"}""" : null;
+        var action = new ActOnSaga { Verb = verb, RequestId = $"{++_actions}", NotExecuted = notExecuted, Result = result };
         Call(key, $"{verb} {notExecuted}", saga => saga.ActAsync(action, CancellationToken.None));
     }
 
@@ -52,20 +53,12 @@ internal sealed class HistoryOperator(
     /// <summary>Lets one paused or stuck saga go on, as the manual says. Returns false if there is none.</summary>
     internal bool HelpOne()
     {
-        if (store.Rows.FirstOrDefault(NeedsHelp)?.Key is not { } key) return false;
+        if (store.Rows.FirstOrDefault(row => row.Status is "paused" or "stuck")?.Key is not { } key) return false;
 
         var saga = store.Read(key);
         if (saga.Status == SagaStatus.Paused) Act(key, SagaVerb.Resume);
-        else if (saga.Status == SagaStatus.Waiting) Act(key, SagaVerb.Terminate);
         else HelpStuck(key, saga, _repairs[key] = _repairs.GetValueOrDefault(key) + 1);
         return true;
-    }
-
-    /// <summary>A saga that needs the result of a step which was marked as done waits for a build that never comes.</summary>
-    private bool NeedsHelp(StoredRecord row)
-    {
-        if (row.Status == "waiting") return store.Read(row.Key).LastError?.Code == SagaErrorCodes.Unreadable;
-        return row.Status is "paused" or "stuck";
     }
 
     private void HelpStuck(RecordKey key, SagaState saga, int repairs)
@@ -100,6 +93,9 @@ internal sealed class HistoryOperator(
         _ = silo.CallAsync(key, async saga =>
         {
             var reply = await call(saga);
+
+            // During a short delay, 0.5.0 refuses a retry, and this build accepts it without a change.
+            if (name.StartsWith(nameof(SagaVerb.Retry), StringComparison.Ordinal)) return reply;
             if (reply is SagaReply.Refused refused) transcript.Add(Transcript.Call, $"{name} {key.Key} is refused: {refused.Refusal.Code}");
             return reply;
         });
