@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Actors.Commands;
 using Actors.Entities;
+using Actors.Hosting;
 using Actors.Leases;
 using Actors.Locks;
-using Actors.Hosting;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Targets;
