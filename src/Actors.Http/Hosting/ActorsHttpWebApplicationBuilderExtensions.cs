@@ -37,6 +37,7 @@ public static class ActorsHttpWebApplicationBuilderExtensions
         var asked = new AskedSettings();
         ((IConfigurationBuilder)builder.Configuration).Add(asked);
         services.AddHostedService(provider => new UnknownSettings(asked, builder.Configuration, provider.GetRequiredService<ILogger<UnknownSettings>>()));
+        ActorsDefaults.AddTo(services);
         services.AddActorsOptions<ActorsHttpOptions, ActorsHttpOptionsValidator>("Actors:Http");
         services.AddActorsOptions<SecurityOptions, SecurityOptionsValidator>("Actors:Security").AddSingleton<Callers>().AddSingleton<CallerCertificates>().AddSingleton<CallerRefusals>();
         services.AddSingleton<HostUsers>().AddSingleton<CallerReader>();

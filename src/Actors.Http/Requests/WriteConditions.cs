@@ -1,5 +1,7 @@
+using Actors.Entities;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Net.Http.Headers;
 
@@ -9,6 +11,7 @@ namespace Actors.Requests;
 internal static class WriteConditions
 {
     private static readonly string[] Standard = [HeaderNames.IfMatch, HeaderNames.IfNoneMatch, HeaderNames.IfUnmodifiedSince];
+    private static readonly string[] LeaseTags = ["Locks", "Roles", "Partition groups", "Sessions"];
 
     /// <summary>An endpoint convention: refuses the conditional headers that the handler of a write does not declare.</summary>
     internal static void RefuseUndeclared(EndpointBuilder endpoint)
@@ -17,16 +20,18 @@ internal static class WriteConditions
         var isGet = endpoint.Metadata.OfType<HttpMethodMetadata>().Single().HttpMethods.Contains(HttpMethods.Get);
         if (isGet || operation == "ReadBatch" || endpoint.RequestDelegate is not { } next) return;
 
-        var declared = endpoint.Metadata.OfType<ParameterDescription>().Select(parameter => parameter.Name);
+        var declared = endpoint.Metadata.OfType<ParameterDescription>().Select(parameter => parameter.Name).ToList();
         var refused = Standard.Except(declared).ToList();
         var remedy = "Leave it out.";
         if (operation == "ExecuteBatch")
         {
             // A single command honors this header, so a caller can expect it to protect the commands of a batch.
-            refused.Add("Actors-Fencing-Token");
+            refused.Add(FenceHeader.Name);
             remedy = "Give each item its own 'ifVersion', 'ifExists' or 'fence'.";
         }
 
+        var managesLeases = endpoint.Metadata.OfType<ITagsMetadata>().SelectMany(tags => tags.Tags).Any(LeaseTags.Contains);
+        var fences = declared.Contains(FenceHeader.Name) ? null : new UnstoredFences(operation, managesLeases);
         endpoint.RequestDelegate = http =>
         {
             foreach (var header in refused)
@@ -35,7 +40,14 @@ internal static class WriteConditions
                 throw RequestHeaders.Refuse($"The header '{header}' is not supported here. Nothing was changed. {remedy}");
             }
 
-            return next(http);
+            if (fences is null || !http.Request.Headers.ContainsKey(FenceHeader.Name)) return next(http);
+            return ContinueAsync(fences, http, next);
         };
+    }
+
+    private static async Task ContinueAsync(UnstoredFences fences, HttpContext http, RequestDelegate next)
+    {
+        await fences.CheckAsync(http).ConfigureAwait(false);
+        await next(http).ConfigureAwait(false);
     }
 }
