@@ -144,7 +144,7 @@ internal static class DoctorCommand
     {
         var status = subscription["status"]!.ToString();
         var deadLetters = subscription["deadLetters"]!.GetValue<int>();
-        if (status == "stopped") return ("has stopped", $"Choose where it continues: {Command("seek")}");
+        if (status == "stopped") return ("has stopped", $"To continue at the oldest event that is kept: {Command("seek --to ''")}");
         if (deadLetters > 0) return ($"has dead letters: {deadLetters}", $"Fix the cause, then: {Command("retry")}");
 
         if (subscription["warning"] is { } warning) return ("selects events that cannot happen", $"{warning}");

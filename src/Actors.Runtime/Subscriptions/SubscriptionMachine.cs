@@ -245,6 +245,8 @@ internal static class SubscriptionMachine
         $"The store was restored from a backup. That has ended term {command.Term} of lane {command.Lane}. Stop its work, and join again.");
 
     private static Refusal Impossible(ActOnSubscription command) => command.Verb == SubscriptionVerb.Resume
-        ? new Refusal(ActorsErrorCode.SubscriptionStopped, "The subscription has stopped because events were deleted. Use 'seek' to choose where it continues.")
+        ? new Refusal(
+            ActorsErrorCode.SubscriptionStopped,
+            "The subscription has stopped because events were deleted. Use 'seek' to \"\" to continue at the oldest event that is kept.")
         : new Refusal(ActorsErrorCode.NotFound, $"Event {command.EventId} is not among the failed events. Read the subscription and choose one of 'failed'.");
 }

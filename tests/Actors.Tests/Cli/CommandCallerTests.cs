@@ -88,7 +88,7 @@ public sealed class CommandCallerTests : IAsyncLifetime
             actors() { printf '%s|' "$@"; }
             source advice
             """);
-        Assert.Equal($"saga|retry|--|trip|{OddId}|subscription|seek|a;b|", output);
+        Assert.Equal($"saga|retry|--|trip|{OddId}|subscription|seek|--to||a;b|", output);
     }
 
     [Fact]
