@@ -27,8 +27,10 @@ public static class PostgresActorsBuilderExtensions
         ArgumentNullException.ThrowIfNull(actors);
         var options = new PostgresStorageOptions { ConnectionString = connectionString };
         configure?.Invoke(options);
-        actors.Services.AddSingleton<IRecordDatabase>(
-            services => new PostgresDatabase(options, services.GetRequiredService<TimeProvider>(), services.GetRequiredService<ILogger<PostgresDatabase>>()));
+        actors.Services.AddSingleton<IRecordDatabase>(services => new PostgresDatabase(
+            services.GetService<DatabaseHost>() is { } host ? options.CompletedBy(host) : options,
+            services.GetRequiredService<TimeProvider>(),
+            services.GetRequiredService<ILogger<PostgresDatabase>>()));
         return actors;
     }
 }

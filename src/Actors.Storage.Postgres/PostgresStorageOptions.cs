@@ -14,6 +14,7 @@ public sealed class PostgresStorageOptions
     /// <summary>
     /// Returns the password for a new connection, such as a token of AWS IAM or Microsoft Entra. It is called for each one, so it
     /// should cache what is slow to get. It replaces a password in <see cref="ConnectionString"/>. Default: none.
+    /// <c>UsePostgres</c> then follows the password in the settings file from which the connection string was read, if there is one.
     /// </summary>
     public Func<CancellationToken, ValueTask<string>>? PasswordProvider { get; set; }
 
@@ -47,6 +48,7 @@ public sealed class PostgresStorageOptions
 
     /// <summary>
     /// The id of the cluster that owns the database, recorded at the first start. Default: none, which disables the check.
+    /// With the defaults of 0.6, <c>UsePostgres</c> then takes the id of the silo's cluster.
     /// </summary>
     public string? ClusterId { get; set; }
 
@@ -60,6 +62,16 @@ public sealed class PostgresStorageOptions
     /// that blocks it the whole time is found.
     /// </summary>
     internal TimeSpan HalfSentAge => CommandTimeout / 4;
+
+    /// <summary>Returns a copy that has the silo's values for what is not set.</summary>
+    internal PostgresStorageOptions CompletedBy(DatabaseHost host)
+    {
+        var completed = (PostgresStorageOptions)MemberwiseClone();
+        completed.ClusterId ??= host.ClusterId;
+        completed.AllowOtherCluster |= host.AllowOtherCluster;
+        completed.PasswordProvider ??= host.FollowPassword(ConnectionString);
+        return completed;
+    }
 
     internal void Check()
     {

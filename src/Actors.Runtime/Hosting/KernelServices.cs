@@ -58,6 +58,7 @@ internal static class KernelServices
     {
         services.TryAddSingleton(TimeProvider.System);
         services.AddActorsOptions<RecordStoreOptions, RecordStoreOptionsValidator>("Actors:Storage");
+        services.TryAddSingleton(DatabaseHosts.Create);
         services.TryAddSingleton(CreateStore);
         services.TryAddSingleton<IRecordStore>(provider => provider.GetRequiredService<RecordStore>());
         services.AddSingleton<StoreRecords>().AddSingleton<StoreListings>().AddSingleton<StoreEvents>().AddSingleton<StoreAdministration>();

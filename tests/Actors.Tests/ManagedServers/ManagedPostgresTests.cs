@@ -6,6 +6,7 @@ using Actors.Storage.Postgres;
 using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 using static Actors.Tests.ManagedServers.Connections;
@@ -98,6 +99,51 @@ public sealed class ManagedPostgresTests(ManagedPostgresTests.Servers servers) :
             using var response = await silo.Http.PutAsJsonAsync("/v1/entities/document/a", new { rotated = true }, Cancel);
             return response.IsSuccessStatusCode;
         });
+    }
+
+    [Fact]
+    public async Task A_database_that_is_added_in_code_follows_the_password_in_its_file()
+    {
+        var address = $"{await CreateUserAsync("coded")};Password=first";
+        using var file = new SecretFile();
+        file.Write(address);
+        var builder = Host.CreateApplicationBuilder();
+
+        // No other host of this process reads this setting.
+        Environment.SetEnvironmentVariable("ConnectionStrings__coded_FILE", file.Path);
+        builder.AddSettingsFiles();
+        Environment.SetEnvironmentVariable("ConnectionStrings__coded_FILE", null);
+        builder.UseOrleans(silo => silo.UseLocalhostClustering().AddActors(actors => actors.UsePostgres(address)));
+        await using var services = builder.Services.BuildServiceProvider();
+        var database = (PostgresDatabase)services.GetRequiredService<IRecordDatabase>();
+        await database.MigrateAsync(SlotRange.All, Cancel);
+
+        file.Write(address.Replace("=first", "=second", StringComparison.Ordinal));
+        await RotateAsync("coded", "second");
+
+        await AssertRecoversAsync(database);
+    }
+
+    [Fact]
+    public async Task A_database_that_is_added_in_code_belongs_to_one_cluster()
+    {
+        var address = $"{await CreateUserAsync("owned")};Password=first";
+        await OpenAsync("old");
+        await OpenAsync("blue", "--Actors:Defaults=0.6");
+
+        var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => OpenAsync("green", "--Actors:Defaults=0.6"));
+
+        Assert.Contains("belongs to the cluster 'blue'", refused.Message, StringComparison.Ordinal);
+        await OpenAsync("released");
+        await OpenAsync("green", "--Actors:Defaults=0.6", "--Actors:Storage:AllowOtherCluster=true");
+
+        async Task OpenAsync(string cluster, params string[] settings)
+        {
+            var builder = Host.CreateApplicationBuilder(settings);
+            builder.UseOrleans(silo => silo.UseLocalhostClustering(clusterId: cluster).AddActors(actors => actors.UsePostgres(address)));
+            await using var services = builder.Services.BuildServiceProvider();
+            await ((PostgresDatabase)services.GetRequiredService<IRecordDatabase>()).MigrateAsync(SlotRange.All, Cancel);
+        }
     }
 
     [Fact]

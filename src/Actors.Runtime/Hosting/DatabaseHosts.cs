@@ -1,0 +1,37 @@
+using Actors.Clustering;
+using Actors.Storage;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
+
+namespace Actors.Hosting;
+
+/// <summary>Gives a database that was added in code what one from the settings has.</summary>
+internal static class DatabaseHosts
+{
+    internal static DatabaseHost Create(IServiceProvider services)
+    {
+        // A program with the earlier defaults may give each deployment its own cluster id.
+        var checksCluster = services.GetRequiredService<IOptions<ActorsDefaults>>().Value.AreSafe;
+        var clusterId = services.GetRequiredService<IOptions<ClusterOptions>>().Value.ClusterId;
+        var takeOver = services.GetRequiredService<IConfiguration>()["Actors:Storage:AllowOtherCluster"];
+        return new DatabaseHost(
+            checksCluster ? clusterId : null,
+            checksCluster && bool.TryParse(takeOver, out var isAllowed) && isAllowed,
+            connectionString => FollowPassword(connectionString, services));
+    }
+
+    private static Func<CancellationToken, ValueTask<string>>? FollowPassword(string connectionString, IServiceProvider services)
+    {
+        try
+        {
+            return PasswordFile.Follow(connectionString, services);
+        }
+        catch (FormatException)
+        {
+            // The database reads the same text next, and says what is wrong with it.
+            return null;
+        }
+    }
+}
