@@ -31,6 +31,10 @@
 {{- $owned := print $start "(connectionstrings__actors(-|_(postgres|redis)(_file)?$)|actors__(" $cluster "))" }}
 {{- $secret := print $start "(connectionstrings__|actors__(storage__(databases|secretkeys)|outbound__signingkeys|sagas__keysecret$))" }}
 {{- $settings := .Values.settings | default dict }}
+{{- /* A release with the earlier defaults may have the secrets of sagas there. NOTES.txt warns of that. */}}
+{{- if hasPrefix "0.6" (get $settings "Actors__Defaults") }}
+  {{- $secret = print $secret "|" $start "actors__sagas__secrets__" }}
+{{- end }}
 {{- $secretSettings := .Values.silo.secretSettings | default dict }}
 {{- range keys $settings $secretSettings | uniq | sortAlpha }}
   {{- if regexMatch $authentication . }}

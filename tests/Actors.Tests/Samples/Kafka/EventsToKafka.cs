@@ -24,7 +24,7 @@ public sealed class EventsToKafka(IProducer<string, string> producer) : ISubscri
         try
         {
             // Kafka keeps the order of messages with the same key.
-            var message = new Message<string, string> { Key = sent.Key, Value = sent.Data, Headers = headers };
+            var message = new Message<string, string> { Key = sent.Key, Value = SecretJson.Hide(sent.Data), Headers = headers };
             await producer.ProduceAsync(context.Subscription, message, cancellationToken);
         }
         catch (ProduceException<string, string> exception) when (exception.Error.IsFatal || exception.Error.Code == ErrorCode.Local_MsgTimedOut)

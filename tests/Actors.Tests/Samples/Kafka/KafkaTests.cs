@@ -1,4 +1,6 @@
 using System.Text;
+using Actors.Commands;
+using Actors.Entities;
 using Actors.Testing;
 using Actors.Tests.Subscriptions;
 using Actors.Tests.Support;
@@ -36,6 +38,24 @@ public sealed class KafkaTests : IDisposable
         var events = await host.Client.Events.ReadAsync(new() { After = "", Kind = "entity/note" }, Cancel);
         var (sent, received) = (events.Events[^1], messages["key-0"].Last());
         Assert.Equal((sent.Id.ToString(), "entity/note", "noted"), (Header(received, "ce_id"), Header(received, "ce_source"), Header(received, "ce_type")));
+        consumer.Close();
+    }
+
+    [Fact]
+    public async Task A_secret_does_not_reach_the_topic()
+    {
+        // The first message creates the topic.
+        await _cluster.ProduceAsync("safes", new() { Key = "a", Value = "first" }, Cancel);
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Safe>(), silo => silo.Services
+            .AddKafkaProducer(Servers)
+            .AddSubscriber<EventsToKafka>("safes", options => options.On("entity/kafka-safe").FromOldest()));
+        await host.Client.Entities.Get<Safe>("a").ExecuteAsync(new SetPin("s3cret"), cancellationToken: Cancel);
+
+        using var consumer = new ConsumerBuilder<string, string>(Consumer("reader")).Build();
+        consumer.Subscribe("safes");
+        consumer.Consume(TimeSpan.FromSeconds(30));
+
+        Assert.DoesNotContain("s3cret", consumer.Consume(TimeSpan.FromSeconds(30)).Message.Value, StringComparison.Ordinal);
         consumer.Close();
     }
 
@@ -111,5 +131,13 @@ public sealed class KafkaTests : IDisposable
         var apples = host.Client.Entities.Get<Stock>("apple");
         var restocked = await Eventually.ReadAsync(() => apples.DescribeAsync(Cancel), stock => stock?.State.Available >= available);
         Assert.Equal(available, restocked?.State.Available);
+    }
+
+    internal sealed record SetPin([property: Secret] string Pin) : ICommand<Safe, bool>;
+
+    [Entity("kafka-safe")]
+    internal sealed class Safe : Entity<NoteState>, IHandle<SetPin, bool>
+    {
+        public HandlerResult<bool> Handle(SetPin command) => Update(State, true).Emit("pin-set", command);
     }
 }
