@@ -108,7 +108,7 @@ internal static class DurableCommand
         IsStored = true,
     };
 
-    /// <summary>The call that a subscription makes for an event. The event is retried after any refusal.</summary>
+    /// <summary>The call that a subscription makes for an event. The event is retried after any refusal that is not handled.</summary>
     /// <param name="names">The command's name, and then those that it had before.</param>
     /// <param name="body">The command as JSON text.</param>
     /// <param name="subscription">The subscription's name.</param>
@@ -128,4 +128,15 @@ internal static class DurableCommand
             KnowsHandlerFailures = true,
             IsStored = isStored,
         };
+
+    /// <summary>The call that makes an entity's refusal of an event's command final.</summary>
+    /// <param name="refused">The call that was refused.</param>
+    /// <param name="refusal">Its refusal.</param>
+    internal static CommandCall ForHandledRefusal(CommandCall refused, Refusal refusal) => refused with
+    {
+        HandledRefusal = refusal,
+
+        // A silo of an earlier release takes this for a repeat. No entity has this version, so it executes nothing either.
+        IfVersion = long.MaxValue,
+    };
 }

@@ -127,6 +127,13 @@ public sealed record CommandCall
     [Id(18)]
     internal DateTimeOffset? SentAt { get; init; }
 
+    /// <summary>
+    /// The refusal of an earlier attempt, on which the caller has acted. The entity stores it as the request's receipt, unless there is
+    /// one, and executes nothing.
+    /// </summary>
+    [Id(19)]
+    internal Refusal? HandledRefusal { get; init; }
+
     /// <summary>Whether the caller retries the request under the same id after this refusal.</summary>
     public bool Retries(Refusal refusal)
     {

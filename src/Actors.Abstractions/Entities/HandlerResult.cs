@@ -19,7 +19,7 @@ public abstract record HandlerResult
     /// <summary>Why the command was refused; null if it was not.</summary>
     public HandlerRefusal? Refusal { get; init; }
 
-    /// <summary>Events that are published with the change. A result without a change cannot have events.</summary>
+    /// <summary>Events that are published with the change. A result without a change can have events only if it is a refusal.</summary>
     public ImmutableArray<HandlerEvent> Events { get; init; } = [];
 
     /// <summary>The new tags, at most 32 with 200 characters each; null keeps the current tags.</summary>
@@ -251,18 +251,18 @@ public sealed record HandlerRefusal(string Code, string Detail)
     /// <summary>The state to store with the refusal; null to store nothing.</summary>
     public object? Recorded { get; init; }
 
-    /// <summary>Events that are published with the recorded state.</summary>
+    /// <summary>Events that are published with the refusal.</summary>
     public ImmutableArray<HandlerEvent> Events { get; init; } = [];
 
     /// <summary>
     /// Stores a state with the refusal, for example that a card was declined. Nothing is stored if the caller retries the request after
-    /// this code, as steps of sagas can: the retry is then decided again.
+    /// this code, as sends, the outbox and subscriptions do, and steps of sagas can. The silo then logs a warning.
     /// </summary>
     public HandlerRefusal Recording<TState>(TState state)
         where TState : class
         => this with { Recorded = state };
 
-    /// <summary>Publishes an event with the recorded state. Without a recorded state it is not published.</summary>
+    /// <summary>Publishes an event with the refusal. Like <see cref="Recording{TState}"/>, it needs a caller that does not retry.</summary>
     public HandlerRefusal Emit(object @event)
     {
         ArgumentNullException.ThrowIfNull(@event);

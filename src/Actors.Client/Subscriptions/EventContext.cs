@@ -3,6 +3,7 @@ using System.Text.Json;
 using Actors.Calls;
 using Actors.Commands;
 using Actors.Contracts;
+using Actors.Entities;
 using Actors.Feed;
 using Actors.Records;
 using Actors.Security;
@@ -16,10 +17,12 @@ public sealed class EventContext
 
     private readonly GrainCalls _calls;
     private readonly LoopReporter _loops;
+    private readonly DeliveryRefusals _refusals;
     private readonly HashSet<string> _sent = [];
 
-    internal EventContext(string subscription, FeedEvent received, object data, long term, GrainCalls calls, LoopReporter loops)
-        => (Subscription, Event, Data, Term, _calls, _loops) = (subscription, received, data, term, calls, loops);
+    internal EventContext(
+        string subscription, FeedEvent received, object data, long term, GrainCalls calls, LoopReporter loops, DeliveryRefusals refusals)
+        => (Subscription, Event, Data, Term, _calls, _loops, _refusals) = (subscription, received, data, term, calls, loops, refusals);
 
     /// <summary>The subscription's name.</summary>
     public string Subscription { get; }
@@ -48,6 +51,7 @@ public sealed class EventContext
     /// <param name="cancellationToken">Stops waiting. The command may still be executed.</param>
     /// <exception cref="ActorsException">
     /// The command was refused, or its outcome is unknown. If you do not catch it, the event is retried later, and with it the command.
+    /// If you catch an entity's refusal, a repeat of the event gets the same refusal.
     /// <see cref="ActorsErrorCode.Purged"/> means that it was executed, and that a purge has removed the reply.
     /// </exception>
     /// <exception cref="InvalidOperationException">The same type of command was already sent to this target for the event.</exception>
@@ -99,10 +103,8 @@ public sealed class EventContext
         bool isStored,
         CancellationToken cancellationToken)
     {
-        var grain = calls.Grain<ICommandGrain>(kind, id);
         var call = DurableCommand.ForEvent(names, body, subscription, received.Id, SubscriptionRules.ReceiptRetention, isStored);
-        var sending = calls.InvokeAsync(attempt => grain.ExecuteAsync(call, attempt), repeatable: true, cancellationToken);
-        return CommandOutcome.Of(await sending.ConfigureAwait(false));
+        return await ExecuteAsync(calls, calls.Grain<ICommandGrain>(kind, id), call, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>For callers that do not need the reply, so that a purge of it does not fail them.</summary>
@@ -110,6 +112,13 @@ public sealed class EventContext
     {
         if (outcome is CommandOutcome.Applied or CommandOutcome.Purged) return;
         throw Failure(((CommandOutcome.Refused)outcome).Refusal, kind, id);
+    }
+
+    private static async Task<CommandOutcome> ExecuteAsync(
+        GrainCalls calls, ICommandGrain target, CommandCall call, CancellationToken cancellationToken)
+    {
+        var sending = calls.InvokeAsync(attempt => target.ExecuteAsync(call, attempt), repeatable: true, cancellationToken);
+        return CommandOutcome.Of(await sending.ConfigureAwait(false));
     }
 
     private static ActorsException Failure(Refusal refusal, string kind, string id) => new(refusal) { RefusedBy = $"{kind}/{id}" };
@@ -120,6 +129,7 @@ public sealed class EventContext
         if (Names.Validate("id", id) is { } wrong) throw new ActorsException(wrong);
         var names = Declarations.NamesOf(command.GetType());
         var (kind, name) = (TargetAttribute.KindOf(typeof(TTarget)), names[0]);
+        var refusalsBefore = _refusals.Count;
         int sent;
         lock (_sent)
         {
@@ -138,7 +148,15 @@ public sealed class EventContext
         // How many commands follow is unknown, so each counts with those before it.
         EnterAs(Subscription, Event.Chain.Widen(sent));
         var body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options);
-        return await SendAsync(_calls, Subscription, Event, kind, id, names, body, isStored: false, cancellationToken)
-            .ConfigureAwait(false);
+        var call = DurableCommand.ForEvent(names, body, Subscription, Event.Id, SubscriptionRules.ReceiptRetention, isStored: false);
+        var target = _calls.Grain<ICommandGrain>(kind, id);
+        var outcome = await ExecuteAsync(_calls, target, call, cancellationToken).ConfigureAwait(false);
+        if (outcome is not CommandOutcome.Rejected rejected) return outcome;
+
+        // Another grain would execute the call that stores a refusal.
+        var isEntity = kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal);
+        var failure = Failure(rejected.Refusal, kind, id);
+        if (isEntity) _refusals.Add(new RefusedSend(target, call, failure, refusalsBefore));
+        throw failure;
     }
 }

@@ -20,6 +20,7 @@ internal sealed class SubscriberService : BackgroundService
     private readonly GrainCalls _calls;
     private readonly IServiceScopeFactory _scopes;
     private readonly LoopReporter _loops;
+    private readonly ILogger _logger;
     private readonly SubscriberHost _host;
 
     /// <param name="settings">The settings that the options resulted in.</param>
@@ -38,6 +39,7 @@ internal sealed class SubscriberService : BackgroundService
         _scopes = services.GetRequiredService<IServiceScopeFactory>();
         var time = services.GetRequiredService<TimeProvider>();
         var logger = services.GetRequiredService<ILogger<SubscriberHost>>();
+        _logger = logger;
         _loops = new LoopReporter(_name, _calls, time, logger);
         _host = new SubscriberHost(
             settings,
@@ -52,13 +54,14 @@ internal sealed class SubscriberService : BackgroundService
     private async Task HandleAsync(IReadOnlyList<FeedEvent> events, long term, CancellationToken cancellationToken)
     {
         var contexts = new List<EventContext>(events.Count);
+        var refusals = new DeliveryRefusals(_name, _calls, _logger);
         foreach (var received in events.Select(_options.Name))
         {
             if (!_options.TryFind(received, out var type)) continue;
             var data = type is null
                 ? JsonElement.Parse(SecretJson.Reveal(received.Data))
                 : StoredJson.Default.Read(received.Data, type).Value;
-            contexts.Add(new EventContext(_name, received, data, term, _calls, _loops));
+            contexts.Add(new EventContext(_name, received, data, term, _calls, _loops, refusals));
         }
 
         if (contexts.Count == 0) return;
@@ -71,10 +74,13 @@ internal sealed class SubscriberService : BackgroundService
                 await _handle(scope.ServiceProvider, contexts, cancellationToken).ConfigureAwait(false);
             }
         }
-        catch (Exception exception) when (span is not null)
+        catch (Exception exception)
         {
-            Traces.Fail(span, exception.GetType().Name);
+            if (span is not null) Traces.Fail(span, exception.GetType().Name);
+            await refusals.StoreHandledAsync(escaped: exception).ConfigureAwait(false);
             throw;
         }
+
+        await refusals.StoreHandledAsync(escaped: null).ConfigureAwait(false);
     }
 }

@@ -11,6 +11,9 @@ internal static class EntityMachine
 {
     internal const string ExpiredEvent = "expired";
 
+    // An event can only be written with its row. If a refusal finds none, it creates an empty one for this long.
+    private static readonly TimeSpan EmptyRowRetention = TimeSpan.FromDays(1);
+
     /// <summary>Executes a command.</summary>
     internal static Decision<EntityState, CommandReply> Execute(RecordImage<EntityState> image, EntityRequest request, Moment now)
     {
@@ -36,7 +39,10 @@ internal static class EntityMachine
         if (result.Change == HandlerChange.Keep || (result.Change == HandlerChange.Remove && live is null && result.Sends.IsEmpty))
         {
             var unchanged = ReplyOf(result, body, live?.Version ?? 0, unchanged: true);
-            return fences == image.State?.Fences ? Decide.Keep<EntityState, CommandReply>(unchanged) : WriteFences(image, fences, unchanged, now.Utc);
+            ImmutableArray<RecordEvent> ofRefusal = result.Refusal is null ? [] : [.. EventsOf(result)];
+            if (fences != image.State?.Fences) return WriteFences(image, fences, unchanged, ofRefusal, now.Utc);
+            if (ofRefusal.IsEmpty) return Decide.Keep<EntityState, CommandReply>(unchanged);
+            return WriteReceipt(image, unchanged, EmptyRowRetention, now) with { Events = ofRefusal };
         }
 
         var reply = ReplyOf(result, body, image.VersionAfter(), unchanged: false);
@@ -137,10 +143,14 @@ internal static class EntityMachine
     /// from now on.
     /// </summary>
     private static Decision<EntityState, CommandReply> WriteFences(
-        RecordImage<EntityState> image, ImmutableSortedDictionary<string, long>? fences, CommandReply reply, DateTimeOffset now)
+        RecordImage<EntityState> image,
+        ImmutableSortedDictionary<string, long>? fences,
+        CommandReply reply,
+        ImmutableArray<RecordEvent> events,
+        DateTimeOffset now)
         => image.State is { State: not null } stored
-            ? Decide.Write(stored with { Fences = fences }, reply)
-            : Remove(image.State, fences, image.State?.Sends, reply, [], now);
+            ? Decide.Write(stored with { Fences = fences }, reply, events)
+            : Remove(image.State, fences, image.State?.Sends, reply, events, now);
 
     private static (EntityState State, DueChange Due) Absent(TimeSpan retention, DateTimeOffset now)
         => new EntityState { CreatedAt = now, UpdatedAt = now }.DueOn(now + retention, now);
@@ -194,9 +204,12 @@ internal static class EntityMachine
 
     private static ImmutableArray<RecordEvent> EventsOf(EntityState? stored, EntityState? live, HandlerResult result)
     {
-        var events = result.Events.Select(each => new RecordEvent(each.Type, each.Data, each.LatestOnly));
+        var events = EventsOf(result);
         return stored is { State: not null } && live is null ? [Expired(stored), .. events] : [.. events];
     }
+
+    private static IEnumerable<RecordEvent> EventsOf(HandlerResult result)
+        => result.Events.Select(each => new RecordEvent(each.Type, each.Data, each.LatestOnly));
 
     private static RecordEvent Expired(EntityState state) => new(ExpiredEvent, new EntityExpired(state.ExpiresAt!.Value), IsDue: true);
 

@@ -19,6 +19,8 @@ internal sealed class EntityType(string name, Type entity, Type state, EntityLif
 
     internal ComparerCheck Comparers { get; } = new(name, state);
 
+    internal UnstoredRefusals UnstoredRefusals { get; } = new();
+
     /// <summary>The events that its handlers can emit.</summary>
     internal EmittedEvents Events => EmittedEvents.Of(entity);
 

@@ -42,6 +42,7 @@ internal sealed partial class CommandInbox(
         if (_undos?.FindRunning(call.RequestId) is { } undo) await undo;
         try
         {
+            if (call.HandledRefusal is { } handled) return await RefuseAsync(call with { RetriedCodes = [] }, handled);
             return await HandleAsync(call);
         }
         catch (RequestIdReusedException exception)
@@ -64,10 +65,13 @@ internal sealed partial class CommandInbox(
             if (command is null) return await RefuseAsync(call, unreadable!);
 
             var request = RequestOf(call, command);
+            var dropsRecording = false;
             CommandDecider execute = (image, now) =>
             {
                 decidedOn = image.State;
-                return EntityMachine.Execute(image, request, now);
+                var decision = EntityMachine.Execute(image, request, now);
+                dropsRecording = UnstoredRefusals.IsDropped(call, image.State, decision);
+                return decision;
             };
             if (call.Undoes is { } undoes)
             {
@@ -77,6 +81,7 @@ internal sealed partial class CommandInbox(
 
             var result = await _commits.CommitAsync(call, execute);
             if (result.Reply is CommandReply.Refused { Refusal.Thrown: { } ofState }) LogUpgradeFailed(ofState, key, call.Command);
+            if (dropsRecording && !result.IsRepeat) type.UnstoredRefusals.Report(logger, key, call.Command);
             if (result.Origin == ReplyOrigin.Written) type.Comparers.Check(command, time, logger);
             if (call.Following is null || result.Reply is not CommandReply.Done done) return result.Reply;
 

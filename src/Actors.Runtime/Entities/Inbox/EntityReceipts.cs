@@ -86,7 +86,7 @@ internal static class EntityReceipts
     private static bool AsksForReceipt(CommandCall call) => call.KeepsReply || call.ReceiptRetention is not null;
 
     /// <summary>Whether the reply is a refusal after which the caller retries the request under the same id.</summary>
-    private static bool IsRetriedRefusal(CommandCall call, CommandReply reply)
+    internal static bool IsRetriedRefusal(CommandCall call, CommandReply reply)
         => call.RequestId is not null && reply is CommandReply.Refused refused && call.Retries(refused.Refusal);
 
     private sealed record StoredReply
