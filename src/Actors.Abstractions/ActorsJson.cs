@@ -157,6 +157,7 @@ public static class ActorsJson
             TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { DerivedValues.Refuse, SecretJson.Mark } },
             UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         };
+        options.Converters.Add(ConverterRegistry.Loaded);
         options.Converters.Add(new FiniteNumberConverter());
         options.Converters.Add(new JsonStringEnumConverter(WireNames.Policy, allowIntegerValues: false));
         options.MakeReadOnly();

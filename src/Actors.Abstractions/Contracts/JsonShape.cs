@@ -122,7 +122,10 @@ internal sealed class JsonShape
     /// <summary>Whether the last text differed from the type. It only saves the next reader an exception.</summary>
     internal bool DifferedLast { get; set; }
 
-    private bool IsOpaque => !Type.IsEnum && Type.IsDefined(typeof(JsonConverterAttribute), inherit: false);
+    private bool IsOpaque => !Type.IsEnum && HasOwnConverter;
+
+    private bool HasOwnConverter
+        => Type.IsDefined(typeof(JsonConverterAttribute), inherit: false) || ConverterRegistry.Loaded.CanConvert(Type);
 
     private bool Declares
         => Upgrade is not null || !Removed.IsEmpty || Values?.HasFormerNames is true || Members.Any(member => !member.FormerNames.IsEmpty);

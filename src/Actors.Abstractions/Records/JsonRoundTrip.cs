@@ -126,7 +126,11 @@ internal sealed class JsonRoundTrip
         foreach (var derived in info.PolymorphismOptions?.DerivedTypes ?? []) Visit(derived.DerivedType, TypeNames.Of(derived.DerivedType));
         if (info.Type.IsAbstract)
         {
-            if (info.PolymorphismOptions is null) _faults.Add($"{place} is of the abstract type {name}, which cannot be read from JSON. Put [JsonDerivedType] on {name} for each of its types");
+            if (info.PolymorphismOptions is not null) return;
+            var advice = $"Put [JsonDerivedType] on {name} for each of its types";
+            _faults.Add(MayBeOfLibrary(info.Type)
+                ? $"{place} {NotRestored(info.Type)}. If the type is yours: {advice}"
+                : $"{place} is of the abstract type {name}, which cannot be read from JSON. {advice}");
             return;
         }
 
@@ -137,6 +141,12 @@ internal sealed class JsonRoundTrip
         if (lost.Count > 0 && IsOfLibrary(info, canBeCreated: fault is null))
         {
             _faults.Add($"{place} {NotRestored(info.Type)}");
+            return;
+        }
+
+        if (lost.Count > 0 && MayBeOfLibrary(info.Type))
+        {
+            _faults.Add($"{place} {NotRestored(info.Type)}. If the type is yours: {string.Join(". ", lost)}");
             return;
         }
 
@@ -160,15 +170,19 @@ internal sealed class JsonRoundTrip
     private bool IsOfLibrary(JsonTypeInfo info, bool canBeCreated)
     {
         if (info.Type.Namespace?.StartsWith("System", StringComparison.Ordinal) is true) return true;
-        if (!IsForSagas) return false;
+        if (!IsForSagas && !MayBeOfLibrary(info.Type)) return false;
         return canBeCreated && IsOpaque(info);
     }
+
+    /// <summary>An assembly that does not use Actors can be a library's or the user's.</summary>
+    private static bool MayBeOfLibrary(Type type) => !ConverterRegistry.UsesActors(type.Assembly);
 
     /// <summary>Whether a type keeps all its data private, and has no property that JSON sets.</summary>
     private static bool IsOpaque(JsonTypeInfo info)
         => DataFields.HasOnlyPrivateData(info.Type) && !info.Properties.Any(member => member.Set is not null);
 
-    private static string NotRestored(Type type) => $"is of the type {TypeNames.Of(type)}, which JSON cannot restore. Use another type or a [JsonConverter]";
+    private static string NotRestored(Type type) => $"is of the type {TypeNames.Of(type)}, which JSON cannot restore. "
+        + $"Use another type or a [JsonConverter] on the member, or register a converter once with a {nameof(JsonConvertersAttribute)}";
 
     /// <summary>Returns what to change if the serializer cannot create the type, or null.</summary>
     private static string? ExplainConstructor(JsonTypeInfo info)

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Actors.Contracts;
 using Actors.Entities;
 using Actors.Records;
 using Actors.Sagas.Definitions;
@@ -29,6 +30,9 @@ internal sealed class RegistrationValidator(
 
     public ValidateOptionsResult Validate(string? name, Registrations options)
     {
+        // The checks of the classes throw these too, but a silo may have no class.
+        if (ConverterRegistry.Loaded.FindFaults() is { Count: > 0 } converters) return ValidateOptionsResult.Fail(converters);
+
         List<string> wrong = [.. searched.Select(Explain), .. ExplainTargets()];
         if (!services.IsService(typeof(IRecordDatabase))) wrong.Add(NoStore);
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);

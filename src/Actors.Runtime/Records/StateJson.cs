@@ -54,6 +54,7 @@ internal static class StateJson
             PropertyNameCaseInsensitive = false,
             TypeInfoResolver = ActorsJson.Stored.TypeInfoResolver,
         };
+        options.Converters.Add(ConverterRegistry.Loaded);
         options.Converters.Add(new JsonStringEnumConverter(WireNames.Policy, allowIntegerValues: false));
         options.MakeReadOnly();
         return options;
