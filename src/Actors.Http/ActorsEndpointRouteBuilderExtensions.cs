@@ -3,6 +3,7 @@ using Actors.Cluster;
 using Actors.Entities;
 using Actors.Erasure;
 using Actors.Feed;
+using Actors.Fences;
 using Actors.Hosting;
 using Actors.Leaders;
 using Actors.Leaders.Partitions;
@@ -166,6 +167,7 @@ public static class ActorsEndpointRouteBuilderExtensions
     {
         OperationName.Replace(endpoint);
         RequestHeaders.RefuseUnknownQuery(endpoint);
+        UnstoredFences.Guard(endpoint);
         WriteConditions.RefuseUndeclared(endpoint);
         HeadRequests.Accept(endpoint);
         MemoryAdmission.ExcludeLists(endpoint);

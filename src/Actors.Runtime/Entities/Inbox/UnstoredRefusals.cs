@@ -14,7 +14,7 @@ internal sealed partial class UnstoredRefusals
 {
     private readonly ConcurrentDictionary<string, bool> _reported = [];
 
-    /// <summary>Whether a decision refuses a command with a state or an event, and the caller's retry keeps it from being written.</summary>
+    /// <summary>Whether a refusal has a state or an event, which the caller's retry keeps from being written.</summary>
     internal static bool IsDropped(CommandCall call, EntityState? before, Decision<EntityState, CommandReply> decision)
     {
         if (!decision.Writes || !EntityReceipts.IsRetriedRefusal(call, decision.Reply)) return false;

@@ -2,12 +2,15 @@ using Actors.Commands;
 using Actors.Entities;
 using Actors.Hosting;
 using Actors.Locks;
+using Actors.Requests;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
-namespace Actors.Requests;
+namespace Actors.Fences;
 
 /// <summary>
 /// Answers a fencing token on a route that cannot compare it in the commit of its write. Only entities can. A check before the write
@@ -20,10 +23,29 @@ internal sealed partial class UnstoredFences(string operation, bool managesLease
 {
     private const string Remedy = "Only an entity can check a token. Send the token with a command, and let its handler do the work.";
 
+    private static readonly string[] LeaseTags = ["Locks", "Roles", "Partition groups", "Sessions"];
+
     private int _hasWarned;
 
+    /// <summary>An endpoint convention: guards a write whose handler does not declare the header.</summary>
+    internal static void Guard(EndpointBuilder endpoint)
+    {
+        if (!WriteConditions.IsWrite(endpoint) || endpoint.RequestDelegate is not { } next) return;
+        if (endpoint.Metadata.OfType<ParameterDescription>().Any(parameter => parameter.Name == FenceHeader.Name)) return;
+
+        var tags = endpoint.Metadata.OfType<ITagsMetadata>().SelectMany(metadata => metadata.Tags);
+        var fences = new UnstoredFences(endpoint.Metadata.OfType<OperationName>().Single().Name, tags.Any(LeaseTags.Contains));
+        endpoint.RequestDelegate = http => http.Request.Headers.ContainsKey(FenceHeader.Name) ? CheckFirstAsync(http) : next(http);
+
+        async Task CheckFirstAsync(HttpContext http)
+        {
+            await fences.CheckAsync(http).ConfigureAwait(false);
+            await next(http).ConfigureAwait(false);
+        }
+    }
+
     /// <exception cref="RefusedException">The request must not be executed.</exception>
-    internal async Task CheckAsync(HttpContext http)
+    private async Task CheckAsync(HttpContext http)
     {
         var services = http.RequestServices;
         if (services.GetRequiredService<IOptions<ActorsDefaults>>().Value.AreSafe)
