@@ -91,4 +91,7 @@ internal enum Place
 
     /// <summary>JSON as text, or its file.</summary>
     Json = 7,
+
+    /// <summary>An option without a value, which sends true.</summary>
+    Flag = 8,
 }

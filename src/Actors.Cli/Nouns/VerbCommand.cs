@@ -19,6 +19,7 @@ internal sealed partial class VerbCommand
     private readonly Verb _verb;
     private readonly List<Argument<string>> _arguments;
     private readonly List<(Part Part, Option<string?> Option)> _options;
+    private readonly List<(Part Part, Option<bool> Option)> _flags;
     private readonly Argument<string?> _json;
     private readonly Option<int> _limit = new("--limit") { Description = "How many to list at most.", DefaultValueFactory = _ => 100 };
 
@@ -26,7 +27,8 @@ internal sealed partial class VerbCommand
     {
         (_global, _noun, _verb) = (global, noun, verb);
         _arguments = [.. Placeholders().Matches(verb.Path).Select(match => Completion.Argument(global, noun, match.Groups[1].Value))];
-        _options = [.. verb.Options.Select(part => (part, ToOption(part)))];
+        _options = [.. verb.Options.Where(part => part.Place != Place.Flag).Select(part => (part, ToOption(part)))];
+        _flags = [.. verb.Options.Where(part => part.Place == Place.Flag).Select(part => (part, ToFlag(part)))];
         _json = new("JSON")
         {
             Description = "The JSON to send, its file, or '-' for standard input." + (verb.WritesDocument ? "" : " [default: {}]"),
@@ -41,6 +43,7 @@ internal sealed partial class VerbCommand
         itself._arguments.ForEach(command.Arguments.Add);
         if (verb.Json is not null) command.Arguments.Add(itself._json);
         itself._options.ForEach(pair => command.Options.Add(pair.Option));
+        itself._flags.ForEach(pair => command.Options.Add(pair.Option));
         if (verb.Name == "list") command.Options.Add(itself._limit);
         command.SetAction(itself.RunAsync);
         return command;
@@ -53,6 +56,8 @@ internal sealed partial class VerbCommand
         if (part.Words.Count > 0) option.AcceptOnlyFromAmong([.. part.Words]);
         return option;
     }
+
+    private static Option<bool> ToFlag(Part part) => new($"--{part.Option}") { Description = part.Description };
 
     /// <summary>Replaces each argument of a path by its value.</summary>
     internal static string Fill(string path, Func<string, string> value)
@@ -144,6 +149,7 @@ internal sealed partial class VerbCommand
             else body[member] = part.Place == Place.Text ? value : JsonArgument.ReadNumber(part.Option, value);
         }
 
+        foreach (var (part, _) in _flags.Where(flag => parsed.GetValue(flag.Option))) body[part.Member ?? part.Option] = true;
         if (_verb.Json is { } place)
         {
             var json = JsonArgument.Read(parsed.GetValue(_json));

@@ -124,6 +124,7 @@ internal static class SagaEndpoints
             Step = body.Value?.Step,
             Item = body.Value?.Item,
             NotExecuted = body.Value?.NotExecuted,
+            NewKey = body.Value?.NewKey is true,
             RequestId = key.Value ?? Guid.NewGuid().ToString("N"),
             IfVersion = match.Tags is null ? null : await match.Tags.ForWriteAsync(ReadAsync).ConfigureAwait(false),
         };

@@ -13,6 +13,8 @@ internal readonly record struct SagaRequest(int Step, bool Undo, int? Item = nul
 /// <param name="InDoubt">Whether an earlier attempt may have been executed, or may still be under way.</param>
 internal readonly record struct SagaAttempt(int Step, bool Undo, int Number, bool InDoubt)
 {
+    internal const string UndoSuffix = "/undo";
+
     /// <summary>The item of a loop. Null for other steps, and for the attempt that makes the list of a loop.</summary>
     public int? Item { get; init; }
 
@@ -20,6 +22,9 @@ internal readonly record struct SagaAttempt(int Step, bool Undo, int Number, boo
 
     /// <summary>The name of the call in request ids and logs, such as "pin" or "pin[3]". No step has brackets in its name.</summary>
     public string NameOf(SagaPlanStep step) => Item is { } item ? $"{step.Name}[{item}]" : step.Name;
+
+    /// <summary>The name of the call, with a suffix for an undo. It tells the request from the saga's others.</summary>
+    public string RequestNameOf(SagaPlanStep step) => Undo ? $"{NameOf(step)}{UndoSuffix}" : NameOf(step);
 
     public SagaStage StageIn(SagaPlan plan) => (Step - plan.Pivot) switch
     {

@@ -14,6 +14,9 @@ internal static class SagaRepairs
             return SagaDecisions.Refuse(context.Image, SagaDecisions.Conflict(saga, rule));
         }
 
+        if (request.NewKey && SagaNewKeys.Check(saga, context.Plan) is { } useless) return SagaDecisions.Refuse(context.Image, useless);
+        if (request.NewKey) saga = SagaNewKeys.Raise(saga, context.Plan);
+
         var delayEnd = request.Verb == SagaVerb.Resume ? SagaRetries.EndOfInterruptedDelay(saga, context.Plan) : null;
         if (delayEnd > context.Now.Utc) return context.Sleep(saga with { Status = SagaStatus.Running }, until: delayEnd.Value);
 

@@ -39,15 +39,16 @@ internal sealed class HttpSteps : StepTarget
 
     internal override DoubtRemedy RemedyOf(StepCall call, SagaCommand undo)
     {
-        if (call.CallsGrain) return DoubtRemedy.Repeat;
-        if (undo.Kind != SagaCommand.HttpKind) return DoubtRemedy.Undo;
+        // A method or a grain has no receipt of a request.
+        if (undo.Kind != SagaCommand.HttpKind) return DoubtRemedy.Repeat;
         if (StepCommands.Make(call.Undone(), out var command) is not null) return DoubtRemedy.Undo;
 
         // A status such as 404 says that there is nothing to undo yet. It does not stop a step that is still in progress.
         if (undo.Http!.DoneStatuses.Any(status => status >= 400)) return DoubtRemedy.RepeatAndUndo;
+        if (HostOf(command) == HostOf(undo)) return DoubtRemedy.Undo;
 
-        // Another host is asked first, because two hosts of one service can share their receipts.
-        return HostOf(command) == HostOf(undo) ? DoubtRemedy.Undo : DoubtRemedy.AskOtherHost;
+        // Two hosts of one service can share their receipts. But one that does not know 'no-receipt' would undo what was never done.
+        return call.Blueprint.Plan.HasSafeDefaults ? DoubtRemedy.Repeat : DoubtRemedy.AskOtherHost;
     }
 
     internal static string HostOf(SagaCommand command) => new Uri(command.Key).Authority;

@@ -29,7 +29,11 @@ internal static class IdempotencyKeys
     }
 
     /// <summary>The key that the definition has chosen for the request; null if it is sent with a generated one.</summary>
-    internal static string? OwnKeyOf(StepCall call, SagaCommand command) => UsesOwn(call, command) ? OwnKeyOf(command) : null;
+    internal static string? OwnKeyOf(StepCall call, SagaCommand command)
+    {
+        if (!UsesOwn(call, command) || OwnKeyOf(command) is not { } own) return null;
+        return call.NewKeys == 0 ? own : Renew(own, call.NewKeys);
+    }
 
     internal static string? OwnKeyOf(SagaCommand command) => OwnKeys(command) is [var key] ? key : null;
 
@@ -75,6 +79,13 @@ internal static class IdempotencyKeys
             : $"The '{header}' has characters that a header cannot carry. {Rule}";
     }
 
+    /// <summary>An operator can still find the request at its service, because the new key begins like the old one.</summary>
+    private static string Renew(string own, int number)
+    {
+        var renewed = $"{own}~{number}";
+        return renewed.Length <= LengthMax ? renewed : Hash(renewed);
+    }
+
     /// <summary>Earlier releases joined a generated key only to an own key in the default header.</summary>
     private static bool UsesOwn(StepCall call, SagaCommand command)
         => call.State.OwnKeys || call.Blueprint is JsonBlueprint || !IdempotencyHeader.IsDefault(command);
@@ -83,6 +94,7 @@ internal static class IdempotencyKeys
         => [.. (command.Headers ?? []).Where(header => IdempotencyHeader.Is(header.Key, command)).Select(header => header.Value)];
 
     /// <summary>A short key of ASCII characters, because services limit it: the id of a saga can have any characters.</summary>
-    private static string Generate(StepCall call)
-        => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(call.RequestId)).AsSpan(0, 16));
+    private static string Generate(StepCall call) => Hash(call.RequestId);
+
+    private static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, 16));
 }

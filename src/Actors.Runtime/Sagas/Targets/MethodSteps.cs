@@ -29,13 +29,14 @@ internal sealed class MethodSteps : StepTarget
     }
 
     /// <summary>
-    /// Asks the undo's method if it can know whether the step was executed: if it is the step's own grain, or if both are services, which
-    /// can share their receipts. Otherwise the step is repeated.
+    /// Asks the undo's method if it can know whether the step was executed: if it is the step's own grain or service. Otherwise the step
+    /// is repeated. The earlier defaults also trust another service to share the step's receipts.
     /// </summary>
     internal override DoubtRemedy RemedyOf(StepCall call, SagaCommand undo)
     {
         var step = call.Undone();
-        if (!step.CallsGrain && !call.CallsGrain) return DoubtRemedy.AskMethod;
+        var areServices = !step.CallsGrain && !call.CallsGrain;
+        if (areServices && (step.Callee == call.Callee || !call.Blueprint.Plan.HasSafeDefaults)) return DoubtRemedy.AskMethod;
         if (step.Callee != call.Callee) return DoubtRemedy.Repeat;
 
         var isSameGrain = StepCommands.Make(step, out var command) is null && command.Key == undo.Key;

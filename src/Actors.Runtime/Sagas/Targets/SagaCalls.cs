@@ -92,7 +92,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
     /// Undoes a step in doubt. If the undo's target cannot know what the step has changed, a repeat of it finds that out.
     /// </summary>
     private Task<CallOutcome> UndoDoubtAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
-        => RemedyOf(call, undo) switch
+        => StepTarget.Of(call.Step.Do!).RemedyOf(call, undo) switch
         {
             DoubtRemedy.Undo => SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping),
             DoubtRemedy.AskOtherHost => AskUndoAsync(call, HttpSteps.ToOtherHost(undo), stopping),
@@ -101,19 +101,6 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
             DoubtRemedy.RepeatAndUndo => RepeatAndUndoAsync(call, undo, stopping),
             _ => throw new UnreachableException("The target has no remedy for a doubt."),
         };
-
-    private static DoubtRemedy RemedyOf(StepCall call, SagaCommand undo)
-    {
-        // A method has no receipt of a request.
-        if (call.Step.Do == SagaCommand.HttpKind && undo.Kind != SagaCommand.HttpKind) return DoubtRemedy.Repeat;
-
-        var remedy = StepTarget.Of(call.Step.Do!).RemedyOf(call, undo);
-        if (!call.Blueprint.Plan.HasSafeDefaults) return remedy;
-
-        // Another host or service that does not know the code 'no-receipt' would undo what was never done.
-        var asksOther = remedy == DoubtRemedy.AskOtherHost || (remedy == DoubtRemedy.AskMethod && call.Undone().Callee != call.Callee);
-        return asksOther ? DoubtRemedy.Repeat : remedy;
-    }
 
     private async Task<CallOutcome> AskUndoAsync(StepCall call, SagaCommand undo, CancellationToken stopping)
     {

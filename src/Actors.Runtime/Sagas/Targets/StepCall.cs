@@ -11,7 +11,7 @@ namespace Actors.Sagas.Targets;
 /// <param name="Now">The current time.</param>
 internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState State, SagaAttempt Attempt, DateTimeOffset Now)
 {
-    internal const string UndoSuffix = "/undo";
+    internal const string UndoSuffix = SagaAttempt.UndoSuffix;
 
     /// <summary>
     /// How long a call in doubt is retried. The margin before its receipt expires covers late calls and differing clocks.
@@ -56,7 +56,10 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
     }
 
     /// <summary>Tells the request from the saga's others, such as "pin[3]" or "pin[3]/undo". It stays after a refusal.</summary>
-    internal string Name => Attempt.Undo ? $"{Attempt.NameOf(Step)}{UndoSuffix}" : Attempt.NameOf(Step);
+    internal string Name => Attempt.RequestNameOf(Step);
+
+    /// <summary>How often an operator has given the request a new key.</summary>
+    internal int NewKeys => State.NewKeys?.GetValueOrDefault(Name) ?? 0;
 
     /// <summary>For an undo: what the saga knows about the request that it undoes. Otherwise null.</summary>
     internal RequestState? UndoneRequest => Attempt switch
@@ -112,6 +115,7 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
         {
             var refusals = State.RefusalsOf(Step.Name).Count;
             var name = refusals == 0 ? Attempt.NameOf(Step) : $"{Step.Name}~{refusals}";
+            if (NewKeys > 0) name = $"{name}+{NewKeys}";
             if (LegacyStepIds.Of(State, Id, name, Attempt.Undo) is { } legacy) return legacy;
             return Attempt.Undo
                 ? SagaKeys.Undo(State.Definition, Id, State.NonceOf(undo: true), name)

@@ -56,9 +56,16 @@ internal static class StepOutcomes
 
     private static FailureKind KindOfRejection(Refusal refusal, string code, StepCall call)
     {
-        var isRetried = call.RetriedCodes.Contains(code);
+        var isRetried = call.RetriedCodes.Contains(code) || KeepsKey(refusal, code, call);
         if (WasTurnedAway(refusal) && HasDoubt(call)) return isRetried ? FailureKind.Unanswered : FailureKind.Undecidable;
         return isRetried ? FailureKind.Transient : FailureKind.Refused;
+    }
+
+    /// <summary>A pivot gets a new key for its retry only after a refusal that is certain.</summary>
+    private static bool KeepsKey(Refusal refusal, string code, StepCall call)
+    {
+        if (!call.IsForward || !call.Step.ExpectsOnlyRetries || !call.Step.Retry.RetriedCodes.Contains(code)) return false;
+        return WasTurnedAway(refusal) || refusal.Facts.ContainsKey(ServiceReply.GuessFact);
     }
 
     /// <summary>Such a request did not get as far as the target's receipts, so its refusal says nothing about earlier attempts.</summary>
