@@ -21,7 +21,7 @@ internal static class ChildAnswers
         var error = SagaDescriptions.ErrorOf(saga);
         return saga.Status switch
         {
-            SagaStatus.Completed => ResultOf(child, saga, request.ReadsTypes ? plan : null),
+            SagaStatus.Completed => ResultOf(child, saga, plan, request),
             SagaStatus.Compensated => Refuse(error!.Code, $"The child {child} was compensated{Explain(error)}"),
             SagaStatus.Terminated => LeaveOpen(
                 SagaErrorCodes.ChildTerminated,
@@ -38,10 +38,11 @@ internal static class ChildAnswers
         $"The store was restored, and the child '{definition}/{id}' may have run in the lost time. "
         + "Compare it with the records of its services, undo what it has done, and use 'mark-done'.");
 
-    private static CommandReply ResultOf(string child, SagaState saga, SagaPlan? plan)
+    private static CommandReply ResultOf(string child, SagaState saga, SagaPlan? plan, ChildRequest request)
     {
+        var isUnchanged = ChildEffects.IsUnchanged(saga, plan);
         var responses = plan?.Steps.Where(step => step.Do == SagaCommand.HttpKind).Select(step => step.Name).ToList();
-        if (responses is [_, ..])
+        if (request.ReadsTypes && responses is [_, ..])
         {
             var list = new SagaResult(ChildResult.ResponsesMember, new JsonText(ActorsJson.Write(responses)));
             saga = saga with { Results = saga.Results.Add(list) };
@@ -49,7 +50,7 @@ internal static class ChildAnswers
 
         var results = new CallOutcome.Done(SagaDescriptions.Results(saga));
         return SagaLoopMachine.Fits(results, SagaState.DataBytesMax)
-            ? new CommandReply.Done(results.Result, Version: 0, Replayed: false)
+            ? new CommandReply.Done(results.Result, Version: 0, Replayed: false, isUnchanged)
             : LeaveOpen(SagaErrorCodes.TooLarge, $"The child {child} has completed, but its results do not fit. Use 'mark-done'.");
     }
 
