@@ -21,8 +21,9 @@ internal static class SagaDecisions
     public static SagaDecision Write(
         RecordImage<SagaState> image, SagaState next, SagaAction action, DueChange due, string? eventType = null)
     {
+        next = SagaFamily.NoteReport(SagaFamily.NoteStuckChild(image, next));
+
         // A sweeper must find a saga with duties at once, unless it is ready: then its driver carries them out.
-        next = SagaFamily.NoteReport(next);
         if (SagaDuties.Any(next) && !next.Phase().IsReady()) due = DueChange.In(TimeSpan.Zero);
 
         var reply = new MachineReply(image.After(next), action);

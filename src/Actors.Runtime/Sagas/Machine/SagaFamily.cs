@@ -60,6 +60,10 @@ internal static class SagaFamily
         return waitsForStuckChild || child.Phase() == SagaPhase.Stuck ? ChildReport.Stuck : ChildReport.Running;
     }
 
+    /// <summary>Gives a saga a new version if it begins or ceases to show a stuck child, so that its observers are told.</summary>
+    internal static SagaState NoteStuckChild(RecordImage<SagaState> before, SagaState next)
+        => StuckChildOf(before.State) == StuckChildOf(next) ? next : next with { Version = before.VersionAfter() };
+
     /// <summary>Counts a change of the report, in the write that causes it. From then on the child owes its parent a notice.</summary>
     internal static SagaState NoteReport(SagaState saga)
     {
@@ -67,4 +71,6 @@ internal static class SagaFamily
         var report = ReportOf(saga);
         return report == parent.Report ? saga : saga with { Parent = parent with { Report = report, Changes = parent.Changes + 1 } };
     }
+
+    private static SagaError? StuckChildOf(SagaState? saga) => saga?.LastError is { Code: SagaErrorCodes.ChildStuck } error ? error : null;
 }
