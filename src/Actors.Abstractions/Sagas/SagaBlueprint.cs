@@ -114,6 +114,24 @@ public abstract class SagaBlueprint
         }
     }
 
+    /// <summary>Whether an input has members or values that this build's type does not allow. That of another build may.</summary>
+    internal bool CannotRead(string id, string json)
+    {
+        try
+        {
+            Normalize(id, json);
+            return false;
+        }
+        catch (JsonException exception)
+        {
+            return exception is not MissingOffsetException;
+        }
+        catch (LoopListException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Gives the plan the defaults of 0.6. A silo calls this before it uses the blueprint.</summary>
     internal void UseSafeDefaults() => Plan = DefaultRetries.MakeSafe(Plan);
 

@@ -53,7 +53,8 @@ internal sealed class ChildHost(
     {
         if (request.Stop is null)
         {
-            return await start(request) is SagaReply.Refused refused ? new CommandReply.Refused(refused.Refusal) : null;
+            if (await start(request) is not SagaReply.Refused refused) return null;
+            return new CommandReply.Refused(await ClassifyAsync(refused.Refusal, request, cancellationToken));
         }
 
         if (request.Lost is not null) return ChildAnswers.MayBeLost(Definition, key.Key);
@@ -67,6 +68,20 @@ internal sealed class ChildHost(
         await committer.CommitAsync(
             context => SagaMachine.Forestall(context with { KnownPlan = blueprint.Plan }, request.Parent, status, by));
         return null;
+    }
+
+    /// <summary>
+    /// Tells a parent whether another build could accept the input. A class has made it from the child's own type, so a build that cannot
+    /// read it has another version of that type. No compiler has checked the input of a parent in JSON.
+    /// </summary>
+    private async Task<Refusal> ClassifyAsync(Refusal refusal, ChildRequest request, CancellationToken cancellationToken)
+    {
+        if (refusal.Code != ActorsErrorCode.InvalidRequest || !request.ReadsTypes) return refusal;
+
+        var blueprint = await catalog.NewestAsync(Definition, cancellationToken);
+        return blueprint?.CannotRead(key.Key, request.Start!.Input) is true
+            ? new Refusal(ActorsErrorCode.InvalidCommand, refusal.Detail) { Reason = SagaErrorCodes.Unreadable }
+            : new Refusal(ActorsErrorCode.CommandRefused, refusal.Detail) { Reason = refusal.Reason ?? WireNames.Of(refusal.Code) };
     }
 
     /// <summary>

@@ -169,7 +169,7 @@ internal sealed class SagaGrain(
         return registry.PlanOf(saga) is { } plan ? PlanDescriptions.Of(saga, plan) : null;
     }
 
-    public Task<CommandReply> AskChildAsync(ChildRequest request, CancellationToken cancellationToken)
+    public async Task<CommandReply> AskChildAsync(ChildRequest request, CancellationToken cancellationToken)
     {
         var host = new ChildHost(
             Key,
@@ -180,7 +180,11 @@ internal sealed class SagaGrain(
             Duties,
             child => StartAsync(child.Start!, signal: null, child, cancellationToken),
             action => ActAsync(action, cancellationToken));
-        return host.AskAsync(request, cancellationToken);
+        var reply = await host.AskAsync(request, cancellationToken);
+
+        // The next activation can be on a silo whose build reads the input.
+        if (reply is CommandReply.Refused { Refusal.Code: ActorsErrorCode.InvalidCommand }) Leave();
+        return reply;
     }
 
     public Task AskAgainAsync(CancellationToken cancellationToken) => Driver.NotifyAsync();
