@@ -16,6 +16,11 @@ internal static class CompositionRules
     internal static IEnumerable<string> Validate(SagaPlanStep step)
     {
         if (step.Permits is < 1 or > PermitsMax) yield return $"has {step.Permits} permits. Use 1 to {PermitsMax}.";
+        if (step.LockTimeout < SagaRules.WaitMin || step.LockTimeout > SagaRules.WaitMax)
+        {
+            yield return $"waits {step.LockTimeout} for its lock. Use 1 s to 365 days.";
+        }
+
         var retriesChild = SagaCommand.IsChild(step.Do) && !step.Retry.RetriedCodes.IsEmpty;
         var retriesUndo = SagaCommand.IsChild(step.Undo) && !step.UndoRetry.RetriedCodes.IsEmpty;
         if (retriesChild || retriesUndo) yield return "retries the codes of a child, which runs once. Retry them in the child's steps.";

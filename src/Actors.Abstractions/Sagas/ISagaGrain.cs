@@ -93,6 +93,10 @@ public sealed record SignalSaga([property: Id(0)] string Name, [property: Id(1)]
     /// <summary>Names the send of a handler, the same in all its attempts; null for other senders.</summary>
     [Id(3)]
     internal string? Send { get; init; }
+
+    /// <summary>The id of the event that is this signal; null for other senders.</summary>
+    [Id(4)]
+    internal Guid? EventId { get; init; }
 }
 
 /// <summary>An action of an operator on a saga.</summary>

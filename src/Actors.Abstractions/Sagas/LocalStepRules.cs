@@ -11,11 +11,13 @@ internal static class LocalStepRules
 
     private const int SignalsMax = 16;
 
+    // A definition that fails with a code which a later release has added must stay valid.
     private static readonly HashSet<string> ReservedCodes =
     [
         .. typeof(SagaErrorCodes).GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
             .Select(code => code.GetValue(null))
-            .OfType<string>(),
+            .OfType<string>()
+            .Except([SagaErrorCodes.LockTimeout, SagaErrorCodes.PermitsDiffer]),
         .. RefusalRules.Undecided,
     ];
 

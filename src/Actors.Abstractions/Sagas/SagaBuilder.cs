@@ -35,7 +35,7 @@ public sealed class SagaBuilder<TInput>
         return Add(name, SagaStepClass.Compensation, step => undo(new SagaUndoBuilder<TInput>(step)));
     }
 
-    /// <summary>Adds a step that can be undone. It needs a command and an undo.</summary>
+    /// <summary>Adds a step that can be undone. It needs a command, and an undo or <c>WithoutUndo</c>.</summary>
     public SagaBuilder<TInput> Compensatable(string name, Action<SagaStepBuilder<TInput>> step) => Add(name, SagaStepClass.Compensatable, step);
 
     /// <inheritdoc cref="Compensatable(string, Action{SagaStepBuilder{TInput}})"/>
@@ -136,8 +136,8 @@ public sealed class SagaBuilder<TInput>
     }
 
     /// <summary>
-    /// Adds a loop: a step that is executed for each item of a list. Before the pivot it is compensatable and needs an undo; after the
-    /// pivot it is retriable. Its result is an array with the replies of the items.
+    /// Adds a loop: a step that is executed for each item of a list. Before the pivot it is compensatable and needs an undo or
+    /// <c>WithoutUndo</c>; after the pivot it is retriable. Its result is an array with the replies of the items.
     /// </summary>
     /// <typeparam name="TItem">An item: a plain value or record, which is stored as JSON.</typeparam>
     /// <param name="name">The name of the step.</param>
@@ -200,7 +200,19 @@ public sealed class SagaBuilder<TInput>
     /// <param name="lockName">Returns the lock's name. Processes that acquire this name exclude the saga, and it excludes them.</param>
     /// <param name="steps">Adds the steps.</param>
     public SagaBuilder<TInput> Hold(string name, Func<SagaContext<TInput>, string> lockName, Action<SagaBuilder<TInput>> steps)
-        => AddHold(name, lockName, permits: null, steps);
+        => AddHold(name, lockName, permits: null, timeout: null, steps);
+
+    /// <summary>
+    /// Adds steps that run, and are undone, only while the saga holds a lock. If it does not get the lock in time, the step fails with
+    /// <see cref="SagaErrorCodes.LockTimeout"/>: the saga compensates; after the pivot, it is stuck.
+    /// </summary>
+    /// <param name="name">The name of the step that takes the lock.</param>
+    /// <param name="lockName">Returns the lock's name.</param>
+    /// <param name="timeout">How long the saga waits. 1 s to 365 days. An undo that needs the lock again waits without a limit.</param>
+    /// <param name="steps">Adds the steps.</param>
+    public SagaBuilder<TInput> Hold(
+        string name, Func<SagaContext<TInput>, string> lockName, TimeSpan timeout, Action<SagaBuilder<TInput>> steps)
+        => AddHold(name, lockName, permits: null, timeout, steps);
 
     /// <summary>Adds steps that run, and are undone, only while the saga holds a permit of a semaphore.</summary>
     /// <param name="name">The name of the step that takes the permit.</param>
@@ -208,7 +220,20 @@ public sealed class SagaBuilder<TInput>
     /// <param name="permits">How many sagas and processes can hold it at once. 1 to 1,000.</param>
     /// <param name="steps">Adds the steps.</param>
     public SagaBuilder<TInput> Hold(string name, Func<SagaContext<TInput>, string> lockName, int permits, Action<SagaBuilder<TInput>> steps)
-        => AddHold(name, lockName, permits, steps);
+        => AddHold(name, lockName, permits, timeout: null, steps);
+
+    /// <summary>
+    /// Adds steps that run, and are undone, only while the saga holds a permit of a semaphore. If it does not get one in time, the step
+    /// fails with <see cref="SagaErrorCodes.LockTimeout"/>: the saga compensates; after the pivot, it is stuck.
+    /// </summary>
+    /// <param name="name">The name of the step that takes the permit.</param>
+    /// <param name="lockName">Returns the semaphore's name.</param>
+    /// <param name="permits">How many sagas and processes can hold it at once. 1 to 1,000.</param>
+    /// <param name="timeout">How long the saga waits. 1 s to 365 days. An undo that needs a permit again waits without a limit.</param>
+    /// <param name="steps">Adds the steps.</param>
+    public SagaBuilder<TInput> Hold(
+        string name, Func<SagaContext<TInput>, string> lockName, int permits, TimeSpan timeout, Action<SagaBuilder<TInput>> steps)
+        => AddHold(name, lockName, permits, timeout, steps);
 
     /// <summary>
     /// Sets how long after its start the saga must have reached its pivot, or its end if it has none. Otherwise it compensates. 1 s to 365 days.
@@ -253,11 +278,11 @@ public sealed class SagaBuilder<TInput>
     }
 
     private SagaBuilder<TInput> AddHold(
-        string name, Func<SagaContext<TInput>, string> lockName, int? permits, Action<SagaBuilder<TInput>> steps)
+        string name, Func<SagaContext<TInput>, string> lockName, int? permits, TimeSpan? timeout, Action<SagaBuilder<TInput>> steps)
     {
         ArgumentNullException.ThrowIfNull(lockName);
         ArgumentNullException.ThrowIfNull(steps);
-        Add(name, SagaStepClass.Hold, step => step.Take(lockName, permits));
+        Add(name, SagaStepClass.Hold, step => step.Take(lockName, permits, timeout));
         var outer = _hold;
         _hold = name;
         steps(this);

@@ -107,6 +107,12 @@ public static class SagaErrorCodes
     /// <summary>An operator has broken a lock that the saga held.</summary>
     public const string LockBroken = "lock-broken";
 
+    /// <summary>The saga did not get a lock within the timeout of its <c>Hold</c>.</summary>
+    public const string LockTimeout = "lock-timeout";
+
+    /// <summary>Only in the history: the semaphore that the saga got has another size than the step declares.</summary>
+    public const string PermitsDiffer = "permits-differ";
+
     [Obsolete("Use DefinitionFailed."), EditorBrowsable(EditorBrowsableState.Never)]
     public const string HandlerFailed = DefinitionFailed;
 

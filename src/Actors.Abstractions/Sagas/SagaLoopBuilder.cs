@@ -154,6 +154,9 @@ public sealed class SagaLoopBuilder<TInput, TItem>
         where TGrain : IGrainWithIntegerKey
         => Then(_step.UndoGrain(WithItem(key), WithItem(method)));
 
+    /// <inheritdoc cref="SagaStepBuilder{TInput}.WithoutUndo"/>
+    public SagaLoopBuilder<TInput, TItem> WithoutUndo() => Then(_step.WithoutUndo());
+
     /// <inheritdoc cref="SagaStepBuilder{TInput}.ConcurrencyMax"/>
     public SagaLoopBuilder<TInput, TItem> ConcurrencyMax(int calls) => Then(_step.ConcurrencyMax(calls));
 

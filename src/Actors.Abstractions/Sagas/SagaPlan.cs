@@ -70,7 +70,7 @@ public sealed record SagaPlan
         Version = attribute.Version,
         Retention = attribute.RetentionDays == 0 ? null : TimeSpan.FromDays(attribute.RetentionDays),
         Hash = HashOf(steps),
-        Steps = steps,
+        Steps = SharedSignals.Link(steps),
     };
 
     private static string HashOf(ImmutableArray<SagaPlanStep> steps)
@@ -174,6 +174,10 @@ public sealed record SagaPlanStep
     [Id(17)]
     public int? Permits { get; init; }
 
+    /// <summary>If the step takes a lock, how long the saga waits for it; null if there is no limit.</summary>
+    [Id(18)]
+    public TimeSpan? LockTimeout { get; init; }
+
     /// <summary>The signals of which the step takes the first; null if it waits for one signal or for none.</summary>
     [Id(30)]
     public ImmutableArray<string>? AnyOf { get; init; }
@@ -189,6 +193,12 @@ public sealed record SagaPlanStep
     /// <summary>The code with which the step can fail its saga, or null. Such a step is a query with the target "fail".</summary>
     [Id(33)]
     public string? FailCode { get; init; }
+
+    /// <summary>The required waits before this one that share a signal with it; null if there are none. It is not sent.</summary>
+    internal ImmutableArray<string>? EarlierWaits { get; init; }
+
+    /// <summary>Whether the definition says that the step has nothing to undo, so its undo is not forgotten. It is not sent.</summary>
+    internal bool DeclaresNoUndo { get; init; }
 
     /// <summary>Whether the step emits an event or can fail its saga, and so calls nothing.</summary>
     internal bool IsLocal => Do is SagaCommand.EventKind or SagaCommand.FailKind;
@@ -241,7 +251,7 @@ public enum SagaStepStatus
     /// <summary>The saga has not reached the step.</summary>
     Pending = 1,
 
-    /// <summary>The saga is at the step, or was terminated there. It may have been executed.</summary>
+    /// <summary>The saga is at the step, was terminated there, or has left it in doubt. It may have been executed.</summary>
     Current = 2,
 
     /// <summary>The step was done.</summary>
@@ -269,7 +279,7 @@ public enum SagaStepClass
     /// <summary>Has only an undo, which runs when the saga compensates.</summary>
     Compensation = 1,
 
-    /// <summary>Before the pivot: can be undone.</summary>
+    /// <summary>Before the pivot: is undone, unless it has nothing to undo.</summary>
     Compensatable = 2,
 
     /// <summary>The point of no return: after it nothing is undone.</summary>

@@ -105,7 +105,13 @@ public static class SagaRules
         if (isUndone && afterPivot) yield return "is after the pivot, where nothing is undone. Make it retriable, or move it before the pivot.";
         if (step.Class == SagaStepClass.Compensation && step.Do is not null) yield return "is a compensation but has a command. Remove Do, or make it compensatable.";
         if (step.Class != SagaStepClass.Compensation && step.Do is null) yield return "has no command. Add one with Do.";
-        if (isUndone && step.Undo is null) yield return "has no undo. Add one with Undo.";
+        if (step is { Class: SagaStepClass.Compensation, Undo: null }) yield return "has no undo. Add one with Undo.";
+        if (step is { Class: SagaStepClass.Compensatable, Undo: null, DeclaresNoUndo: false })
+        {
+            yield return "has no undo. Add one with Undo, or call WithoutUndo if there is nothing to undo.";
+        }
+
+        if (step is { DeclaresNoUndo: true, Undo: not null }) yield return "has both an undo and WithoutUndo. Remove one of them.";
         if (!isUndone && step.Undo is not null) yield return "has an undo, but pivots, queries and retriable steps are never undone. Remove Undo.";
         if (step is { Do: SagaCommand.HttpKind or SagaCommand.MethodKind, Undo: not (null or SagaCommand.MethodKind) } && step.Undo != step.Do)
         {

@@ -52,11 +52,7 @@ public sealed class SagaStepBuilder<TInput>
     /// <summary>The items, if the step is a loop.</summary>
     internal LoopSource<TInput>? Loop { get; set; }
 
-    internal SagaStepBuilder<TInput> Parallelism(int items)
-    {
-        _plan = _plan with { Parallelism = items };
-        return this;
-    }
+    internal SagaStepBuilder<TInput> Parallelism(int items) => With(_plan with { Parallelism = items });
 
     /// <summary>Makes the step wait: for a signal with this payload, or else for the time.</summary>
     internal void Wait(Type? signal)
@@ -68,9 +64,9 @@ public sealed class SagaStepBuilder<TInput>
     internal void Decide(Func<SagaContext<TInput>, bool> condition)
         => _do = new(SagaCommand.ConditionKind, _ => "", context => SagaCommand.Decided(condition(context)));
 
-    internal void Take(Func<SagaContext<TInput>, string> lockName, int? permits)
+    internal void Take(Func<SagaContext<TInput>, string> lockName, int? permits, TimeSpan? timeout)
     {
-        _plan = _plan with { Permits = permits };
+        _plan = _plan with { Permits = permits, LockTimeout = timeout };
         _do = StepCommand<TInput>.OfLock(lockName);
     }
 
@@ -252,6 +248,12 @@ public sealed class SagaStepBuilder<TInput>
         => CallToUndo(key, method);
 
     /// <summary>
+    /// Declares that a step before the pivot has nothing to undo, such as a mail. Its effect stays if the saga compensates. A child that
+    /// still runs is cancelled all the same.
+    /// </summary>
+    public SagaStepBuilder<TInput> WithoutUndo() => With(_plan with { DeclaresNoUndo = true });
+
+    /// <summary>
     /// Sets how many calls of this step each silo makes at once, over all sagas. Its undo has the same limit. A call that waits uses no
     /// attempt and none of its timeout. 1 to 10,000. Default: no limit, but for HTTP <c>Actors:Sagas:ConcurrencyMax</c>.
     /// </summary>
@@ -279,11 +281,7 @@ public sealed class SagaStepBuilder<TInput>
     /// <summary>
     /// Sets how long one attempt of the command or the undo may take. After that its outcome is unknown. 10 ms to 1 h. Default: 10 s.
     /// </summary>
-    public SagaStepBuilder<TInput> Timeout(TimeSpan timeout)
-    {
-        _plan = _plan with { Timeout = timeout };
-        return this;
-    }
+    public SagaStepBuilder<TInput> Timeout(TimeSpan timeout) => With(_plan with { Timeout = timeout });
 
     /// <summary>
     /// Sets how often the command is tried. Default: <see cref="SagaRetry.Brief"/> for compensatable steps and queries, else
@@ -367,6 +365,12 @@ public sealed class SagaStepBuilder<TInput>
     internal MethodTarget? Callee(bool undo) => (undo ? _undo : _do)?.Callee;
 
     internal string Key(bool undo, SagaContext<TInput> context, LoopItem? item) => Find(undo).Key(Add(context, item));
+
+    private SagaStepBuilder<TInput> With(SagaPlanStep plan)
+    {
+        _plan = plan;
+        return this;
+    }
 
     private SagaStepBuilder<TInput> Call<TGrain, TKey, TResult>(
         Func<SagaContext<TInput>, TKey> key, Func<TGrain, SagaContext<TInput>, CancellationToken, Task<TResult>> method)

@@ -90,7 +90,8 @@ internal static class SagaBodies
         step.AnyOf,
         step.HasComputedTime ? true : null,
         step.Event,
-        step.FailCode);
+        step.FailCode,
+        step.LockTimeout?.TotalSeconds);
 
     private static SagaItemsBody? Of(SagaItems? items) => items is null
         ? null
@@ -326,6 +327,7 @@ internal static class SagaBodies
     /// <param name="ComputedTime">True if the time of its wait comes from the saga's data. 'timeoutSeconds' is then 0.</param>
     /// <param name="Event">The type of the event that it emits.</param>
     /// <param name="FailCode">The code with which it can fail the saga.</param>
+    /// <param name="LockTimeoutSeconds">If it takes a lock, how long the saga waits for it. Left out if there is no limit.</param>
     internal sealed record SagaStepBody(
         string Name,
         SagaStepClass Class,
@@ -349,7 +351,8 @@ internal static class SagaBodies
         IReadOnlyList<string>? AnyOf = null,
         bool? ComputedTime = null,
         string? Event = null,
-        string? FailCode = null);
+        string? FailCode = null,
+        double? LockTimeoutSeconds = null);
 
     /// <summary>How a step or its undo is retried.</summary>
     /// <param name="Attempts">The maximum number of attempts.</param>

@@ -70,7 +70,12 @@ internal abstract record ClaimReply
 
     /// <summary>The claim holds the lock.</summary>
     [GenerateSerializer, Immutable, Alias("Actors.Leases.ClaimReply.Granted")]
-    internal sealed record Granted([property: Id(0)] long FencingToken) : ClaimReply;
+    internal sealed record Granted([property: Id(0)] long FencingToken) : ClaimReply
+    {
+        /// <summary>The size that the semaphore has, if the claim has asked for another; otherwise null.</summary>
+        [Id(1)]
+        public int? OtherPermits { get; init; }
+    }
 
     /// <summary>The claim is in the queue. The lock notifies the claimant when that changes.</summary>
     [GenerateSerializer, Immutable, Alias("Actors.Leases.ClaimReply.Waiting")]

@@ -24,6 +24,8 @@ internal sealed partial class LockClaims(
     // By the id of the claim.
     private readonly Dictionary<string, Task> _notifications = [];
     private readonly Dictionary<string, Task> _breaks = [];
+
+    private readonly HashSet<(int Asked, int Size)> _reportedSizes = [];
     private Task _upkeep = Task.CompletedTask;
     private bool _isStopped;
 
@@ -59,21 +61,13 @@ internal sealed partial class LockClaims(
 
     internal async Task<ClaimReply> ClaimAsync(LockClaim claim, CancellationToken cancellationToken)
     {
-        if (rows.Validate(claim) is { } invalid) return new ClaimReply.Refused(invalid);
-        await LoadAsync();
-        var reply = await apply(draft => ClaimMachine.Claim(draft, claim));
-        if (reply is LockReply.Granted) return await ReplyAsync(reply);
-        if (reply is LockReply.Refused { Refusal.Code: not ActorsErrorCode.LockModeConflict }) return await ReplyAsync(reply);
+        var reply = await GrantOrEnqueueAsync(claim, cancellationToken);
+        if (reply is ClaimReply.Refused || claim.Permits is not { } asked) return reply;
+        if (cell.Image.State?.Permits is not { } size || size == asked) return reply;
 
-        // A void lease keeps its place without a row.
-        if (cell.Image.State?.FindClaim(claim.Id) is not null) return await ReplyAsync(LockReply.Done.Instance);
-
-        // A claim that waits already keeps its place, whatever has changed since.
-        if (reply is LockReply.Done && _queue.Count >= WaitingMax) reply = LockRefusals.TooManyWaiters(WaitingMax);
-        if (reply is LockReply.Refused && !await rows.ExistsAsync(claim, cancellationToken)) return await ReplyAsync(reply);
-
-        await _queue.AddAsync(claim, cancellationToken);
-        return await ReplyAsync(await apply(draft => ClaimMachine.Enqueue(draft, claim)));
+        // The size stays, or two versions of a saga that run side by side would change it with each claim.
+        if (_reportedSizes.Add((asked, size))) LogOtherSize(rows.Name, size, ClaimMachine.OwnerOf(claim), asked);
+        return reply is ClaimReply.Granted granted ? granted with { OtherPermits = size } : reply;
     }
 
     internal async Task WithdrawAsync(LockClaim claim, CancellationToken cancellationToken)
@@ -155,6 +149,25 @@ internal sealed partial class LockClaims(
         RequestContext.Clear();
     }
 
+    private async Task<ClaimReply> GrantOrEnqueueAsync(LockClaim claim, CancellationToken cancellationToken)
+    {
+        if (rows.Validate(claim) is { } invalid) return new ClaimReply.Refused(invalid);
+        await LoadAsync();
+        var reply = await apply(draft => ClaimMachine.Claim(draft, claim));
+        if (reply is LockReply.Granted) return await ReplyAsync(reply);
+        if (reply is LockReply.Refused { Refusal.Code: not ActorsErrorCode.LockModeConflict }) return await ReplyAsync(reply);
+
+        // A void lease keeps its place without a row.
+        if (cell.Image.State?.FindClaim(claim.Id) is not null) return await ReplyAsync(LockReply.Done.Instance);
+
+        // A claim that waits already keeps its place, whatever has changed since.
+        if (reply is LockReply.Done && _queue.Count >= WaitingMax) reply = LockRefusals.TooManyWaiters(WaitingMax);
+        if (reply is LockReply.Refused && !await rows.ExistsAsync(claim, cancellationToken)) return await ReplyAsync(reply);
+
+        await _queue.AddAsync(claim, cancellationToken);
+        return await ReplyAsync(await apply(draft => ClaimMachine.Enqueue(draft, claim)));
+    }
+
     private async Task<ClaimReply> ReplyAsync(LockReply reply)
     {
         if (reply is LockReply.Granted granted) return new ClaimReply.Granted(granted.FencingToken);
@@ -233,6 +246,12 @@ internal sealed partial class LockClaims(
         var holder = ClaimMachine.HolderOf(lease);
         return grains.GetRecordGrain<IClaimantGrain>(holder.Kind, holder.Key);
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Semaphore '{Name}' has {Size} permits, but '{Owner}' declares {Asked}. A saga sets the size only while the semaphore "
+            + "is idle. To change it now, call SetPermitsAsync.")]
+    private partial void LogOtherSize(string name, int size, string owner, int asked);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Lock '{Name}' could not notify '{Owner}' of its grant. It will try again.")]
     private partial void LogNotifyFailed(Exception exception, string name, string owner);

@@ -7,11 +7,19 @@ const unfinished = ['running', 'waiting', 'compensating'];
  * A call has a status for its icon, a text, and what is known of its attempt, duration and error.
  */
 export function stepsOf(saga, plan, history) {
-  return plan.steps.map(step => ({
-    ...step,
-    call: step.do ? callOf(saga, step, 'do', history) : null,
-    undo: callOf(saga, step, 'undo', history) ?? (step.status === 'to-undo' ? { status: 'pending', text: 'pending' } : null),
-  }));
+  return plan.steps.map(step => {
+    const hasNothingToUndo = step.class === 'compensatable' && !step.undo;
+    if (hasNothingToUndo && step.status === 'current' && saga.direction === 'backward') {
+      return { ...step, hasNothingToUndo, call: { status: 'stopped', text: 'outcome unknown' }, undo: null };
+    }
+
+    return {
+      ...step,
+      hasNothingToUndo,
+      call: step.do ? callOf(saga, step, 'do', history) : null,
+      undo: callOf(saga, step, 'undo', history) ?? (step.status === 'to-undo' ? { status: 'pending', text: 'pending' } : null),
+    };
+  });
 }
 
 function callOf(saga, step, op, history) {

@@ -15,6 +15,8 @@ const noteOf = ({ class: stepClass, group, when, unless, parallelism, until, con
   parallelism && 'for each item',
   childOf(step.do) && `starts ${childOf(step.do)}`,
   stepClass === 'hold' && (step.permits ? `holds 1 of ${step.permits} permits` : 'holds a lock'),
+  step.lockTimeoutSeconds && `waits up to ${duration(step.lockTimeoutSeconds * 1000)}`,
+  step.hasNothingToUndo && 'nothing to undo',
   step.anyOf?.join(' or '),
   step.computedTime && 'computed time',
   step.event && `emits ${step.event}`,

@@ -114,9 +114,13 @@ internal sealed class DefinitionReader
 
         if (part["hold"] is { } lockName)
         {
-            AllowDescribed(part, "name", "hold", "permits", "steps");
-            var permits = part["permits"]?.Integer(1, CompositionRules.PermitsMax);
-            var hold = SagaPlanStep.Create(name, SagaStepClass.Hold) with { Do = SagaCommand.LockKind, Permits = permits };
+            AllowDescribed(part, "name", "hold", "permits", "timeoutSeconds", "steps");
+            var hold = SagaPlanStep.Create(name, SagaStepClass.Hold) with
+            {
+                Do = SagaCommand.LockKind,
+                Permits = part["permits"]?.Integer(1, CompositionRules.PermitsMax),
+                LockTimeout = part["timeoutSeconds"]?.Seconds(WaitMin, WaitMax),
+            };
             return new JsonStep(hold, new LockCall(lockName, scope));
         }
 
@@ -135,14 +139,23 @@ internal sealed class DefinitionReader
         if (list is null && part["parallelism"] is { } stray) throw stray.Fault("Only a loop has a parallelism. Add 'forEach'.");
         scope = scope with { List = list?.Source };
         var word = part["class"]?.OneOf("compensatable", "pivot", "retriable", "query", "compensation");
-        if (word is null && part["undo"] is null) throw part.Fault("The step has no 'undo'. Add one, or add the 'class' pivot, retriable or query.");
+        if (word is null or "compensatable" && part["undo"] is null)
+        {
+            throw part.Fault(
+                "The step has no 'undo'. Add one, or \"undo\": \"none\" if there is nothing to undo, "
+                + "or use the 'class' pivot, retriable or query.");
+        }
+
         var plan = SagaPlanStep.Create(name, word is null ? SagaStepClass.Compensatable : Enum.Parse<SagaStepClass>(word, ignoreCase: true));
         var command = part["do"] is { } forward ? JsonCall.Read(forward, scope) : null;
-        var undo = part["undo"] is { } backward ? JsonCall.Read(backward, command is null ? scope : scope.With(name, command)) : null;
+        var declaresNoUndo = part["undo"] is { Value.ValueKind: JsonValueKind.String, Text: "none" };
+        var backward = declaresNoUndo ? null : part["undo"];
+        var undo = backward is null ? null : JsonCall.Read(backward, command is null ? scope : scope.With(name, command));
         plan = plan with
         {
             Do = command?.Kind,
             Undo = undo?.Kind,
+            DeclaresNoUndo = declaresNoUndo,
             Timeout = part["timeoutSeconds"]?.Seconds(TimeoutMin, DurationMax) ?? plan.Timeout,
             Retry = RetryReader.Read(part["retry"], plan.Retry, code => ReadCode(code, command)),
             UndoRetry = RetryReader.Read(part["undoRetry"], plan.UndoRetry, code => ReadCode(code, undo)),

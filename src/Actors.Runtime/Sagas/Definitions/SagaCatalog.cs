@@ -58,7 +58,9 @@ internal sealed partial class SagaCatalog(
     {
         var guess = options.Value.GuessRefusals ? GuessWarnings.OfDocument(blueprint) : null;
         string?[] found = [guess, DerivedNonces.FindWarning(blueprint.Plan, options.Value.KeySecret)];
-        ImmutableArray<string> all = [.. found.OfType<string>()];
+        var sharedSignals = SharedSignals.FindMistakes(blueprint.Plan)
+            .Select(mistake => $"Version {blueprint.Plan.Version} of '{blueprint.Plan.Definition}' has a mistake. {mistake}");
+        ImmutableArray<string> all = [.. found.OfType<string>(), .. sharedSignals];
         foreach (var warning in all) warnings.Log(warning);
         return all;
     }

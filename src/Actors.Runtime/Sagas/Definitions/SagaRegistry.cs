@@ -161,7 +161,12 @@ internal sealed partial class SagaRegistry
         try
         {
             var versions = classes.Where(one => one.Plan.Definition == name).ToList();
-            var findings = new ResultCheck(blueprint, isNewest: Newest(name) == blueprint, versions).Run();
+            var isNewest = Newest(name) == blueprint;
+
+            // An older version cannot be changed while it finishes its sagas.
+            var sharedSignals = SharedSignals.FindMistakes(blueprint.Plan)
+                .Select(mistake => new ResultFinding(mistake, IsFault: _hasSafeDefaults && isNewest));
+            var findings = new ResultCheck(blueprint, isNewest, versions).Run().Concat(sharedSignals);
             return findings.Select(one => one with { Text = $"{saga} {(one.IsFault ? "is invalid" : "has a mistake")}. {one.Text}" });
         }
         catch (Exception exception)

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using Actors.Records;
 using Actors.Sagas.Targets;
 using Actors.Storage;
@@ -57,10 +56,15 @@ internal sealed class RoundRunner(
 
         var outcome = await ClaimCalls.AttemptAsync(declaring, claim, sender, stopping);
         stopping.ThrowIfCancellationRequested();
-        if (outcome is CallOutcome.Failed failure) return await FailAllAsync(call, failure);
+        if (outcome is ClaimOutcome.Granted(var token, var otherPermits))
+        {
+            return await CommitAsync(call, context => SagaHoldMachine.Grant(context, first, step, claim.Id, token, otherPermits));
+        }
 
-        var token = long.Parse(((CallOutcome.Done)outcome).Result, CultureInfo.InvariantCulture);
-        return await CommitAsync(call, context => SagaHoldMachine.Grant(context, first, step, claim.Id, token));
+        // The time is from before the claim was sent, so a grant within the timeout always wins.
+        var failure = ((ClaimOutcome.NotGranted)outcome).Failure;
+        var isOver = SagaHolds.EndOfWait(call.State, call.Blueprint.Plan, committer.Image.Epoch) <= call.Now;
+        return await FailAllAsync(call, isOver && !failure.Kind.IsFinal() ? ClaimCalls.TimedOut(step, claim) : failure);
     }
 
     private Task<MachineReply> StartLoopAsync(StepCall call)

@@ -79,7 +79,8 @@ internal static class OpenCalls
         if (SagaRequests.OfStep(state, plan.Steps[undone]) is not RequestState.InDoubt) return undos;
 
         // The step in doubt is shown before its undo. To undo it by hand, an operator must find out whether it was executed.
-        return undos.SelectMany(undo => new[] { undo with { Undo = false, InDoubt = true }, undo });
+        return undos.SelectMany(undo => new[] { undo with { Undo = false, InDoubt = true }, undo })
+            .Where(attempt => !attempt.Undo || plan.Steps[undone].Undo is not null);
 
         IEnumerable<SagaAttempt> AttemptsOfStep(int step)
         {

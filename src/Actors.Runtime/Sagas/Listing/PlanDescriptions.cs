@@ -8,18 +8,18 @@ internal static class PlanDescriptions
         var steps = plan.Steps.Select((step, index) => step with
         {
             Status = StatusOfStep(saga, plan, index),
-            Items = OfLoop(saga, step.Name, withStatuses: true),
+            Items = OfLoop(saga, step.Name, withStatuses: true, hasUndo: step.Undo is not null),
             Duration = DurationOf(saga, step),
         });
         return plan with { Steps = [.. steps] };
     }
 
     /// <summary>Returns null if the saga has started no such loop.</summary>
-    public static SagaItems? OfLoop(SagaState saga, string? step, bool withStatuses)
+    public static SagaItems? OfLoop(SagaState saga, string? step, bool withStatuses, bool hasUndo = true)
     {
         if (saga.LoopOf(step) is not { } loop) return null;
 
-        var statuses = Enumerable.Range(0, loop.Count).Select(item => StatusOfItem(loop, item, saga.Direction));
+        var statuses = Enumerable.Range(0, loop.Count).Select(item => StatusOfItem(loop, item, saga.Direction, hasUndo));
         return new SagaItems
         {
             Total = loop.Count,
@@ -53,14 +53,16 @@ internal static class PlanDescriptions
     {
         var step = plan.Steps[index];
         var placeInUndo = saga.Undo.IndexOf(step.Name);
-        if (placeInUndo >= 0) return placeInUndo < saga.Undone ? SagaStepStatus.Undone : SagaStepStatus.ToUndo;
+        if (placeInUndo >= saga.Undone) return SagaStepStatus.ToUndo;
+        if (placeInUndo >= 0 && step.Undo is not null) return SagaStepStatus.Undone;
+        if (SagaCompensation.WasLeftInDoubt(saga, step)) return SagaStepStatus.Current;
         if (SagaRequests.OfStep(saga, step) is RequestState.Done) return SagaStepStatus.Done;
         if (step.Do is null || SagaPath.IsSkipped(saga, plan, step)) return SagaStepStatus.Skipped;
         if (saga.Direction == SagaDirection.Backward || index < saga.Cursor) return SagaStepStatus.NotDone;
         return SagaPath.OpenSteps(saga, plan).Contains(index) ? SagaStepStatus.Current : SagaStepStatus.Pending;
     }
 
-    private static SagaStepStatus StatusOfItem(SagaLoop loop, int item, SagaDirection direction)
+    private static SagaStepStatus StatusOfItem(SagaLoop loop, int item, SagaDirection direction, bool hasUndo)
     {
         var isForward = direction == SagaDirection.Forward;
         if (item >= loop.Statuses.Length) return isForward ? SagaStepStatus.Pending : SagaStepStatus.NotDone;
@@ -68,7 +70,7 @@ internal static class PlanDescriptions
         {
             ItemStatus.NotDone => SagaStepStatus.NotDone,
             ItemStatus.Undone => SagaStepStatus.Undone,
-            _ when !isForward => SagaStepStatus.ToUndo,
+            _ when !isForward && hasUndo => SagaStepStatus.ToUndo,
             ItemStatus.Open => SagaStepStatus.Current,
             _ => SagaStepStatus.Done,
         };

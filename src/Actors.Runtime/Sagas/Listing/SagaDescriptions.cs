@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text;
 using Actors.Erasure;
@@ -37,7 +38,7 @@ internal static class SagaDescriptions
         StartedBy = state.History is [{ Op: "start" } start, ..] ? start.By : null,
         WaitsFor = WaitReasonOf(state, plan),
         AwaitedSignal = AwaitedSignalOf(state, plan),
-        AwaitedSignals = AwaitedSignalOf(state, plan) is null ? null : SagaPath.StepOf(plan!, state.Step!).AnyOf,
+        AwaitedSignals = AwaitedSignalsOf(state, plan),
         Parent = state.Parent?.Saga,
         ChildTag = state.HasChildren ? SagaFamily.ChildTagOf(state.Definition, id) : null,
         Locks = [.. SagaHolds.Live(state).Select(hold => new SagaLock(hold.Step, hold.Claim.Lock, hold.Token))],
@@ -88,8 +89,15 @@ internal static class SagaDescriptions
     private static string? AwaitedSignalOf(SagaState state, SagaPlan? plan)
     {
         if (state.Status != SagaStatus.Running || plan is null) return null;
-        var signal = SagaPath.StepOf(plan, state.Step!).Signals.FirstOrDefault();
-        return signal is not null && SagaSignals.Find(state, signal) is null ? signal : null;
+        var step = SagaPath.StepOf(plan, state.Step!);
+        if (SagaSignals.WinnerOf(state, step) is not null) return null;
+        return step.Signals.FirstOrDefault(signal => SagaSignals.Find(state, signal) is null);
+    }
+
+    private static ImmutableArray<string>? AwaitedSignalsOf(SagaState state, SagaPlan? plan)
+    {
+        if (AwaitedSignalOf(state, plan) is null) return null;
+        return SagaPath.StepOf(plan!, state.Step!).AnyOf?.RemoveAll(signal => SagaSignals.Find(state, signal) is not null);
     }
 
     /// <summary>The record counts the attempts of the current request, and each refusal has ended one.</summary>

@@ -13,7 +13,7 @@ internal static class SagaCompensation
     /// <param name="due">When the saga is due if it has something to undo.</param>
     public static SagaDecision Begin(DecisionContext context, SagaState saga, SagaError cause, DueChange due)
     {
-        saga = DecideOpenItems(saga);
+        saga = NoteDoubtsWithoutUndo(context, DecideOpenItems(saga));
         var undo = UndoList(saga, context.Plan);
         var next = context.NewRound(saga) with
         {
@@ -61,7 +61,7 @@ internal static class SagaCompensation
         if (saga.LoopOf(saga.Step)?.HasOpenItems() is true) return context.Continue(context.NewVersion(saga), DueChange.Keep);
 
         var left = saga.Undo[saga.Undone..]
-            .Where(name => saga.LoopOf(name)?.HasItemsToUndo() is not false)
+            .Where(name => HasWorkLeft(saga, SagaPath.StepOf(context.Plan, name)))
             .OrderBy(name => SagaRequests.OfStep(saga, SagaPath.StepOf(context.Plan, name)) is not RequestState.InDoubt)
             .ToList();
         var next = context.NewRound(saga) with { Undo = [.. saga.Undo[..saga.Undone], .. left], Step = left.FirstOrDefault() };
@@ -78,6 +78,17 @@ internal static class SagaCompensation
         if (saga.Cursor >= plan.Pivot) return [];
         return UndoList(SagaRequests.DoubtInFlight(saga, plan, InFlight.Unknown), plan);
     }
+
+    /// <summary>Whether a step in the list of undos must stay there. One without an undo is only there while a child may run.</summary>
+    public static bool HasWorkLeft(SagaState saga, SagaPlanStep step)
+    {
+        if (step.Undo is null) return SagaRequests.OfStep(saga, step) is RequestState.InDoubt;
+        return saga.LoopOf(step.Name)?.HasItemsToUndo() is not false;
+    }
+
+    /// <summary>Whether the saga has begun to compensate while a step without an undo was in doubt.</summary>
+    public static bool WasLeftInDoubt(SagaState saga, SagaPlanStep step)
+        => IsNeverDecided(step) && saga.History.Any(entry => entry is { Op: "undo", Outcome: "skipped" } && entry.Step == step.Name);
 
     private static SagaDecision UndoNext(
         DecisionContext context, SagaState saga, DateTimeOffset doubtSince, DueChange due, string? eventType)
@@ -102,13 +113,31 @@ internal static class SagaCompensation
             _ => SagaRequests.OfStep(saga, step) is RequestState.Done,
         });
 
-        // The items of a loop say whether it has anything to undo.
-        var inDoubt = SagaPath.OpenSteps(saga, plan)
-            .Where(index => saga.Round.IsInDoubt(new SagaRequest(index, Undo: false)))
-            .Select(index => plan.Steps[index])
-            .Where(step => step.Parallelism is null);
-        var steps = done.Concat(inDoubt).Where(step => step.Undo is not null);
+        // A child that may run must be cancelled, also if its step has no undo.
+        var inDoubt = StepsInDoubt(saga, plan).Where(step => step.Undo is not null || SagaCommand.IsChild(step.Do));
+        var steps = done.Where(step => step.Undo is not null).Union(inDoubt);
         return [.. steps.Reverse().Select(step => step.Name)];
+    }
+
+    /// <summary>Returns the open steps that may have been executed. For a loop, its items say that.</summary>
+    private static IEnumerable<SagaPlanStep> StepsInDoubt(SagaState saga, SagaPlan plan)
+    {
+        return SagaPath.OpenSteps(saga, plan).Where(IsInDoubt).Select(index => plan.Steps[index]);
+
+        bool IsInDoubt(int index) => plan.Steps[index].Parallelism is null
+            ? saga.Round.IsInDoubt(new SagaRequest(index, Undo: false))
+            : saga.LoopOf(plan.Steps[index].Name)?.HasOpenItems() is true;
+    }
+
+    /// <summary>No undo depends on the outcome of such a step, and a repeat could cause the effect that the saga no longer wants.</summary>
+    private static bool IsNeverDecided(SagaPlanStep step)
+        => step is { Class: SagaStepClass.Compensatable, Undo: null } && !SagaCommand.IsChild(step.Do);
+
+    private static SagaState NoteDoubtsWithoutUndo(DecisionContext context, SagaState saga)
+    {
+        const string Detail = "It is unknown whether the step was executed. It has nothing to undo.";
+        var steps = StepsInDoubt(saga, context.Plan).Where(IsNeverDecided);
+        return steps.Aggregate(saga, (before, step) => before.AddHistory(context.Now, "undo", "skipped", step.Name, detail: Detail));
     }
 
     /// <summary>Marks the open items that are not in doubt as not done, so that the saga does not undo them.</summary>

@@ -26,7 +26,8 @@ internal static class SagaHoldMachine
     }
 
     /// <summary>Stores a grant. At the step that declares the lock, that is the step's result.</summary>
-    public static SagaDecision Grant(DecisionContext context, SagaAttempt attempt, SagaPlanStep step, string claimId, long token)
+    public static SagaDecision Grant(
+        DecisionContext context, SagaAttempt attempt, SagaPlanStep step, string claimId, long token, int? otherPermits = null)
     {
         if (!IsNeeded(context, attempt, step)) return context.Ignore();
         var saga = context.Saga!;
@@ -34,6 +35,13 @@ internal static class SagaHoldMachine
 
         var granted = hold with { Token = token, Epoch = context.Image.Epoch };
         saga = saga with { Holds = saga.Holds!.Value.Replace(hold, granted), AwaitedNews = null };
+        if (otherPermits is { } size)
+        {
+            var detail = $"The semaphore '{hold.Claim.Lock}' has {size} permits, but the step declares {hold.Claim.Permits}. "
+                + "A saga sets the size only while the semaphore is idle. To change it now, call SetPermitsAsync.";
+            saga = saga.AddHistory(context.Now, "lock", "accepted", step.Name, code: SagaErrorCodes.PermitsDiffer, detail: detail);
+        }
+
         if (saga.Step == step.Name)
         {
             return SagaStepMachine.Done(context.With(saga), attempt, new CallOutcome.Done(ResultOf(granted)));

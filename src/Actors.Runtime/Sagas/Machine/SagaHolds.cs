@@ -39,6 +39,16 @@ internal static class SagaHolds
         return missing;
     }
 
+    /// <summary>
+    /// When the saga stops waiting for the lock that it lacks; null if there is no limit. Only the step that declares the lock has one: a
+    /// saga that takes a lock again has begun work under it, and cannot do without.
+    /// </summary>
+    public static DateTimeOffset? EndOfWait(SagaState saga, SagaPlan plan, long epoch)
+    {
+        if (FindMissing(saga, plan, epoch) is not { } step || step.Name != saga.Step) return null;
+        return Find(saga, step.Name)?.Claim.Since + step.LockTimeout;
+    }
+
     /// <summary>Gives up the claims that the current step does not need.</summary>
     public static SagaState ReleaseUnneeded(SagaState saga, SagaPlan plan)
         => saga.Holds is null ? saga : Release(saga, hold => !IsNeeded(saga, plan, hold));

@@ -19,7 +19,7 @@ internal static class SagaInvariants
         if (before.IsFinal()) return after.Status == before.Status ? null : "a saga continues after its end";
         if (OfPast(before, after) is { } past) return past;
         if (OfRequestIds(before, after) is { } ids) return ids;
-        if (after.Status == SagaStatus.Compensated && OfCompensated(after) is { } end) return end;
+        if (after.Status == SagaStatus.Compensated && OfCompensated(after, plan) is { } end) return end;
         return plan is null ? null : OfPlan(before, after, plan);
     }
 
@@ -53,12 +53,18 @@ internal static class SagaInvariants
         return hasNewIds && mayHaveRun ? "a request that may have been executed gets a new id" : null;
     }
 
-    private static string? OfCompensated(SagaState saga)
+    private static string? OfCompensated(SagaState saga, SagaPlan? plan)
     {
-        var loops = saga.Loops?.Values ?? [];
         if (saga.Round.IsAnyInDoubt) return "a compensated saga has a request in doubt";
         if (saga.Undone < saga.Undo.Length) return "a compensated saga has a step left to undo";
-        return loops.Any(loop => loop.HasItemsToUndo()) ? "a compensated saga has an item left to undo" : null;
+        foreach (var (name, loop) in saga.Loops ?? [])
+        {
+            var step = plan?.Steps.FirstOrDefault(step => step.Name == name);
+            if (SagaCommand.IsChild(step?.Do) && loop.HasOpenItems()) return "a compensated saga has a child that may run";
+            if (step is not { Undo: null } && loop.HasItemsToUndo()) return "a compensated saga has an item left to undo";
+        }
+
+        return null;
     }
 
     private static string? OfPlan(SagaState before, SagaState after, SagaPlan plan)

@@ -123,7 +123,8 @@ internal static class SagaLoopMachine
     {
         var step = saga.Step!;
         var loop = saga.LoopOf(step)!;
-        if (attempt.Undo && !loop.HasItemsToUndo()) return SagaCompensation.Advance(context, saga, attempt);
+        var isUndone = attempt.Undo && !SagaCompensation.HasWorkLeft(saga, context.Plan.Steps[attempt.Step]);
+        if (isUndone) return SagaCompensation.Advance(context, saga, attempt);
 
         var next = context.NewRound(saga);
         if (attempt.Undo) return Continue(context, next);

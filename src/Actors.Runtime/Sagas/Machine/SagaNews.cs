@@ -29,7 +29,10 @@ internal static class SagaNews
 
         // A notice that has arrived meanwhile can be newer than the replies, so the saga asks again instead of sleeping.
         if (saga.HasNews) return context.Continue(next with { AwaitedNews = shown.Failure.Notifier }, DueChange.Keep);
-        return context.Sleep(next, until: context.Now.Utc + AskAgainAfter, shown.Failure.Notifier);
+
+        var until = context.Now.Utc + AskAgainAfter;
+        if (SagaHolds.EndOfWait(next, context.Plan, context.Image.Epoch) is { } end && end < until) until = end;
+        return context.Sleep(next, until, shown.Failure.Notifier);
     }
 
     /// <summary>Stores a notice. A saga that sleeps until one arrives continues in the same write, if this build can execute it.</summary>

@@ -36,10 +36,11 @@ internal static class SagaProgress
     /// <summary>Stores the result of a step, and moves the cursor to the next one.</summary>
     public static SagaState AddResult(DecisionContext context, SagaState saga, SagaResult result, int attempt)
     {
+        var signal = SagaSignals.FindPending(saga, result.Step);
         var done = saga.AddHistory(context.Now, "do", "done", result.Step, attempt) with
         {
-            Results = saga.Results.Add(result with { EventHash = SagaSignals.FindPending(saga, result.Step)?.EventHash }),
-            Signals = saga.Signals.RemoveAll(signal => signal.Step == result.Step),
+            Results = saga.Results.Add(result with { EventHash = signal?.EventHash, EventId = signal?.EventId }),
+            Signals = saga.Signals.RemoveAll(pending => pending.Step == result.Step),
         };
         return SagaPath.Advance(done, context.Plan);
     }

@@ -41,7 +41,12 @@ internal static class SagaSignalMachine
             return $"It has already received the signal '{request.Name}' with another payload.";
         }
 
-        // Two events can differ only in members that the signal does not declare, such as the id of a payment.
+        if (earlier.EventId is { } first && request.EventId is { } second)
+        {
+            return first == second ? null : $"It has already received the signal '{request.Name}' from another event.";
+        }
+
+        // Earlier releases neither send nor store the id. Two events can differ only in members that the signal does not declare.
         if (earlier.EventHash is null || eventHash is null || earlier.EventHash == eventHash) return null;
         var source = request.Send is null ? "an event with other data" : "another send or event";
         return $"It has already received the signal '{request.Name}' from {source}.";
@@ -53,8 +58,11 @@ internal static class SagaSignalMachine
 
         // Earlier releases stored a late signal and left the saga stuck. A repeat of the signal continues such a saga.
         var isStuckAtStep = saga.Phase() == SagaPhase.Stuck && saga.Direction == SagaDirection.Forward;
-        if (isStuckAtStep && Wakes(saga, context.Plan, request.Name)) return Wake(context, saga);
-        return SagaDecisions.Keep(context.Image);
+        if (!isStuckAtStep || !Wakes(saga, context.Plan, request.Name)) return SagaDecisions.Keep(context.Image);
+
+        var step = context.Plan.Steps[saga.Cursor];
+        var hasPassedEarlierWait = step.AnyOf is not null && SagaSignals.WinnerOf(saga, step) is null;
+        return hasPassedEarlierWait ? SagaDecisions.Keep(context.Image) : Wake(context, saga);
     }
 
     /// <summary>Returns why no step can use the signal any more, or null. Such a signal is refused, so that its sender knows.</summary>
@@ -63,13 +71,29 @@ internal static class SagaSignalMachine
         if (saga.IsFinal() || saga.Direction == SagaDirection.Backward) return "It waits for no signals.";
 
         var stepsAhead = plan.Steps.Skip(saga.Cursor).Where(step => !SagaPath.IsSkipped(saga, plan, step));
-        if (stepsAhead.Any(step => step.Signals.Contains(name) && SagaSignals.WinnerOf(saga, step) is null)) return null;
+        foreach (var step in stepsAhead.ToList())
+        {
+            if (step.Signals.Contains(name) && SagaSignals.WinnerOf(saga, step) is null) return null;
+            saga = Foresee(saga, step);
+        }
 
         var last = plan.Steps.Last(step => step.Signals.Contains(name));
         if (SagaSignals.WinnerOf(saga, last) is { } winner) return $"The signal '{winner}' has arrived first at the step '{last.Name}'.";
         return SagaPath.IsSkipped(saga, plan, last)
             ? $"It skips the step '{last.Name}' because of a condition."
             : $"It has gone on without the signal '{name}'.";
+    }
+
+    /// <summary>Returns the saga as it will be after a wait whose signal has arrived, so that later waits do not count on that.</summary>
+    private static SagaState Foresee(SagaState saga, SagaPlanStep step)
+    {
+        if (SagaSignals.ReplyTo(saga, step) is not { } reply) return saga;
+        var taken = SagaSignals.Take(saga, step);
+        return taken with
+        {
+            Results = taken.Results.Add(new SagaResult(step.Name, new JsonText(reply))),
+            Signals = taken.Signals.RemoveAll(signal => signal.Step == step.Name),
+        };
     }
 
     /// <summary>Whether the signal moves the saga now. If not, it is kept, and whatever moves the saga next finds it.</summary>

@@ -8,7 +8,11 @@ internal static class SagaSignals
     public static SagaState Add(SagaState saga, SignalSaga signal, Moment now, string? by, string? remark = null, string? eventHash = null)
         => saga.AddHistory(now, "signal", "accepted", signal.Name, detail: remark, by: by) with
         {
-            Signals = saga.Signals.Add(new SagaResult(signal.Name, new JsonText(signal.Payload)) { EventHash = eventHash }),
+            Signals = saga.Signals.Add(new SagaResult(signal.Name, new JsonText(signal.Payload))
+            {
+                EventHash = eventHash,
+                EventId = signal.EventId,
+            }),
         };
 
     public static RecordEvent EventOf(SagaState before, SignalSaga signal)
@@ -21,11 +25,15 @@ internal static class SagaSignals
     public static SagaResult? Find(SagaState saga, string name) => FindPending(saga, name) ?? saga.FindResult(name);
 
     /// <summary>
-    /// The signal that decides a step with several; null if none has arrived. One that an earlier step has taken counts too, but after
-    /// the pending ones: their senders were told that they count.
+    /// The signal that decides a step with several; null if none has arrived. One that has ended an optional wait or the attempts of
+    /// a step counts too, but after the pending ones: their senders were told that they count.
     /// </summary>
     public static string? WinnerOf(SagaState saga, SagaPlanStep step)
-        => step.AnyOf is { } names ? saga.Signals.Concat(saga.Results).FirstOrDefault(signal => names.Contains(signal.Step))?.Step : null;
+    {
+        if (step.AnyOf is not { } names) return null;
+        var unused = saga.Results.Where(result => names.Contains(result.Step) && !HasPassedEarlierWait(saga, step, result.Step));
+        return saga.Signals.Concat(unused).FirstOrDefault(signal => names.Contains(signal.Step))?.Step;
+    }
 
     /// <summary>The result of a wait whose signal has arrived, as JSON text: the payload, or the name of the first of several.</summary>
     public static string? ReplyTo(SagaState saga, SagaPlanStep step)
@@ -41,11 +49,18 @@ internal static class SagaSignals
     {
         if ((step.Until ?? WinnerOf(saga, step)) is not { } name) return saga;
         if (FindPending(saga, name) is not { } signal) return saga;
-        return saga with { Results = saga.Results.Add(signal), Signals = saga.Signals.Remove(signal) };
+
+        // An operator's 'mark-done' can name a signal that has passed an earlier wait. Its result stays, because steps may have read it.
+        var results = saga.FindResult(name) is null ? saga.Results.Add(signal) : saga.Results;
+        return saga with { Results = results, Signals = saga.Signals.Remove(signal) };
     }
 
     /// <summary>At its end, a saga shows the signals that would have ended a step. One may tell of a second payment.</summary>
     public static SagaState TakeAll(SagaState saga, SagaPlan? plan) => plan is null ? saga : plan.Steps.Aggregate(saga, Take);
+
+    /// <summary>A wait for one signal has that signal's name. A wait for several has the name of its winner as its result.</summary>
+    private static bool HasPassedEarlierWait(SagaState saga, SagaPlanStep step, string signal)
+        => step.EarlierWaits?.Any(wait => wait == signal || saga.ResultOf(wait) == ActorsJson.Write(signal)) is true;
 
     /// <summary>The data of a signal's event, with where the saga was when it arrived.</summary>
     private sealed record SagaSignalled(string Status, string? Step, string Signal) : SagaDecisions.SagaChanged(Status, Step, Error: null);

@@ -276,6 +276,10 @@ internal sealed record SagaResult(string Step, JsonText Value)
     /// <summary>The hash of all data of the event that was this signal, with its undeclared members; null if that is not known.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? EventHash { get; init; }
+
+    /// <summary>The id of the event that was this signal; null if that is not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Guid? EventId { get; init; }
 }
 
 /// <summary>The final refusals of a step.</summary>

@@ -111,6 +111,9 @@ internal static class RequestFingerprints
     {
         if (call.Step.Class is SagaStepClass.Wait or SagaStepClass.Query or SagaStepClass.Hold) return false;
         if (call.Step.Parallelism is not null && call.Attempt.Item is null) return false;
+
+        // Such an attempt only cancels the step's child.
+        if (call.Attempt.Undo && call.Step.Undo is null) return false;
         return StepTarget.Of(call.Kind) is HttpSteps or EntitySteps or ChildSteps || call.CallsGrain;
     }
 

@@ -38,6 +38,50 @@ public sealed class ChildAnswerTests
         Assert.Equal(SagaErrorCodes.SagaIdTaken, Assert.IsType<CommandReply.Refused>(reply).Refusal.Reason);
     }
 
+    [Theory]
+    [InlineData(SagaStepClass.Query, SagaCommand.HttpKind, true)]
+    [InlineData(SagaStepClass.Condition, SagaCommand.ConditionKind, true)]
+    [InlineData(SagaStepClass.Wait, SagaCommand.DelayKind, true)]
+    [InlineData(SagaStepClass.Pivot, SagaCommand.MethodKind, false)]
+    [InlineData(SagaStepClass.Query, "entity/stock", false)]
+    [InlineData(SagaStepClass.Query, SagaCommand.EventKind, false)]
+    [InlineData(SagaStepClass.Wait, SagaCommand.SignalKind, false)]
+    public void A_child_is_unchanged_only_if_no_other_step_can_have_had_an_effect(SagaStepClass other, string kind, bool isUnchanged)
+    {
+        var plan = SagaRows.Plan.With(SagaRows.Pay, step => step with { Class = other, Do = kind });
+        var child = Child with { Results = [Child.Results[0] with { Unchanged = true }, new SagaResult("pay", new JsonText("true"))] };
+
+        Assert.Equal(isUnchanged, IsUnchanged(child, plan));
+        Assert.False(IsUnchanged(child, plan: null));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_child_with_a_loop_is_unchanged_if_all_its_items_are(bool areAll)
+    {
+        var statuses = new[] { ItemStatus.Unchanged, areAll ? ItemStatus.Unchanged : ItemStatus.Done };
+        var child = Child.WithLoop("hold", new SagaLoop { Count = 2, BatchSize = 2, Items = [], Statuses = [.. statuses] });
+
+        Assert.Equal(areAll, IsUnchanged(child, SagaRows.Plan.With(SagaRows.Hold, step => step with { Parallelism = 2 })));
+    }
+
+    [Fact]
+    public void A_child_that_only_queries_is_still_undone()
+        => Assert.False(IsUnchanged(Child, SagaRows.Plan.With(SagaRows.Hold, step => step with { Class = SagaStepClass.Query })));
+
+    [Fact]
+    public void A_class_leaves_an_input_that_the_previous_release_has_refused_to_a_later_build()
+    {
+        var call = new StepCall("1", new FamilyHost.Party().ToBlueprint(), SagaRows.Calling(0), Attempt: default, Now: default);
+        var reply = new CommandReply.Refused(new Refusal(ActorsErrorCode.InvalidRequest, "The member 'note' is unknown."));
+
+        Assert.Equal(FailureKind.NeedsBuild, Assert.IsType<CallOutcome.Failed>(ChildSteps.Instance.OutcomeOf(reply, call)).Kind);
+    }
+
+    private static bool IsUnchanged(SagaState child, SagaPlan? plan)
+        => Assert.IsType<CommandReply.Done>(ChildAnswers.Of("1", child, plan, new ChildRequest(Parent, Stop: null))).Unchanged;
+
     private static ChildResult ResultsOf(SagaPlan plan)
     {
         var reply = ChildAnswers.Of("1", Child, plan, new ChildRequest(Parent, Stop: null) { ReadsTypes = true });

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Actors.Commands;
+using Actors.Entities;
 using Actors.Sagas;
 using Actors.Testing;
 using Actors.Tests.Requests;
@@ -15,7 +17,8 @@ public sealed class FamilyHost : IAsyncLifetime
     internal Journal Log { get; } = new();
 
     public async ValueTask InitializeAsync() => Node = SchemaHandler.Watch(await ActorsTestHost.StartAsync(
-        actors => actors.AddSaga<Meal>().AddSaga<Dish>().AddSaga<Feast>().AddSaga<Refund>().AddSaga<Cook>().AddSaga<Banquet>(),
+        actors => actors.AddSaga<Meal>().AddSaga<Dish>().AddSaga<Feast>().AddSaga<Refund>().AddSaga<Cook>().AddSaga<Banquet>()
+            .AddSaga<Tasting>().AddSaga<Supper>().AddSaga<Party>().AddSaga<Discount>().AddEntity<Coupon>(),
         silo => silo.Services.AddSingleton(Log)));
 
     public ValueTask DisposeAsync() => Node.DisposeAsync();
@@ -183,6 +186,86 @@ public sealed class FamilyHost : IAsyncLifetime
                     .Hold("oven", x => x.Input.Oven!, oven => oven
                         .Query("bake", step => step.Do<Journal>((log, x, _) => log.WriteAsync(x, "bake"))))))
             .WaitFor(Eaten, TimeSpan.FromDays(365));
+    }
+
+    internal sealed record TastingInput(string[] Dishes) : ISagaInput<Tasting>;
+
+    /// <summary>Only its first step has something to undo.</summary>
+    [Saga("tasting")]
+    internal sealed class Tasting : SagaDefinition<TastingInput>
+    {
+        private static readonly StepResult<string> Invitation = new("invite");
+        private static readonly StepResult<ChildResult[]> Dishes = new("dishes");
+
+        protected override void Build(SagaBuilder<TastingInput> saga) => saga
+            .Compensatable("table", step => step
+                .Do<Journal>((log, x, _) => log.WriteAsync(x, "lay"))
+                .Undo<Journal>((log, x, _) => log.WriteAsync(x, "clear")))
+            .Compensatable(Invitation, step => step.Do<Journal>((log, x, _) => log.WriteAsync(x, "invite")).WithoutUndo())
+            .ForEach(Dishes, x => x.Input.Dishes, step => step.DoSaga(x => x.Item, _ => new DishInput()).WithoutUndo())
+            .Pivot("bill", step => step.Do<Journal>((log, x, _) => log.WriteAsync(x, "bill")));
+    }
+
+    internal sealed record SupperInput(string Stove) : ISagaInput<Supper>;
+
+    /// <summary>Waits two hours for its stove, before and after its pivot.</summary>
+    [Saga("supper")]
+    internal sealed class Supper : SagaDefinition<SupperInput>
+    {
+        protected override void Build(SagaBuilder<SupperInput> saga) => saga
+            .Hold("stove", x => x.Input.Stove, TimeSpan.FromHours(2), stove => stove
+                .Compensatable("heat", step => step
+                    .Do<Journal>((log, x, _) => log.WriteAsync(x, "heat"))
+                    .Undo<Journal>((log, x, _) => log.WriteAsync(x, "cool"))))
+            .WaitFor(Cook.Eaten, TimeSpan.FromDays(365))
+            .Pivot("bill", step => step.Do<Journal>((log, x, _) => log.WriteAsync(x, "bill")))
+            .Hold("again", x => x.Input.Stove, TimeSpan.FromHours(2), stove => stove
+                .Retriable("clean", step => step.Do<Journal>((log, x, _) => log.WriteAsync(x, "clean"))));
+    }
+
+    internal sealed record CouponState
+    {
+        public bool IsUsed { get; init; }
+    }
+
+    internal sealed record UseCoupon : ICommand<Coupon>;
+
+    internal sealed record FreeCoupon : ICommand<Coupon>;
+
+    [Entity("coupon")]
+    internal sealed class Coupon : Entity<CouponState>, IHandle<UseCoupon>, IHandle<FreeCoupon>
+    {
+        public HandlerResult Handle(UseCoupon command) => State.IsUsed ? Reply() : Update(new CouponState { IsUsed = true });
+
+        public HandlerResult Handle(FreeCoupon command) => Update(new CouponState());
+    }
+
+    internal sealed record DiscountInput(string Coupon) : ISagaInput<Discount>;
+
+    /// <summary>The input of a build that has added a member.</summary>
+    internal sealed record NewerDiscountInput(string Coupon, string Note) : ISagaInput<Discount>;
+
+    [Saga("discount")]
+    internal sealed class Discount : SagaDefinition<DiscountInput>
+    {
+        protected override void Build(SagaBuilder<DiscountInput> saga)
+            => saga.Pivot("use", step => step.Do<Coupon>(x => x.Input.Coupon, _ => new UseCoupon()));
+    }
+
+    internal sealed record PartyInput(string Coupon, string? Note = null) : ISagaInput<Party>;
+
+    /// <summary>Lets a child use a coupon, and frees the coupon itself.</summary>
+    [Saga("party")]
+    internal sealed class Party : SagaDefinition<PartyInput>
+    {
+        protected override void Build(SagaBuilder<PartyInput> saga) => saga
+            .Compensatable("discount", step => step
+                .DoSaga(x => x.Id, x => InputOf(x.Input))
+                .Undo<Coupon>(x => x.Id, _ => new FreeCoupon()))
+            .WaitFor(Cook.Eaten, TimeSpan.FromDays(365));
+
+        private static ISagaInput<Discount> InputOf(PartyInput party)
+            => party.Note is { } note ? new NewerDiscountInput(party.Coupon, note) : new DiscountInput(party.Coupon);
     }
 
     /// <summary>Holds a hall while its child takes a stove.</summary>

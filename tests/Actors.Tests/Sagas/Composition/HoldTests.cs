@@ -171,6 +171,107 @@ public sealed class HoldTests(FamilyHost host) : IClassFixture<FamilyHost>
     }
 
     [Fact]
+    public async Task A_saga_notes_that_a_busy_semaphore_has_kept_another_size()
+    {
+        List<SagaHandle> sagas = [];
+        foreach (var permits in new[] { 3, 1 })
+        {
+            var name = await host.DefineAsync($$"""
+                {'input':{},'steps':[{'name':'place','hold':'{{_stove}}','permits':{{permits}},'steps':[
+                  {'name':'boiled','signal':{},'timeoutSeconds':3600}]}]}
+                """);
+            sagas.Add(await host.StartJsonAsync(name, NewId()));
+            await TokenAsync(sagas[^1]);
+        }
+
+        var note = Assert.Single(await sagas[1].HistoryAsync(Cancel), entry => entry.Code == SagaErrorCodes.PermitsDiffer);
+        Assert.Contains("SetPermitsAsync", note.Detail);
+        Assert.DoesNotContain(await sagas[0].HistoryAsync(Cancel), entry => entry.Code is not null);
+    }
+
+    [Fact]
+    public async Task A_saga_that_does_not_get_its_lock_in_time_compensates_and_leaves_the_queue()
+    {
+        var holder = await HoldAsync();
+        var supper = await StartSupperAsync();
+        await WaitingAsync(supper, SagaWaitReason.Lock);
+        await host.Node.AdvanceAsync(TimeSpan.FromMinutes(119));
+        await WaitingAsync(supper, SagaWaitReason.Lock);
+
+        await host.Node.AdvanceAsync(TimeSpan.FromMinutes(2));
+
+        Assert.Equal((SagaStatus.Compensated, SagaErrorCodes.LockTimeout), await EndAsync(supper));
+        var next = await WaitAsync();
+        await BoilAsync(holder);
+        await TokenAsync(next);
+        Assert.Empty(host.Log.Of(supper.Id));
+    }
+
+    [Fact]
+    public async Task After_the_pivot_a_timeout_makes_the_saga_stuck_and_a_retry_waits_again()
+    {
+        var supper = await StartSupperAsync();
+        await WaitingAsync(supper, SagaWaitReason.Signal);
+        var holder = await HoldAsync();
+        await supper.SignalAsync(Cook.Eaten, new Go(), Cancel);
+        await WaitingAsync(supper, SagaWaitReason.Lock);
+
+        await host.Node.AdvanceAsync(TimeSpan.FromHours(3));
+
+        Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.LockTimeout), await EndAsync(supper));
+        await supper.RetryAsync(cancellationToken: Cancel);
+        await WaitingAsync(supper, SagaWaitReason.Lock);
+        await BoilAsync(holder);
+        Assert.Equal(SagaStatus.Completed, (await EndAsync(supper)).Status);
+    }
+
+    [Fact]
+    public async Task An_undo_waits_for_its_lock_beyond_the_timeout()
+    {
+        var supper = await StartSupperAsync();
+        await WaitingAsync(supper, SagaWaitReason.Signal);
+        var holder = await HoldAsync();
+        await supper.CancelAsync(cancellationToken: Cancel);
+        await WaitingAsync(supper, SagaWaitReason.Lock);
+
+        await host.Node.AdvanceAsync(TimeSpan.FromDays(2));
+        await BoilAsync(holder);
+
+        Assert.Equal(Cancelled, await EndAsync(supper));
+        Assert.Equal(["heat", "cool"], host.Log.Of(supper.Id));
+    }
+
+    [Fact]
+    public async Task A_grant_that_the_saga_sees_only_after_its_timeout_wins()
+    {
+        var holder = await HoldAsync();
+        var supper = await StartSupperAsync();
+        await WaitingAsync(supper, SagaWaitReason.Lock);
+        await ActAsync(supper, SagaVerb.Pause);
+        await BoilAsync(holder);
+        await host.Node.AdvanceAsync(TimeSpan.FromHours(3));
+
+        await ActAsync(supper, SagaVerb.Resume);
+
+        await WaitingAsync(supper, SagaWaitReason.Signal);
+    }
+
+    [Fact]
+    public async Task In_JSON_a_hold_has_a_timeout_too()
+    {
+        await HoldAsync();
+        var name = await host.DefineAsync($$"""
+            {'input':{},'steps':[{'name':'place','hold':'{{_stove}}','timeoutSeconds':60,'steps':[{'name':'rest','delaySeconds':1}]}]}
+            """);
+        var saga = await host.StartJsonAsync(name, NewId());
+        await WaitingAsync(saga, SagaWaitReason.Lock);
+
+        await host.Node.AdvanceAsync(TimeSpan.FromSeconds(61));
+
+        Assert.Equal((SagaStatus.Compensated, SagaErrorCodes.LockTimeout), await EndAsync(saga));
+    }
+
+    [Fact]
     public async Task A_lock_that_is_used_in_another_mode_fails_the_step_with_its_code()
     {
         var request = new LockRequest { Mode = LockMode.Semaphore, Permits = 2 };
@@ -208,6 +309,9 @@ public sealed class HoldTests(FamilyHost host) : IClassFixture<FamilyHost>
 
     private Task<SagaHandle> StartAsync(CookInput? input = null)
         => host.Node.Client.Sagas.StartAsync(NewId(), input ?? new CookInput(_stove), cancellationToken: Cancel);
+
+    private Task<SagaHandle> StartSupperAsync()
+        => host.Node.Client.Sagas.StartAsync(NewId(), new SupperInput(_stove), cancellationToken: Cancel);
 
     private async Task<SagaHandle> HoldAsync(CookInput? input = null)
     {

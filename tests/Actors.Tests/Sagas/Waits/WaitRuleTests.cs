@@ -35,6 +35,9 @@ public sealed class WaitRuleTests
     [InlineData(Any + "{'a':{},'B c':{}}}", "signal name")]
     [InlineData(Any + "{'a':{},'b':{}}},{'name':'a','signal':{'c':'string'},'timeoutSeconds':1}", "other members")]
     [InlineData(Any + "{'a':{},'b':{}}},{'name':'c','emit':'d','body':{'e':'{{results.a}}'}}", "can be missing")]
+    [InlineData("{'name':'a','do':{'url':'https://a.example/'}}", "\"undo\": \"none\"")]
+    [InlineData("{'name':'a','class':'compensatable','do':{'url':'https://a.example/'}}", "\"undo\": \"none\"")]
+    [InlineData("{'name':'a','class':'compensation','undo':'none'}", "has no undo")]
     [InlineData("{'name':'a','delaySeconds':'5'}", "Use a number, or one placeholder")]
     [InlineData("{'name':'a','delayUntil':'{{input.list}}'}", "no date")]
     [InlineData("{'name':'a','class':'pivot','do':{'saga':'b','id':'{{id}}'},'retry':{'retriedCodes':['c']}}", "runs once")]
@@ -163,6 +166,101 @@ public sealed class WaitRuleTests
     }
 
     [Fact]
+    public void One_approval_does_not_pass_two_waits()
+    {
+        var saga = new Run(Build(saga => saga
+            .WaitForAny("manager", TimeSpan.FromDays(1), Meal.Accepted, Meal.Rejected)
+            .WaitForAny("director", TimeSpan.FromDays(1), Meal.Accepted, Meal.Rejected)));
+
+        saga.Signal("accepted");
+        saga.Signal("accepted");
+
+        Assert.Equal(("director", null), (saga.State.Step, saga.State.ResultOf("director")));
+        Assert.Equal("rejected", SagaDescriptions.Of("1", saga.State, saga.Plan).AwaitedSignal);
+    }
+
+    [Fact]
+    public void An_operator_can_pass_the_second_wait_with_the_same_signal()
+    {
+        var saga = new Run(Build(saga => saga
+            .WaitForAny("manager", TimeSpan.FromDays(1), Meal.Accepted, Meal.Rejected)
+            .WaitForAny("director", TimeSpan.FromDays(1), Meal.Accepted, Meal.Rejected)));
+        saga.Signal("accepted");
+        saga.Act(SagaVerb.Pause);
+
+        saga.Act(SagaVerb.MarkDone, """{"accepted":{}}""");
+
+        Assert.Equal(["accepted", "manager", "director"], saga.State.Results.Select(result => result.Step));
+    }
+
+    [Fact]
+    public void A_signal_that_an_earlier_wait_will_take_leaves_the_later_one_open()
+    {
+        var saga = new Run(Build(saga => saga
+            .WaitFor(Meal.Accepted, TimeSpan.FromDays(1))
+            .WaitForAny("second", TimeSpan.FromDays(1), Meal.Accepted, Meal.Rejected)));
+        saga.Act(SagaVerb.Pause);
+
+        Assert.Equal([true, true], new[] { saga.Signal("accepted"), saga.Signal("rejected") });
+        saga.Act(SagaVerb.Resume);
+
+        Assert.Equal("\"rejected\"", saga.State.ResultOf("second"));
+    }
+
+    [Fact]
+    public void A_signal_that_ends_an_optional_wait_passes_the_wait_after_the_reminder()
+    {
+        var saga = new Run(Build(saga => saga
+            .WaitForAnyOptional("early", TimeSpan.FromDays(1), Meal.Accepted, Meal.Rejected)
+            .WaitForAny("answer", TimeSpan.FromDays(1), Meal.Accepted, Meal.Rejected)));
+
+        saga.Signal("accepted");
+
+        Assert.Equal(SagaStatus.Completed, saga.State.Status);
+    }
+
+    [Theory]
+    [InlineData(true, 1, false)]
+    [InlineData(true, 0, true)]
+    [InlineData(false, 1, true)]
+    public void An_event_with_equal_data_is_a_repeat_unless_the_stored_one_has_another_id(bool hasId, int second, bool isRepeat)
+    {
+        Guid[] ids = [Guid.NewGuid(), Guid.NewGuid()];
+        var saga = new Run(Build(saga => saga.WaitFor(Meal.Open, TimeSpan.FromDays(1))));
+        saga.Signal("open", "hash", hasId ? ids[0] : null);
+
+        Assert.Equal(isRepeat, saga.Signal("open", "hash", ids[second]));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_step_without_an_undo_that_is_left_in_doubt_is_not_shown_as_not_done(bool isLoop)
+    {
+        var mail = HttpCommand.Get("https://a.example/");
+        var saga = new Run(Build(saga => isLoop
+            ? saga.ForEach("mail", _ => Enumerable.Range(0, 1), step => step.Do(_ => mail).WithoutUndo())
+            : saga.Compensatable("mail", step => step.Do(_ => mail).WithoutUndo())));
+        if (isLoop) saga.StartLoop();
+
+        saga.Act(SagaVerb.Cancel);
+
+        var step = PlanDescriptions.Of(saga.State, saga.Plan).Steps[0];
+        Assert.Equal((SagaStatus.Compensated, SagaStepStatus.Current), (saga.State.Status, step.Status));
+    }
+
+    [Fact]
+    public void A_forgotten_undo_is_refused_with_the_way_to_declare_none()
+    {
+        var mail = HttpCommand.Get("https://a.example/");
+        var forgotten = Build(saga => saga.Compensatable("mail", step => step.Do(_ => mail)));
+        var both = Build(saga => saga.Compensatable("mail", step => step.Do(_ => mail).Undo(_ => mail).WithoutUndo()));
+
+        Assert.Contains("WithoutUndo", Assert.Single(forgotten.Faults));
+        Assert.Contains("Remove one", Assert.Single(both.Faults));
+    }
+
+    [Fact]
     public void An_event_under_a_lock_is_in_the_commit_of_the_grant_and_waits_for_a_lock_that_was_broken()
     {
         var saga = new Run(Build(saga => saga.Hold("kitchen", x => x.Id, held => held
@@ -227,11 +325,20 @@ public sealed class WaitRuleTests
 
         private string ClaimId => SagaHolds.Live(State).Single().Claim.Id;
 
-        internal void Act(SagaVerb verb)
-            => Commit(SagaOperatorMachine.Act(At(_image, Plan, Now, _options), new ActOnSaga { Verb = verb, RequestId = $"{verb}" }));
+        internal void Act(SagaVerb verb, string? result = null)
+        {
+            var action = new ActOnSaga { Verb = verb, RequestId = $"{verb}", Result = result };
+            Commit(SagaOperatorMachine.Act(At(_image, Plan, Now, _options), action));
+        }
 
-        internal bool Signal(string name)
-            => Commit(SagaSignalMachine.Signal(At(_image, Plan, Now, _options), new(name, "{}"))).Reply.Refusal is null;
+        internal bool Signal(string name, string? eventHash = null, Guid? eventId = null)
+        {
+            var signal = new SignalSaga(name, "{}") { EventId = eventId };
+            return Commit(SagaSignalMachine.Signal(At(_image, Plan, Now, _options), signal, eventHash: eventHash)).Reply.Refusal is null;
+        }
+
+        internal void StartLoop()
+            => Commit(SagaLoopMachine.Start(At(_image, Plan, Now), SagaRounds.NextAttempt(State, 0), LoopItem.ListOf("mail", ["1"])));
 
         internal ImmutableArray<RecordEvent> Reply(string result)
             => Commit(SagaStepMachine.Done(At(_image, Plan, Now), SagaRounds.NextAttempt(State, State.Cursor), new(result))).Events;
