@@ -194,10 +194,12 @@ public sealed record SagaPlanStep
     [Id(33)]
     public string? FailCode { get; init; }
 
-    /// <summary>The required waits before this one that share a signal with it; null if there are none. It is not sent.</summary>
+    /// <summary>The required waits before this one that share a signal with it; null if there are none.</summary>
+    [Id(34)]
     internal ImmutableArray<string>? EarlierWaits { get; init; }
 
-    /// <summary>Whether the definition says that the step has nothing to undo, so its undo is not forgotten. It is not sent.</summary>
+    /// <summary>Whether the definition says that the step has nothing to undo, so its undo is not forgotten.</summary>
+    [Id(35)]
     internal bool DeclaresNoUndo { get; init; }
 
     /// <summary>Whether the step emits an event or can fail its saga, and so calls nothing.</summary>
