@@ -84,6 +84,7 @@ internal sealed class CallLedger(string saga, TrialLog log)
                 throw new InvalidOperationException($"T{saga[1..]} is completed, but it has sent {call.Name}.");
             }
 
+            if (HasNothingToUndo(call)) continue;
             if (status == SagaStatus.Compensated && _done.ContainsKey(call.Name) && !_undone.Contains(call.Step))
             {
                 throw new InvalidOperationException($"T{saga[1..]} is compensated, but '{call.Step}' was done and not undone.");
@@ -104,11 +105,18 @@ internal sealed class CallLedger(string saga, TrialLog log)
         ? $"refused ({refusal.Reason ?? WireNames.Of(refusal.Code)})"
         : $"done {((CommandReply.Done)reply).Body}";
 
+    private bool HasNothingToUndo(HeldCall call)
+        => SagaPath.StepOf(Plan!, call.PlanStep) is { Class: SagaStepClass.Compensatable, Undo: null };
+
     private string? FindWrong(HeldCall call, CommandReply reply)
     {
         var isEffect = reply is CommandReply.Done { Replayed: false, Unchanged: false };
         var isUndone = _undone.Contains(call.Step);
-        if (isEffect && call.IsToEntity && End is not null) return $"The entity executed {call.Name} after the saga had ended.";
+
+        // A saga that compensates leaves a step without an undo in doubt, so its call may still arrive.
+        var mayBeLate = End == SagaStatus.Compensated && HasNothingToUndo(call);
+        var isTooLate = End is not null && !mayBeLate;
+        if (isEffect && call.IsToEntity && isTooLate) return $"The entity executed {call.Name} after the saga had ended.";
         var isReplay = call.Key is not null && _done.Keys.Any(name => _sent[name].Key == call.Key);
         if (isEffect && _refused.Contains(call.Name) && !isReplay)
         {

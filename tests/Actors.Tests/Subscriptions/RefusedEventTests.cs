@@ -14,7 +14,7 @@ public sealed class RefusedEventTests(DeliveryNode node) : IClassFixture<Deliver
     private ActorsClient Client => node.Host.Client;
 
     [Fact]
-    public async Task Each_signal_with_another_payload_is_reported_and_holds_back_nothing()
+    public async Task Each_further_event_is_reported_even_with_equal_data_and_holds_back_nothing()
     {
         await SubscribeAsync("twice");
         var counted = 0L;
@@ -29,7 +29,7 @@ public sealed class RefusedEventTests(DeliveryNode node) : IClassFixture<Deliver
         });
         listener.Start();
 
-        await WriteAsync("twice", 1, 1, 2, 3);
+        await WriteAsync("twice", 1, 1, 2);
 
         var subscription = await DeliveredAsync("twice");
         Assert.Contains("refused: 2.", subscription.Warning, StringComparison.Ordinal);
@@ -42,7 +42,8 @@ public sealed class RefusedEventTests(DeliveryNode node) : IClassFixture<Deliver
         var refusals = await RefusalsAsync("twice");
         Assert.Equal((2, 2L), (refusals.Count, Interlocked.Read(ref counted)));
         Assert.All(refusals, refusal => Assert.Equal("twice", refusal.GetProperty("key").GetString()));
-        Assert.All(refusals, refusal => Assert.Contains("another payload", $"{refusal.GetProperty("error")}", StringComparison.Ordinal));
+        Assert.Contains("another event", $"{refusals[0].GetProperty("error")}", StringComparison.Ordinal);
+        Assert.Contains("another payload", $"{refusals[1].GetProperty("error")}", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -116,7 +116,7 @@ internal sealed partial class GrainDelivery(
         try
         {
             var saga = actors.Sagas.Get(_to.Saga!, received.Key);
-            var request = new SignalSaga(signal, received.Data) { IsEvent = true };
+            var request = new SignalSaga(signal, received.Data) { IsEvent = true, EventId = received.Id };
             await saga.InvokeAsync((grain, attempt) => grain.SignalAsync(request, attempt), cancellationToken).ConfigureAwait(false);
             return new DeliveryOutcome.Handled();
         }

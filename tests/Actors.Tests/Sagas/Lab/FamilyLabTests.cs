@@ -72,6 +72,15 @@ public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixt
         }
     }
 
+    [Fact]
+    public async Task Steps_and_children_without_an_undo_pass()
+    {
+        var runs = await shared.Lab.VerifyAsync(
+            run => run.ExecuteAsync<Donation>(new Load([1, 2]), ("crates[0]/checked", new Nod())), Faults);
+
+        Assert.All(runs, run => Assert.Equal(SagaStatus.Compensated, run.Saga.Status));
+    }
+
     [Theory]
     [InlineData("crates[0]/cheked")]
     [InlineData("crates/checked")]
@@ -139,7 +148,7 @@ public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixt
         internal List<WriteResult>? OutdatedWrites { get; set; }
 
         public async ValueTask InitializeAsync() => Lab = await SagaLab.StartAsync(
-            actors => actors.AddEntity<Stock>().AddSaga<Delivery>().AddSaga<Crate>().AddSaga<Return>()
+            actors => actors.AddEntity<Stock>().AddSaga<Delivery>().AddSaga<Crate>().AddSaga<Return>().AddSaga<Donation>()
                 .AddSaga<FamilyHost.Feast>().AddSaga<FamilyHost.Meal>().AddSaga<FamilyHost.Dish>().AddSaga<FamilyHost.Refund>()
                 .AddSaga<FamilyHost.Cook>().AddSaga<FamilyHost.Banquet>(),
             silo => silo.AddIncomingGrainCallFilter(InjectConflictAsync).AddIncomingGrainCallFilter(InjectOutdatedWriteAsync)
@@ -193,6 +202,17 @@ public sealed class FamilyLabTests(FamilyLabTests.SharedLab shared) : IClassFixt
         protected override void Build(SagaBuilder<Load> saga) => saga
             .Pivot("restock", step => step.Do<Stock>(_ => "apple", _ => new Restock(1)))
             .Hold("last", _ => "gate", gate => gate.Retriable("crate", step => step.DoSaga(x => x.Id, _ => new CrateInput(1))));
+    }
+
+    /// <summary>Takes nothing back.</summary>
+    [Saga("donation")]
+    internal sealed class Donation : SagaDefinition<Load>
+    {
+        protected override void Build(SagaBuilder<Load> saga) => saga
+            .Compensatable("restock", step => step.Do<Stock>(_ => "apple", _ => new Restock(3)).WithoutUndo())
+            .ForEach("crates", x => x.Input.Crates, step => step
+                .DoSaga(x => $"{x.Id}-{x.Index}", x => new CrateInput(x.Item))
+                .WithoutUndo());
     }
 
     [Saga("crate")]
