@@ -19,7 +19,7 @@ internal static class DefaultRetries
     /// <summary>Returns the plan with the defaults of 0.6.</summary>
     /// <param name="plan">The plan.</param>
     /// <param name="shortensOutages">Whether each step keeps its few attempts, as if it had declared them.</param>
-    internal static SagaPlan MakeSafe(SagaPlan plan, bool shortensOutages = false)
+    internal static SagaPlan MakeSafe(SagaPlan plan, bool shortensOutages)
     {
         Func<SagaRetry, SagaRetry> change = shortensOutages ? retry => retry with { DeclaresAttempts = true } : Outlast;
         return plan with

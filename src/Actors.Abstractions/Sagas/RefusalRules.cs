@@ -8,13 +8,14 @@ internal static class RefusalRules
     [
         SagaErrorCodes.Timeout, SagaErrorCodes.CallFailed, SagaErrorCodes.UnderWay, SagaErrorCodes.InProgressExpired,
         SagaErrorCodes.HeldBack, SagaErrorCodes.UnreadableReply, SagaErrorCodes.DoubtExpired, SagaErrorCodes.DefinitionFailed,
-        SagaErrorCodes.RequestChanged, SagaErrorCodes.Poison, "outcome-unknown", "unavailable", "overloaded", "fenced", "row-held",
+        SagaErrorCodes.RequestChanged, SagaErrorCodes.Poison, SagaErrorCodes.UnexpectedReply,
+        "outcome-unknown", "unavailable", "overloaded", "fenced", "row-held",
     ];
 
     /// <summary>Returns what is wrong with a step, as the ends of sentences.</summary>
     internal static IEnumerable<string> Validate(SagaPlanStep step)
     {
-        if (!step.ExpectsRefusals) yield break;
+        if (!step.ExpectsRefusals || step.ExpectsOnlyRetries) yield break;
 
         const string What = "continues after a refusal, ends by a signal, or retries refusals after more than 1 h";
         if (step.Class == SagaStepClass.Compensation) yield return $"{What}, but has no command. Remove that, or make it compensatable.";

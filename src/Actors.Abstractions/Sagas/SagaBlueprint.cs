@@ -133,7 +133,7 @@ public abstract class SagaBlueprint
     }
 
     /// <summary>Gives the plan the defaults of 0.6. A silo calls this before it uses the blueprint.</summary>
-    internal void UseSafeDefaults() => Plan = DefaultRetries.MakeSafe(Plan);
+    internal void UseSafeDefaults(bool shortensOutages) => Plan = DefaultRetries.MakeSafe(Plan, shortensOutages);
 
     /// <summary>Returns a refusal if no step waits for the signal, or null.</summary>
     internal Refusal? ValidateSignal(string signal)

@@ -35,8 +35,8 @@ public class SagaContext<TInput>
     public SagaError? Error => _context.Error;
 
     /// <summary>
-    /// How often this step was refused and then tried again, if it has <c>ContinueOn</c>, <c>Until</c> or delays above an hour; else 0.
-    /// Put it into an own <c>Idempotency-Key</c> if the service stores refusals.
+    /// How often this step was refused and then tried again, if it has <c>ContinueOn</c>, <c>Until</c> or delays above an hour, or is a
+    /// pivot that calls a service or a method; else 0. Put it into an own key if the service stores refusals.
     /// </summary>
     public int Refusals => _context.Refusals;
 

@@ -54,7 +54,8 @@ public sealed record SagaPlan
         }
     }
 
-    /// <summary>Whether the silo that executes the plan has selected the defaults of 0.6. It is not sent.</summary>
+    /// <summary>Whether the silo that executes the plan has selected the defaults of 0.6.</summary>
+    [Id(11)]
     internal bool HasSafeDefaults { get; init; }
 
     /// <summary>Whether the saga has children, locks, computed times, waits for several signals, failures or events of its own.</summary>
@@ -214,7 +215,16 @@ public sealed record SagaPlanStep
     /// <summary>
     /// Whether a refusal is an outcome that the step plans for. Each one is then final, and a later attempt is a new request.
     /// </summary>
-    internal bool ExpectsRefusals => ContinueOn is not null || Until is not null || Retry.SpansDays;
+    internal bool ExpectsRefusals => HasRefusalOptions || RetriesStoredRefusals;
+
+    /// <summary>Whether the step expects refusals only because it is a pivot that retries them.</summary>
+    internal bool ExpectsOnlyRetries => RetriesStoredRefusals && !HasRefusalOptions;
+
+    private bool HasRefusalOptions => ContinueOn is not null || Until is not null || Retry.SpansDays;
+
+    /// <summary>A service or a method keeps its refusal of a pivot, so only a new request can get another answer.</summary>
+    private bool RetriesStoredRefusals
+        => Class == SagaStepClass.Pivot && Do is SagaCommand.HttpKind or SagaCommand.MethodKind && !Retry.RetriedCodes.IsDefaultOrEmpty;
 
     /// <summary>Zero is the shortest time that can be computed, which is what a restored saga must assume.</summary>
     internal SagaPlanStep WithComputedTime() => this with { HasComputedTime = true, Timeout = TimeSpan.Zero };

@@ -56,7 +56,8 @@ public sealed record SagaRetry
     [Id(4)]
     public ImmutableArray<string> RetriedCodes { get; init; } = [];
 
-    /// <summary>Whether the definition has chosen the number of attempts. It is not part of the retry's value, and is not sent.</summary>
+    /// <summary>Whether the definition has chosen the number of attempts. It is not part of the retry's value.</summary>
+    [Id(5)]
     internal bool DeclaresAttempts { get; init; }
 
     /// <summary>Whether refusals are retried after delays that are too long for a doubt: services forget idempotency keys.</summary>

@@ -129,8 +129,9 @@ internal static class SagaBodies
     /// <param name="Result">With 'mark-done': the result of the step, which later steps can read.</param>
     /// <param name="Step">With 'mark-done': the step that the saga must be at.</param>
     /// <param name="Item">With 'mark-done': the item of a loop that the saga must be at, from 0.</param>
-    /// <param name="NotExecuted">With 'retry': the step where it is stuck. Confirms that its calls in doubt were not executed.</param>
+    /// <param name="NotExecuted">With 'retry': the step where it is stuck or paused. Confirms that its calls were not executed.</param>
     /// <param name="AfterRestore">With 'retry' and 'If-Match': confirms that a saga that is stuck with 'restored' may go on.</param>
+    /// <param name="NewKey">With 'notExecuted': sends the calls with new idempotency keys, after a stored error.</param>
     internal sealed record SagaActionBody(
         string? Reason = null,
         JsonElement? Input = null,
@@ -138,7 +139,8 @@ internal static class SagaBodies
         string? Step = null,
         int? Item = null,
         string? NotExecuted = null,
-        bool? AfterRestore = null);
+        bool? AfterRestore = null,
+        bool? NewKey = null);
 
     /// <summary>An operator's action on several sagas.</summary>
     /// <param name="Reason">Why. Kept in their histories.</param>

@@ -16,7 +16,7 @@ internal static class SagaServices
     internal static IServiceCollection AddSagas(this IServiceCollection services)
     {
         // This comes before the settings, which can replace a default.
-        services.AddOptions<SagaOptions>().Configure<IServiceProvider>((options, provider) => SetDefaults(options, AreSafe(provider)));
+        services.AddOptions<SagaOptions>().Configure<IServiceProvider>(SetDefaults);
         services.AddActorsOptions<SagaOptions, SagaOptionsValidator>("Actors:Sagas");
         services.TryAddSingleton(RegistryFactory(services));
         services.TryAddSingleton(CreateRecordType);
@@ -32,15 +32,16 @@ internal static class SagaServices
     }
 
     /// <summary>Creates the options without validating them, so that a wrong release is reported with the other faults.</summary>
-    private static bool AreSafe(IServiceProvider provider)
+    private static ActorsDefaults ReadDefaults(IServiceProvider provider)
     {
         var defaults = new ActorsDefaults();
         foreach (var source in provider.GetServices<IConfigureOptions<ActorsDefaults>>()) source.Configure(defaults);
-        return defaults.AreSafe;
+        return defaults;
     }
 
-    private static void SetDefaults(SagaOptions options, bool areSafe)
+    private static void SetDefaults(SagaOptions options, IServiceProvider provider)
     {
+        var areSafe = ReadDefaults(provider).AreSafe;
         options.HasSafeDefaults = areSafe;
         options.GuessRefusals = !areSafe;
     }
@@ -69,7 +70,7 @@ internal static class SagaServices
                 var classes = provider.GetServices<SagaDefinitionType>();
                 var logger = provider.GetService<ILogger<SagaRegistry>>();
                 var activator = new SagaActivator(provider, services);
-                return new SagaRegistry(classes, activator, new MissingTargets(provider), logger, AreSafe(provider));
+                return new SagaRegistry(classes, activator, new MissingTargets(provider), logger, ReadDefaults(provider));
             }
             finally
             {

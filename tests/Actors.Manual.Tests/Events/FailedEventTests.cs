@@ -15,7 +15,8 @@ public sealed class FailedEventTests
     public async Task An_outage_uses_no_attempt_and_a_dead_letter_holds_its_key_until_it_is_retried_or_skipped()
     {
         var mail = new MailService();
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Wallet>(), silo => silo.Services
+        await using var host = await ActorsTestHost.StartAsync(
+            actors => actors.UseDefaults("0.6").AddEntity<Wallet>(), silo => silo.Services
             .AddSingleton<IMailService>(mail)
             .AddSubscriber<PaymentMailer>("mail-payments", options => options.On<Wallet, Paid>().FromOldest().Attempts = 1));
         var actors = host.Client;

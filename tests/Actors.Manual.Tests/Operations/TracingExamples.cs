@@ -23,7 +23,8 @@ public sealed class TracingExamples
         Assert.SkipWhen(database is null, "PostgreSQL is missing. Install it to run this test.");
         var builder = Applications.CreateBuilder(
             $"--Actors:Silo:Port={LoopbackPorts.Next()}", $"--Actors:Silo:GatewayPort={LoopbackPorts.Next()}");
-        builder.AddActorsServer(actors => actors.UsePostgres(database.ConnectionString).UsePostgresClustering(database.ConnectionString));
+        builder.AddActorsServer(
+            actors => actors.UseDefaults("0.6").UsePostgres(database.ConnectionString).UsePostgresClustering(database.ConnectionString));
 
         builder.Services.AddOpenTelemetry()
             .WithTracing(tracing => tracing.AddAspNetCoreInstrumentation().AddActorsInstrumentation())

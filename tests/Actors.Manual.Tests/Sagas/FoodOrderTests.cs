@@ -85,7 +85,7 @@ public sealed class FoodOrderTests(FoodOrderTests.Restaurant restaurant) : IClas
         internal ConcurrentDictionary<string, string[]> Tickets { get; } = [];
 
         public async ValueTask InitializeAsync() => Host = await ActorsTestHost.StartAsync(
-            actors => actors.AddEntity<Pantry>().AddSaga<FoodOrder>().AddSaga<OrderLine>(),
+            actors => actors.UseDefaults("0.6").AddEntity<Pantry>().AddSaga<FoodOrder>().AddSaga<OrderLine>(),
             silo => silo.Services.AddSingleton<IKitchen>(this));
 
         public Task StartAsync(string orderId, string[] dishes, long fencingToken) => Task.FromResult(Tickets.TryAdd(orderId, dishes));

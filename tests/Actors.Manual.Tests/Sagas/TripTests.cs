@@ -83,7 +83,8 @@ public sealed class TripTests
     }
 
     private Task<ActorsTestHost> StartAsync()
-        => ActorsTestHost.StartAsync(actors => actors.AddSaga<Trip>(), silo => silo.Services.AddSingleton<IAgency>(_agency));
+        => ActorsTestHost.StartAsync(
+            actors => actors.UseDefaults("0.6").AddSaga<Trip>(), silo => silo.Services.AddSingleton<IAgency>(_agency));
 
     private static async Task<SagaHandle> BookUntilAsync(ActorsTestHost host, string city, string step)
     {

@@ -12,7 +12,8 @@ public sealed class ScheduleExamples
     [Fact]
     public async Task A_registered_saga_runs_each_night()
     {
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddSchedule<NightlyReport>("0 2 * * *", "Europe/Berlin"));
+        await using var host = await ActorsTestHost.StartAsync(
+            actors => actors.UseDefaults("0.6").AddSchedule<NightlyReport>("0 2 * * *", "Europe/Berlin"));
         var next = (await host.Client.Schedules.DescribeAsync("nightly-report"))!.Next[0];
 
         await host.AdvanceAsync(TimeSpan.FromHours(25));
@@ -26,7 +27,7 @@ public sealed class ScheduleExamples
     [Fact]
     public async Task A_program_creates_and_operates_a_schedule()
     {
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddSaga<NightlyReport>());
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddSaga<NightlyReport>());
         var actors = host.Client;
 
         var count = new Schedule(ScheduleTarget.Send("ticks", new Counter.Add(1))) { Interval = TimeSpan.FromMinutes(5) };

@@ -113,7 +113,9 @@ const retryText = 'The saga repeats this step and then continues. The step is no
 /** Ends a doubt, so it is never ticked in advance. */
 const NotExecuted = ({ saga, isRequired }) => html`<${CallList} saga=${saga} />
   <label class="check"><input type="checkbox" name="notExecuted" value=${saga.step} required=${isRequired} />
-    ${saga.calls?.filter(call => call.inDoubt).length > 1 ? 'None of these calls was executed' : 'This call was not executed'}</label>`;
+    ${saga.calls?.filter(call => call.inDoubt).length > 1 ? 'None of these calls was executed' : 'This call was not executed'}</label>
+  ${saga.error?.code?.startsWith('http-5') && html`<label class="check"><input type="checkbox" name="newKey" />
+    Send it with a new key, because the service repeats a stored error</label>`}`;
 
 function Actions({ path, saga, plan }) {
   const indexOf = find => plan?.steps.findIndex(find) ?? -1;
@@ -131,11 +133,11 @@ function Actions({ path, saga, plan }) {
   const confirm = (action, options) => () => confirmAction({
     reason: 'required',
     ...options,
-    run: async ({ reason, input, result, notExecuted }) => {
+    run: async ({ reason, input, result, notExecuted, newKey }) => {
       const edited = input && input !== text(saga.input) ? parse(input) : undefined;
       const given = result ? parse(result) : undefined;
       if (edited === invalid || given === invalid) return { problem: { title: 'This is not valid JSON.' } };
-      const values = { reason: reason || undefined, input: edited, result: given, notExecuted, ...options.body };
+      const values = { reason: reason || undefined, input: edited, result: given, notExecuted, newKey: newKey && true, ...options.body };
       return execute('POST', `${path}/actions/${action}`, values, { 'If-Match': `"${saga.version}"` });
     },
   });

@@ -49,7 +49,7 @@ internal sealed partial class SagaCatalog(
     internal JsonBlueprint Read(string definition, int version, string document)
     {
         var blueprint = DefinitionReader.Read(definition, version, document, options.Value.Secrets);
-        if (options.Value.HasSafeDefaults) blueprint.UseSafeDefaults();
+        registry.ApplyDefaults(blueprint);
         return blueprint;
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Reflection;
 using Actors.Contracts;
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Sagas.Checks;
 using Microsoft.Extensions.Logging;
@@ -16,21 +17,21 @@ internal sealed partial class SagaRegistry
     private readonly Dictionary<SagaVersion, (Type Class, SagaBlueprint Blueprint)> _superseded = [];
     private readonly Lazy<ImmutableArray<SagaDefinitionDescription>> _descriptions;
     private readonly ILogger _logger;
-    private readonly bool _hasSafeDefaults;
+    private readonly ActorsDefaults _defaults;
 
     /// <param name="definitions">The classes.</param>
     /// <param name="activator">Creates them. Null: they need no services.</param>
     /// <param name="missing">Checks the targets of their steps. Null: they are not checked.</param>
     /// <param name="logger">Gets the exceptions of their code. Null: only their messages are kept.</param>
-    /// <param name="hasSafeDefaults">Whether the program has selected the defaults of 0.6.</param>
+    /// <param name="defaults">The defaults that the program has selected. Null: none.</param>
     public SagaRegistry(
         IEnumerable<SagaDefinitionType> definitions,
         SagaActivator? activator = null,
         MissingTargets? missing = null,
         ILogger? logger = null,
-        bool hasSafeDefaults = false)
+        ActorsDefaults? defaults = null)
     {
-        _hasSafeDefaults = hasSafeDefaults;
+        _defaults = defaults ?? new ActorsDefaults();
         _logger = logger ?? NullLogger.Instance;
         var faults = ImmutableArray.CreateBuilder<string>();
         foreach (var type in definitions.Select(definition => definition.Type).Distinct()) Add(type, activator, faults);
@@ -76,6 +77,12 @@ internal sealed partial class SagaRegistry
         .Select(entry => entry.Blueprint)
         .Where(blueprint => blueprint.Plan.Definition == definition)
         .MaxBy(blueprint => blueprint.Plan.Version);
+
+    /// <summary>Gives a new blueprint the defaults that the program has selected.</summary>
+    internal void ApplyDefaults(SagaBlueprint blueprint)
+    {
+        if (_defaults.AreSafe) blueprint.UseSafeDefaults(_defaults.ShortensOutages);
+    }
 
     internal Refusal RefuseUnknown(string definition) => new(
         ActorsErrorCode.UnknownSagaDefinition,
@@ -165,7 +172,7 @@ internal sealed partial class SagaRegistry
 
             // An older version cannot be changed while it finishes its sagas.
             var sharedSignals = SharedSignals.FindMistakes(blueprint.Plan)
-                .Select(mistake => new ResultFinding(mistake, IsFault: _hasSafeDefaults && isNewest));
+                .Select(mistake => new ResultFinding(mistake, IsFault: _defaults.AreSafe && isNewest));
             var findings = new ResultCheck(blueprint, isNewest, versions).Run().Concat(sharedSignals);
             return findings.Select(one => one with { Text = $"{saga} {(one.IsFault ? "is invalid" : "has a mistake")}. {one.Text}" });
         }
@@ -212,7 +219,7 @@ internal sealed partial class SagaRegistry
             return;
         }
 
-        if (_hasSafeDefaults) blueprint.UseSafeDefaults();
+        ApplyDefaults(blueprint);
         blueprint.OnCheckFailed = exception => LogCheckFailed(_logger, exception, blueprint.Plan.Definition);
         faults.AddRange(blueprint.Faults.Select(fault => $"{saga} is invalid. {fault}"));
         faults.AddRange(

@@ -78,6 +78,7 @@ internal sealed class SagaGrain(
         {
             OnLateException = log.ThrewLate,
             OnFieldsLeftOut = log.FieldsLeftOut,
+            OnOldKey = log.OldKey,
         };
         _duties = new DutyRunner(Key, Committer, GrainFactory, logger);
         _driver = new SagaDriver(Key, Committer, registry, this, sender, log, LegacyStepReceipts.From(ServiceProvider), _duties);

@@ -80,6 +80,8 @@ internal sealed record SagaRow
     /// <summary>The members of the current group that <see cref="InDoubt"/> does not apply to; null if there are none.</summary>
     public ImmutableSortedSet<int>? StepsWithoutDoubt { get; init; }
 
+    public ImmutableSortedDictionary<string, int>? NewKeys { get; init; }
+
     public ImmutableSortedDictionary<string, string>? Fingerprints { get; init; }
 
     public ImmutableSortedDictionary<string, string>? KeyOwners { get; init; }
@@ -156,6 +158,7 @@ internal sealed record SagaRow
             Undo = saga.Undo,
             Undone = saga.Undone,
             Attempts = saga.Attempts,
+            NewKeys = saga.NewKeys,
             Fingerprints = saga.Fingerprints,
             KeyOwners = saga.KeyOwners,
             Recovery = saga.Recovery,
@@ -181,6 +184,7 @@ internal sealed record SagaRow
     /// <summary>Returns the lowest format that keeps out the releases which would drop a member of this saga.</summary>
     private static int? FormatOf(SagaState saga) => saga switch
     {
+        { NewKeys: not null } when !saga.IsFinal() => 5,
         { Parent: not null } or { HasChildren: true } or { Holds: not null } => 4,
 
         // The number of refusals is a part of the request ids.
@@ -233,6 +237,7 @@ internal sealed record SagaRow
             Undo = Undo,
             Undone = Undone,
             Attempts = Attempts,
+            NewKeys = NewKeys,
             Fingerprints = Fingerprints,
             KeyOwners = KeyOwners,
             Recovery = Recovery,

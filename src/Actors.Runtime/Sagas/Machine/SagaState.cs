@@ -23,7 +23,7 @@ internal sealed record SagaState
         FindBreach = change => SagaInvariants.FindViolation(change, plan: null),
         SortKey = saga => StoredStarts.Of(saga.StartedAt),
         Upgrade = LegacySagas.Upgrade,
-        LatestFormat = 4,
+        LatestFormat = 5,
 
         // The envelope keeps 0.2.0 from dropping the loops. A terminated saga still needs them, because they tell which items were left
         // done.
@@ -126,6 +126,9 @@ internal sealed record SagaState
 
     /// <summary>Which of the open requests are in doubt.</summary>
     public Round Round { get; init; } = Round.NotSent;
+
+    /// <summary>How often an operator has given a request a new key, by the request's name; null if that has never happened.</summary>
+    public ImmutableSortedDictionary<string, int>? NewKeys { get; init; }
 
     /// <summary>The fingerprint of each request that may be sent, or is in doubt, by its name; null if there are none.</summary>
     public ImmutableSortedDictionary<string, string>? Fingerprints { get; init; }

@@ -128,7 +128,7 @@ internal static class RequestFingerprints
     }
 
     private static bool IsOfUndoneStep(SagaState saga, string name)
-        => saga.Direction == SagaDirection.Backward && !name.EndsWith(StepCall.UndoSuffix, StringComparison.Ordinal);
+        => saga.Direction == SagaDirection.Backward && !name.EndsWith(SagaAttempt.UndoSuffix, StringComparison.Ordinal);
 
     private static IEnumerable<StepCall> OpenCallsOf(string id, SagaBlueprint blueprint, SagaState saga)
     {

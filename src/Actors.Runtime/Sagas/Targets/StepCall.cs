@@ -11,8 +11,6 @@ namespace Actors.Sagas.Targets;
 /// <param name="Now">The current time.</param>
 internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState State, SagaAttempt Attempt, DateTimeOffset Now)
 {
-    internal const string UndoSuffix = SagaAttempt.UndoSuffix;
-
     /// <summary>
     /// How long a call in doubt is retried. The margin before its receipt expires covers late calls and differing clocks.
     /// </summary>

@@ -46,7 +46,8 @@ public sealed class PaymentTests
     {
         await using var provider = await TestPaymentProvider.StartAsync();
         using var http = new HttpClient { BaseAddress = new Uri(provider.Url) };
-        await using var lab = await SagaLab.StartAsync(actors => actors.AddEntity<Wallet>().AddSaga<BuyCredit>().AddSaga<TopUp>(), silo =>
+        await using var lab = await SagaLab.StartAsync(
+            actors => actors.UseDefaults("0.6").AddEntity<Wallet>().AddSaga<BuyCredit>().AddSaga<TopUp>(), silo =>
         {
             provider.ConfigureSilo(silo);
             silo.Services.Configure<PaymentOptions>(options => (options.Url, options.ApiKey) = (provider.Url, "test-key"));

@@ -48,7 +48,7 @@ internal sealed class HistoryTargets(int seed)
         var isOtherHost = command.Headers?.ContainsKey("Actors-Other-Host") is true;
         if (isOtherHost) return Refuse(ActorsErrorCode.CommandRefused, SagaErrorCodes.NoReceipt);
 
-        var isUndo = call.RequestId!.EndsWith(StepCall.UndoSuffix, StringComparison.Ordinal);
+        var isUndo = call.RequestId!.EndsWith(SagaAttempt.UndoSuffix, StringComparison.Ordinal);
         books = isUndo ? Undo(books, call) : Do(books, call, isEntity);
         if (isEntity) Entities = books;
         else Services = books;

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
 using static Actors.Tests.Sagas.WaitHost;
@@ -39,7 +40,7 @@ public sealed class SharedSignalTests
         var blueprint = (JsonBlueprint)RefusalDefinitionTests.Read(
             "{'name':'any','timeoutSeconds':1,'signals':{'a':{},'b':{}}},{'name':'a','signal':{},'timeoutSeconds':1}");
         await blueprint.CheckAsync(targets: null!, caller: null!, Cancel);
-        blueprint.UseSafeDefaults();
+        blueprint.UseSafeDefaults(shortensOutages: false);
 
         var refusal = await Assert.ThrowsAsync<DefinitionException>(() => blueprint.CheckAsync(targets: null!, caller: null!, Cancel));
 
@@ -47,7 +48,7 @@ public sealed class SharedSignalTests
     }
 
     private static SagaRegistry Read(bool hasSafeDefaults, params Type[] sagas)
-        => new(sagas.Select(saga => new SagaDefinitionType(saga)), hasSafeDefaults: hasSafeDefaults);
+        => new(sagas.Select(saga => new SagaDefinitionType(saga)), defaults: new ActorsDefaults { Defaults = hasSafeDefaults ? "0.6" : null });
 
     private sealed record Payout(int Cents);
 
