@@ -13,8 +13,7 @@ public sealed class SagaStepBuilder<TInput>
     private StepCommand<TInput>? _do;
     private StepCommand<TInput>? _undo;
     private Type? _signal;
-    private int? _concurrencyMax;
-    private TimeSpan? _keyLifetime;
+    private StepLimits _limits;
 
     internal SagaStepBuilder(SagaPlanStep plan) => _plan = plan;
 
@@ -260,8 +259,7 @@ public sealed class SagaStepBuilder<TInput>
     /// <exception cref="InvalidOperationException">The number is out of range.</exception>
     public SagaStepBuilder<TInput> ConcurrencyMax(int calls)
     {
-        _concurrencyMax = calls is >= 1 and <= HttpCommandRules.ConcurrencyMax ? calls : throw new InvalidOperationException(
-            $"The step '{_plan.Name}' has a ConcurrencyMax of {calls}. Use 1 to {HttpCommandRules.ConcurrencyMax}.");
+        _limits = _limits.WithConcurrency(_plan.Name, calls);
         return this;
     }
 
@@ -273,9 +271,7 @@ public sealed class SagaStepBuilder<TInput>
     /// <exception cref="InvalidOperationException">The time is out of range.</exception>
     public SagaStepBuilder<TInput> KeyLifetime(TimeSpan lifetime)
     {
-        var isInRange = lifetime >= SagaRules.WaitMin && lifetime <= HttpCommandRules.KeyLifetimeMax;
-        _keyLifetime = isInRange ? lifetime : throw new InvalidOperationException(
-            $"The step '{_plan.Name}' has a KeyLifetime of {lifetime}. Use 1 s to {HttpCommandRules.KeyLifetimeMax.Days} days.");
+        _limits = _limits.WithLifetime(_plan.Name, lifetime);
         return this;
     }
 
@@ -364,7 +360,7 @@ public sealed class SagaStepBuilder<TInput>
     internal SagaPlanStep ToPlan() => _plan with { Do = _do?.Target, Undo = _undo?.Target };
 
     internal SagaCommand Command(bool undo, SagaContext<TInput> context, LoopItem? item)
-        => Find(undo).Command(Add(context, item)) with { ConcurrencyMax = _concurrencyMax, KeyLifetime = _keyLifetime };
+        => _limits.AddTo(Find(undo).Command(Add(context, item)));
 
     internal MethodTarget? Callee(bool undo) => (undo ? _undo : _do)?.Callee;
 

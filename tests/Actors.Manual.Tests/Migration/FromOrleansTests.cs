@@ -44,8 +44,7 @@ public sealed class FromOrleansTests
         var postgres = postgresServer.ConnectionString;
         var (builder, client) = (CreateBuilder(), CreateBuilder());
 
-        builder.AddActorsServer(
-            actors => actors.UseDefaults("0.6").UsePostgresClustering(postgres).UsePostgres(postgres));  // Needs no Redis.
+        builder.AddActorsServer(actors => actors.UseDefaults("0.6").UsePostgresClustering(postgres).UsePostgres(postgres));
         client.AddActorsClient(actors => actors.UsePostgresClustering(postgres));
 
         await AssertLocksAsync(builder, client);

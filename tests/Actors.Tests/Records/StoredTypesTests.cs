@@ -13,7 +13,7 @@ public sealed class StoredTypesTests
         var losses = states.SelectMany(state => JsonRoundTrip.Explain(state, StateJson.Options));
 
         // This field of a purge's filter only serves its validation, which comes before it is stored.
-        Assert.StartsWith("'_prefixUse' of ListSagas", Assert.Single(losses), StringComparison.Ordinal);
+        Assert.StartsWith("'Remaining' of PurgeState is of the type ListSagas", Assert.Single(losses), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -62,12 +62,15 @@ internal sealed class Booking(Halls halls) : SagaDefinition<BookingInput>
         .Query("open", step => step.Do<Halls, bool>((_, _, _) => Task.FromResult(true)))
         .ForEach("pin", x => halls[x.Id].List("pin", x.Input.Seats)!, step => step
             .Do<Halls, string>((_, x, _) => halls[x.Id].CallAsync($"pin {x.Item}"))
-            .Undo<Halls>((_, x, _) => halls[x.Id].CallAsync($"free {x.Item}{(x.HasResult("pin") ? Own(x) : " in doubt")}"))
+            .Undo<Halls>((_, x, _) => halls[x.Id].CallAsync($"free {x.Item}{(IsPinned(x) ? Own(x) : " in doubt")}"))
             .Parallelism(3).Timeout(TimeSpan.FromMinutes(5)).Retry(Twice).RetryUndo(Twice))
         .Pivot("pay", step => step.Do<Halls, string>((_, x, _) => halls[x.Id].CallAsync($"pay {x.Result<string?[]>("pin").Length}")))
         .ForEach("sell", x => x.Result<bool>("open") ? halls[x.Id].List("sell", x.Input.Seats)! : [], step => step
             .Do<Halls, string>((_, x, _) => halls[x.Id].CallAsync($"sell {x.Item}"))
             .Retry(Twice));
+
+    /// <summary>To ask for the result of an item in doubt would repeat that item.</summary>
+    private static bool IsPinned(SagaContext<BookingInput, string?> x) => !x.Invocation.IsInDoubt && x.HasResult("pin");
 
     private static string Own(SagaContext<BookingInput, string?> x)
     {

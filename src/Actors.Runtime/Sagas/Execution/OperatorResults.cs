@@ -36,7 +36,10 @@ internal static class OperatorResults
     {
         if (step.Class is SagaStepClass.Condition or SagaStepClass.Hold || step.IsLocal) return false;
         if (step.Class == SagaStepClass.Wait) return step.Signal is not null && SagaSignals.ReplyTo(saga, step) is null;
-        return step.Parallelism is null || SagaLoops.CurrentItem(saga) is not null;
+        if (step.Parallelism is null) return true;
+
+        // A loop can go on without the results that do not fit. The step that needs them is then stuck, and can be repaired.
+        return SagaLoops.CurrentItem(saga) is not null && saga.LastError?.Code != SagaErrorCodes.TooLarge;
     }
 
     private static bool IsRead(SagaBlueprint blueprint, SagaPlanStep step)

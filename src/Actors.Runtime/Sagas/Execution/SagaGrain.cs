@@ -129,7 +129,7 @@ internal sealed class SagaGrain(
         var reply = await SagaActionReceipts.ExecuteOnceAsync(Committer, request, context =>
         {
             var (action, wrong) = reader.Read(request, context.Saga);
-            wrong ??= children.Refuse(request, context.Saga, context.KnownPlan);
+            wrong = children.Refuse(request, context.Saga, context.KnownPlan) ?? wrong;
             return wrong is null ? SagaOperatorMachine.Act(context, action, by) : SagaDecisions.Refuse(context.Image, wrong);
         });
         if (reply is null) return await DescribeAsync(withCalls: false, cancellationToken);

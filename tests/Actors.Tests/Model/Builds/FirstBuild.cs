@@ -120,6 +120,7 @@ internal sealed class FirstBuild : Build
             .Compensatable("seat", step => step
                 .Do<IGrainFactory>((grains, x, _) => grains.GetGrain<IOrderSeatGrain>(x.Id).ExecuteAsync(x.Invocation))
                 .Undo<IGrainFactory>((grains, x, _) => grains.GetGrain<IOrderSeatGrain>(x.Id).ExecuteAsync(x.Invocation))
+                .KeyLifetime(TimeSpan.FromDays(365))
                 .Retry(Slow)
                 .RetryUndo(Slow))
             .WaitFor<Approval>("approval", TimeSpan.FromDays(365))

@@ -133,6 +133,7 @@ internal sealed class SecondBuild : Build
             .Compensatable("seat", step => step
                 .DoGrain<IOrderSeatGrain>(x => x.Id, (seat, x, _) => seat.ExecuteAsync(x.Invocation))
                 .UndoGrain<IOrderSeatGrain>(x => x.Id, (seat, x, _) => seat.ExecuteAsync(x.Invocation))
+                .KeyLifetime(TimeSpan.FromDays(365))
                 .ConcurrencyMax(1)
                 .Retry(Slow)
                 .RetryUndo(Slow))

@@ -132,7 +132,8 @@ public sealed class ChildSagaTests(FamilyHost host) : IClassFixture<FamilyHost>
         await DishOf("soup").TerminateAsync(cancellationToken: Cancel);
 
         Assert.Contains($"'dish/{_id}-soup' has not ended", refused.Message);
-        Assert.Equal("serve", (await ActAsync(meal, SagaVerb.MarkDone)).Step);
+        var markDone = new ActOnSaga { Verb = SagaVerb.MarkDone, RequestId = "2", Result = "{}" };
+        Assert.Equal("serve", (await meal.ActAsync(markDone, Cancel)).Step);
 
         // The step has no result to serve, and would be retried beside the other tests.
         await meal.TerminateAsync(cancellationToken: Cancel);

@@ -128,7 +128,7 @@ public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>
 
         await handle.CancelAsync(cancellationToken: Cancel);
         Assert.Equal(SagaErrorCodes.DoubtExpired, (await ReachesAsync(handle, SagaStatus.Stuck)).Error?.Code);
-        await handle.RetryAsync("They were not executed.", Cancel);
+        await handle.ActAsync(new ActOnSaga { Verb = SagaVerb.Retry, RequestId = "2", NotExecuted = "pin" }, Cancel);
 
         await ReachesAsync(handle, SagaStatus.Compensated);
         Assert.Equal(["free a", "free b", "free c"], _hall.Called("free"));

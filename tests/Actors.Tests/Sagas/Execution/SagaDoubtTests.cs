@@ -37,7 +37,7 @@ public sealed class SagaDoubtTests
         Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.DoubtExpired), Rest(await RetryAsync(world)));
         Assert.Equal(["hotel", "flight"], world.Participants.Effects);
 
-        Assert.Equal(SagaStatus.Completed, (await RetryAsync(world)).Status);
+        Assert.Equal(SagaStatus.Completed, (await RetryAsync(world, notExecuted: "pay")).Status);
         Assert.Equal(["hotel", "flight", "pay", "ticket", "mail"], world.Participants.Effects);
     }
 
@@ -51,15 +51,15 @@ public sealed class SagaDoubtTests
         _clock.Advance(TimeSpan.FromDays(90));
         world.Participants.Refuse = _ => null;
         Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.DoubtExpired), Rest(await RetryAsync(world)));
-        Assert.Equal(SagaStatus.Compensated, (await RetryAsync(world)).Status);
+        Assert.Equal(SagaStatus.Compensated, (await RetryAsync(world, notExecuted: "flight")).Status);
         Assert.Equal(["hotel", "-hotel", "-note"], world.Participants.Effects);
     }
 
     private static (SagaStatus Status, string? Code) Rest(SagaState state) => (state.Status, state.LastError?.Code);
 
-    private static async Task<SagaState> RetryAsync(SagaWorld world)
+    private static async Task<SagaState> RetryAsync(SagaWorld world, string? notExecuted = null)
     {
-        Assert.Null(await (await world.NodeAsync()).ActAsync(SagaVerb.Retry));
+        Assert.Null(await (await world.NodeAsync()).ActAsync(SagaVerb.Retry, notExecuted));
         return (await world.ReadAsync())!;
     }
 }

@@ -86,11 +86,11 @@ internal sealed class SagaNode : ISagaHost, IDisposable
 
     internal Task CancelAsync() => ActAsync(SagaVerb.Cancel);
 
-    internal Task<Refusal?> ActAsync(SagaVerb verb) => Turn(async () =>
+    internal Task<Refusal?> ActAsync(SagaVerb verb, string? notExecuted = null) => Turn(async () =>
     {
         try
         {
-            var action = new ActOnSaga { Verb = verb, RequestId = Guid.NewGuid().ToString() };
+            var action = new ActOnSaga { Verb = verb, RequestId = Guid.NewGuid().ToString(), NotExecuted = notExecuted };
             var turn = await CommitAsync(context => SagaOperatorMachine.Act(context, action));
             if (turn.Refusal is null) _driver.Drive();
             await _driver.Running;

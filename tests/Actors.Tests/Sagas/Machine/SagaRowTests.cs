@@ -10,13 +10,13 @@ public sealed class SagaRowTests
 {
     /// <summary>No saga has all of this at once. Each member has another value than its default.</summary>
     private static readonly string FullRow = """
-        {"format":4,"definition":"order","definitionVersion":2,"planHash":"abc+3","start":5,"callerNonce":6,"input":{"a":1},
+        {"format":5,"definition":"order","definitionVersion":2,"planHash":"abc+3","start":5,"callerNonce":6,"input":{"a":1},
         "inputHash":"def","status":"stuck","direction":"backward","cursor":1,"step":"hold","results":[{"step":"a","value":1}],
         "signals":[{"step":"b","value":2}],"refusals":{"a":{"count":1,"code":"no"}},"ownKeys":true,"chain":{"hops":1,"width":2},
         "parent":{"saga":{"definition":"p","id":"1","step":"s"},"request":"r","depth":1,"width":1,"startedAt":"2027-01-01T00:00:01+00:00",
         "report":"stuck","changes":1,"notified":0},"children":{},"hasChildren":true,"holds":[],"awaitedNews":"child","hasNews":true,
         "loops":{},"undo":["hold"],"undone":1,"attempts":2,"inDoubt":true,"itemsInDoubt":[3,4],"stepsWithoutDoubt":[1],
-        "fingerprints":{"a":"f"},"keyOwners":{"k":"o"},
+        "newKeys":{"a":1},"fingerprints":{"a":"f"},"keyOwners":{"k":"o"},
         "recovery":{"epoch":1,"cursor":0,"since":"2027-01-01T00:00:02+00:00","refusals":0,"isReviewed":false},
         "callSince":"2027-01-01T00:00:03+00:00","waitTime":"00:00:04","inProgressSince":{"a":"2027-01-01T00:00:05+00:00"},
         "cause":{"step":"a","code":"b","detail":"c"},"lastError":{"step":"d","code":"e","detail":"f"},"driver":"silo","takeOvers":3,
