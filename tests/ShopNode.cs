@@ -36,7 +36,7 @@ internal sealed class ShopNode : IAsyncDisposable
         foreach (var (key, value) in settings) builder.Configuration[key.Replace("__", ":", StringComparison.Ordinal)] = value;
         Http.BaseAddress = new Uri(builder.Configuration["Actors:Http:Urls"]!);
 
-        builder.AddActorsServer(actors => actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly));
+        builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly));
         builder.Services.AddSubscriber<SalesCounter>("count-sales", options => options.On<Order, OrderConfirmed>().FromOldest());
         builder.UseOrleans(silo => silo.AddActorsStreams("actors", options => options.On("entity/order").FromOldest()));
         addServices?.Invoke(builder.Services);
