@@ -30,6 +30,8 @@ internal static class SagaHealth
             $"Declare refusals, set Actors:Sagas:GuessRefusals to false, and check these: actors saga list --tag {SagaRules.GuessedTag}");
     }
 
+    internal static IEnumerable<Finding> FindDelays(JsonNode overview) => [];
+
     internal static IEnumerable<Finding> FindRefusedEvents(JsonNode overview)
         => (overview["subscriptionsWithRefusedEvents"]?.AsArray() ?? []).Select(name => new Finding(
             IsGood: true,

@@ -52,6 +52,25 @@ public sealed class MethodAttemptTests(SafeHost host)
         Assert.Equal(["charge", "refund"], host.Methods.CallsOf(saga.Id));
     }
 
+    [Fact]
+    public async Task A_method_that_still_runs_or_has_succeeded_cannot_be_confirmed_as_not_executed()
+    {
+        var saga = await host.StartAsync<Hourly>("charge", (_, _) => _gate.Task);
+        await host.PassUntilAsync(saga, Timeout, found => found.NextAttemptAt is not null);
+        await ActAsync(saga, SagaVerb.Pause);
+
+        Assert.Contains("still runs", await RefusalAsync(), StringComparison.Ordinal);
+        _gate.SetResult();
+        await Eventually.HoldsAsync(async () => (await RefusalAsync()).Contains("has succeeded", StringComparison.Ordinal));
+
+        await ActAsync(saga, SagaVerb.Resume);
+        Assert.Equal(SagaStatus.Completed, (await EndAsync(saga)).Status);
+        Assert.Equal(["charge"], host.Methods.CallsOf(saga.Id));
+
+        async Task<string> RefusalAsync()
+            => (await Assert.ThrowsAsync<ActorsException>(() => ActAsync(saga, SagaVerb.Retry, notExecuted: "charge"))).Message;
+    }
+
     [Theory]
     [InlineData(SagaVerb.Cancel)]
     [InlineData(SagaVerb.Terminate)]

@@ -94,6 +94,33 @@ public sealed class OutageTests(SafeHost host)
         Assert.Equal(SagaStatus.Completed, (await host.PassUntilAsync(saga, Minutes, one => one.IsFinal)).Status);
     }
 
+    [Fact]
+    public async Task An_outage_uses_none_of_the_attempts_of_a_retried_refusal()
+    {
+        var calls = 0;
+        var saga = await host.StartAsync<Funded>("charge", (_, _) => ++calls switch
+        {
+            <= 9 => throw new IOException("Down."),
+            <= 18 => throw new StepRefusedException("no-funds", "The wallet is empty."),
+            _ => Task.CompletedTask,
+        });
+
+        Assert.Equal(SagaStatus.Completed, (await host.PassUntilAsync(saga, Minutes, one => one.IsFinal)).Status);
+    }
+
+    [Fact]
+    public async Task A_service_may_work_for_as_long_as_the_request_declares()
+    {
+        await using var till = await OpenAsync(
+            host, "{'name':'pay','class':'pivot','do':{'url':'SERVICE/pay','inProgressMaxSeconds':259200},'timeoutSeconds':60}");
+        var end = host.Now + TimeSpan.FromDays(2);
+        till.Service.Answer = (_, http) => ServiceSaga.ReplyAsync(http, host.Now < end ? 202 : 200, "{}");
+
+        var found = await host.PassUntilAsync(await till.StartAsync(), TimeSpan.FromHours(12), one => one.Status != SagaStatus.Running);
+
+        Assert.Equal(SagaStatus.Completed, found.Status);
+    }
+
     [Theory]
     [InlineData(401, "", SagaStatus.Stuck)]
     [InlineData(404, "", SagaStatus.Stuck)]

@@ -63,11 +63,21 @@ public sealed class ReleasedDefaultsTests(ScriptedHost host)
         Assert.Contains($"Actors:Defaults is '{release}'. Use '0.6'", refusal.Message, StringComparison.Ordinal);
     }
 
-    private static ActorsDefaults Read(string? release)
+    [Fact]
+    public void The_setting_and_the_code_must_select_the_same_release()
+    {
+        var refusal = Assert.Throws<OptionsValidationException>(() => Read("0.5", inCode: "0.6"));
+
+        Assert.Contains("UseDefaults", refusal.Message, StringComparison.Ordinal);
+        Assert.True(Read("0.6.0", inCode: "0.6").AreSafe);
+    }
+
+    private static ActorsDefaults Read(string? release, string? inCode = null)
     {
         var settings = new ConfigurationBuilder().AddInMemoryCollection([new("Actors:Defaults", release)]).Build();
         var services = new ServiceCollection().AddSingleton<IConfiguration>(settings);
         ActorsDefaults.AddTo(services);
+        if (inCode is not null) new ActorsBuilder(services).UseDefaults(inCode);
         using var provider = services.BuildServiceProvider();
         return provider.GetRequiredService<IOptions<ActorsDefaults>>().Value;
     }

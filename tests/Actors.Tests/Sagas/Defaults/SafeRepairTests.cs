@@ -44,6 +44,33 @@ public sealed class SafeRepairTests(ScriptedHost host)
     }
 
     [Fact]
+    public async Task Mark_done_demands_the_result_of_a_step_with_a_handle()
+    {
+        await using var till = await OpenAsync(host);
+        till.Answer((504, ""));
+        var saga = await till.StartAsync<Unread>();
+        await EndAsync(saga);
+
+        var refusal = await Assert.ThrowsAsync<ActorsException>(() => MarkDoneAsync(saga, result: null));
+
+        Assert.Contains("Receipt", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Mark_done_does_not_ignore_a_result_and_skip_the_undo()
+    {
+        const string Calls = "'do':{'url':'SERVICE/pay'},'undo':{'url':'SERVICE/refund/{{results.pay.id}}'}";
+        await using var till = await OpenAsync(host, $"{{'name':'pay',{Calls},{Once}}}");
+        till.Answer((504, ""), (504, ""));
+        var saga = await till.StartAsync();
+        await EndAsync(saga);
+
+        var refusal = await Assert.ThrowsAsync<ActorsException>(() => MarkDoneAsync(saga, """{"id":"c1"}"""));
+
+        Assert.Contains("skip the undo", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_plain_retry_never_repeats_a_call_whose_receipt_has_expired()
     {
         await using var till = await OpenAsync(host, Pivot);
@@ -189,6 +216,21 @@ public sealed class SafeRepairTests(ScriptedHost host)
 
         Assert.Equal(SagaStatus.Completed, (await EndAsync(saga)).Status);
         Assert.Equal(2, host.Methods.KeysOf(saga.Id, "ship").Distinct().Count());
+    }
+
+    [Fact]
+    public async Task A_pivot_keeps_its_key_if_a_retried_refusal_follows_a_doubt()
+    {
+        var calls = 0;
+        var saga = await host.StartAsync<Restocked>("ship", (_, _) => ++calls switch
+        {
+            1 => throw new IOException("The reply is lost."),
+            2 => throw new StepRefusedException("out-of-stock", "No."),
+            _ => Task.CompletedTask,
+        });
+
+        Assert.Equal(SagaStatus.Completed, (await EndAsync(saga)).Status);
+        Assert.Single(host.Methods.KeysOf(saga.Id, "ship").Distinct());
     }
 
     private static string[] KeysOf(Till till) => [.. till.Service.Requests.Select(request => request.Headers["Idempotency-Key"])];

@@ -20,7 +20,7 @@ public class ScriptedHost : MoneyHost
     private protected override void Configure(ActorsBuilder actors)
     {
         actors.AddEntity<Coupon>().AddSaga<Plain>().AddSaga<Guarded>().AddSaga<Credited>().AddSaga<Discount>().AddSaga<Restocked>();
-        actors.AddSaga<Buggy>().AddSaga<Funded>().AddSaga<Moved>().AddSaga<Slow>();
+        actors.AddSaga<Buggy>().AddSaga<Funded>().AddSaga<Moved>().AddSaga<Slow>().AddSaga<Hourly>().AddSaga<Unread>();
         actors.Services.AddSingleton<Script>().AddSingleton<Ledger>().AddSingleton<ILoggerProvider>(Warnings);
     }
 
@@ -93,6 +93,23 @@ public class ScriptedHost : MoneyHost
             .Do<Script>((script, x, token) => script.CallAsync(x, "charge", token))
             .Undo<Script>((script, x, _) => script.CallAsync(x, "refund"))
             .Timeout(TimeSpan.FromHours(1)));
+    }
+
+    [Saga("hourly")]
+    public sealed class Hourly : SagaDefinition<Sale>
+    {
+        protected override void Build(SagaBuilder<Sale> saga) => saga.Pivot("charge", step => step
+            .Do<Script>((script, x, _) => script.CallAsync(x, "charge"))
+            .Retry(new SagaRetry { Delay = TimeSpan.FromHours(1), DelayMax = TimeSpan.FromHours(1) }));
+    }
+
+    /// <summary>Its result has a handle, through which a parent or a caller can read it.</summary>
+    [Saga("unread")]
+    public sealed class Unread : SagaDefinition<Sale>
+    {
+        protected override void Build(SagaBuilder<Sale> saga) => saga.Pivot(new StepResult<Receipt>("charge"), step => step
+            .Do(x => HttpCommand.Post($"{x.Input.Service}/charge"))
+            .Retry(new SagaRetry { Attempts = 1 }));
     }
 
     [Saga("guarded")]

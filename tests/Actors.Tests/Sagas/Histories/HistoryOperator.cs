@@ -30,7 +30,8 @@ internal sealed class HistoryOperator(
     internal void Act(RecordKey key, SagaVerb verb, string? notExecuted = null)
     {
         HasOverruled |= verb is SagaVerb.MarkDone or SagaVerb.Compensate or SagaVerb.Terminate;
-        var result = verb == SagaVerb.MarkDone ? """{"step":"operator"}""" : null;
+        var needsResult = verb == SagaVerb.MarkDone && store.Read(key).Direction == SagaDirection.Forward;
+        var result = needsResult ? """{"step":"operator"}""" : null;
         var action = new ActOnSaga { Verb = verb, RequestId = $"{++_actions}", NotExecuted = notExecuted, Result = result };
         Call(key, $"{verb} {notExecuted}", saga => saga.ActAsync(action, CancellationToken.None));
     }
