@@ -33,6 +33,7 @@ internal static class DoctorCommand
                 }
 
                 if (SagaHealth.FindGuesses(overview) is { } guesses) AddRow("warning", guesses.Text, guesses.Advice);
+                foreach (var delay in SagaHealth.FindDelays(overview)) AddRow("warning", delay.Text, delay.Advice);
                 foreach (var refusal in SagaHealth.FindRefusedEvents(overview)) AddRow("warning", refusal.Text, refusal.Advice);
                 foreach (var name in overview["subscriptionsInLoops"]?.AsArray() ?? [])
                 {

@@ -18,7 +18,7 @@ internal sealed class ResultTypes
     internal void Add(string name, ResultSource source) => _sources.TryAdd(name, source);
 
     /// <summary>Sets a type that the definition does not declare. Only before the silo starts.</summary>
-    internal void Infer(string name, Type type) => _sources[name] = _sources[name] with { Type = type };
+    internal void Infer(string name, Type type) => _sources[name] = _sources[name] with { Type = type, IsInferred = true };
 
     /// <summary>Notes that a lambda reads a result. Only before the silo starts.</summary>
     internal void NoteRead(string name) => _sources[name] = _sources[name] with { IsRead = true };
@@ -74,6 +74,9 @@ internal sealed record ResultSource(int Step, Type? Type, bool IsLoop = false)
 {
     /// <summary>Whether the start has found a lambda that reads it. It does not find every one.</summary>
     internal bool IsRead { get; init; }
+
+    /// <summary>Whether the type is that of a command's reply, which the definition does not declare.</summary>
+    internal bool IsInferred { get; init; }
 
     /// <summary>The type that a lambda gets. The loop's own undo gets the result of its item.</summary>
     internal Type? TypeFor(bool isOwnUndo) => IsLoop && !isOwnUndo ? Type?.MakeArrayType() : Type;

@@ -26,7 +26,8 @@ internal static class SharedSignals
             if (step.Signals.Except(earlier.SelectMany(wait => wait.Signals)).Any()) continue;
 
             yield return $"The step '{step.Name}' waits only for signals that the step '{earlier[0].Name}' can take first. A saga receives "
-                + "each signal once, so that cannot be a second answer. Give each wait its own signal, or make the first wait optional.";
+                + "each signal once, so that cannot be a second answer. Give each wait its own signals. "
+                + "Only if the second wait follows a reminder for the same answer, make the first one optional.";
         }
     }
 

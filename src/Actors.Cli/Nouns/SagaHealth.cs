@@ -8,6 +8,8 @@ namespace Actors.Cli.Nouns;
 /// <summary>What <c>doctor</c> says about the sagas of an overview.</summary>
 internal static class SagaHealth
 {
+    private static readonly TimeSpan DelayMin = TimeSpan.FromMinutes(10);
+
     internal static IEnumerable<Finding> FindProblems(JsonNode overview)
     {
         var stuck = overview["sagaProblems"]!.AsArray().OfType<JsonNode>().Where(sagas => $"{sagas["status"]}" == "stuck");
@@ -30,7 +32,15 @@ internal static class SagaHealth
             $"Declare refusals, set Actors:Sagas:GuessRefusals to false, and check these: actors saga list --tag {SagaRules.GuessedTag}");
     }
 
-    internal static IEnumerable<Finding> FindDelays(JsonNode overview) => [];
+    /// <summary>An outage is retried for hours before a saga is stuck, and a saga can wait for a build without an end.</summary>
+    internal static IEnumerable<Finding> FindDelays(JsonNode overview)
+        => from sagas in overview["sagaProblems"]!.AsArray().OfType<JsonNode>()
+           where $"{sagas["status"]}" is "running" or "compensating" or "waiting"
+           where overview["at"]?.GetValue<DateTimeOffset>() - sagas["since"]?.GetValue<DateTimeOffset>() > DelayMin
+           select new Finding(
+               IsGood: true,
+               $"{sagas["count"]} sagas '{sagas["definition"]}' get no further than '{sagas["step"]}': {ErrorOf(sagas)}",
+               $"They continue by themselves when the cause is gone. See one: {Show(sagas)}");
 
     internal static IEnumerable<Finding> FindRefusedEvents(JsonNode overview)
         => (overview["subscriptionsWithRefusedEvents"]?.AsArray() ?? []).Select(name => new Finding(
@@ -40,19 +50,25 @@ internal static class SagaHealth
 
     private static Finding ExplainStuck(JsonNode sagas) => new(
         IsGood: false,
-        $"{sagas["count"]} sagas '{sagas["definition"]}' are stuck at '{sagas["step"]}': "
-            + $"{sagas["error"]?["detail"] ?? sagas["error"]?["code"]}",
+        $"{sagas["count"]} sagas '{sagas["definition"]}' are stuck at '{sagas["step"]}': {ErrorOf(sagas)}",
         AdviceFor(sagas));
+
+    private static string ErrorOf(JsonNode sagas) => $"{sagas["error"]?["detail"] ?? sagas["error"]?["code"]}";
+
+    private static string Show(JsonNode sagas) => Shell.Command("actors saga get", $"{sagas["definition"]}", $"{sagas["id"]}");
 
     private static string AdviceFor(JsonNode sagas)
     {
         var (definition, step, code) = ($"{sagas["definition"]}", $"{sagas["step"]}", $"{sagas["error"]?["code"]}");
         var filter = $"--definition {Shell.Word(definition)} --step {Shell.Word(step)} --code {Shell.Word(code)}";
         var isOne = sagas["count"]!.GetValue<long>() == 1;
-        var show = isOne ? Shell.Command("actors saga get", definition, $"{sagas["id"]}") : $"actors saga list {filter}";
+        var show = isOne ? Show(sagas) : $"actors saga list {filter}";
         var retry = isOne ? Shell.Command("actors saga retry", definition, $"{sagas["id"]}") : $"actors saga retry-all {filter}";
         return code switch
         {
+            SagaErrorCodes.DoubtExpired when $"{sagas["direction"]}" == "backward"
+                => "Look up each call at its target. Use mark-done when the step is undone, if necessary by hand. "
+                    + $"If the call was not executed, retry with --not-executed {Shell.Word(step)}. See: {show}",
             SagaErrorCodes.DoubtExpired
                 => $"Look up each call at its target, then use mark-done, or retry with --not-executed {Shell.Word(step)}. See: {show}",
             SagaErrorCodes.Restored => $"Check at the targets what was done and undone, then use retry or compensate. See: {show}",

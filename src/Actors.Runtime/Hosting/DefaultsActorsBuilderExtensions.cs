@@ -21,7 +21,7 @@ public static class DefaultsActorsBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(actors);
         ArgumentException.ThrowIfNullOrWhiteSpace(release);
-        actors.Services.Configure<ActorsDefaults>(defaults => defaults.Defaults = release);
+        actors.Services.Configure<ActorsDefaults>(defaults => defaults.InCode = release);
         return actors;
     }
 }

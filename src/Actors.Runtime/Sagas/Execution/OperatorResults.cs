@@ -13,10 +13,12 @@ internal static class OperatorResults
 {
     /// <summary>Returns why the current step cannot be marked as done with this result, or null.</summary>
     /// <param name="blueprint">The saga's definition.</param>
-    /// <param name="saga">The saga, which goes forward.</param>
+    /// <param name="saga">The saga, which is stuck or paused.</param>
     /// <param name="result">The result as JSON text; null if the operator has given none.</param>
     internal static Refusal? Check(SagaBlueprint blueprint, SagaState saga, string? result)
     {
+        if (saga.Direction == SagaDirection.Backward) return result is null ? null : RefuseForUndo(saga);
+
         var step = SagaPath.StepOf(blueprint.Plan, saga.Step!);
         if (!TakesResult(saga, step) || !IsRead(blueprint, step)) return null;
 
@@ -24,12 +26,18 @@ internal static class OperatorResults
         if (result is null || JsonElement.Parse(result).ValueKind == JsonValueKind.Null)
         {
             var form = type is null ? "as JSON" : $"as the JSON of {TypeNames.Of(type)}";
-            return Invalid($"The saga needs the result of '{step.Name}', so nothing was changed. Add 'result' with the step's reply, {form}.");
+            return Invalid($"The saga needs the result of '{step.Name}'. Add 'result' with the step's reply, {form}.");
         }
 
         // The payload of a signal is read like any that arrives.
         return type is null || step.Class == SagaStepClass.Wait ? null : CheckType(step, type, result);
     }
+
+    /// <summary>An operator who gives the result of a charge expects its refund, and the saga would skip that.</summary>
+    private static Refusal RefuseForUndo(SagaState saga) => SagaDecisions.Conflict(
+        saga,
+        $"It compensates, so 'mark-done' would skip the undo of '{saga.Step}', and takes no result. "
+        + "If the step was executed, undo it by hand. Then use 'mark-done' without a result.");
 
     /// <summary>Conditions and waits for several signals have rules of their own. A loop without a list gets an empty one.</summary>
     private static bool TakesResult(SagaState saga, SagaPlanStep step)
@@ -48,8 +56,9 @@ internal static class OperatorResults
         if (blueprint.Results.Find(step.Name) is not { } source) return false;
         if (source.IsRead) return true;
 
-        // The start does not find every lambda that reads. A method keeps its result only if the definition asks for it.
-        return blueprint.Plan.HasSafeDefaults && step.Do == SagaCommand.MethodKind && source.Type is not null;
+        // The start finds neither every lambda that reads, nor a parent. A definition declares a result's type in order to read it.
+        if (source.Type is null || source.IsInferred) return false;
+        return step.Class != SagaStepClass.Wait || blueprint.Plan.HasSafeDefaults;
     }
 
     private static bool IsReadByUndo(JsonBlueprint json, SagaPlanStep step) => json.Steps
@@ -63,9 +72,23 @@ internal static class OperatorResults
             SagaJson.Of(type).Read(result, step.Do == SagaCommand.HttpKind ? JsonOrigin.Response : JsonOrigin.Stored);
             return null;
         }
-        catch (Exception exception) when (exception is JsonException or NotSupportedException)
+        catch (JsonException exception)
         {
-            return Invalid($"The result of '{step.Name}' must be the JSON of {TypeNames.Of(type)}. {exception.Message}");
+            return Invalid($"The result of '{step.Name}' must be the JSON of {TypeNames.Of(type)}. {Explain(type, result, exception)}");
+        }
+    }
+
+    /// <summary>The message about a stored value would advise a developer to change the type.</summary>
+    private static string Explain(Type type, string result, Exception exception)
+    {
+        try
+        {
+            SagaJson.Of(type).Normalize(result);
+            return exception.Message;
+        }
+        catch (JsonException sent)
+        {
+            return JsonErrors.Explain(type, "result", result, sent, SagaJson.Of(type).Sent);
         }
     }
 

@@ -29,12 +29,12 @@ internal sealed class SagaActionReader(string id, SagaBlueprint? blueprint, ICom
             return (action with { Input = input }, refusal);
         }
 
-        if (saga is not { Direction: SagaDirection.Forward, Step: { } name }) return (action, null);
+        if (saga is not { Step: { } name }) return (action, null);
 
         // The machine refuses the action in other phases and at other steps, and that is the better answer.
         var marksDone = action.Verb == SagaVerb.MarkDone && saga.Phase().IsHalted() && (action.Step ?? name) == name;
         if (marksDone && OperatorResults.Check(blueprint, saga, action.Result) is { } unusable) return (action, unusable);
-        if (action.Result is not { } result) return (action, null);
+        if (action.Result is not { } result || saga.Direction == SagaDirection.Backward) return (action, null);
 
         var step = SagaPath.IndexOf(blueprint.Plan, name);
         if (blueprint.Plan.Steps[step].AnyOf is { } signals) return ReadOneOf(signals, action, result);

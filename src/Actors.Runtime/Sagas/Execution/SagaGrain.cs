@@ -124,12 +124,13 @@ internal sealed class SagaGrain(
     {
         if (SagaRules.Validate(request) is { } refusal) return new SagaReply.Refused(refusal);
         var reader = new SagaActionReader(Key.Key, Blueprint, targets);
+        var methods = new RunningMethods(Key.Key, Blueprint, transport.LimitsOf(Key)?.Abandoned);
         var by = CalledBy.Current.Name;
         var children = await RunningChildren.FindAsync(GrainFactory, request, Committer.Saga, cancellationToken);
         var reply = await SagaActionReceipts.ExecuteOnceAsync(Committer, request, context =>
         {
             var (action, wrong) = reader.Read(request, context.Saga);
-            wrong = children.Refuse(request, context.Saga, context.KnownPlan) ?? wrong;
+            wrong = children.Refuse(request, context.Saga, context.KnownPlan) ?? methods.Refuse(request, context.Saga) ?? wrong;
             return wrong is null ? SagaOperatorMachine.Act(context, action, by) : SagaDecisions.Refuse(context.Image, wrong);
         });
         if (reply is null) return await DescribeAsync(withCalls: false, cancellationToken);

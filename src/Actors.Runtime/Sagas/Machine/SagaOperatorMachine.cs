@@ -119,7 +119,7 @@ internal static class SagaOperatorMachine
 
             SagaVerb.Cancel when saga.Cursor >= plan!.Pivot => NotCancellable(
                 $"The saga has reached the step '{saga.Step}' and cannot be cancelled after its pivot '{plan.Steps[plan.Pivot].Name}'. "
-                + "It can be terminated, which undoes nothing."),
+                + "It can be terminated, which undoes nothing. If it is stuck at a pivot that was not executed, use 'compensate'."),
             SagaVerb.Cancel when SagaLostTime.MayHaveGoneFurther(saga, plan!) => Conflict(
                 "The store was restored, and the saga may have done further steps in the lost time. A cancellation would not undo those. "
                 + "Compare it with the records of its services. Then 'compensate' undoes the steps that it knows."),

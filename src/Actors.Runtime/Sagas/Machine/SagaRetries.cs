@@ -9,6 +9,21 @@ internal static class SagaRetries
     /// <summary>Even if the delays are short, an attempt is in the history if it has a new code, or a multiple of this number.</summary>
     private const int NotedAttempts = 5;
 
+    /// <summary>
+    /// Counts from 1 again if a retried refusal follows another kind of failure. Otherwise an outage would use up the few attempts of the
+    /// refusal. Attempts that the definition declares count every failure.
+    /// </summary>
+    public static FailedAttempt Recount(DecisionContext context, FailedAttempt failed)
+    {
+        var step = context.Plan.Steps[failed.Attempt.Step];
+        var retry = failed.Attempt.Undo ? step.UndoRetry : step.Retry;
+        if (!context.Plan.HasSafeDefaults || retry.DeclaresAttempts) return failed;
+        if (!retry.RetriedCodes.Contains(failed.Failure.Code)) return failed;
+
+        var followsOther = context.Saga?.LastError is { } last && !retry.RetriedCodes.Contains(last.Code);
+        return followsOther ? failed with { Attempt = failed.Attempt with { Number = 1 } } : failed;
+    }
+
     /// <summary>Sends the failed requests of a round again, after the longest of their delays.</summary>
     public static SagaDecision Repeat(DecisionContext context, SagaState saga, List<FailedAttempt> round, double jitter)
     {

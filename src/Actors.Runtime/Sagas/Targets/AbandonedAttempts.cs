@@ -20,6 +20,14 @@ internal sealed class AbandonedAttempts(TimeProvider time)
         _ = ForgetAsync(requestId, attempt);
     }
 
+    /// <summary>Returns the abandoned attempt of a request if it still runs or has succeeded, and else null.</summary>
+    internal Task? Find(string requestId) => _attempts.GetValueOrDefault(requestId) switch
+    {
+        { IsCompleted: false } running => running,
+        { IsCompletedSuccessfully: true, Result: CommandReply.Done } succeeded => succeeded,
+        _ => null,
+    };
+
     /// <summary>Waits until no abandoned attempt of a request runs. Returns its reply if it has succeeded, and else null.</summary>
     /// <exception cref="StepMethodException">The attempt still runs after the timeout.</exception>
     internal async Task<CommandReply.Done?> JoinAsync(string requestId, TimeSpan timeout, CancellationToken stopping)

@@ -8,6 +8,7 @@ internal sealed class ReplyCodes
 {
     private readonly HttpCommand _request;
     private readonly IReadOnlyList<string> _listed;
+    private readonly bool _isJson;
     private readonly string? _outcome;
     private readonly List<string> _codes;
 
@@ -19,6 +20,7 @@ internal sealed class ReplyCodes
     {
         _request = request;
         _listed = listed;
+        _isJson = body is not null;
 
         // An error can use the same member for the fate of this attempt, which says nothing about earlier ones.
         var hasOutcome = isSuccess && request.DoneCodePath is not null;
@@ -37,17 +39,21 @@ internal sealed class ReplyCodes
     internal bool IsRefused => _codes.Exists(_request.RefusedCodes.Contains);
 
     /// <summary>Returns what the body of a 2xx response says.</summary>
-    /// <param name="isUnreadable">Whether there is a body, and it is no JSON.</param>
+    /// <param name="hasBody">Whether there is a body.</param>
     /// <param name="isDoneStatus">Whether the request lists the status as done.</param>
-    internal BodyVerdict Judge(bool isUnreadable, bool isDoneStatus)
+    /// <param name="hasSafeDefaults">Whether a refused code also counts where the request has no path for it.</param>
+    internal BodyVerdict Judge(bool hasBody, bool isDoneStatus, bool hasSafeDefaults)
     {
+        if (!hasBody && isDoneStatus) return BodyVerdict.Success;
+
         var hasRefusal = IsRefused || _codes.Exists(_listed.Contains);
         if (_request.DoneCodePath is not null) return JudgeOutcome(hasRefusal);
-        if (_request.RefusalCodePath is null) return BodyVerdict.Success;
+        if (_request.RefusalCodePath is null) return IsRefused && hasSafeDefaults ? BodyVerdict.Refusal : BodyVerdict.Success;
         if (hasRefusal) return BodyVerdict.Refusal;
 
         // Something is where the service puts its errors, or the saga cannot look there.
         if (!string.IsNullOrEmpty(Spelled)) return BodyVerdict.Unexpected;
+        var isUnreadable = hasBody && !_isJson;
         return isUnreadable && !isDoneStatus ? BodyVerdict.Unexpected : BodyVerdict.Success;
     }
 

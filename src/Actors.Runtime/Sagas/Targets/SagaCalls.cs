@@ -40,7 +40,11 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
     private static CallOutcome.Failed? CheckRepeat(StepCall call, SagaCommand command, bool undoesDoubt)
     {
         var attempt = call.Attempt with { Undo = !call.IsForward };
-        if (call.HasOutlivedKey(command)) return StepFailures.Expired(call.Step, attempt, undoesDoubt, call.LifetimeOf(command));
+        if (call.HasOutlivedKey(command))
+        {
+            return StepFailures.Expired(call.Step, attempt, undoesDoubt, call.LifetimeOf(command), isAssumed: command.KeyLifetime is null);
+        }
+
         return RequestFingerprints.HasChanged(call, command) ? StepFailures.Changed(call.Step, attempt, undoesDoubt) : null;
     }
 

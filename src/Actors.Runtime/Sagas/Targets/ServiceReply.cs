@@ -62,7 +62,7 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
         {
             if (!reply.IsSuccess) return BodyVerdict.Success;
             var hasBody = reply.Fault != OutboundFault.None || !string.IsNullOrWhiteSpace(reply.Text);
-            return Codes.Judge(isUnreadable: hasBody && _json is null, isDoneStatus: _request.DoneStatuses.Contains(reply.Status));
+            return Codes.Judge(hasBody, isDoneStatus: _request.DoneStatuses.Contains(reply.Status), options.HasSafeDefaults);
         }
     }
 
@@ -147,7 +147,7 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     {
         var (done, refused) = _attempt.IsFromJson ? ("doneCodes", "refusedCodes") : ("DoneCodes", "RefusedCodes");
         var found = Code() is { } code ? $"The response with the code '{code}'" : "The response";
-        var detail = $"{found} is neither a declared success nor a declared refusal, so the request may have been executed. "
+        var detail = $"{found} is not clearly a declared success or a declared refusal, so the request may have been executed. "
             + $"Declare the service's codes in {done} and {refused}. {Explain()}";
         return Refuse(Doubt(SagaErrorCodes.UnexpectedReply, detail));
     }

@@ -11,6 +11,8 @@ namespace Actors.Sagas.Targets;
 /// <param name="Now">The current time.</param>
 internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState State, SagaAttempt Attempt, DateTimeOffset Now)
 {
+    private const double UsableShare = 0.9;
+
     /// <summary>
     /// How long a call in doubt is retried. The margin before its receipt expires covers late calls and differing clocks.
     /// </summary>
@@ -93,11 +95,17 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
 
     /// <summary>How long the target is trusted to remember the request's key; null if that is as long as receipts last.</summary>
     internal TimeSpan? LifetimeOf(SagaCommand command)
-        => command.KeyLifetime ?? (Blueprint.Plan.HasSafeDefaults && HasOutsideKey(command) ? UsualKeyLifetime : null);
+    {
+        if (command.KeyLifetime is { } declared) return declared;
+        if (!Blueprint.Plan.HasSafeDefaults || !HasOutsideKey(command)) return null;
+
+        // A service that may work on a request for days knows its key for as long.
+        return UsualKeyLifetime + (command.Http?.InProgressMax / UsableShare ?? TimeSpan.Zero);
+    }
 
     /// <summary>Whether the service may have forgotten the request's key. A tenth of its lifetime is the margin for late calls.</summary>
     internal bool HasOutlivedKey(SagaCommand command)
-        => Step.Class != SagaStepClass.Query && Now - State.CallSince > LifetimeOf(command) * 0.9;
+        => Step.Class != SagaStepClass.Query && Now - State.CallSince > LifetimeOf(command) * UsableShare;
 
     /// <summary>Whether the request has no known lifetime, and is older than most providers remember.</summary>
     internal bool HasOldKey(SagaCommand command)

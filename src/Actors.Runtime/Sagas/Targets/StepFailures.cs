@@ -61,14 +61,17 @@ internal static class StepFailures
     /// <param name="attempt">The attempt that is not made.</param>
     /// <param name="undoesDoubt">Whether it is an undo whose step is in doubt.</param>
     /// <param name="keyLifetime">The lifetime that has passed; null if it is that of receipts.</param>
-    internal static CallOutcome.Failed Expired(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt, TimeSpan? keyLifetime = null)
+    /// <param name="isAssumed">Whether that lifetime is the default.</param>
+    internal static CallOutcome.Failed Expired(
+        SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt, TimeSpan? keyLifetime = null, bool isAssumed = false)
     {
         var call = NameRequestsInDoubt(step, attempt, undoesDoubt);
         var reason = keyLifetime is { } lifetime
             ? $"It is unknown whether {call} was executed, and that was too long ago for a key with a lifetime of {lifetime}."
             : $"It was unknown for more than {StepCall.DoubtMax.TotalDays} days whether {call} was executed, "
                 + "and its target no longer has the receipt.";
-        return Create(FailureKind.Undecidable, SagaErrorCodes.DoubtExpired, $"{reason} {AskOperator(step, undoesDoubt)}");
+        var advice = isAssumed ? " If the target remembers keys for longer, declare the step's KeyLifetime." : "";
+        return Create(FailureKind.Undecidable, SagaErrorCodes.DoubtExpired, $"{reason} {AskOperator(step, undoesDoubt)}{advice}");
     }
 
     internal static CallOutcome.Failed Changed(SagaPlanStep step, SagaAttempt attempt, bool undoesDoubt)

@@ -56,16 +56,18 @@ internal static class StepOutcomes
 
     private static FailureKind KindOfRejection(Refusal refusal, string code, StepCall call)
     {
-        var isRetried = call.RetriedCodes.Contains(code) || KeepsKey(refusal, code, call);
+        var isRetried = call.RetriedCodes.Contains(code) || KeepsKey(code, call);
         if (WasTurnedAway(refusal) && HasDoubt(call)) return isRetried ? FailureKind.Unanswered : FailureKind.Undecidable;
         return isRetried ? FailureKind.Transient : FailureKind.Refused;
     }
 
-    /// <summary>A pivot gets a new key for its retry only after a refusal that is certain.</summary>
-    private static bool KeepsKey(Refusal refusal, string code, StepCall call)
+    /// <summary>
+    /// A retried refusal often says only "not now", such as a rate limit. After a doubt, a new key could then execute the pivot twice.
+    /// </summary>
+    private static bool KeepsKey(string code, StepCall call)
     {
-        if (!call.IsForward || !call.Step.ExpectsOnlyRetries || !call.Step.Retry.RetriedCodes.Contains(code)) return false;
-        return WasTurnedAway(refusal) || refusal.Facts.ContainsKey(ServiceReply.GuessFact);
+        if (!call.IsForward || !call.Attempt.InDoubt) return false;
+        return call.Step.ExpectsOnlyRetries && call.Step.Retry.RetriedCodes.Contains(code);
     }
 
     /// <summary>Such a request did not get as far as the target's receipts, so its refusal says nothing about earlier attempts.</summary>

@@ -81,7 +81,7 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     {
         var abandoned = limits!.Abandoned;
         var givenUp = step.IsForward ? round.GivenUp : null;
-        if (step.UndoneRequest is RequestState.InDoubt) await abandoned.JoinAsync(step.Undone().RequestId, timeout, stopping);
+        if (step.Attempt.Undo) await abandoned.JoinAsync(step.Undone().RequestId, timeout, stopping);
         if (await abandoned.JoinAsync(step.RequestId, timeout, stopping) is { } late) return late;
         if (givenUp is { IsCompleted: true }) return Cancelled();
         return await CallAsync(command, call, timeout, new MethodCall(step.RequestId, givenUp), stopping);

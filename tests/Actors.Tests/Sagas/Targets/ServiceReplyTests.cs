@@ -70,6 +70,16 @@ public sealed class ServiceReplyTests
     }
 
     [Fact]
+    public void A_status_that_is_listed_as_done_needs_no_body()
+        => Assert.Equal(Done, Read(Declared with { DoneStatuses = [204] }, Undo, 204, ""));
+
+    [Theory]
+    [InlineData(true, "refused failed")]
+    [InlineData(false, Done)]
+    public void A_refused_code_counts_in_a_200_without_a_path(bool isSafe, string expected)
+        => Assert.Equal(expected, Read(Plain with { RefusedCodes = ["failed"] }, First, 200, "{'code':'failed'}", isSafe));
+
+    [Fact]
     public void An_undo_without_a_path_for_refusals_needs_its_success_too()
         => Assert.Equal(Unexpected, Read(Declared with { RefusalCodePath = null }, Undo, 200, "{'code':'failed'}"));
 
