@@ -94,7 +94,7 @@ internal static class Catalog
                 "retry",
                 "Tries the step again now where the saga is stuck, or waits for its next attempt.",
                 "POST /sagas/{DEFINITION}/{ID}/actions/retry",
-                new(Text, "not-executed", "The step where it is stuck or paused. Confirms that its calls were not executed.", "notExecuted"),
+                new(Text, "not-executed", "Confirms that the calls of this stuck or paused step were not executed.", "notExecuted"),
                 new(Flag, "new-key", "With --not-executed: sends the calls with new idempotency keys, after a stored error.", "newKey"),
                 Why,
                 Version),

@@ -46,7 +46,7 @@ internal sealed class SagaClasses
         => !type.IsAbstract && type.IsAssignableTo(typeof(SagaDefinition)) && type.IsDefined(typeof(SagaAttribute));
 
     /// <summary>Services belong in the lambdas, which do not run here. So most classes can be built without them.</summary>
-    private static SagaDefinition CreateWith(IServiceProvider standIns, Type type)
+    private static SagaDefinition CreateWith(ServiceProvider standIns, Type type)
     {
         var constructor = SagaActivator.ConstructorOf(type);
         return (SagaDefinition)constructor.Invoke([.. constructor.GetParameters().Select(StandInFor)]);

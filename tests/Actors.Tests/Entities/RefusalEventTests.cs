@@ -1,12 +1,9 @@
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Records;
-using Actors.Storage;
 using Actors.Testing;
-using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Testing;
 
 namespace Actors.Tests.Entities;
 

@@ -22,7 +22,8 @@ public sealed class TestItTests
     [Fact]
     public async Task A_transfer_moves_money()
     {
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddEntity<Account>().AddSaga<Transfer>());
+        await using var host = await ActorsTestHost.StartAsync(
+            actors => actors.UseDefaults("0.6").AddEntity<Account>().AddSaga<Transfer>());
         await host.Client.Entities.Get<Account>("alice").ExecuteAsync(new Open("Alice"));
         await host.Client.Entities.Get<Account>("bob").ExecuteAsync(new Open("Bob"));
         await host.Client.Entities.Get<Account>("alice").ExecuteAsync(new Deposit(100));

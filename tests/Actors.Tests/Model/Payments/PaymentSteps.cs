@@ -228,7 +228,8 @@ internal sealed class PaymentSteps(PaymentWorld world)
     {
         var payment = new Payment(Payment.Order, PaymentClasses.PlainOrderName, $"order-{++_names:000}", new Terms(900, []));
         world.Provider.Inject(payment.Id, faults);
-        await world.Client.Sagas.StartAsync(payment.Definition, payment.Id, JsonSerializer.Serialize(payment.Terms, JsonSerializerOptions.Web));
+        var input = JsonSerializer.Serialize(payment.Terms, JsonSerializerOptions.Web);
+        await world.Client.Sagas.StartAsync(payment.Definition, payment.Id, input);
         world.Payments.Add(payment);
         await world.RestAsync();
         return payment;

@@ -1,6 +1,5 @@
 using Actors.Sagas;
 using Actors.Tests.Requests;
-using Actors.Tests.Support;
 using static Actors.Tests.Sagas.FamilyHost;
 
 namespace Actors.Tests.Sagas;

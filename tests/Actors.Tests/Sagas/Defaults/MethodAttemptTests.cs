@@ -94,7 +94,8 @@ public sealed class MethodAttemptTests(SafeHost host)
     [Fact]
     public async Task The_token_is_signalled_by_a_timeout()
     {
-        var saga = await host.StartAsync<Plain>("charge", (call, token) => call.IsInDoubt ? Task.CompletedTask : _gate.Task.WaitAsync(token));
+        var saga = await host.StartAsync<Plain>(
+            "charge", (call, token) => call.IsInDoubt ? Task.CompletedTask : _gate.Task.WaitAsync(token));
 
         Assert.Equal(SagaStatus.Completed, (await host.PassUntilAsync(saga, Timeout, found => found.IsFinal)).Status);
     }

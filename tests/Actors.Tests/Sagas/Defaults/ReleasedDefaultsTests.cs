@@ -26,7 +26,11 @@ public sealed class ReleasedDefaultsTests(ScriptedHost host)
 
     [Fact]
     public async Task A_bug_in_a_definition_makes_a_saga_compensate()
-        => Assert.Equal(SagaStatus.Compensated, (await EndAsync(await host.StartAsync<Buggy>("charge", (_, _) => Task.CompletedTask))).Status);
+    {
+        var saga = await host.StartAsync<Buggy>("charge", (_, _) => Task.CompletedTask);
+
+        Assert.Equal(SagaStatus.Compensated, (await EndAsync(saga)).Status);
+    }
 
     [Theory]
     [InlineData(null, 1)]

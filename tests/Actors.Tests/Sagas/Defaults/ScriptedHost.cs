@@ -52,14 +52,17 @@ public class ScriptedHost : MoneyHost
         private readonly ConcurrentDictionary<(string Saga, string Name), Func<StepInvocation, CancellationToken, Task>> _methods = [];
         private readonly ConcurrentQueue<(string Saga, string Name, string Key)> _calls = [];
 
-        internal void Set(string saga, string name, Func<StepInvocation, CancellationToken, Task> method) => _methods[(saga, name)] = method;
+        internal void Set(string saga, string name, Func<StepInvocation, CancellationToken, Task> method)
+            => _methods[(saga, name)] = method;
 
         internal string[] CallsOf(string saga) => [.. _calls.Where(call => call.Saga == saga).Select(call => call.Name)];
 
         internal string[] KeysOf(string saga, string name)
             => [.. _calls.Where(call => call.Saga == saga && call.Name == name).Select(call => call.Key)];
 
-        internal async Task<Receipt> CallAsync(SagaContext<Sale> x, string name, CancellationToken cancellationToken = default)
+        internal Task<Receipt> CallAsync(SagaContext<Sale> x, string name) => RunAsync(x, name, CancellationToken.None);
+
+        internal async Task<Receipt> RunAsync(SagaContext<Sale> x, string name, CancellationToken cancellationToken)
         {
             _calls.Enqueue((x.Id, name, x.Invocation.IdempotencyKey));
             if (_methods.TryGetValue((x.Id, name), out var method)) await method(x.Invocation, cancellationToken);
@@ -81,7 +84,7 @@ public class ScriptedHost : MoneyHost
 
         protected override void Build(SagaBuilder<Sale> saga) => saga
             .Compensatable(Charge, step => step
-                .Do<Script>((script, x, token) => script.CallAsync(x, "charge", token))
+                .Do<Script>((script, x, token) => script.RunAsync(x, "charge", token))
                 .Undo<Script>((script, x, _) => script.CallAsync(x, "refund")))
             .Pivot("ship", step => step.Do<Script>((script, x, _) => script.CallAsync(x, $"ship-{x.Result(Charge).Id}")));
     }
@@ -90,7 +93,7 @@ public class ScriptedHost : MoneyHost
     public sealed class Slow : SagaDefinition<Sale>
     {
         protected override void Build(SagaBuilder<Sale> saga) => saga.Compensatable("charge", step => step
-            .Do<Script>((script, x, token) => script.CallAsync(x, "charge", token))
+            .Do<Script>((script, x, token) => script.RunAsync(x, "charge", token))
             .Undo<Script>((script, x, _) => script.CallAsync(x, "refund"))
             .Timeout(TimeSpan.FromHours(1)));
     }
@@ -193,7 +196,8 @@ public class ScriptedHost : MoneyHost
     [Entity("coupon")]
     public sealed class Coupon : Entity<CouponState>, IHandle<UseCoupon, bool>
     {
-        public HandlerResult<bool> Handle(UseCoupon command) => State.IsUsed ? Reply(false) : Update(new CouponState { IsUsed = true }, true);
+        public HandlerResult<bool> Handle(UseCoupon command)
+            => State.IsUsed ? Reply(false) : Update(new CouponState { IsUsed = true }, true);
     }
 }
 

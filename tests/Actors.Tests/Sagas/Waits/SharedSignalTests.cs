@@ -48,7 +48,10 @@ public sealed class SharedSignalTests
     }
 
     private static SagaRegistry Read(bool hasSafeDefaults, params Type[] sagas)
-        => new(sagas.Select(saga => new SagaDefinitionType(saga)), defaults: new ActorsDefaults { Defaults = hasSafeDefaults ? "0.6" : null });
+    {
+        var defaults = new ActorsDefaults { Defaults = hasSafeDefaults ? "0.6" : null };
+        return new SagaRegistry(sagas.Select(saga => new SagaDefinitionType(saga)), defaults: defaults);
+    }
 
     private sealed record Payout(int Cents);
 
