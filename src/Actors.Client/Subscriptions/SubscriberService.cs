@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using Actors.Calls;
 using Actors.Contracts;
@@ -22,6 +23,7 @@ internal sealed class SubscriberService : BackgroundService
     private readonly LoopReporter _loops;
     private readonly ILogger _logger;
     private readonly SubscriberHost _host;
+    private readonly ConcurrentDictionary<IReadOnlyList<FeedEvent>, DeliveryRefusals> _running = new(ReferenceEqualityComparer.Instance);
 
     /// <param name="settings">The settings that the options resulted in.</param>
     /// <param name="options">Finds the type of an event's data.</param>
@@ -43,7 +45,7 @@ internal sealed class SubscriberService : BackgroundService
         _loops = new LoopReporter(_name, _calls, time, logger);
         _host = new SubscriberHost(
             settings,
-            new HandlerTarget(HandleAsync, services.GetRequiredService<BackgroundBudget>()),
+            new HandlerTarget(HandleAsync, services.GetRequiredService<BackgroundBudget>(), LeaveAsync),
             services.GetRequiredService<ActorsClient>(),
             time,
             logger);
@@ -51,10 +53,27 @@ internal sealed class SubscriberService : BackgroundService
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => _host.RunAsync(stoppingToken);
 
+    private Task LeaveAsync(IReadOnlyList<FeedEvent> events)
+        => _running.TryGetValue(events, out var refusals) ? refusals.StoreBeforeRetryAsync() : Task.CompletedTask;
+
     private async Task HandleAsync(IReadOnlyList<FeedEvent> events, long term, CancellationToken cancellationToken)
     {
-        var contexts = new List<EventContext>(events.Count);
         var refusals = new DeliveryRefusals(_name, _calls, _logger);
+        _running[events] = refusals;
+        try
+        {
+            await RunSubscriberAsync(events, term, refusals, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _running.TryRemove(events, out _);
+        }
+    }
+
+    private async Task RunSubscriberAsync(
+        IReadOnlyList<FeedEvent> events, long term, DeliveryRefusals refusals, CancellationToken cancellationToken)
+    {
+        var contexts = new List<EventContext>(events.Count);
         foreach (var received in events.Select(_options.Name))
         {
             if (!_options.TryFind(received, out var type)) continue;

@@ -5,6 +5,7 @@ using Actors.Subscriptions;
 using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.Tests.Subscriptions;
 
@@ -13,6 +14,8 @@ namespace Actors.Tests.Subscriptions;
 public sealed class HandledRefusalTests(HandledRefusalTests.Node node) : IClassFixture<HandledRefusalTests.Node>
 {
     private const string Name = "take-items";
+    private const string Impatient = "take-items-quickly";
+    private const string Hangs = "handles-and-hangs";
 
     [Theory]
     [InlineData("handles-and-fails", "sold-out")]
@@ -22,17 +25,51 @@ public sealed class HandledRefusalTests(HandledRefusalTests.Node node) : IClassF
     [InlineData("awaits-two", "taken")]
     public async Task Only_a_refusal_that_was_handled_is_repeated(string key, string expected)
     {
+        await PublishAsync(key);
+
+        Assert.Equal(expected, await RefillAndRetryAsync(key));
+        if (key != "awaits-two") Assert.Empty(FindWarnings(key));
+    }
+
+    [Fact]
+    public async Task A_refusal_is_stored_before_the_retry_of_a_subscriber_that_still_runs()
+    {
+        await PublishAsync(Hangs);
+
+        Assert.Equal("sold-out", await RefillAndRetryAsync(Hangs, Impatient));
+    }
+
+    [Fact]
+    public async Task A_refusal_that_may_have_been_handled_beside_one_that_escapes_is_logged()
+    {
+        const string Key = "handles-one-of-two";
+        await PublishAsync(Key);
+
+        Assert.Equal("taken", await RefillAndRetryAsync(Key));
+        var warning = Assert.Single(FindWarnings(Key));
+        Assert.Contains($"'take' by 'entity/empty-shelf/{Key}-other'", warning, StringComparison.Ordinal);
+    }
+
+    private IEnumerable<string> FindWarnings(string key) =>
+        from line in node.Host.Services.GetFakeLogCollector().GetSnapshot()
+        where line.Level == LogLevel.Warning && line.Message.Contains($"'take' by 'entity/empty-shelf/{key}'", StringComparison.Ordinal)
+        where line.Message.Contains("Task.WhenAll", StringComparison.Ordinal)
+        select line.Message;
+
+    private Task PublishAsync(string key) => node.Host.Client.Entities.Get<Note>(key).ExecuteAsync(new Write(1), cancellationToken: Cancel);
+
+    private async Task<string?> RefillAndRetryAsync(string key, string name = Name)
+    {
         var actors = node.Host.Client;
-        await actors.Entities.Get<Note>(key).ExecuteAsync(new Write(1), cancellationToken: Cancel);
         await Eventually.HoldsAsync(async () =>
-            (await actors.Subscriptions.DescribeAsync(Name, Cancel))?.Failed.Any(failed => failed.Key == key) is true);
+            (await actors.Subscriptions.DescribeAsync(name, Cancel))?.Failed.Any(failed => failed.Key == key) is true);
 
         await actors.Entities.Get<Shelf>(key).ExecuteAsync(new Refill(), cancellationToken: Cancel);
         await actors.Entities.Get<Shelf>($"{key}-other").ExecuteAsync(new Refill(), cancellationToken: Cancel);
-        await actors.Subscriptions.ActAsync(Name, new ActOnSubscription { Verb = SubscriptionVerb.Retry }, Cancel);
+        await actors.Subscriptions.ActAsync(name, new ActOnSubscription { Verb = SubscriptionVerb.Retry }, Cancel);
 
         await Eventually.HoldsAsync(() => node.Repeats.ContainsKey(key));
-        Assert.Equal(expected, node.Repeats[key]);
+        return node.Repeats[key];
     }
 
     public sealed class Node : SharedHost
@@ -44,7 +81,13 @@ public sealed class HandledRefusalTests(HandledRefusalTests.Node node) : IClassF
         protected override Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(
             actors => actors.AddEntity<Note>().AddEntity<Shelf>(),
             silo => silo.Services.AddSingleton<Taker.State>(new Taker.State(Seen, Repeats))
-                .AddSubscriber<Taker>(Name, options => options.On("entity/note").FromOldest().Attempts = 1));
+                .AddLogging(logging => logging.AddFakeLogging())
+                .AddSubscriber<Taker>(Name, options => options.On("entity/note").FromOldest().Attempts = 1)
+                .AddSubscriber<Taker>(Impatient, options =>
+                {
+                    options.On("entity/note").FromOldest().Attempts = 1;
+                    options.Timeout = TimeSpan.FromSeconds(3);
+                }));
     }
 
     internal sealed class Taker(Taker.State state) : ISubscriber
@@ -52,6 +95,7 @@ public sealed class HandledRefusalTests(HandledRefusalTests.Node node) : IClassF
         public async Task HandleAsync(EventContext context, CancellationToken cancellationToken)
         {
             var key = context.Event.Key;
+            if (context.Subscription != (key == Hangs ? Impatient : Name)) return;
             if (!state.Seen.TryAdd(key, true))
             {
                 state.Repeats[key] = await TryTakeAsync();
@@ -66,6 +110,13 @@ public sealed class HandledRefusalTests(HandledRefusalTests.Node node) : IClassF
                 case "handles-and-lets-another-escape":
                     await TryTakeAsync();
                     await TakeAsync($"{key}-other");
+                    break;
+                case Hangs:
+                    await TryTakeAsync();
+                    await new TaskCompletionSource().Task;
+                    break;
+                case "handles-one-of-two":
+                    await Task.WhenAll(TryTakeAsync(), TakeAsync($"{key}-other"));
                     break;
                 case "wraps-it":
                     throw new InvalidOperationException("Nothing is there.", await Record.ExceptionAsync(() => TakeAsync(key)));

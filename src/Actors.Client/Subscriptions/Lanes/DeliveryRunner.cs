@@ -36,6 +36,7 @@ internal sealed partial class DeliveryRunner(
         catch (TimeoutException)
         {
             _ = LogLateFailureAsync(attempt, delivery.Events[0]);
+            await target.LeaveAsync(delivery).ConfigureAwait(false);
             return TimedOut("It may still run. Pass the cancellation token on, or raise the timeout.");
         }
     }

@@ -1,3 +1,4 @@
+using Actors.Feed;
 using Actors.Hosting;
 
 namespace Actors.Subscriptions;
@@ -13,11 +14,20 @@ internal interface IDeliveryTarget
     /// <param name="term">A fencing token, higher than that of every earlier owner of the lane.</param>
     /// <param name="cancellationToken">Cancelled after the timeout, and when another process may deliver the events.</param>
     Task<DeliveryOutcome> DeliverAsync(LaneAction.Deliver delivery, long term, CancellationToken cancellationToken);
+
+    /// <summary>Called when the lane stops waiting for a delivery that still runs. The retry begins only after this has ended.</summary>
+    Task LeaveAsync(LaneAction.Deliver delivery) => Task.CompletedTask;
 }
 
 /// <summary>A handler in the application's own code.</summary>
-internal sealed class HandlerTarget(EventHandling handle, BackgroundBudget budget) : IDeliveryTarget
+/// <param name="handle">Handles the events of a delivery.</param>
+/// <param name="budget">Limits the background work of the process.</param>
+/// <param name="leave">Gets the same list as <paramref name="handle"/>, when the lane stops waiting for that.</param>
+internal sealed class HandlerTarget(EventHandling handle, BackgroundBudget budget, Func<IReadOnlyList<FeedEvent>, Task>? leave = null)
+    : IDeliveryTarget
 {
+    public Task LeaveAsync(LaneAction.Deliver delivery) => leave?.Invoke(delivery.Events) ?? Task.CompletedTask;
+
     public Task<IDisposable?> EnterAsync(CancellationToken cancellationToken) => budget.EnterIfBusyAsync(cancellationToken);
 
     public async Task<DeliveryOutcome> DeliverAsync(LaneAction.Deliver delivery, long term, CancellationToken cancellationToken)
