@@ -2,7 +2,7 @@ namespace Actors.Testing.Contracts;
 
 /// <summary>
 /// The content of a contract's file. A type is named as in C#. <c>T[]</c> is any list, <c>T[K]</c> a dictionary, and <c>custom</c> what a
-/// converter writes.
+/// converter writes. <c>custom(T)</c> is a type whose converter is registered with a <see cref="JsonConvertersAttribute"/>.
 /// </summary>
 /// <param name="Stored">What is stored, such as "entity account: state", and its type.</param>
 /// <param name="Types">The objects and enums, by name.</param>
@@ -15,6 +15,8 @@ internal sealed record Contract(SortedDictionary<string, string> Stored, SortedD
 
     /// <summary>What the test cannot check, and why. Null if there is nothing.</summary>
     public SortedDictionary<string, string>? Unchecked { get; init; }
+
+    internal static string Converted(string type) => $"{Custom}({type})";
 
     /// <summary>
     /// Splits the name of a collection into those of its items and keys. The keys of a list are "". Null for other types.

@@ -59,6 +59,8 @@ internal sealed class ContractComparison(Contract recorded, bool withFields = fa
         }
 
         name = name.TrimEnd('?');
+        if (current == Contract.Converted(shape.Name)) return CompareConverted(name, shape, place);
+
         var before = recorded.Types.GetValueOrDefault(name);
         if (Contract.SplitCollection(name) is var (item, key))
         {
@@ -80,6 +82,19 @@ internal sealed class ContractComparison(Contract recorded, bool withFields = fa
         }
 
         return [new Problem($"{place} was stored as {name}, and is now {current}. Restore the type, or {Convert}.", _samples.Of(name))];
+    }
+
+    /// <summary>What a converter reads is unknown, so it is trusted only with the values of its own type.</summary>
+    private List<Problem> CompareConverted(string name, JsonShape shape, string place)
+    {
+        var current = Contract.Converted(shape.Name);
+
+        // The type may have had another converter or none. "custom" does not say which type it was.
+        if (name == current || name == shape.Name || name == Contract.Custom) return [];
+
+        var text = $"{place} was stored as {name}, and is now {shape.Name}. Restore the type, or {Convert}. "
+            + $"If the converter of {shape.Name} reads the stored values, replace '{name}' with '{current}' at that place in the file.";
+        return [new Problem(text, _samples.Of(name))];
     }
 
     private static bool IsReadAs(string before, string current)

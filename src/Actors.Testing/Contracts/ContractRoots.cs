@@ -19,6 +19,7 @@ internal static class ContractRoots
     private const string Result = ": result of ";
     private const string StepResult = ": result of step ";
     private const string Signal = ": signal ";
+    private const string Input = ": input";
     private const string Item = ": item of ";
 
     // These are read only by the steps that have their types, and the steps are compared themselves.
@@ -60,6 +61,12 @@ internal static class ContractRoots
     internal static string? ExplainGone(string root)
     {
         if (Array.Exists(MayGo, kind => root.Contains(kind, StringComparison.Ordinal))) return null;
+        if (root.EndsWith(Input, StringComparison.Ordinal) && root[..^Input.Length].Split(' ') is [_, _, var version, ..])
+        {
+            return $"'{root}' was not found. Keep the class of version {version} while its sagas run, with its name and its old steps. "
+                + "Give new steps a second class with a higher Version in [Saga]. "
+                + $"If no store has a saga of version {version} any more, delete its line from the file.";
+        }
 
         var hasRecord = root.StartsWith(Event, StringComparison.Ordinal) || root.Contains(Command, StringComparison.Ordinal);
         var advice = hasRecord
@@ -88,7 +95,7 @@ internal static class ContractRoots
         if (!type.IsDefined(typeof(SagaAttribute))) yield break;
         for (var part = type.BaseType; part is not null; part = part.BaseType)
         {
-            if (Is(part, typeof(SagaDefinition<>))) yield return ($"{SagaOf(type)}: input", part.GenericTypeArguments[0]);
+            if (Is(part, typeof(SagaDefinition<>))) yield return ($"{SagaOf(type)}{Input}", part.GenericTypeArguments[0]);
         }
     }
 

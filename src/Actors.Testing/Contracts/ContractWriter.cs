@@ -20,7 +20,8 @@ internal sealed class ContractWriter
     internal static string NameOfValue(JsonShape shape)
     {
         if (shape.Type == typeof(byte[])) return "bytes";
-        return shape.Type.Namespace?.Split('.')[0] == "System" ? shape.Name : Contract.Custom;
+        if (shape.Type.Namespace?.Split('.')[0] == "System") return shape.Name;
+        return ConverterRegistry.Loaded.CanConvert(shape.Type) ? Contract.Converted(shape.Name) : Contract.Custom;
     }
 
     internal static bool IsSet(MemberShape member) => JsonShape.IsSetType(member.Type);

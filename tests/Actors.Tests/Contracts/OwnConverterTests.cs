@@ -56,7 +56,41 @@ public sealed class OwnConverterTests
 
         ActorsContracts.Verify(types, file, mayRecord: false);
 
-        Assert.Equal(Contract.Custom, file.Read()!.Types[nameof(DiaryState)].Members!["last"]);
+        Assert.Equal("custom(Instant)", file.Read()!.Types[nameof(DiaryState)].Members!["last"]);
+    }
+
+    [Theory]
+    [InlineData(typeof(Starts<long>), typeof(Starts<Instant>), "replace 'long' with 'custom(Instant)'")]
+    [InlineData(typeof(Starts<int>), typeof(Starts<LocalDate?>), "replace 'int' with 'custom(LocalDate)'")]
+    [InlineData(typeof(Starts<Instant>), typeof(Starts<LocalDate>), "replace 'custom(Instant)' with 'custom(LocalDate)'")]
+    [InlineData(typeof(Starts<Instant[]>), typeof(Starts<List<LocalDate>>), "replace 'custom(Instant)' with 'custom(LocalDate)'")]
+    [InlineData(typeof(Starts<Dictionary<int, int>>), typeof(Starts<Dictionary<LocalDate, int>>), "A key of")]
+    [InlineData(typeof(Starts<Instant?>), typeof(Starts<Instant>), "can be stored as null")]
+    public void A_change_to_a_type_with_a_converter_fails_the_contract_test(Type before, Type after, string expected)
+    {
+        using var folder = new TempFolder();
+        var file = new ContractFile(folder.Combine("contracts.json"));
+        Assert.Throws<ActorsContractException>(() => ActorsContracts.Verify([before], file, mayRecord: true));
+
+        var failure = Assert.Throws<ActorsContractException>(() => ActorsContracts.Verify([after], file, mayRecord: true));
+
+        Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("custom")]
+    [InlineData("custom(Instant)")]
+    [InlineData("Instant")]
+    public void A_contract_that_has_the_same_type_or_an_unnamed_one_passes(string recorded)
+    {
+        using var folder = new TempFolder();
+        var file = new ContractFile(folder.Combine("contracts.json"));
+        File.WriteAllText(file.Path, $$"""
+            {"stored": {"saga starts 1: input": "Input"}, "types": {"Instant": {}, "Input": {
+                "members": {"value": "{{recorded}}"}, "required": ["value"] } } }
+            """);
+
+        ActorsContracts.Verify([typeof(Starts<Instant>)], file, mayRecord: true);
     }
 
     [Theory]
@@ -91,6 +125,13 @@ public sealed class OwnConverterTests
     internal sealed record DiaryEntered(Instant At);
 
     internal sealed record PlanInput(Instant[] Times) : ISagaInput<Plan>;
+
+    [Saga("starts")]
+    private sealed class Starts<T> : SagaDefinition<Holder<T>>
+    {
+        protected override void Build(SagaBuilder<Holder<T>> saga)
+            => saga.Pivot("call", step => step.Do(_ => HttpCommand.Post("https://a.example/")));
+    }
 
     [Entity("noda-diary")]
     internal sealed class Diary : Entity<DiaryState>, IHandle<Enter, Instant>

@@ -23,6 +23,8 @@ public sealed class SagaContractTests : IDisposable
     [Theory]
     [InlineData(typeof(OneStep), typeof(TwoSteps), "The steps of 'saga signup 1' have changed")]
     [InlineData(typeof(OneStep), typeof(WithServices), "The steps of 'saga signup 1' have changed")]
+    [InlineData(typeof(OneStep), typeof(SecondVersion), "Keep the class of version 1 while its sagas run")]
+    [InlineData(typeof(Superseded), typeof(SecondVersion), "Keep the class of version 1 while its sagas run")]
     [InlineData(typeof(OneStep), typeof(Demanding), "can no longer be checked")]
     [InlineData(typeof(Handled<Before>), typeof(Handled<After>), "no longer stores 'cents'")]
     [InlineData(typeof(Called<Before>), typeof(Called<After>), "no longer stores 'cents'")]
