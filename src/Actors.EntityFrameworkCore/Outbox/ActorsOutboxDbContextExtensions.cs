@@ -35,7 +35,9 @@ public static class ActorsOutboxDbContextExtensions
         where TDefinition : SagaDefinition
     {
         var message = Messages.Start(SagaDefinition.NameOf(typeof(TDefinition)), id, ActorsJson.WriteRequest(input), tags);
-        OutboxWriter.Of(context).CheckAndAdd(context, message);
+        var writer = OutboxWriter.Of(context);
+        writer.LostValues.CheckInput(typeof(TDefinition), input);
+        writer.CheckAndAdd(context, message);
     }
 
     /// <summary>Starts a saga whose class is not available, such as one that is defined in JSON, when the context is saved.</summary>
@@ -59,7 +61,9 @@ public static class ActorsOutboxDbContextExtensions
         where TDefinition : SagaDefinition
     {
         var message = Messages.Signal(SagaDefinition.NameOf(typeof(TDefinition)), id, name, SagaJson.WriteSignal(payload));
-        OutboxWriter.Of(context).CheckAndAdd(context, message);
+        var writer = OutboxWriter.Of(context);
+        writer.LostValues.CheckSignal(payload);
+        writer.CheckAndAdd(context, message);
     }
 
     /// <summary>Sends a signal to a saga whose class is not available when the context is saved.</summary>
@@ -85,6 +89,7 @@ public static class ActorsOutboxDbContextExtensions
     public static void SendCommand<TEntity>(this DbContext context, string id, ICommand<TEntity> command)
     {
         var body = ActorsJson.WriteRequest(command);
+        LostValues.Refuse(command);
         var message = Messages.Command(TargetAttribute.KindOf(typeof(TEntity)), id, WireNames.Of(command.GetType()), body);
         OutboxWriter.Of(context).CheckAndAdd(context, message);
     }

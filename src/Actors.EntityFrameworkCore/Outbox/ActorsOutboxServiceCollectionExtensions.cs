@@ -74,7 +74,7 @@ public static class ActorsOutboxServiceCollectionExtensions
 
         internal IInterceptor[] CreateInterceptors()
         {
-            var writer = new OutboxWriter(Time, provider.GetService<ILocalTargets>);
+            var writer = new OutboxWriter(Time, provider.GetService<ILocalTargets>, new LostValues(Logger));
             return [new OutboxInterceptor(writer, Queue), new DatabaseGuard(writer, Database)];
         }
 

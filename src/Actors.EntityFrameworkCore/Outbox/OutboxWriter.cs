@@ -12,9 +12,12 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>Adds messages to the contexts of one type.</summary>
 /// <param name="time">The clock.</param>
 /// <param name="silo">Returns the targets of this process; null if it is no silo.</param>
-internal sealed class OutboxWriter(TimeProvider time, Func<ILocalTargets?> silo)
+/// <param name="lostValues">Checks the inputs and signals of sagas.</param>
+internal sealed class OutboxWriter(TimeProvider time, Func<ILocalTargets?> silo, LostValues lostValues)
 {
     private readonly ConditionalWeakTable<DbContext, UnsavedMessages> _unsaved = [];
+
+    internal LostValues LostValues => lostValues;
 
     internal static OutboxWriter Of(DbContext context)
     {
