@@ -71,6 +71,20 @@ public sealed class MethodAttemptTests(SafeHost host)
             => (await Assert.ThrowsAsync<ActorsException>(() => ActAsync(saga, SagaVerb.Retry, notExecuted: "charge"))).Message;
     }
 
+    [Fact]
+    public async Task The_undo_of_a_method_that_still_runs_cannot_be_skipped()
+    {
+        var saga = await host.StartAsync<Plain>("charge", (_, _) => _gate.Task);
+        await host.PassUntilAsync(saga, Timeout, found => found.Attempts >= 1);
+        await ActAsync(saga, SagaVerb.Cancel);
+        await ActAsync(saga, SagaVerb.Pause);
+
+        var refusal = await Assert.ThrowsAsync<ActorsException>(() => ActAsync(saga, SagaVerb.MarkDone));
+
+        _gate.SetResult();
+        Assert.Contains("still runs", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(SagaVerb.Cancel)]
     [InlineData(SagaVerb.Terminate)]

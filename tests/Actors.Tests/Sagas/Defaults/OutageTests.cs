@@ -109,6 +109,19 @@ public sealed class OutageTests(SafeHost host)
     }
 
     [Fact]
+    public async Task Failures_that_alternate_with_a_retried_refusal_are_still_counted()
+    {
+        var calls = 0;
+        var saga = await host.StartAsync<Funded>(
+            "charge", (_, _) => throw (++calls % 2 == 0 ? new StepRefusedException("no-funds", "No.") : new IOException("Down.")));
+
+        var found = await host.PassUntilAsync(saga, Minutes, one => one.Attempts >= 12 || host.Methods.CallsOf(saga.Id).Length > 20);
+        await saga.TerminateAsync(cancellationToken: Cancel);
+
+        Assert.Equal((SagaStatus.Running, true), (found.Status, found.Attempts >= 12));
+    }
+
+    [Fact]
     public async Task A_service_may_work_for_as_long_as_the_request_declares()
     {
         await using var till = await OpenAsync(
@@ -146,10 +159,12 @@ public sealed class OutageTests(SafeHost host)
         Assert.Equal(["charge"], host.Methods.CallsOf(saga.Id));
     }
 
-    [Fact]
-    public async Task A_key_without_a_lifetime_is_trusted_for_a_day()
+    [Theory]
+    [InlineData("")]
+    [InlineData(",'inProgressMaxSeconds':259200")]
+    public async Task A_key_without_a_lifetime_is_trusted_for_a_day(string more)
     {
-        await using var till = await OpenAsync(host, $"{{'name':'pay','class':'pivot','do':{{'url':'SERVICE/pay'}},{Once}}}");
+        await using var till = await OpenAsync(host, $"{{'name':'pay','class':'pivot','do':{{'url':'SERVICE/pay'{more}}},{Once}}}");
         till.Answer((504, ""));
         var saga = await till.StartAsync();
         await EndAsync(saga);
