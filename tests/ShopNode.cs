@@ -29,6 +29,7 @@ internal sealed class ShopNode : IAsyncDisposable
         {
             ["Actors:Http:Urls"] = $"http://127.0.0.1:{LoopbackPorts.Next()}",
             ["Actors:Data"] = _data.Path,
+            ["Actors:Defaults"] = "0.6",
             ["Actors:Silo:Port"] = $"{LoopbackPorts.Next()}",
             ["Actors:Silo:GatewayPort"] = $"{LoopbackPorts.Next()}",
             ["Actors:Client:CallTimeout"] = SuiteHosts.CallTimeout,
@@ -36,7 +37,7 @@ internal sealed class ShopNode : IAsyncDisposable
         foreach (var (key, value) in settings) builder.Configuration[key.Replace("__", ":", StringComparison.Ordinal)] = value;
         Http.BaseAddress = new Uri(builder.Configuration["Actors:Http:Urls"]!);
 
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly));
+        builder.AddActorsServer(actors => actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly));
         builder.Services.AddSubscriber<SalesCounter>("count-sales", options => options.On<Order, OrderConfirmed>().FromOldest());
         builder.UseOrleans(silo => silo.AddActorsStreams("actors", options => options.On("entity/order").FromOldest()));
         addServices?.Invoke(builder.Services);

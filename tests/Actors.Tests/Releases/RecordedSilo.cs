@@ -57,6 +57,9 @@ internal static class RecordedSilo
         {
             ["Actors:Data"] = folder,
 
+            // The recorded programs have selected none, and so keep these.
+            ["Actors:Defaults"] = "0.5",
+
             // On a busy machine, the silo would send a call again, and answer it as a repeat.
             ["Actors:Client:AttemptTimeout"] = "00:01:00",
             ["Actors:Client:CallTimeout"] = "00:01:00",

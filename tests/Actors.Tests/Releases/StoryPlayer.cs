@@ -64,7 +64,7 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
     private async Task<string?> CompareAsync(StoryStep step, Action<string> keep)
     {
         var cancel = TestContext.Current.CancellationToken;
-        using var request = CreateRequest(step);
+        using var request = CreateRequest(await ConfirmExpiredDoubtAsync(step));
         using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
         if ((int)response.StatusCode != step.Status)
         {
@@ -80,6 +80,21 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
 
         if (step.Keeps is { } member) keep((string)actual!["items"]![0]![member]!);
         return null;
+    }
+
+    /// <summary>When a recorded doubt has expired, only an operator who names its step can repeat the call.</summary>
+    private async Task<StoryStep> ConfirmExpiredDoubtAsync(StoryStep step)
+    {
+        const string Retry = "/actions/retry";
+        var retriesSaga = step.Send.StartsWith("POST /v1/sagas/", StringComparison.Ordinal)
+            && step.Send.EndsWith(Retry, StringComparison.Ordinal);
+        if (!retriesSaga || step.WithinSeconds == 0) return step;
+
+        using var request = CreateRequest(step with { Send = $"GET {step.Send["POST ".Length..^Retry.Length]}", Body = null });
+        using var response = await http.SendAsync(request, Cancel);
+        var saga = JsonNode.Parse(await response.Content.ReadAsStringAsync(Cancel))!;
+        if ($"{saga["error"]?["code"]}" != "doubt-expired") return step;
+        return step with { Body = new JsonObject { ["notExecuted"] = $"{saga["step"]}" } };
     }
 
     private HttpRequestMessage CreateRequest(StoryStep step)

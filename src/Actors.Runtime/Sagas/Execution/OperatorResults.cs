@@ -25,6 +25,9 @@ internal static class OperatorResults
         var type = blueprint is JsonBlueprint ? null : blueprint.Results.Find(step.Name)?.Type;
         if (result is null || JsonElement.Parse(result).ValueKind == JsonValueKind.Null)
         {
+            // A loop can go on without the results that do not fit. The step that needs them is then stuck, and can be repaired.
+            if (step.Parallelism is not null && saga.LastError?.Code == SagaErrorCodes.TooLarge) return null;
+
             var form = type is null ? "as JSON" : $"as the JSON of {TypeNames.Of(type)}";
             return Invalid($"The saga needs the result of '{step.Name}'. Add 'result' with the step's reply, {form}.");
         }
@@ -44,10 +47,7 @@ internal static class OperatorResults
     {
         if (step.Class is SagaStepClass.Condition or SagaStepClass.Hold || step.IsLocal) return false;
         if (step.Class == SagaStepClass.Wait) return step.Signal is not null && SagaSignals.ReplyTo(saga, step) is null;
-        if (step.Parallelism is null) return true;
-
-        // A loop can go on without the results that do not fit. The step that needs them is then stuck, and can be repaired.
-        return SagaLoops.CurrentItem(saga) is not null && saga.LastError?.Code != SagaErrorCodes.TooLarge;
+        return step.Parallelism is null || SagaLoops.CurrentItem(saga) is not null;
     }
 
     private static bool IsRead(SagaBlueprint blueprint, SagaPlanStep step)

@@ -8,13 +8,19 @@ internal sealed class RunningMethods(string id, SagaBlueprint? blueprint, Abando
     internal Refusal? Refuse(ActOnSaga action, SagaState? saga)
     {
         var deniesEffect = action.NotExecuted is not null || action.Verb == SagaVerb.Compensate;
-        if (!deniesEffect || !saga.Phase().IsHalted()) return null;
+        var skipsUndo = action.Verb == SagaVerb.MarkDone && saga?.Direction == SagaDirection.Backward;
+        if (!deniesEffect && !skipsUndo) return null;
+        if (!saga.Phase().IsHalted()) return null;
         if (blueprint is null || abandoned is null) return null;
 
         var attempts = RequestIdsOf(saga!).Select(abandoned.Find).OfType<Task>().ToList();
         if (attempts.Count == 0) return null;
 
-        var rule = attempts.TrueForAll(attempt => attempt.IsCompleted)
+        // An operator can undo by hand what a method has finished.
+        var haveEnded = attempts.TrueForAll(attempt => attempt.IsCompleted);
+        if (haveEnded && skipsUndo) return null;
+
+        var rule = haveEnded
             ? "The step's method has succeeded after its timeout. Let the saga go on with 'resume' or a plain 'retry'."
             : "The step's method still runs, and can still take effect. Wait for its end or restart its silo, and look it up again.";
         return SagaDecisions.Conflict(saga!, rule);

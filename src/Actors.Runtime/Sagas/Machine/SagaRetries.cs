@@ -10,18 +10,20 @@ internal static class SagaRetries
     private const int NotedAttempts = 5;
 
     /// <summary>
-    /// Counts from 1 again if a retried refusal follows another kind of failure. Otherwise an outage would use up the few attempts of the
-    /// refusal. Attempts that the definition declares count every failure.
+    /// Whether a request may be sent again. If the definition declares no attempts, those of a retried refusal count from the last failure
+    /// of another kind. Otherwise an outage would use them up.
     /// </summary>
-    public static FailedAttempt Recount(DecisionContext context, FailedAttempt failed)
+    public static bool HasAttemptsLeft(SagaState saga, SagaPlan plan, FailedAttempt failed)
     {
-        var step = context.Plan.Steps[failed.Attempt.Step];
-        var retry = failed.Attempt.Undo ? step.UndoRetry : step.Retry;
-        if (!context.Plan.HasSafeDefaults || retry.DeclaresAttempts) return failed;
-        if (!retry.RetriedCodes.Contains(failed.Failure.Code)) return failed;
+        var retry = SagaDelays.RetryOf(plan, failed);
+        var countsRefusals = plan.HasSafeDefaults && !retry.DeclaresAttempts && retry.RetriedCodes.Contains(failed.Failure.Code);
+        if (!countsRefusals) return failed.Attempt.Number < retry.Attempts;
 
-        var followsOther = context.Saga?.LastError is { } last && !retry.RetriedCodes.Contains(last.Code);
-        return followsOther ? failed with { Attempt = failed.Attempt with { Number = 1 } } : failed;
+        // The history has each attempt whose code differs from the one before. A signal that arrives between two does not part them.
+        var calls = Enumerable.Reverse(saga.History).Where(entry => entry.Op != "signal");
+        var refusals = calls.TakeWhile(entry => entry.Code is { } code && retry.RetriedCodes.Contains(code));
+        var first = refusals.LastOrDefault()?.Attempt ?? failed.Attempt.Number;
+        return failed.Attempt.Number - first + 1 < retry.Attempts;
     }
 
     /// <summary>Sends the failed requests of a round again, after the longest of their delays.</summary>

@@ -19,8 +19,7 @@ internal static class SagaStepMachine
     /// <param name="jitter">A random number from 0 to 1, which shortens a delay by up to a half.</param>
     public static SagaDecision Failed(DecisionContext context, IReadOnlyList<FailedAttempt> failures, double jitter)
     {
-        var counted = failures.Select(failed => SagaRetries.Recount(context, failed));
-        var round = counted.Where(failed => MoveOf(failed) is not (SagaMove.Ignore or SagaMove.EndDoubt)).ToList();
+        var round = failures.Where(failed => MoveOf(failed) is not (SagaMove.Ignore or SagaMove.EndDoubt)).ToList();
         if (round.Count == 0) return context.Ignore();
 
         var saga = context.Saga!;

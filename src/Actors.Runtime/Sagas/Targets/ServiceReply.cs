@@ -112,7 +112,8 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     {
         if (reply.IsUnsent) return Refuse(new Refusal(ActorsErrorCode.Unavailable, reply.Text));
         var readsCodes = _request.RefusalCodePath is not null || _request.DoneCodePath is not null;
-        var needsOnlyStatus = _attempt.ResultUse == ResultUse.Discarded && !readsCodes;
+        var readsUsualCode = options.HasSafeDefaults && _request.RefusedCodes.Count > 0;
+        var needsOnlyStatus = _attempt.ResultUse == ResultUse.Discarded && !readsCodes && !readsUsualCode;
         if (reply.IsSuccess && IsDone && needsOnlyStatus) return Done("null");
         if (IsInterrupted) return ReadInterrupted();
         if (reply.Status != 409 && IsAboutKey) return ReadReusedKey();
@@ -181,7 +182,8 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     private CommandReply.Refused ReadReusedKey()
     {
         const string Remedy = "It seems to have this key from a request with another body. "
-            + "If it has executed that one, use 'mark-done'. If not, use 'retry' with notExecuted.";
+            + "If it has executed that one, use 'mark-done'. If not, use 'retry' with notExecuted. "
+            + "If the saga compensates, undo an executed step by hand first.";
         return Refuse(Doubt(SagaErrorCodes.RequestChanged, $"{Explain()} {Remedy}").With(NeedsOperatorFact, "true"));
     }
 

@@ -99,8 +99,10 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
         if (command.KeyLifetime is { } declared) return declared;
         if (!Blueprint.Plan.HasSafeDefaults || !HasOutsideKey(command)) return null;
 
-        // A service that may work on a request for days knows its key for as long.
-        return UsualKeyLifetime + (command.Http?.InProgressMax / UsableShare ?? TimeSpan.Zero);
+        // A service that works on a request knows its key for as long as it may work.
+        var isInProgress = State.InProgressSince?.ContainsKey(Step.Name) is true;
+        if (!isInProgress || command.Http?.InProgressMax is not { } working) return UsualKeyLifetime;
+        return UsualKeyLifetime + (working / UsableShare);
     }
 
     /// <summary>Whether the service may have forgotten the request's key. A tenth of its lifetime is the margin for late calls.</summary>

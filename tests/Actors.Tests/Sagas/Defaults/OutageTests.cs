@@ -38,7 +38,9 @@ public sealed class OutageTests(SafeHost host)
             Assert.Equal(SagaStatus.Completed, (await host.PassUntilAsync(order, Minutes, one => one.IsFinal)).Status);
         }
 
-        Assert.Equal(50, till.Paths.Count(path => path == "/ship"));
+        // A jump of the clock can make a request time out, which is then repeated with its key.
+        var shipments = till.Service.Requests.Where(request => request.Path == "/ship");
+        Assert.Equal(50, shipments.DistinctBy(request => request.Headers["Idempotency-Key"]).Count());
         Assert.DoesNotContain("/refund", till.Paths);
     }
 
@@ -128,8 +130,10 @@ public sealed class OutageTests(SafeHost host)
             host, "{'name':'pay','class':'pivot','do':{'url':'SERVICE/pay','inProgressMaxSeconds':259200},'timeoutSeconds':60}");
         var end = host.Now + TimeSpan.FromDays(2);
         till.Service.Answer = (_, http) => ServiceSaga.ReplyAsync(http, host.Now < end ? 202 : 200, "{}");
+        var saga = await till.StartAsync();
+        await ServiceSaga.UntilAsync(saga, one => one.Error?.Code == SagaErrorCodes.UnderWay);
 
-        var found = await host.PassUntilAsync(await till.StartAsync(), TimeSpan.FromHours(12), one => one.Status != SagaStatus.Running);
+        var found = await host.PassUntilAsync(saga, TimeSpan.FromHours(12), one => one.Status != SagaStatus.Running);
 
         Assert.Equal(SagaStatus.Completed, found.Status);
     }
