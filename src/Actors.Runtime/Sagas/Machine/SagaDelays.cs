@@ -1,6 +1,6 @@
 namespace Actors.Sagas;
 
-/// <summary>How long a saga waits between two attempts, and whether it waits in memory.</summary>
+/// <summary>Whether a saga makes another attempt, how long it waits before it, and whether it waits in memory.</summary>
 internal static class SagaDelays
 {
     /// <summary>The shortest delay that is stored. It belongs to no activation: a sweeper finds the saga when the delay ends.</summary>
@@ -19,6 +19,23 @@ internal static class SagaDelays
 
         var isForOtherFailures = !retry.RetriedCodes.IsEmpty && !retry.RetriedCodes.Contains(failed.Failure.Code);
         return isForOtherFailures ? DefaultRetries.Outage : retry;
+    }
+
+    /// <summary>
+    /// Whether a request may be sent again. If the definition declares no attempts, those of a retried refusal count from the last failure
+    /// of another kind. Otherwise an outage would use them up.
+    /// </summary>
+    internal static bool HasAttemptsLeft(SagaState saga, SagaPlan plan, FailedAttempt failed)
+    {
+        var retry = RetryOf(plan, failed);
+        var countsRefusals = plan.HasSafeDefaults && !retry.DeclaresAttempts && retry.RetriedCodes.Contains(failed.Failure.Code);
+        if (!countsRefusals) return failed.Attempt.Number < retry.Attempts;
+
+        // The history has each attempt whose code differs from the one before. A signal that arrives between two does not part them.
+        var calls = Enumerable.Reverse(saga.History).Where(entry => entry.Op != "signal");
+        var refusals = calls.TakeWhile(entry => entry.Code is { } code && retry.RetriedCodes.Contains(code));
+        var first = refusals.LastOrDefault()?.Attempt ?? failed.Attempt.Number;
+        return failed.Attempt.Number - first + 1 < retry.Attempts;
     }
 
     /// <summary>The delay before the same request is sent again.</summary>

@@ -9,23 +9,6 @@ internal static class SagaRetries
     /// <summary>Even if the delays are short, an attempt is in the history if it has a new code, or a multiple of this number.</summary>
     private const int NotedAttempts = 5;
 
-    /// <summary>
-    /// Whether a request may be sent again. If the definition declares no attempts, those of a retried refusal count from the last failure
-    /// of another kind. Otherwise an outage would use them up.
-    /// </summary>
-    public static bool HasAttemptsLeft(SagaState saga, SagaPlan plan, FailedAttempt failed)
-    {
-        var retry = SagaDelays.RetryOf(plan, failed);
-        var countsRefusals = plan.HasSafeDefaults && !retry.DeclaresAttempts && retry.RetriedCodes.Contains(failed.Failure.Code);
-        if (!countsRefusals) return failed.Attempt.Number < retry.Attempts;
-
-        // The history has each attempt whose code differs from the one before. A signal that arrives between two does not part them.
-        var calls = Enumerable.Reverse(saga.History).Where(entry => entry.Op != "signal");
-        var refusals = calls.TakeWhile(entry => entry.Code is { } code && retry.RetriedCodes.Contains(code));
-        var first = refusals.LastOrDefault()?.Attempt ?? failed.Attempt.Number;
-        return failed.Attempt.Number - first + 1 < retry.Attempts;
-    }
-
     /// <summary>Sends the failed requests of a round again, after the longest of their delays.</summary>
     public static SagaDecision Repeat(DecisionContext context, SagaState saga, List<FailedAttempt> round, double jitter)
     {

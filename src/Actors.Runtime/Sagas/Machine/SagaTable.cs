@@ -82,7 +82,7 @@ internal static class SagaTable
 
         bool ContinuesOn(Failed refusal) => !attempt.Undo && step.ContinueOn?.Contains(refusal.Code) is true;
 
-        bool HasAttemptsLeft(Failed failure) => SagaRetries.HasAttemptsLeft(saga!, plan, new FailedAttempt(attempt, failure));
+        bool HasAttemptsLeft(Failed failure) => SagaDelays.HasAttemptsLeft(saga!, plan, new FailedAttempt(attempt, failure));
     }
 
     /// <summary>Returns the error with which an incident makes the saga stuck; null if the saga goes on.</summary>
