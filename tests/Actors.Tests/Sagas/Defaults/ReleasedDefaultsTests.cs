@@ -9,7 +9,7 @@ using static Actors.Tests.Sagas.Till;
 
 namespace Actors.Tests.Sagas;
 
-/// <summary>A program that selects no defaults keeps the released ones, and is told of the others.</summary>
+/// <summary>A program that selects no defaults keeps the released ones, and its log names the new ones.</summary>
 [Collection(nameof(ScriptedHost))]
 public sealed class ReleasedDefaultsTests(ScriptedHost host)
 {
