@@ -24,7 +24,7 @@ public static class ActorsModelBuilderExtensions
         table.Property(message => message.Id).HasColumnName("id").ValueGeneratedNever();
         table.Property(message => message.Follows).HasColumnName("follows");
         table.Property(message => message.Target).HasColumnName("target").HasMaxLength(TargetLengthMax);
-        table.Property(message => message.Type).HasColumnName("type").HasConversion<int>();
+        table.Property(message => message.TypeNumber).HasColumnName("type");
         table.Property(message => message.Name).HasColumnName("name").Metadata.SetMaxLength(-1);
         table.Property(message => message.Body).HasColumnName("body").Metadata.SetMaxLength(-1);
         table.Property(message => message.Tags).HasColumnName("tags").Metadata.SetMaxLength(-1);

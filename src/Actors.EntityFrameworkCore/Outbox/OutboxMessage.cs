@@ -28,7 +28,15 @@ public class OutboxMessage
     /// <summary>The message before it, to the same target and in the same save. EF Core inserts those in any order.</summary>
     internal Guid? Follows { get; set; }
 
-    internal MessageType Type { get; set; }
+    /// <summary>Not mapped. A query must use <see cref="TypeNumber"/>.</summary>
+    internal MessageType Type
+    {
+        get => (MessageType)TypeNumber;
+        set => TypeNumber = (int)value;
+    }
+
+    /// <summary>A compiled model names each mapped type in the application's source, where an internal enum is inaccessible.</summary>
+    internal int TypeNumber { get; set; }
 
     internal string Body { get; set; } = "";
 

@@ -64,7 +64,7 @@ internal sealed class OutboxTable(IServiceScopeFactory scopes, Func<IServiceProv
 
             // A signal that was saved before its saga's start would otherwise block that start.
             var ordered = target.StartsWith(Sagas.SagaKeys.KindPrefix, StringComparison.Ordinal)
-                ? ready.OrderBy(row => row.Type == MessageType.Start ? 0 : 1).ThenBy(row => row.Sequence)
+                ? ready.OrderBy(row => row.TypeNumber == (int)MessageType.Start ? 0 : 1).ThenBy(row => row.Sequence)
                 : ready.OrderBy(row => row.Sequence);
             return ordered.FirstOrDefaultAsync(cancellationToken);
         },
