@@ -6,8 +6,10 @@ namespace Orders;
 [Saga("fulfil")]
 public sealed class Fulfil : SagaDefinition<FulfilInput>
 {
+    public static readonly SagaSignal<Payment> Paid = new("paid");
+
     protected override void Build(SagaBuilder<FulfilInput> saga) => saga
-        .WaitFor<Payment>("paid", TimeSpan.FromDays(1))
+        .WaitFor(Paid, TimeSpan.FromDays(1))
         .Pivot("ship", step => step.Do<OrdersDb>((db, x, cancel) => db.ExecuteOnceAsync(x.Invocation, () => db.ShipAsync(x.Id), cancel)));
 }
 

@@ -24,7 +24,14 @@ app.MapPost("/orders", async (Order order, OrdersDb db) =>
 
 app.MapPost("/orders/{id}/payment", async (string id, Payment payment, OrdersDb db) =>
 {
-    db.SignalSaga<Fulfil>(id, "paid", payment);
+    db.SignalSaga<Fulfil>(id, Fulfil.Paid, payment);
+    await db.SaveChangesAsync();
+    return Results.Accepted();
+});
+
+app.MapDelete("/orders/{id}", async (string id, OrdersDb db) =>
+{
+    db.CancelSaga<Fulfil>(id, "The customer has cancelled.");
     await db.SaveChangesAsync();
     return Results.Accepted();
 });

@@ -5,6 +5,8 @@ namespace Actors.Commands;
 /// </summary>
 internal interface ILocalTargets
 {
+    Refusal? CheckSaga(string definition);
+
     Refusal? CheckStart(string definition, string id, string input);
 
     Refusal? CheckSignal(string definition, string name, string payload);

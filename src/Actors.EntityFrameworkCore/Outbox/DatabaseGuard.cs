@@ -7,13 +7,15 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>Checks before the commands of a save with messages that the relay reads the same table.</summary>
 internal sealed class DatabaseGuard(OutboxWriter writer, RelayDatabase database) : DbCommandInterceptor
 {
+    internal OutboxWriter Writer => writer;
+
     public override InterceptionResult<DbDataReader> ReaderExecuting(
         DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result)
     {
         if (FindUnchecked(eventData) is not { } context) return result;
 
         database.RequireSame(context);
-        writer.UnsavedOf(context).IsDatabaseChecked = true;
+        MarkChecked(context);
         return result;
     }
 
@@ -26,13 +28,20 @@ internal sealed class DatabaseGuard(OutboxWriter writer, RelayDatabase database)
         if (FindUnchecked(eventData) is not { } context) return result;
 
         await database.RequireSameAsync(context, cancellationToken).ConfigureAwait(false);
-        writer.UnsavedOf(context).IsDatabaseChecked = true;
+        MarkChecked(context);
         return result;
     }
 
-    private DbContext? FindUnchecked(CommandEventData command)
+    private static void MarkChecked(DbContext context)
+    {
+        var unsaved = ContextEvents.Find(context)!.Unsaved;
+        unsaved.IsDatabaseChecked = true;
+        unsaved.ChangesRows = MessageNumbering.IsNeeded(context);
+    }
+
+    private static DbContext? FindUnchecked(CommandEventData command)
     {
         if (command is not { CommandSource: CommandSource.SaveChanges, Context: { } context }) return null;
-        return writer.UnsavedOf(context) is { IsDatabaseChecked: false, HasAny: true } ? context : null;
+        return ContextEvents.Find(context)?.Unsaved is { IsDatabaseChecked: false, HasAny: true } ? context : null;
     }
 }

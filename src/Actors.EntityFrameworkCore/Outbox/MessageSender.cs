@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Actors.Calls;
 using Actors.Commands;
 using Actors.Sagas;
@@ -14,6 +13,8 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
 
     private static readonly TimeSpan SagaRetentionMin = TimeSpan.FromDays(1);
 
+    private readonly SagaMessageSender _sagaMessages = new(sagas);
+
     /// <summary>Returns null if the message has taken effect, now or earlier.</summary>
     internal async Task<Failure?> SendAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
@@ -21,8 +22,7 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
         try
         {
             if (await MayBeForgottenAsync(message, cancellationToken).ConfigureAwait(false)) return Failure.TooOld;
-            var refusal = await CallAsync(message, cancellationToken).ConfigureAwait(false);
-            return refusal is null ? null : Failure.Of(refusal);
+            return await CallAsync(message, cancellationToken).ConfigureAwait(false);
         }
         catch (ActorsException exception)
         {
@@ -35,29 +35,16 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
         }
     }
 
-    private static string DefinitionOf(OutboxMessage message) => message.Kind[SagaKeys.KindPrefix.Length..];
-
-    private async Task<Refusal?> CallAsync(OutboxMessage message, CancellationToken cancellationToken)
+    private Task<Failure?> CallAsync(OutboxMessage message, CancellationToken cancellationToken) => message.Type switch
     {
-        switch (message.Type)
-        {
-            case MessageType.Start:
-                var tags = JsonSerializer.Deserialize<string[]>(message.Tags ?? "[]");
-                await sagas.StartAsync(DefinitionOf(message), message.Key, message.Body, tags, cancellationToken).ConfigureAwait(false);
-                return null;
-            case MessageType.Signal:
-                var signal = new SignalSaga(message.Name, message.Body);
-                var saga = sagas.Get(DefinitionOf(message), message.Key);
-                await saga.InvokeAsync((grain, attempt) => grain.SignalAsync(signal, attempt), cancellationToken).ConfigureAwait(false);
-                return null;
-            case MessageType.Command:
-                return await ExecuteAsync(message, cancellationToken).ConfigureAwait(false);
-            default:
-                return new Refusal(ActorsErrorCode.InvalidRequest, "A later release has saved this message. Update this application.");
-        }
-    }
+        MessageType.Start or MessageType.DroppableStart => _sagaMessages.StartAsync(message, cancellationToken),
+        MessageType.Signal or MessageType.DroppableSignal => _sagaMessages.SignalAsync(message, cancellationToken),
+        MessageType.Cancel or MessageType.DroppableCancel => _sagaMessages.CancelAsync(message, cancellationToken),
+        MessageType.Command => ExecuteAsync(message, cancellationToken),
+        _ => Task.FromResult<Failure?>(Failure.OfLaterRelease),
+    };
 
-    private async Task<Refusal?> ExecuteAsync(OutboxMessage message, CancellationToken cancellationToken)
+    private async Task<Failure?> ExecuteAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
         var call = DurableCommand.ForOutbox(message.Name, message.Body, message.Id, DateTimeOffset.FromUnixTimeMilliseconds(message.Since));
         var entity = calls.Grain<ICommandGrain>(message.Kind, message.Key);
@@ -66,7 +53,8 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
         {
             // The command has taken effect, and a purge has erased its reply.
             CommandOutcome.Purged { Refusal.Reason: not Failure.TargetPurgedCode } => null,
-            CommandOutcome.Refused refused => refused.Refusal,
+            CommandOutcome.Refused { Refusal.Code: ActorsErrorCode.RequestIdReused } => Failure.OtherData,
+            CommandOutcome.Refused refused => Failure.Of(refused.Refusal),
             _ => null,
         };
     }
@@ -80,29 +68,6 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
 
         // A saga is its own receipt.
         var definitions = await sagas.ListDefinitionsAsync(cancellationToken).ConfigureAwait(false);
-        return definitions.Any(definition => definition.Plan.Definition == DefinitionOf(message) && age > definition.Plan.Retention);
+        return definitions.Any(definition => definition.Plan.Definition == message.Definition && age > definition.Plan.Retention);
     }
-}
-
-/// <summary>Why an attempt has failed.</summary>
-internal sealed record Failure(string Code, string Detail)
-{
-    internal const string TargetPurgedCode = "target-purged";
-
-    private const int DetailLengthMax = 1000;
-
-    internal static Failure TooOld { get; } = new(
-        "message-too-old",
-        "The target may have forgotten an earlier attempt, so no more are made. "
-        + "Drop the message if it has taken effect, or else retry it.");
-
-    /// <summary>The exception behind the failure, for the log; null if the target has refused the message.</summary>
-    internal Exception? Thrown { get; init; }
-
-    internal static Failure Of(Refusal refusal)
-        => new(Storable(refusal.Reason ?? WireNames.Of(refusal.Code)), Storable(refusal.Explanation));
-
-    /// <summary>The text comes from the application's handlers, and PostgreSQL takes no null character and no half of a pair.</summary>
-    private static string Storable(string text)
-        => string.Concat(text.Replace('\0', ' ').EnumerateRunes().Take(DetailLengthMax));
 }

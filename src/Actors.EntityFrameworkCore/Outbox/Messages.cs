@@ -10,25 +10,43 @@ internal static class Messages
     /// <summary>The size of an entity's state.</summary>
     private const int CommandLengthMax = 1024 * 1024;
 
-    internal static OutboxMessage Start(string definition, string id, string input, IEnumerable<string>? tags)
+    internal static OutboxMessage Start(string definition, string id, string input, IEnumerable<string>? tags, bool isDroppable)
     {
         string[] listed = [.. tags ?? []];
         Require(SagaRules.ValidateTags(listed));
         RequireJson("input", input, SagaRules.InputLengthMax);
         return new OutboxMessage
         {
-            Type = MessageType.Start,
+            Type = isDroppable ? MessageType.DroppableStart : MessageType.Start,
             Target = TargetOfSaga(definition, id),
             Body = input,
             Tags = listed.Length == 0 ? null : JsonSerializer.Serialize(listed),
         };
     }
 
-    internal static OutboxMessage Signal(string definition, string id, string name, string payload)
+    internal static OutboxMessage Signal(string definition, string id, string name, string payload, bool isDroppable)
     {
         Require(Names.Validate("signal name", name));
         RequireJson("payload", payload, SagaRules.InputLengthMax);
-        return new OutboxMessage { Type = MessageType.Signal, Target = TargetOfSaga(definition, id), Name = name, Body = payload };
+        return new OutboxMessage
+        {
+            Type = isDroppable ? MessageType.DroppableSignal : MessageType.Signal,
+            Target = TargetOfSaga(definition, id),
+            Name = name,
+            Body = payload,
+        };
+    }
+
+    internal static OutboxMessage Cancel(string definition, string id, string? reason, bool isDroppable)
+    {
+        Require(SagaRules.Validate(new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = "any", Reason = reason }));
+        return new OutboxMessage
+        {
+            Type = isDroppable ? MessageType.DroppableCancel : MessageType.Cancel,
+            Target = TargetOfSaga(definition, id),
+            Name = "cancel",
+            Body = JsonSerializer.Serialize(reason),
+        };
     }
 
     internal static OutboxMessage Command(string kind, string id, string name, string body)

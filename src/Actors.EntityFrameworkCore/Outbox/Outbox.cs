@@ -25,7 +25,10 @@ public sealed partial class Outbox<TContext>
         _logger = logger;
     }
 
-    /// <summary>Returns the messages whose last attempt has failed, oldest first. Each blocks the later ones to its target.</summary>
+    /// <summary>
+    /// Returns the messages whose last attempt has failed, oldest first. Each blocks the later ones to its target, unless it was refused
+    /// for good.
+    /// </summary>
     /// <param name="limit">How many to return, 1 to 1,000.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public async Task<IReadOnlyList<OutboxMessage>> ListFailedAsync(int limit = 100, CancellationToken cancellationToken = default)
@@ -36,16 +39,20 @@ public sealed partial class Outbox<TContext>
     }
 
     /// <summary>
-    /// Makes a failed message due now. After <c>message-too-old</c> or <c>target-purged</c>, it is then delivered as if it were new.
+    /// Makes a failed message due now. After <c>message-too-old</c>, <c>target-purged</c> or <c>request-id-reused</c>, it is then delivered
+    /// as if it were new.
     /// </summary>
     /// <returns>False if no failed message has this id, such as one that was delivered meanwhile.</returns>
     public async Task<bool> RetryAsync(Guid id, CancellationToken cancellationToken = default)
     {
         if (await _table.FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is not { } message) return false;
 
+        var now = _time.GetUtcNow();
         var isRenewed = message.ErrorCode == Failure.TooOld.Code || message.ErrorCode == Failure.TargetPurgedCode;
-        var since = isRenewed ? _time.GetUtcNow().ToUnixTimeMilliseconds() : message.Since;
-        await _table.RetryAsync(id, since, cancellationToken).ConfigureAwait(false);
+        var since = isRenewed ? now.ToUnixTimeMilliseconds() : message.Since;
+        var requestId = message.ErrorCode == Failure.OtherData.Code ? Guid.CreateVersion7() : message.Id;
+        var change = new MessageChange { Retried = (requestId, since), DueAt = (now + OutboxRelay.SweepPeriod).ToUnixTimeMilliseconds() };
+        await _table.RetryAsync(message, change, cancellationToken).ConfigureAwait(false);
         await WakeAsync(message.Target, cancellationToken).ConfigureAwait(false);
         return true;
     }
@@ -58,7 +65,7 @@ public sealed partial class Outbox<TContext>
     {
         if (await _table.FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is not { } message) return false;
 
-        await _table.DeleteAsync(id, cancellationToken).ConfigureAwait(false);
+        await _table.DropAsync(message, cancellationToken).ConfigureAwait(false);
         _instruments.Count("dropped");
         LogDropped(_logger, id, message.Target, message.ErrorCode);
         await WakeAsync(message.Target, cancellationToken).ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Actors.Commands;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;
@@ -9,6 +10,9 @@ internal sealed partial class OutboxCourier(
 {
     private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5));
 
+    /// <summary>A saga that does not exist has expired, or has not started yet. After this time, a message to it counts as late.</summary>
+    private static readonly TimeSpan WaitForStart = TimeSpan.FromHours(1);
+
     internal async Task<Delivery> DeliverNextAsync(string target, CancellationToken cancellationToken)
     {
         if (await table.ReadHeadAsync(target, cancellationToken).ConfigureAwait(false) is not { } message) return Delivery.NoneDue;
@@ -18,18 +22,41 @@ internal sealed partial class OutboxCourier(
             return Delivery.NoneDue;
         }
 
-        if (await SendAsync(message, cancellationToken).ConfigureAwait(false) is not { } failure)
+        var failure = await SendAsync(message, cancellationToken).ConfigureAwait(false);
+        if (failure is not null && !MayDrop(message, failure))
         {
-            await table.DeleteAsync(message.Id, cancellationToken).ConfigureAwait(false);
-            instruments.Count("delivered");
-            return Delivery.Succeeded;
+            return await FailAsync(message, failure, cancellationToken).ConfigureAwait(false);
         }
 
+        await table.DeleteAsync(message, cancellationToken).ConfigureAwait(false);
+        instruments.Count(failure is null ? "delivered" : "dropped");
+        if (failure is not null) LogDropped(logger, message.Id, message.Target, failure.Code);
+        return Delivery.Ended;
+    }
+
+    private bool MayDrop(OutboxMessage message, Failure failure)
+    {
+        if (!message.IsDroppable) return false;
+        if (message.IsStart) return failure.Code == Failure.IdTaken.Code;
+        if (failure.IsFinal) return true;
+
+        var age = time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(message.Since);
+        return failure.Code == WireNames.Of(ActorsErrorCode.NotFound) && age >= WaitForStart;
+    }
+
+    private async Task<Delivery> FailAsync(OutboxMessage message, Failure failure, CancellationToken cancellationToken)
+    {
         instruments.Count("failed");
+        var next = (time.GetUtcNow() + Retries.After(message.Attempts + 1, Random.Shared.NextDouble())).ToUnixTimeMilliseconds();
+        var isStored = await table.FailAsync(message, failure, next, cancellationToken).ConfigureAwait(false);
+        if (failure.IsFinal)
+        {
+            if (isStored) LogRefused(logger, message.Id, message.Target, failure.Code);
+            return Delivery.Ended;
+        }
+
         if (failure.Code != message.ErrorCode) LogFailed(logger, failure.Thrown, message.Id, message.Target, failure.Code);
-        var next = time.GetUtcNow() + Retries.After(message.Attempts + 1, Random.Shared.NextDouble());
-        await table.FailAsync(message, failure, next.ToUnixTimeMilliseconds(), cancellationToken).ConfigureAwait(false);
-        await table.SetDueAsync(target, next.ToUnixTimeMilliseconds(), cancellationToken).ConfigureAwait(false);
+        await table.SetDueAsync(message.Target, next, cancellationToken).ConfigureAwait(false);
         return Delivery.Failed;
     }
 
@@ -45,6 +72,16 @@ internal sealed partial class OutboxCourier(
         Level = LogLevel.Warning,
         Message = "The outbox message {MessageId} to {Target} has failed with '{Code}'. Later messages to that target wait for it.")]
     private static partial void LogFailed(ILogger logger, Exception? exception, Guid messageId, string target, string code);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The outbox message {MessageId} to {Target} was refused with '{Code}'. It stays listed as failed until you drop it.")]
+    private static partial void LogRefused(ILogger logger, Guid messageId, string target, string code);
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "The outbox message {MessageId} to {Target} was dropped after '{Code}', as its sender has allowed.")]
+    private static partial void LogDropped(ILogger logger, Guid messageId, string target, string code);
 }
 
 /// <summary>What became of a target's next message.</summary>
@@ -52,6 +89,8 @@ internal enum Delivery
 {
     Unknown = 0,
     NoneDue = 1,
-    Succeeded = 2,
+
+    /// <summary>It was delivered, dropped or set aside, so the next one can follow.</summary>
+    Ended = 2,
     Failed = 3,
 }

@@ -27,7 +27,8 @@ internal sealed class OutboxHealthCheck(OutboxTable table, TimeProvider time) : 
         var data = new Dictionary<string, object> { ["pending"] = census.Pending, ["failed"] = census.Failed };
         if (census.Failed > 0)
         {
-            var failed = $"{census.Failed} of the outbox's messages have failed. Outbox.ListFailedAsync says why. Retry or drop them.";
+            var failed = $"{census.Failed} of the outbox's messages have failed. "
+                + "The console and 'actors outbox list' say why. Retry or drop them.";
             return new HealthCheckResult(unwell, failed, data: data);
         }
 

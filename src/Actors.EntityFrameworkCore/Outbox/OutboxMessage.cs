@@ -1,16 +1,19 @@
 namespace Actors.EntityFrameworkCore;
 
-/// <summary>A start, a signal or a command that was saved with the application's rows, and is not delivered yet.</summary>
+/// <summary>A start, a signal, a cancellation or a command that was saved with the application's rows, and is not delivered yet.</summary>
 /// <remarks>The class is not sealed, so that contexts with lazy-loading proxies accept it.</remarks>
 public class OutboxMessage
 {
+    /// <summary>The due time of a message that is set aside for an operator. Later messages pass it.</summary>
+    internal const long Never = long.MaxValue;
+
     /// <summary>Identifies the message, and its request to the target.</summary>
     public Guid Id { get; internal set; }
 
     /// <summary>The saga or entity, such as <c>saga/place-order/o-1</c> or <c>entity/stock/apple</c>.</summary>
     public string Target { get; internal set; } = "";
 
-    /// <summary>The name of the command or signal. Empty for a start.</summary>
+    /// <summary>The name of the command or signal. Empty for a start, and <c>cancel</c> for a cancellation.</summary>
     public string Name { get; internal set; } = "";
 
     /// <summary>How many attempts have failed.</summary>
@@ -38,6 +41,7 @@ public class OutboxMessage
     /// <summary>A compiled model names each mapped type in the application's source, where an internal enum is inaccessible.</summary>
     internal int TypeNumber { get; set; }
 
+    /// <summary>The command, the input, the payload, or the reason of a cancellation, as JSON text.</summary>
     internal string Body { get; set; } = "";
 
     /// <summary>The tags of a start, as a JSON array.</summary>
@@ -56,9 +60,27 @@ public class OutboxMessage
     /// <summary>After a failure, when the next attempt is made.</summary>
     internal long? RetryAt { get; set; }
 
+    /// <summary>The commit of its save, while the sender holds the message. It is not stored.</summary>
+    internal CommitOutcome? Commit { get; set; }
+
+    internal bool IsCommitted => Commit is { HasSucceeded: true };
+
+    internal bool IsStart => Type is MessageType.Start or MessageType.DroppableStart;
+
+    /// <summary>Whether the sender has said that the message may be dropped if it is late or repeated.</summary>
+    internal bool IsDroppable => Type is MessageType.DroppableStart or MessageType.DroppableSignal or MessageType.DroppableCancel;
+
     internal string Kind => Target[..Target.LastIndexOf('/')];
 
     internal string Key => Target[(Target.LastIndexOf('/') + 1)..];
+
+    internal string Definition => Kind[Sagas.SagaKeys.KindPrefix.Length..];
+
+    internal OutboxMessage Copy() => (OutboxMessage)MemberwiseClone();
+
+    internal bool IsLike(OutboxMessage other) => (Target, Type, Name) == (other.Target, other.Type, other.Name);
+
+    internal bool HasSameData(OutboxMessage other) => IsLike(other) && Body == other.Body;
 }
 
 /// <summary>The numbers are stored.</summary>
@@ -68,4 +90,8 @@ internal enum MessageType
     Start = 1,
     Signal = 2,
     Command = 3,
+    Cancel = 4,
+    DroppableStart = 5,
+    DroppableSignal = 6,
+    DroppableCancel = 7,
 }

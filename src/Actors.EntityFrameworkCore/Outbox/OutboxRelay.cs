@@ -7,7 +7,8 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>Works through the targets that commits have named, and sweeps the table for those that nobody works on.</summary>
 internal sealed partial class OutboxRelay(
     OutboxTable table,
-    RelayDatabase database,
+    OutboxDatabase database,
+    RelayDatabase place,
     TargetQueue queue,
     OutboxCourier courier,
     OutboxInstruments instruments,
@@ -33,7 +34,7 @@ internal sealed partial class OutboxRelay(
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
-        table.RequireUsable();
+        database.RequireUsable();
         return Task.CompletedTask;
     }
 
@@ -95,7 +96,7 @@ internal sealed partial class OutboxRelay(
     {
         for (var sent = 0; sent < MessagesPerTurn; sent++)
         {
-            if (await courier.DeliverNextAsync(target, stopping).ConfigureAwait(false) != Delivery.Succeeded) return false;
+            if (await courier.DeliverNextAsync(target, stopping).ConfigureAwait(false) != Delivery.Ended) return false;
         }
 
         return true;
@@ -141,7 +142,7 @@ internal sealed partial class OutboxRelay(
     private async Task<bool> MeasureAsync(CancellationToken stopping)
     {
         instruments.Census = null;
-        await database.PlaceAsync().WaitAsync(stopping).ConfigureAwait(false);
+        await place.PlaceAsync().WaitAsync(stopping).ConfigureAwait(false);
         instruments.Census = await table.CountAsync(stopping).ConfigureAwait(false);
         _lastError = null;
         return true;

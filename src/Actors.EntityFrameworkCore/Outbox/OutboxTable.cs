@@ -1,176 +1,103 @@
-using System.Globalization;
 using Actors.Hosting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.EntityFrameworkCore;
 
-/// <summary>Reads and changes the outbox of one type of context, each time through a new context.</summary>
-/// <param name="scopes">The application's services.</param>
-/// <param name="contextOf">Returns a context that its scope disposes.</param>
-internal sealed class OutboxTable(IServiceScopeFactory scopes, Func<IServiceProvider, DbContext> contextOf) : IDisposable
+/// <summary>Reads and changes the outbox of one type of context.</summary>
+internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
 {
-    /// <summary>The application needs the rest of its pool.</summary>
-    private const int ConnectionsMax = 4;
+    private const long Never = OutboxMessage.Never;
 
-    private readonly SemaphoreSlim _connections = new(ConnectionsMax);
+    private readonly DatabaseRows _stored = new(database);
 
-    public void Dispose() => _connections.Dispose();
+    private IMessageRows Rows => database.Reach == DatabaseReach.OwnConnections ? _stored : memory;
 
     internal static IEntityType RequireInModel(DbContext context) => context.Model.FindEntityType(typeof(OutboxMessage))
         ?? throw new ActorsSetupException(
             $"The model of {context.GetType().Name} has no outbox. "
             + "Call modelBuilder.AddActorsOutbox() in OnModelCreating, and add a migration.");
 
-    /// <summary>Checks what needs no connection.</summary>
-    internal void RequireUsable()
-    {
-        using var one = scopes.CreateScope();
-        using var other = scopes.CreateScope();
-        var context = contextOf(one.ServiceProvider);
-        RequireInModel(context);
-        OutboxWriter.Of(context);
-        if (context.Database.IsRelational() && !SharesConnection(context, contextOf(other.ServiceProvider))) return;
+    internal Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken) => Rows.HasDueAsync(due, cancellationToken);
 
-        throw new ActorsSetupException(
-            $"The outbox of {context.GetType().Name} needs a relational database, and connections of its own, so that it reads only what "
-            + "is committed. Configure the context with a connection string. In a test, use SQLite with a temporary file.");
-    }
+    internal Task<OutboxCensus> CountAsync(CancellationToken cancellationToken) => Rows.CountAsync(cancellationToken);
 
-    internal async Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken)
-    {
-        const string DueAt = nameof(OutboxMessage.DueAt);
-        var times = await AggregateAsync([("MIN", DueAt), ("MAX", DueAt)], cancellationToken).ConfigureAwait(false);
-        return times.OfType<long>().Any(due.Contains);
-    }
-
-    internal Task<List<string>> ListDueTargetsAsync(DueRange due, int limit, CancellationToken cancellationToken) => UseAsync(
-        (_, rows) => Due(rows, due).OrderBy(row => row.DueAt).Select(row => row.Target).Take(limit).ToListAsync(cancellationToken),
+    internal Task<List<string>> ListDueTargetsAsync(DueRange due, int limit, CancellationToken cancellationToken) => Rows.ReadAsync(
+        rows => rows.Where(row => row.DueAt <= due.Now || (row.DueAt > due.Horizon && row.DueAt < Never))
+            .OrderBy(row => row.DueAt)
+            .Select(row => row.Target)
+            .Take(limit),
         cancellationToken);
 
     /// <summary>Keeps the sweeps of other processes from these targets for a while. It only saves work.</summary>
-    internal Task ClaimAsync(List<string> targets, DueRange due, long until, CancellationToken cancellationToken) => UseAsync(
-        (_, rows) => Due(rows, due)
-            .Where(row => targets.Contains(row.Target))
-            .ExecuteUpdateAsync(set => set.SetProperty(row => row.DueAt, until), cancellationToken),
+    internal Task ClaimAsync(List<string> targets, DueRange due, long until, CancellationToken cancellationToken) => Rows.UpdateAsync(
+        row => targets.Contains(row.Target) && (row.DueAt <= due.Now || (row.DueAt > due.Horizon && row.DueAt < Never)),
+        new MessageChange { DueAt = until },
         cancellationToken);
 
     /// <summary>Returns the message that is next for a target, or null.</summary>
-    internal Task<OutboxMessage?> ReadHeadAsync(string target, CancellationToken cancellationToken) => UseAsync(
-        (_, rows) =>
+    internal async Task<OutboxMessage?> ReadHeadAsync(string target, CancellationToken cancellationToken)
+    {
+        return (await Rows.ReadAsync(Head, cancellationToken).ConfigureAwait(false)).FirstOrDefault();
+
+        IQueryable<OutboxMessage> Head(IQueryable<OutboxMessage> rows)
         {
-            var ready = rows.Where(row => row.Target == target && !rows.Any(earlier => earlier.Id == row.Follows));
+            var waiting = Waiting(rows);
+            var ready = waiting.Where(row => row.Target == target && !waiting.Any(earlier => earlier.Id == row.Follows));
+            if (!target.StartsWith(Sagas.SagaKeys.KindPrefix, StringComparison.Ordinal)) return ready.OrderBy(row => row.Sequence).Take(1);
 
             // A signal that was saved before its saga's start would otherwise block that start.
-            var ordered = target.StartsWith(Sagas.SagaKeys.KindPrefix, StringComparison.Ordinal)
-                ? ready.OrderBy(row => row.TypeNumber == (int)MessageType.Start ? 0 : 1).ThenBy(row => row.Sequence)
-                : ready.OrderBy(row => row.Sequence);
-            return ordered.FirstOrDefaultAsync(cancellationToken);
-        },
-        cancellationToken);
+            return ready
+                .OrderBy(row => row.TypeNumber == (int)MessageType.Start || row.TypeNumber == (int)MessageType.DroppableStart ? 0 : 1)
+                .ThenBy(row => row.Sequence)
+                .Take(1);
+        }
+    }
 
-    internal Task DeleteAsync(Guid id, CancellationToken cancellationToken)
-        => UseAsync((_, rows) => rows.Where(row => row.Id == id).ExecuteDeleteAsync(cancellationToken), cancellationToken);
+    /// <summary>Deletes one row. Another row with its id can have other data.</summary>
+    internal Task DeleteAsync(OutboxMessage message, CancellationToken cancellationToken)
+        => Rows.DeleteAsync(row => row.Sequence == message.Sequence && row.Id == message.Id, cancellationToken);
 
-    /// <summary>Stores a failure, unless an operator has begun the message again.</summary>
-    internal Task FailAsync(OutboxMessage message, Failure failure, long retryAt, CancellationToken cancellationToken) => UseAsync(
-        (_, rows) => rows.Where(row => row.Id == message.Id && row.Since == message.Since).ExecuteUpdateAsync(
-            set => set.SetProperty(row => row.Attempts, row => row.Attempts + 1)
-                .SetProperty(row => row.ErrorCode, failure.Code)
-                .SetProperty(row => row.ErrorDetail, failure.Detail)
-                .SetProperty(row => row.RetryAt, retryAt),
-            cancellationToken),
-        cancellationToken);
+    /// <summary>
+    /// Stores a failure. Returns false if another process has delivered the message or set it aside, or an operator has begun it again.
+    /// </summary>
+    internal async Task<bool> FailAsync(OutboxMessage message, Failure failure, long retryAt, CancellationToken cancellationToken)
+    {
+        var change = new MessageChange { Failed = (failure, retryAt), DueAt = failure.IsFinal ? Never : null };
+        var changed = await Rows.UpdateAsync(
+            row => row.Sequence == message.Sequence && row.Id == message.Id && row.Since == message.Since && row.DueAt < Never,
+            change,
+            cancellationToken).ConfigureAwait(false);
+        return changed > 0;
+    }
 
     /// <summary>Sets when a sweep next looks at a target.</summary>
-    internal Task SetDueAsync(string target, long dueAt, CancellationToken cancellationToken) => UseAsync(
-        (_, rows) => rows.Where(row => row.Target == target && row.DueAt != dueAt)
-            .ExecuteUpdateAsync(set => set.SetProperty(row => row.DueAt, dueAt), cancellationToken),
-        cancellationToken);
+    internal Task SetDueAsync(string target, long dueAt, CancellationToken cancellationToken) => Rows.UpdateAsync(
+        row => row.Target == target && row.DueAt != dueAt && row.DueAt < Never, new MessageChange { DueAt = dueAt }, cancellationToken);
 
     internal Task<List<string>> ListTargetsAsync(CancellationToken cancellationToken)
-        => UseAsync((_, rows) => rows.Select(row => row.Target).Distinct().ToListAsync(cancellationToken), cancellationToken);
+        => Rows.ReadAsync(rows => Waiting(rows).Select(row => row.Target).Distinct(), cancellationToken);
 
     internal Task<List<OutboxMessage>> ListFailedAsync(int limit, CancellationToken cancellationToken)
-        => UseAsync((_, rows) => Failed(rows).OrderBy(row => row.Sequence).Take(limit).ToListAsync(cancellationToken), cancellationToken);
+        => Rows.ReadAsync(rows => Failed(rows).Take(limit), cancellationToken);
 
-    internal Task<OutboxMessage?> FindFailedAsync(Guid id, CancellationToken cancellationToken) => UseAsync(
-        (_, rows) => Failed(rows).Where(row => row.Id == id).OrderBy(row => row.Sequence).FirstOrDefaultAsync(cancellationToken),
-        cancellationToken);
-
-    internal Task RetryAsync(Guid id, long since, CancellationToken cancellationToken) => UseAsync(
-        (_, rows) => rows.Where(row => row.Id == id).ExecuteUpdateAsync(
-            set => set.SetProperty(row => row.RetryAt, (long?)null).SetProperty(row => row.Since, since), cancellationToken),
-        cancellationToken);
-
-    internal async Task<OutboxCensus> CountAsync(CancellationToken cancellationToken)
+    internal async Task<OutboxMessage?> FindFailedAsync(Guid id, CancellationToken cancellationToken)
     {
-        (string, string)[] aggregates =
-            [("COUNT", nameof(OutboxMessage.Sequence)), ("COUNT", nameof(OutboxMessage.ErrorCode)), ("MIN", nameof(OutboxMessage.Since))];
-        var values = await AggregateAsync(aggregates, cancellationToken).ConfigureAwait(false);
-        return new OutboxCensus(Pending: values[0]!.Value, Failed: values[1]!.Value, OldestSince: values[2]);
+        var found = await Rows.ReadAsync(rows => Failed(rows).Where(row => row.Id == id).Take(1), cancellationToken).ConfigureAwait(false);
+        return found.FirstOrDefault();
     }
 
-    /// <summary>For commands that bypass EF Core.</summary>
-    internal Task<T> UseOpenAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken) => UseAsync(
-        async (context, _) =>
-        {
-            await context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-            try
-            {
-                return await use(context).ConfigureAwait(false);
-            }
-            finally
-            {
-                // A pooled context would keep its connection open for the application's next request.
-                await context.Database.CloseConnectionAsync().ConfigureAwait(false);
-            }
-        },
-        cancellationToken);
+    internal Task RetryAsync(OutboxMessage message, MessageChange change, CancellationToken cancellationToken)
+        => Rows.UpdateAsync(row => row.Sequence == message.Sequence && row.Id == message.Id, change, cancellationToken);
 
-    private static IQueryable<OutboxMessage> Failed(IQueryable<OutboxMessage> rows) => rows.Where(row => row.ErrorCode != null);
+    /// <summary>Drops a failed message, with the copies that a retried save has made of it.</summary>
+    internal Task DropAsync(OutboxMessage message, CancellationToken cancellationToken)
+        => Rows.DeleteAsync(row => row.Id == message.Id, cancellationToken);
 
-    private static IQueryable<OutboxMessage> Due(IQueryable<OutboxMessage> rows, DueRange due)
-        => rows.Where(row => row.DueAt <= due.Now || row.DueAt > due.Horizon);
+    private static IQueryable<OutboxMessage> Waiting(IQueryable<OutboxMessage> rows) => rows.Where(row => row.DueAt < Never);
 
-    private static bool SharesConnection(DbContext one, DbContext other)
-        => one.Database.GetDbConnection() == other.Database.GetDbConnection();
-
-    private static long? NumberOf(object value) => value is DBNull ? null : Convert.ToInt64(value, CultureInfo.InvariantCulture);
-
-    /// <summary>EF Core logs each of its commands. An idle application sends these every few seconds, so they bypass it.</summary>
-    private Task<long?[]> AggregateAsync((string Function, string Property)[] aggregates, CancellationToken cancellationToken)
-    {
-        return UseOpenAsync(ReadAsync, cancellationToken);
-
-        async Task<long?[]> ReadAsync(DbContext context)
-        {
-            var type = RequireInModel(context);
-            var columns = aggregates.Select(one => $"{one.Function}({DatabaseAddress.ColumnOf(context, type, one.Property)})");
-            await using var command = context.Database.GetDbConnection().CreateCommand();
-            command.CommandText = $"SELECT {string.Join(", ", columns)} FROM {DatabaseAddress.TableOf(context, type)}";
-            await using var row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-            await row.ReadAsync(cancellationToken).ConfigureAwait(false);
-            return [.. Enumerable.Range(0, aggregates.Length).Select(index => NumberOf(row[index]))];
-        }
-    }
-
-    private async Task<T> UseAsync<T>(Func<DbContext, IQueryable<OutboxMessage>, Task<T>> use, CancellationToken cancellationToken)
-    {
-        await _connections.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            using var untraced = OutboxInstruments.HideQueries();
-            await using var scope = scopes.CreateAsyncScope();
-            var context = contextOf(scope.ServiceProvider);
-            return await use(context, context.Set<OutboxMessage>().IgnoreQueryFilters().AsNoTracking()).ConfigureAwait(false);
-        }
-        finally
-        {
-            _connections.Release();
-        }
-    }
+    private static IQueryable<OutboxMessage> Failed(IQueryable<OutboxMessage> rows)
+        => rows.Where(row => row.ErrorCode != null).OrderBy(row => row.Sequence);
 }
 
 /// <summary>What an outbox holds.</summary>

@@ -1,34 +1,39 @@
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Hosting;
-using Actors.Sagas;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Adds messages to the contexts of one type.</summary>
+/// <param name="database">The database that the relay reads.</param>
+/// <param name="handover">Takes the messages after their commit.</param>
 /// <param name="time">The clock.</param>
 /// <param name="silo">Returns the targets of this process; null if it is no silo.</param>
-/// <param name="lostValues">Checks the inputs and signals of sagas.</param>
-internal sealed class OutboxWriter(TimeProvider time, Func<ILocalTargets?> silo, LostValues lostValues)
+/// <param name="logger">The outbox's log.</param>
+internal sealed partial class OutboxWriter(
+    OutboxDatabase database, Handover handover, TimeProvider time, Func<ILocalTargets?> silo, ILogger logger)
 {
-    private readonly ConditionalWeakTable<DbContext, UnsavedMessages> _unsaved = [];
+    private int _hasWarnedOfOrder;
 
-    internal LostValues LostValues => lostValues;
+    /// <summary>Checks the inputs and signals of sagas.</summary>
+    internal LostValues LostValues { get; } = new(logger);
 
     internal static OutboxWriter Of(DbContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
-        var interceptors = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors;
-        if (interceptors?.OfType<OutboxInterceptor>().FirstOrDefault() is { } interceptor) return interceptor.Writer;
+        var options = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>();
+        if (options?.Interceptors?.OfType<DatabaseGuard>().FirstOrDefault() is { } guard) return guard.Writer;
 
         var name = context.GetType().Name;
-        throw new ActorsSetupException(
+        var writer = FindWithoutInterceptors(context, options?.ApplicationServiceProvider)?.Writer ?? throw new ActorsSetupException(
             $"Nothing would deliver the messages of this {name}. Call services.AddActorsOutbox<{name}>(), give it a constructor that takes "
             + $"DbContextOptions<{name}>, and get it from the application's services.");
+        writer.WarnOfOrder(context);
+        return writer;
     }
 
     /// <summary>Adds a message to a class. If this process is a silo, it must have that class.</summary>
@@ -41,15 +46,20 @@ internal sealed class OutboxWriter(TimeProvider time, Func<ILocalTargets?> silo,
     internal void Add(DbContext context, OutboxMessage message)
     {
         OutboxTable.RequireInModel(context);
+        RequireReach(context);
         var now = time.GetUtcNow();
-        message.Id = Guid.NewGuid();
+        message.Id = Guid.CreateVersion7();
         message.Since = now.ToUnixTimeMilliseconds();
         message.DueAt = (now + OutboxRelay.SweepPeriod).ToUnixTimeMilliseconds();
         message.TraceParent = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null;
-        UnsavedOf(context).Add(message);
+
+        var unsaved = ContextEvents.Follow(context, handover).Unsaved;
+        var repetition = RetriedMessages.Add(message, unsaved.IsUnsaved);
+        if (repetition is { RepeatsCommit: true }) LogRepeatAfterCommit(logger, message.Target);
+        if (!unsaved.Add(message, repetition)) return;
 
         var entry = context.Add(message);
-        if (entry.Property(added => added.Sequence).IsTemporary) return;
+        if (entry.Property(added => added.Sequence).IsTemporary || database.Reach == DatabaseReach.InMemory) return;
 
         entry.State = EntityState.Detached;
         throw new ActorsSetupException(
@@ -57,12 +67,48 @@ internal sealed class OutboxWriter(TimeProvider time, Func<ILocalTargets?> silo,
             + "modelBuilder.Entity<OutboxMessage>().Property<long>(\"Sequence\").UseIdentityColumn().");
     }
 
-    internal UnsavedMessages UnsavedOf(DbContext context) => _unsaved.GetValue(context, static owner => new UnsavedMessages(owner));
+    /// <summary>No interceptor checks the saves of such a context, so its settings must name the relay's database.</summary>
+    private static ContextOutbox? FindWithoutInterceptors(DbContext context, IServiceProvider? application)
+    {
+        var own = application is null ? null : ContextOutbox.Find(application, context.GetType());
+        if (own is null) return RunningOutboxes.Find(context);
+
+        var isDelivered = own.Database.Reach == DatabaseReach.InMemory || own.Database.Is(DatabaseFacts.IdentityOf(context));
+        return isDelivered ? own : null;
+    }
 
     private static Refusal? Check(ILocalTargets targets, OutboxMessage message) => message.Type switch
     {
-        MessageType.Start => targets.CheckStart(message.Kind[SagaKeys.KindPrefix.Length..], message.Key, message.Body),
-        MessageType.Signal => targets.CheckSignal(message.Kind[SagaKeys.KindPrefix.Length..], message.Name, message.Body),
+        MessageType.Start or MessageType.DroppableStart => targets.CheckStart(message.Definition, message.Key, message.Body),
+        MessageType.Signal or MessageType.DroppableSignal => targets.CheckSignal(message.Definition, message.Name, message.Body),
+        MessageType.Cancel or MessageType.DroppableCancel => targets.CheckSaga(message.Definition),
         _ => targets.CheckCommand(message.Kind[EntityAttribute.KindPrefix.Length..], message.Name, message.Body),
     };
+
+    private void RequireReach(DbContext context)
+    {
+        if (database.Reach != DatabaseReach.None) return;
+
+        throw new ActorsSetupException(
+            $"All contexts of {context.GetType().Name} share one connection, but the outbox needs connections of its own, so that it reads "
+            + "only what is committed. Configure the context with a connection string. In a test, a database in memory works too.");
+    }
+
+    private void WarnOfOrder(DbContext context)
+    {
+        if (database.Reach != DatabaseReach.OwnConnections || context.Database.ProviderName == DatabaseFacts.Sqlite) return;
+        if (Interlocked.Exchange(ref _hasWarnedOfOrder, 1) == 0) LogUnordered(logger, context.GetType().Name);
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The options of a {Context} were built by hand, so its concurrent saves to one row can be delivered in another order. "
+            + "Outside of tests, register it with AddDbContext, and pass the options of its constructor to DbContext.")]
+    private static partial void LogUnordered(ILogger logger, string context);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "An execution strategy runs a delegate again that has failed after its commit, so {Target} gets the same message "
+            + "twice. If that is not meant, let the commit be the last thing that the delegate does.")]
+    private static partial void LogRepeatAfterCommit(ILogger logger, string target);
 }

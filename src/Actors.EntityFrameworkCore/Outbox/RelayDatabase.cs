@@ -9,20 +9,24 @@ namespace Actors.EntityFrameworkCore;
 /// The table that the relay reads. A context can choose another one by the request, as for tenants, and the relay would never find its
 /// messages. Interceptors and statements can make that choice too, so only an open connection tells.
 /// </summary>
-internal sealed class RelayDatabase(OutboxTable table)
+internal sealed class RelayDatabase(OutboxDatabase database)
 {
     private const string PostgresProvider = "Npgsql.EntityFrameworkCore.PostgreSQL";
 
     private readonly Lock _gate = new();
     private Task<string>? _place;
 
+    private bool IsRead => database.Reach == DatabaseReach.OwnConnections;
+
     /// <summary>Finds the relay's table before a save needs it. That save would hold one connection while it waits for another.</summary>
-    internal Task<string> PlaceAsync() => AskRelayAsync(outdated: null);
+    internal Task PlaceAsync() => IsRead ? AskRelayAsync(outdated: null) : Task.CompletedTask;
 
     /// <summary>Call it while the context's connection is open.</summary>
     /// <exception cref="ActorsSetupException">The context saves its messages somewhere else.</exception>
     internal void RequireSame(DbContext context)
     {
+        if (!IsRead) return;
+
         using var query = CreateQuery(context);
         RequireAsync(context, Describe(context, query?.ExecuteScalar())).GetAwaiter().GetResult();
     }
@@ -30,6 +34,8 @@ internal sealed class RelayDatabase(OutboxTable table)
     /// <inheritdoc cref="RequireSame"/>
     internal async Task RequireSameAsync(DbContext context, CancellationToken cancellationToken)
     {
+        if (!IsRead) return;
+
         var place = await PlaceOfAsync(context, cancellationToken).ConfigureAwait(false);
         await RequireAsync(context, place).WaitAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -85,7 +91,7 @@ internal sealed class RelayDatabase(OutboxTable table)
 
             // The relay runs in no request. Its context must not see the caller's ambient values, such as the tenant.
             using var unshared = ExecutionContext.SuppressFlow();
-            return _place = Task.Run(() => table.UseOpenAsync(context => PlaceOfAsync(context, default), default));
+            return _place = Task.Run(() => database.UseOpenAsync(context => PlaceOfAsync(context, default), default));
         }
     }
 }

@@ -1,6 +1,4 @@
-using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Actors.EntityFrameworkCore;
 
@@ -12,37 +10,56 @@ internal sealed class UnsavedMessages(DbContext context)
 {
     private readonly List<OutboxMessage> _all = [];
     private readonly Dictionary<string, OutboxMessage> _lastOfTargets = [];
-    private readonly Dictionary<(string Target, string Name), (OutboxMessage Message, Run Run)> _lastCommands = [];
+    private readonly Dictionary<(string Target, string Name), (OutboxMessage Message, Run Run)> _lastOfNames = [];
     private int _endedSaves;
     private int? _countAtSave;
 
     /// <summary>Whether the save in progress writes to the relay's table.</summary>
     internal bool IsDatabaseChecked { get; set; }
 
+    /// <summary>Whether the save in progress updates or deletes rows, so that its messages need new numbers.</summary>
+    internal bool ChangesRows { get; set; }
+
     /// <summary>The application can have cleared the context.</summary>
     internal bool HasAny => _all.Exists(IsUnsaved);
 
-    /// <summary>The targets of messages whose commit the relay has not heard of.</summary>
-    internal HashSet<string> Targets { get; } = [];
-
-    /// <summary>Call it before the message is added to the context.</summary>
+    /// <summary>Call it before a message is added to the context. Returns false if the context has it already.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="repetition">Null unless an execution strategy runs the application's code again.</param>
     /// <exception cref="InvalidOperationException">The command is already there, from a run of the same code that has failed.</exception>
-    internal void Add(OutboxMessage message)
+    internal bool Add(OutboxMessage message, Repetition? repetition)
     {
-        if (message.Type == MessageType.Command) RequireNoRepeat(message);
+        if (repetition?.Repeated is { } repeated)
+        {
+            if (IsUnsaved(repeated))
+            {
+                repeated.Body = message.Body;
+                repeated.Tags = message.Tags;
+                return false;
+            }
+
+            message.Id = repeated.Id;
+        }
+
+        var run = new Run(_endedSaves, context.Database.CurrentTransaction?.TransactionId);
+        if (repetition is null && IsLeftFromFailedWork(message, run)) return false;
+
         _all.Add(message);
+        _lastOfNames[(message.Target, message.Name)] = (message, run);
+        Order(message, repetition?.Next);
 
         // This event comes before all interceptors. A pool removes its handlers.
         context.SavingChanges -= BeginSave;
         context.SavingChanges += BeginSave;
-        Targets.Add(message.Target);
-
-        // The relay takes starts first, so they need no place in the order.
-        if (message.Type == MessageType.Start) return;
-
-        if (_lastOfTargets.TryGetValue(message.Target, out var previous) && IsUnsaved(previous)) message.Follows = previous.Id;
-        _lastOfTargets[message.Target] = message;
+        return true;
     }
+
+    /// <summary>Returns the messages of the save in progress, or of the one that has just succeeded.</summary>
+    internal List<OutboxMessage> ListTracked() => _all.FindAll(message => context.Entry(message).State != EntityState.Detached);
+
+    /// <summary>Returns the numbers that the database has given them. Only the context has those until the save is accepted.</summary>
+    internal List<long> ReadNumbers()
+        => ListTracked().ConvertAll(message => context.Entry(message).Property(row => row.Sequence).CurrentValue);
 
     /// <summary>The relay deletes saved messages, so a context that lives on must not keep them.</summary>
     internal void EndSave()
@@ -50,61 +67,75 @@ internal sealed class UnsavedMessages(DbContext context)
         _endedSaves++;
         _countAtSave = null;
         IsDatabaseChecked = false;
+        ChangesRows = false;
         if (HasAny) return;
 
-        foreach (var message in _all) context.Entry(message).State = EntityState.Detached;
-        _all.Clear();
+        ForgetSaved();
         _lastOfTargets.Clear();
-        _lastCommands.Clear();
+        _lastOfNames.Clear();
     }
 
-    private static bool AreEqual(OutboxMessage one, OutboxMessage other)
-        => (one.Target, one.Name, one.Body) == (other.Target, other.Name, other.Body);
+    internal bool IsUnsaved(OutboxMessage message) => context.Entry(message).State == EntityState.Added;
 
-    // A protected member. No event of a context says that its strategy runs the application's code again.
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_ExceptionsEncountered")]
-    private static extern List<Exception> FailuresOf(ExecutionStrategy strategy);
-
-    /// <summary>
-    /// Code that runs again after a failure finds the messages of its first run still in the context. A start or a signal does no harm
-    /// twice, but a command would be executed twice.
-    /// </summary>
-    private void RequireNoRepeat(OutboxMessage command)
+    private void Order(OutboxMessage message, OutboxMessage? next)
     {
-        var retries = ExecutionStrategy.Current is { } strategy ? FailuresOf(strategy).Count : (int?)null;
-        var run = new Run(_endedSaves, context.Database.CurrentTransaction?.TransactionId, retries);
-        var key = (command.Target, command.Name);
-        var hasEarlier = _lastCommands.TryGetValue(key, out var earlier) && IsUnsaved(earlier.Message);
-        if (hasEarlier && (earlier.Run.HasEndedBefore(run) || RepeatsAbandonedSave(command)))
+        // The relay takes starts first, so they need no place in the order.
+        if (message.IsStart) return;
+
+        if (next is not null)
         {
-            throw new InvalidOperationException(
-                $"The context still has the command '{command.Name}' to {command.Target} from work that has failed, so it would be sent "
-                + "twice. Call ChangeTracker.Clear() before you repeat the work, or repeat only SaveChanges.");
+            message.Follows = next.Follows;
+            next.Follows = message.Id;
+            return;
         }
 
-        _lastCommands[key] = (command, run);
+        if (_lastOfTargets.TryGetValue(message.Target, out var previous) && IsUnsaved(previous)) message.Follows = previous.Id;
+        _lastOfTargets[message.Target] = message;
     }
 
     /// <summary>
-    /// Nothing reports the end of a save whose interceptor throws. An interceptor may add commands, but hardly one that the save has.
+    /// Code that the application runs again after a failure finds the messages of its first run still in the context. A saga takes each
+    /// start and signal only once, so the first one is enough. But an entity may be meant to get a second command.
     /// </summary>
-    private bool RepeatsAbandonedSave(OutboxMessage command)
-        => _all.Take(_countAtSave ?? 0).Any(earlier => AreEqual(earlier, command) && IsUnsaved(earlier));
+    private bool IsLeftFromFailedWork(OutboxMessage message, Run run)
+    {
+        if (!_lastOfNames.TryGetValue((message.Target, message.Name), out var earlier) || !IsUnsaved(earlier.Message)) return false;
+        if (!earlier.Run.HasEndedBefore(run) && !RepeatsAbandonedSave(message)) return false;
+        if (message.Type != MessageType.Command) return earlier.Message.HasSameData(message);
 
-    private void BeginSave(object? sender, SavingChangesEventArgs arguments) => _countAtSave = _all.Count;
+        throw new InvalidOperationException(
+            $"The context still has the command '{message.Name}' to {message.Target} from work that has failed, so it would be sent "
+            + "twice. Call ChangeTracker.Clear() before you repeat the work, or repeat only SaveChanges.");
+    }
 
-    private bool IsUnsaved(OutboxMessage message) => context.Entry(message).State == EntityState.Added;
+    /// <summary>
+    /// Nothing reports the end of a save whose interceptor throws. An interceptor may add messages, but hardly one that the save has.
+    /// </summary>
+    private bool RepeatsAbandonedSave(OutboxMessage message)
+        => _all.Take(_countAtSave ?? 0).Any(earlier => earlier.HasSameData(message) && IsUnsaved(earlier));
+
+    private void BeginSave(object? sender, SavingChangesEventArgs arguments)
+    {
+        // The application can have accepted the changes of an earlier save by itself.
+        ForgetSaved();
+        _countAtSave = _all.Count;
+    }
+
+    private void ForgetSaved()
+    {
+        foreach (var message in _all.Where(message => !IsUnsaved(message))) context.Entry(message).State = EntityState.Detached;
+        _all.RemoveAll(message => !IsUnsaved(message));
+    }
 
     /// <summary>The circumstances in which a message was made.</summary>
     /// <param name="Save">How many saves had ended.</param>
     /// <param name="Transaction">The context's transaction, or null.</param>
-    /// <param name="Retries">How often the current execution strategy has run its code again; null outside of one.</param>
-    private sealed record Run(int Save, Guid? Transaction, int? Retries)
+    private sealed record Run(int Save, Guid? Transaction)
     {
         internal bool HasEndedBefore(Run later)
         {
             var hasTransactionEnded = Transaction is not null && Transaction != later.Transaction;
-            return Save < later.Save || hasTransactionEnded || Retries < later.Retries;
+            return Save < later.Save || hasTransactionEnded;
         }
     }
 }

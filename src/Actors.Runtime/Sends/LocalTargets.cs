@@ -5,6 +5,8 @@ namespace Actors.Sends;
 
 internal sealed class LocalTargets(ICommandTargets commands, SagaRegistry sagas) : ILocalTargets
 {
+    public Refusal? CheckSaga(string definition) => sagas.Newest(definition) is null ? sagas.RefuseUnknown(definition) : null;
+
     public Refusal? CheckStart(string definition, string id, string input)
         => sagas.Newest(definition) is { } saga ? saga.ReadInput(id, input).Refusal : sagas.RefuseUnknown(definition);
 

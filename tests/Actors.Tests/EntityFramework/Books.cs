@@ -21,6 +21,9 @@ internal sealed class Books(DbContextOptions options) : DbContext(options)
     {
         if (Database.IsNpgsql()) modelBuilder.HasDefaultSchema("My Books");
         modelBuilder.AddActorsOutbox().AddActorsReceipts().Entity<Line>();
+
+        // EF Core sorts the statements of a save by their tables, so this one comes after the outbox.
+        modelBuilder.Entity<Tariff>().ToTable("tariffs");
     }
 
     protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder)
@@ -30,6 +33,13 @@ internal sealed class Books(DbContextOptions options) : DbContext(options)
 internal sealed class Line
 {
     public long Id { get; set; }
+
+    public required string Text { get; set; }
+}
+
+internal sealed class Tariff
+{
+    public required string Id { get; set; }
 
     public required string Text { get; set; }
 }
@@ -84,6 +94,18 @@ internal sealed class Charge : SagaDefinition<Approval>
 
     private static Task Answer(string outcome)
         => outcome == "charged" ? Task.CompletedTask : throw new StepRefusedException(outcome, "No.");
+}
+
+internal sealed record Meal(string Name) : ISagaInput<Deliver>;
+
+[Saga("deliver", RetentionDays = 2)]
+internal sealed class Deliver : SagaDefinition<Meal>
+{
+    internal static readonly SagaSignal<Approval> Accepted = new("accepted");
+
+    protected override void Build(SagaBuilder<Meal> saga) => saga
+        .WaitFor(Accepted, TimeSpan.FromDays(300))
+        .WaitFor<Approval>("delivered", TimeSpan.FromDays(300));
 }
 
 [Saga("unregistered")]

@@ -17,16 +17,21 @@ public abstract class BooksHost : SharedHost
 
     internal Outbox<Books> Outbox => Host.Services.GetRequiredService<Outbox<Books>>();
 
+    internal Action<DbContextOptionsBuilder> UseDatabase => _useDatabase;
+
     internal Books NewContext() => Host.Services.GetRequiredService<IDbContextFactory<Books>>().CreateDbContext();
 
     /// <summary>Another process of the application, which is no silo. It delivers nothing until it is started.</summary>
     internal IHost NewInstance(Action<DbContextOptionsBuilder>? useDatabase = null, params IInterceptor[] interceptors)
+        => NewInstance(services => services.AddActorsOutbox<Books>()
+            .AddDbContext<Books>(options => (useDatabase ?? _useDatabase)(options.AddInterceptors(interceptors))));
+
+    internal IHost NewInstance(Func<IServiceCollection, IServiceCollection> addServices)
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services.AddSingleton(Host.Client).AddSingleton(Host.Services.GetRequiredService<GrainCalls>());
         builder.Services.AddSingleton(Host.Services.GetRequiredService<TimeProvider>()).AddFakeLogging();
-        builder.Services.AddActorsOutbox<Books>();
-        builder.Services.AddDbContext<Books>(options => (useDatabase ?? _useDatabase)(options.AddInterceptors(interceptors)));
+        addServices(builder.Services);
         return builder.Build();
     }
 
@@ -39,6 +44,22 @@ public abstract class BooksHost : SharedHost
 
     internal async Task<string[]> EntriesAsync(string journal)
         => (await Host.Client.Entities.Get<Journal>(journal).DescribeAsync())?.State.Entries ?? [];
+
+    /// <summary>Delivers what is due, and returns the failed messages to a saga or an entity.</summary>
+    internal async Task<OutboxMessage[]> FailedAsync(string id)
+    {
+        await Host.SettleAsync(cancellationToken: Cancel);
+        var failed = await Outbox.ListFailedAsync(cancellationToken: Cancel);
+        return [.. failed.Where(message => message.Key == id)];
+    }
+
+    /// <summary>Drops the failed messages to a target, which would degrade the health of later tests. Returns their codes.</summary>
+    internal async Task<string[]> DropFailedAsync(string id)
+    {
+        var failed = await FailedAsync(id);
+        foreach (var message in failed) await Outbox.DropAsync(message.Id, Cancel);
+        return [.. failed.Select(message => message.ErrorCode!)];
+    }
 
     internal async Task<int> CountLinesAsync(string text)
     {
@@ -55,7 +76,8 @@ public abstract class BooksHost : SharedHost
         _useDatabase(creating);
         await using (var books = new Books(creating.Options)) await books.Database.EnsureCreatedAsync();
 
-        return await ActorsTestHost.StartAsync(actors => actors.AddEntity<Journal>().AddSaga<Settle>().AddSaga<Charge>().Services
+        return await ActorsTestHost.StartAsync(actors => actors.AddEntity<Journal>().AddSaga<Settle>().AddSaga<Charge>().AddSaga<Deliver>()
+            .Services
             .AddPooledDbContextFactory<Books>(_useDatabase)
             .AddActorsOutbox<Books>()
             .AddSubscriber<Copier>("copier", options => options.On<Journal, Appended>().KeyPrefix = "copied"));

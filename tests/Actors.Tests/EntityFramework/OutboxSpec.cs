@@ -158,6 +158,29 @@ public abstract class OutboxSpec(BooksHost app)
     }
 
     [Fact]
+    public async Task A_signal_that_is_refused_for_good_stays_listed_and_lets_later_ones_pass()
+    {
+        await app.SaveAsync(books =>
+        {
+            books.StartSaga("passed", new Meal("pizza"));
+            books.SignalSaga<Deliver>("passed", "accepted", new Approval("ada"));
+            books.SignalSaga<Deliver>("passed", "accepted", new Approval("bob"));
+            books.SignalSaga<Deliver>("passed", "delivered", new Approval("eve"));
+        });
+        await app.Host.SettleAsync(cancellationToken: Cancel);
+        await app.Host.AdvanceAsync(TimeSpan.FromMinutes(6));
+
+        var failed = await FailedAsync("passed");
+        await app.Outbox.RetryAsync(failed.Id, Cancel);
+        var retried = await FailedAsync("passed");
+        await app.Outbox.DropAsync(failed.Id, Cancel);
+
+        Assert.Equal(SagaStatus.Completed, (await Client.Sagas.Get<Deliver>("passed").DescribeAsync(Cancel)).Status);
+        Assert.Equal(("signal-refused", 1), (failed.ErrorCode, failed.Attempts));
+        Assert.Equal(("signal-refused", 2), (retried.ErrorCode, retried.Attempts));
+    }
+
+    [Fact]
     public async Task An_early_signal_does_not_block_the_start_of_its_saga()
     {
         await app.SaveAsync(books => books.SignalSaga<Settle>("early", "approved", new Approval("ada")));
@@ -258,11 +281,7 @@ public abstract class OutboxSpec(BooksHost app)
         return report.Entries["actors-outbox-Books"];
     }
 
-    private async Task<OutboxMessage> FailedAsync(string id)
-    {
-        await app.Host.SettleAsync(cancellationToken: Cancel);
-        return Assert.Single(await app.Outbox.ListFailedAsync(cancellationToken: Cancel), message => message.Key == id);
-    }
+    private async Task<OutboxMessage> FailedAsync(string id) => Assert.Single(await app.FailedAsync(id));
 
     private async Task<int> CountMessagesAsync(string id)
     {

@@ -5,7 +5,6 @@ using Actors.Hosting;
 using Actors.Tests.Support;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using Npgsql;
 
 namespace Actors.Tests.EntityFramework;
 
@@ -56,21 +55,6 @@ public sealed class PostgresOutboxTests(PostgresBooks app) : OutboxSpec(app)
     }
 
     [Fact]
-    public async Task A_command_that_the_retry_of_a_strategy_adds_again_is_refused()
-    {
-        await using var books = _app.NewContext();
-        var runs = 0;
-
-        var repeating = books.Database.CreateExecutionStrategy().ExecuteAsync(() =>
-        {
-            books.SendCommand("strategy", new Append("a"));
-            return ++runs == 1 ? throw new TimeoutException() : books.SaveChangesAsync(Cancel);
-        });
-
-        Assert.Contains("would be sent twice", (await Assert.ThrowsAsync<InvalidOperationException>(() => repeating)).Message);
-    }
-
-    [Fact]
     public async Task A_session_that_an_interceptor_sends_to_another_database_saves_nothing()
     {
         var tenants = new Tenants();
@@ -94,15 +78,6 @@ public sealed class PostgresOutboxTests(PostgresBooks app) : OutboxSpec(app)
             if (Database.Value is { } database) connection.ConnectionString += $";Database={database}";
             return new(result);
         }
-    }
-
-    private sealed class LostCommitReply : DbTransactionInterceptor
-    {
-        internal int Commits { get; private set; }
-
-        public override Task TransactionCommittedAsync(
-            DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
-            => ++Commits == 1 ? throw new NpgsqlException("The connection was lost.", new IOException()) : Task.CompletedTask;
     }
 }
 

@@ -2,10 +2,8 @@ using System.Data;
 using Actors.EntityFrameworkCore;
 using Actors.Hosting;
 using Actors.Sagas;
-using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.EntityFramework;
 
@@ -20,6 +18,8 @@ public sealed class SqliteOutboxTests(SqliteBooks app) : OutboxSpec(app)
         ["other input"] = books => books.StartSaga<Settle>("id", new Approval("ada")),
         ["no json"] = books => books.SignalSaga("settle", "id", "approved", "{"),
         ["unknown signal"] = books => books.SignalSaga<Settle>("id", "aproved", new Approval("ada")),
+        ["unknown cancelled saga"] = books => books.CancelSaga<Unregistered>("id"),
+        ["long reason"] = books => books.CancelSaga("settle", "id", new string('a', SagaRules.ReasonLengthMax + 1)),
         ["slash"] = books => books.SendCommand("a/b", new Append("a")),
         ["large command"] = books => books.SendCommand("id", new Append(new string('a', 1024 * 1024))),
     };
@@ -32,6 +32,8 @@ public sealed class SqliteOutboxTests(SqliteBooks app) : OutboxSpec(app)
     [InlineData("other input", ActorsErrorCode.InvalidRequest)]
     [InlineData("no json", ActorsErrorCode.InvalidRequest)]
     [InlineData("unknown signal", ActorsErrorCode.InvalidRequest)]
+    [InlineData("unknown cancelled saga", ActorsErrorCode.UnknownSagaDefinition)]
+    [InlineData("long reason", ActorsErrorCode.InvalidRequest)]
     [InlineData("slash", ActorsErrorCode.InvalidKey)]
     [InlineData("large command", ActorsErrorCode.TooLarge)]
     public void A_message_that_can_never_arrive_is_refused_when_it_is_added(string mistake, ActorsErrorCode code)
@@ -113,24 +115,13 @@ public sealed class SqliteOutboxTests(SqliteBooks app) : OutboxSpec(app)
     [Fact]
     public async Task The_relay_gives_a_pooled_context_back_with_a_closed_connection()
     {
-        await _app.Host.Services.GetRequiredKeyedService<OutboxTable>(typeof(Books)).CountAsync(Cancel);
+        await ContextOutbox.Find(_app.Host.Services, typeof(Books))!.Table.CountAsync(Cancel);
         Books[] pooled = [.. Enumerable.Range(0, 8).Select(_ => _app.NewContext())];
 
         foreach (var books in pooled) await books.Lines.AnyAsync(Cancel);
 
         Assert.All(pooled, books => Assert.Equal(ConnectionState.Closed, books.Database.GetDbConnection().State));
         foreach (var books in pooled) await books.DisposeAsync();
-    }
-
-    [Fact]
-    public async Task An_application_whose_contexts_share_one_connection_does_not_start()
-    {
-        await using var connection = new SqliteConnection("Data Source=:memory:");
-        using var instance = _app.NewInstance(options => options.UseSqlite(connection));
-
-        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => instance.StartAsync(Cancel));
-
-        Assert.Contains("connections of its own", refusal.Message);
     }
 
     private sealed class DomainEvents(bool hasOne) : SaveChangesInterceptor

@@ -47,13 +47,13 @@ internal sealed class Outboxes : Feature
     internal override async Task<bool> RepairAsync()
     {
         var outbox = World.Host.Services.GetRequiredService<Outbox<Books>>();
-        foreach (var failed in await outbox.ListFailedAsync())
+        foreach (var failed in (await outbox.ListFailedAsync()).Where(message => message.DueAt != OutboxMessage.Never))
         {
             await (failed.ErrorCode == "target-purged" ? outbox.DropAsync(failed.Id) : outbox.RetryAsync(failed.Id));
         }
 
         await using var books = NewContext();
-        return await books.Set<OutboxMessage>().AnyAsync();
+        return await books.Set<OutboxMessage>().AnyAsync(message => message.Target.StartsWith("entity/"));
     }
 
     internal override async Task CheckAsync()

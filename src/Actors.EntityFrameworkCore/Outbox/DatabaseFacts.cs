@@ -1,0 +1,75 @@
+using System.Data.Common;
+using Actors.Hosting;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>What the contexts of an application say about their database, without a connection.</summary>
+/// <param name="Reach">How the relay gets at the messages.</param>
+/// <param name="Identity">Equal for all contexts on this database.</param>
+internal sealed record DatabaseFacts(DatabaseReach Reach, object Identity)
+{
+    internal const string Sqlite = "Microsoft.EntityFrameworkCore.Sqlite";
+
+    private const string InMemory = "Microsoft.EntityFrameworkCore.InMemory";
+
+    /// <summary>Takes two contexts of different scopes.</summary>
+    internal static DatabaseFacts Of(DbContext one, DbContext other) => new(ReachOf(one, other), IdentityOf(one));
+
+    internal static object IdentityOf(DbContext context)
+    {
+        if (!context.Database.IsRelational())
+        {
+            // The in-memory provider names its store only here.
+            var provider = context.GetService<IDbContextOptions>().Extensions.First(extension => extension.Info.IsDatabaseProvider);
+            return provider.Info.LogFragment;
+        }
+
+        var connection = context.Database.GetDbConnection();
+        return IsPrivate(context, connection) ? connection : DatabaseAddress.Of(context);
+    }
+
+    private static DatabaseReach ReachOf(DbContext one, DbContext other)
+    {
+        if (one.Database.ProviderName == InMemory) return DatabaseReach.InMemory;
+        if (!one.Database.IsRelational())
+        {
+            throw new ActorsSetupException(
+                $"The outbox of {one.GetType().Name} needs a relational database, but its provider is {one.Database.ProviderName}. "
+                + "Move the outbox to a context on a relational database, or remove AddActorsOutbox and call ActorsClient.");
+        }
+
+        var connection = one.Database.GetDbConnection();
+        if (IsPrivate(one, connection)) return DatabaseReach.InMemory;
+        if (connection != other.Database.GetDbConnection()) return DatabaseReach.OwnConnections;
+        return IsInMemory(one, connection) ? DatabaseReach.InMemory : DatabaseReach.None;
+    }
+
+    /// <summary>Whether the database is in the memory of this connection alone.</summary>
+    private static bool IsPrivate(DbContext context, DbConnection connection)
+        => context.Database.ProviderName == Sqlite && DatabaseAddress.ServerOf(connection) == ":memory:";
+
+    /// <summary>SQLite takes the mode as a keyword, and as a part of a URI.</summary>
+    private static bool IsInMemory(DbContext context, DbConnection connection)
+    {
+        if (context.Database.ProviderName != Sqlite) return false;
+
+        var settings = connection.ConnectionString.Replace(" ", "", StringComparison.Ordinal);
+        return settings.Contains("mode=memory", StringComparison.OrdinalIgnoreCase)
+            || settings.Contains(":memory:", StringComparison.Ordinal);
+    }
+}
+
+/// <summary>How the relay gets at the messages of a database.</summary>
+internal enum DatabaseReach
+{
+    /// <summary>All contexts share a connection to a durable database, so the relay could read what is not committed.</summary>
+    None = 0,
+
+    /// <summary>The relay reads the table.</summary>
+    OwnConnections = 1,
+
+    /// <summary>The database ends with the process, as in a test. Each commit hands its messages to the relay.</summary>
+    InMemory = 2,
+}

@@ -1,0 +1,51 @@
+using Actors.Commands;
+using Actors.Sagas;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>Why an attempt has failed.</summary>
+internal sealed record Failure(string Code, string Detail)
+{
+    internal const string TargetPurgedCode = "target-purged";
+
+    private const int DetailLengthMax = 1000;
+
+    internal static Failure TooOld { get; } = new(
+        "message-too-old",
+        "The target may have forgotten an earlier attempt, so no more are made. "
+        + "Drop the message if it has taken effect, or else retry it.");
+
+    internal static Failure OfLaterRelease { get; } = new(
+        WireNames.Of(ActorsErrorCode.InvalidRequest), "A later release has saved this message. Update this application.");
+
+    internal static Failure IdTaken { get; } = new(
+        SagaErrorCodes.SagaIdTaken,
+        "Another start has created a saga with this id, so this message has started nothing. Drop it. Give each saga its own id, or pass "
+        + "dropIfStarted: true to StartSaga if a second start should do nothing.")
+    {
+        IsFinal = true,
+    };
+
+    internal static Failure OtherData { get; } = new(
+        WireNames.Of(ActorsErrorCode.RequestIdReused),
+        "EF Core has retried a transaction, and both runs have saved this command, with different data. The command of the first run has "
+        + "taken effect. Drop this one, or retry it to execute it too.")
+    {
+        IsFinal = true,
+    };
+
+    /// <summary>Whether no later attempt can succeed. The message then waits for an operator, and later ones pass it.</summary>
+    internal bool IsFinal { get; init; }
+
+    /// <summary>The exception behind the failure, for the log; null if the target has refused the message.</summary>
+    internal Exception? Thrown { get; init; }
+
+    internal static Failure Of(Refusal refusal)
+        => new(Storable(refusal.Reason ?? WireNames.Of(refusal.Code)), Storable(refusal.Explanation));
+
+    internal static Failure Final(Refusal refusal) => Of(refusal) with { IsFinal = true };
+
+    /// <summary>The text comes from the application's handlers, and PostgreSQL takes no null character and no half of a pair.</summary>
+    private static string Storable(string text)
+        => string.Concat(text.Replace('\0', ' ').EnumerateRunes().Take(DetailLengthMax));
+}

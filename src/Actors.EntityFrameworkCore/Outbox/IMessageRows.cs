@@ -1,0 +1,30 @@
+using System.Linq.Expressions;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>Where the committed messages of an outbox are.</summary>
+internal interface IMessageRows
+{
+    Task<List<T>> ReadAsync<T>(Func<IQueryable<OutboxMessage>, IQueryable<T>> query, CancellationToken cancellationToken);
+
+    /// <summary>Returns how many messages have changed.</summary>
+    Task<int> UpdateAsync(Expression<Func<OutboxMessage, bool>> which, MessageChange change, CancellationToken cancellationToken);
+
+    Task DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken);
+
+    Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken);
+
+    Task<OutboxCensus> CountAsync(CancellationToken cancellationToken);
+}
+
+/// <summary>A change of a stored message. What is null stays as it is.</summary>
+internal sealed record MessageChange
+{
+    internal long? DueAt { get; init; }
+
+    /// <summary>Counts an attempt, and stores why it has failed and when the next one is made.</summary>
+    internal (Failure Failure, long RetryAt)? Failed { get; init; }
+
+    /// <summary>Ends the delay after a failure, and gives the message this id and this time of its first attempt.</summary>
+    internal (Guid Id, long Since)? Retried { get; init; }
+}

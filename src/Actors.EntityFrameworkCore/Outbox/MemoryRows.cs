@@ -1,0 +1,76 @@
+using System.Linq.Expressions;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>Copies of the messages that were committed to a database in memory, which the relay cannot read by itself.</summary>
+internal sealed class MemoryRows : IMessageRows
+{
+    private readonly List<OutboxMessage> _rows = [];
+    private long _sequence;
+
+    public Task<List<T>> ReadAsync<T>(Func<IQueryable<OutboxMessage>, IQueryable<T>> query, CancellationToken cancellationToken)
+        => Task.FromResult(query(CopyAll().AsQueryable()).ToList());
+
+    public Task<int> UpdateAsync(Expression<Func<OutboxMessage, bool>> which, MessageChange change, CancellationToken cancellationToken)
+    {
+        lock (_rows)
+        {
+            var found = _rows.AsQueryable().Where(which).ToList();
+            foreach (var row in found) Apply(change, row);
+            return Task.FromResult(found.Count);
+        }
+    }
+
+    public Task DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken)
+    {
+        lock (_rows) _rows.RemoveAll(which.Compile().Invoke);
+        return Task.CompletedTask;
+    }
+
+    public Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken)
+        => Task.FromResult(CopyAll().Exists(row => row.DueAt != OutboxMessage.Never && due.Contains(row.DueAt)));
+
+    public Task<OutboxCensus> CountAsync(CancellationToken cancellationToken)
+    {
+        var rows = CopyAll();
+        var failed = rows.Count(row => row.ErrorCode is not null);
+        return Task.FromResult(new OutboxCensus(rows.Count, failed, rows.Min(row => (long?)row.Since)));
+    }
+
+    internal void Add(IEnumerable<OutboxMessage> messages)
+    {
+        lock (_rows)
+        {
+            foreach (var message in messages)
+            {
+                var row = message.Copy();
+                row.Sequence = ++_sequence;
+                _rows.Add(row);
+            }
+        }
+    }
+
+    private static void Apply(MessageChange change, OutboxMessage row)
+    {
+        if (change.DueAt is { } dueAt) row.DueAt = dueAt;
+        if (change.Failed is { } failed)
+        {
+            row.Attempts++;
+            row.ErrorCode = failed.Failure.Code;
+            row.ErrorDetail = failed.Failure.Detail;
+            row.RetryAt = failed.RetryAt;
+        }
+
+        if (change.Retried is { } retried)
+        {
+            row.Id = retried.Id;
+            row.Since = retried.Since;
+            row.RetryAt = null;
+        }
+    }
+
+    private List<OutboxMessage> CopyAll()
+    {
+        lock (_rows) return _rows.ConvertAll(row => row.Copy());
+    }
+}

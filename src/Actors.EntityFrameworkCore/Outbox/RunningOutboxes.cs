@@ -1,0 +1,21 @@
+using System.Collections.Immutable;
+using Microsoft.EntityFrameworkCore;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>The outboxes of this process, for contexts whose options were built by hand, and so lead to no application.</summary>
+internal static class RunningOutboxes
+{
+    private static ImmutableList<ContextOutbox> s_all = [];
+
+    internal static void Add(ContextOutbox outbox) => ImmutableInterlocked.Update(ref s_all, all => all.Add(outbox));
+
+    internal static void Remove(ContextOutbox outbox) => ImmutableInterlocked.Update(ref s_all, all => all.Remove(outbox));
+
+    /// <summary>Returns the newest outbox that delivers from the database of a context, or null.</summary>
+    internal static ContextOutbox? Find(DbContext context)
+    {
+        var database = DatabaseFacts.IdentityOf(context);
+        return s_all.FindLast(outbox => outbox.ContextType.IsInstanceOfType(context) && outbox.Database.Is(database));
+    }
+}

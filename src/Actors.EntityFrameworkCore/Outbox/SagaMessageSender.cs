@@ -1,0 +1,77 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Actors.Sagas;
+using Actors.Upgrades;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>
+/// Makes the calls to sagas. Each names its message, so that the saga tells a repeat from a second message. A method returns null if the
+/// message has taken effect, returns a refusal that is final, and throws any other.
+/// </summary>
+internal sealed class SagaMessageSender(SagaClient sagas)
+{
+    private const string SignalRefused = "signal-refused";
+    private const string LateAdvice = "Drop the message. If such a message may be ignored, pass dropIfLate: true when you add it.";
+
+    internal async Task<Failure?> StartAsync(OutboxMessage message, CancellationToken cancellationToken)
+    {
+        var start = new StartSaga
+        {
+            Input = message.Body,
+            Tags = [.. JsonSerializer.Deserialize<string[]>(message.Tags ?? "[]")!],
+            Nonce = BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(message.Id.ToByteArray())),
+        };
+        try
+        {
+            var done = await SagaOf(message).SubmitAsync((grain, attempt) => grain.StartAsync(start, attempt), cancellationToken)
+                .ConfigureAwait(false);
+            return done.Created || LegacyMessages.MayHaveStartedUnnamed(message) ? null : Failure.IdTaken;
+        }
+        catch (ActorsException refused) when (refused.Code is ActorsErrorCode.SagaInputDiffers or ActorsErrorCode.Purged)
+        {
+            // A retry would start a second saga once the first one has expired.
+            return Failure.Final(refused.Refusal);
+        }
+    }
+
+    internal async Task<Failure?> SignalAsync(OutboxMessage message, CancellationToken cancellationToken)
+    {
+        var signal = new SignalSaga(message.Name, message.Body) { Send = RequestIdOf(message) };
+        try
+        {
+            await SagaOf(message).InvokeAsync((grain, attempt) => grain.SignalAsync(signal, attempt), cancellationToken)
+                .ConfigureAwait(false);
+            return null;
+        }
+        catch (ActorsException refused) when (refused.Code is ActorsErrorCode.SagaActionConflict or ActorsErrorCode.Purged)
+        {
+            return Late(refused.Refusal with { Reason = SignalRefused });
+        }
+    }
+
+    internal async Task<Failure?> CancelAsync(OutboxMessage message, CancellationToken cancellationToken)
+    {
+        var saga = SagaOf(message);
+        var reason = JsonSerializer.Deserialize<string>(message.Body);
+        var cancel = new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = RequestIdOf(message), Reason = reason };
+        try
+        {
+            await saga.ActAsync(cancel, cancellationToken).ConfigureAwait(false);
+            return null;
+        }
+        catch (ActorsException refused) when (refused.Code is ActorsErrorCode.SagaNotCancellable or ActorsErrorCode.Purged)
+        {
+            // A saga that has undone its steps for another reason is where the sender wants it.
+            var current = await saga.DescribeAsync(cancellationToken).ConfigureAwait(false);
+            return current.Status == SagaStatus.Compensated ? null : Late(refused.Refusal);
+        }
+    }
+
+    private static string RequestIdOf(OutboxMessage message) => $"outbox/{message.Id:N}";
+
+    private static Failure Late(Refusal refusal) => Failure.Final(refusal with { Detail = $"{refusal.Detail} {LateAdvice}" });
+
+    private SagaHandle SagaOf(OutboxMessage message) => sagas.Get(message.Definition, message.Key);
+}

@@ -1,0 +1,85 @@
+using System.Transactions;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>The messages that one context has saved in its latest transaction. Their commit hands them to the relay.</summary>
+internal sealed class UncommittedMessages(DbContext context, Handover handover)
+{
+    private List<OutboxMessage> _messages = [];
+    private Guid? _transaction;
+    private CommitOutcome _outcome = new();
+
+    internal bool IsInTransaction => context.Database.CurrentTransaction is not null || Ambient is not null;
+
+    private Transaction? Ambient => context.Database.GetEnlistedTransaction() ?? Transaction.Current;
+
+    /// <summary>Takes the messages of a successful save.</summary>
+    internal void Add(List<OutboxMessage> saved)
+    {
+        if (context.Database.CurrentTransaction is { } transaction)
+        {
+            AddToTransaction(transaction.TransactionId, saved);
+            return;
+        }
+
+        var outcome = new CommitOutcome();
+        foreach (var message in saved) message.Commit = outcome;
+        if (Ambient is not { } ambient)
+        {
+            Complete(outcome, saved);
+            return;
+        }
+
+        ambient.TransactionCompleted += (_, ended) =>
+        {
+            if (ended.Transaction?.TransactionInformation.Status == TransactionStatus.Committed) Complete(outcome, saved);
+        };
+    }
+
+    internal void BeginCommit(Guid transaction)
+    {
+        if (transaction == _transaction) handover.Prepare(context, _messages);
+    }
+
+    internal void CompleteCommit(Guid transaction)
+    {
+        if (transaction != _transaction) return;
+
+        Complete(_outcome, _messages);
+        _messages = [];
+    }
+
+    /// <summary>An interceptor can fail a commit that has succeeded. The application then knows as little as after a lost reply.</summary>
+    internal void Fail(TransactionErrorEventData error)
+    {
+        if (error.TransactionId == _transaction && error.Action == "Commit") _outcome.HasSucceeded = false;
+    }
+
+    private void AddToTransaction(Guid transaction, List<OutboxMessage> saved)
+    {
+        if (transaction != _transaction)
+        {
+            _transaction = transaction;
+            _messages = [];
+            _outcome = new CommitOutcome();
+        }
+
+        foreach (var message in saved) message.Commit = _outcome;
+        _messages.AddRange(saved);
+    }
+
+    private void Complete(CommitOutcome outcome, List<OutboxMessage> messages)
+    {
+        outcome.HasSucceeded = true;
+        handover.Complete(messages);
+    }
+}
+
+/// <summary>What the application has learned about the commit of some messages.</summary>
+internal sealed class CommitOutcome
+{
+    /// <summary>False does not mean that it has failed: the reply can be lost.</summary>
+    internal bool HasSucceeded { get; set; }
+}
