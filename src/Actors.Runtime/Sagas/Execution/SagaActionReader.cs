@@ -32,7 +32,8 @@ internal sealed class SagaActionReader(string id, SagaBlueprint? blueprint, ICom
         if (saga is not { Step: { } name }) return (action, null);
 
         // The machine refuses the action in other phases and at other steps, and that is the better answer.
-        var marksDone = action.Verb == SagaVerb.MarkDone && saga.Phase().IsHalted() && (action.Step ?? name) == name;
+        var isAtStep = saga.Phase().IsHalted() && (action.Step ?? name) == name;
+        var marksDone = action.Verb == SagaVerb.MarkDone && isAtStep;
         if (marksDone && OperatorResults.Check(blueprint, saga, action.Result) is { } unusable) return (action, unusable);
         if (action.Result is not { } result || saga.Direction == SagaDirection.Backward) return (action, null);
 

@@ -30,12 +30,6 @@ internal sealed class ChildSteps : StepTarget
         var parent = ParentOf(call);
         if (RefuseSize(parent) is { } refusal) return Task.FromResult<CommandReply>(new CommandReply.Refused(refusal));
 
-        // What a step without a change has found belongs to another caller.
-        if (call.UndoneRequest is RequestState.Done { Unchanged: true })
-        {
-            return Task.FromResult<CommandReply>(new CommandReply.Done(CallOutcome.Done.NoResult, Version: 0, Replayed: false));
-        }
-
         var isCancelled = !call.IsForward && !call.Attempt.Undo;
         var asked = new ChildRequest(parent, isCancelled ? SagaVerb.Cancel : null)
         {
